@@ -45,7 +45,7 @@ function collectDiskNotes(history: History, process: number): Map<number, string
   const notes = new Map<number, string>();
   const crash = eventsOfKind(history, 'run', 'crash').find((row) => history.process[row] === process) ?? -1;
   const unsynced = new Map<unknown, number>();
-  let synced = 0;
+  let [synced, allPending] = [0, 0];
   for (let row = diskEventsByProcess(history)[process]![0]!; row < crash; row++) {
     if (history.process[row] !== process) continue;
     const { v, k } = history.kinds[history.kind[row]!]!;
@@ -54,10 +54,10 @@ function collectDiskNotes(history: History, process: number): Map<number, string
       const pending = unsynced.get(inode ?? file) ?? 0;
       const done = k === 'sync' ? Math.min(pending, Number(writes) || 0) : 0;
       unsynced.set(inode ?? file, pending - done + Number(WRITE_KINDS.includes(k)));
+      allPending += unsynced.get(inode ?? file)! - pending;
       synced += done;
     } else if (history.position[row]! >= 0 && !(v === 'node' && Object.hasOwn(NODE_KINDS, k))) {
-      const pending = [...unsynced.values()].reduce((total, count) => total + count, 0);
-      if (pending > 0) notes.set(row, `with ${pluralize(pending, 'unsynced write')}`);
+      if (allPending > 0) notes.set(row, `with ${pluralize(allPending, 'unsynced write')}`);
       else if (synced > 0) notes.set(row, `after syncing ${pluralize(synced, 'write')}`);
       // A local event often has no line, so the message that follows it gets the note too.
       if (v === 'relay') synced = 0;
@@ -77,7 +77,7 @@ function describeLoss(history: History, rows: readonly number[]): string {
     count('torn') > 0 && `keeps ${pluralize(sum('torn', 'bytes'), 'byte')} of a torn write`,
     undone > 0 && `loses ${pluralize(undone, 'directory change')} (such as a new file with its writes)`,
     count('flipped') > 0 && `has ${pluralize(count('flipped'), 'flipped bit')}`,
-    writes > 0 && synced >= writes && lost + undone + count('torn') + count('flipped') === 0 && 'loses no write',
+    writes > 0 && lost + undone + count('torn') + count('flipped') === 0 && 'loses no write',
   ]
     .filter(Boolean)
     .join(', ');

@@ -65,6 +65,8 @@ export interface Focus {
   types: ReadonlySet<number>;
   /** Fields that are left out of the messages between nodes. */
   noise?: ReadonlySet<string> | undefined;
+  /** Names an account as the violation does. */
+  nameAccount?(account: unknown): string;
 }
 
 export const NO_FOCUS: Focus = { fields: [], accounts: [], values: new Set(), types: new Set() };
@@ -147,6 +149,7 @@ function labelOperation(
 /** Lists the fields of a body, most telling first. Nested records, such as the entries of a batch, are flattened. */
 function listFields(body: Record<string, unknown>, focus: Focus, depth = 0): string[] {
   const isTransfer = isScalar(body.from) && isScalar(body.to) && isScalar(body.amount);
+  const { nameAccount = String } = focus;
   const rank = (name: string) => {
     if (LEADING_FIELDS.includes(name)) return LEADING_FIELDS.indexOf(name);
     return LEADING_FIELDS.length + (isDetail(name, body[name]) ? 0 : 1);
@@ -163,7 +166,9 @@ function listFields(body: Record<string, unknown>, focus: Focus, depth = 0): str
       if (!isTransfer || !['from', 'to', 'amount'].includes(name)) return formatField(name, body, focus, depth);
       // In a batch or a wrapper the ID is enough: the client's request shows the rest.
       const isNamed = depth > 0 && body.tx !== undefined;
-      return name === 'amount' && !isNamed ? [`amount ${body.amount} (${body.from} → ${body.to})`] : [];
+      return name === 'amount' && !isNamed
+        ? [`amount ${body.amount} (${nameAccount(body.from)} → ${nameAccount(body.to)})`]
+        : [];
     });
   return [...new Set(parts)];
 }
@@ -182,6 +187,8 @@ function formatField(name: string, body: Record<string, unknown>, focus: Focus, 
   const value = body[name];
   if (name === 'phase' && (value === 'entry' || body.number !== undefined)) return [];
   if (name === 'result' && value === 'read') return [];
+  if (name === 'account' && isScalar(value) && focus.nameAccount !== undefined)
+    return [`account ${truncateText(focus.nameAccount(value), MAX_VALUE_LENGTH)}`];
   if (name === 'number' && body.phase !== undefined)
     return [`${body.phase === 'entry' ? '' : `${formatValue(body.phase)} `}slot ${formatValue(value)}`];
   if ((UNNAMED_FIELDS.has(name) || name === 'type') && typeof value === 'string') return [value];
@@ -192,7 +199,9 @@ function formatField(name: string, body: Record<string, unknown>, focus: Focus, 
     return listFields(value, focus, depth + 1);
   if (depth < MAX_DEPTH && Array.isArray(value) && value.length > 0 && value.every(isRecord)) {
     const mentioned = value.filter(({ account }) => focus.accounts.includes(String(account)));
-    const shown = (mentioned.length > 0 ? mentioned : value).slice(0, MAX_ELEMENTS);
+    // One more element is hardly longer than the note that it is left out.
+    const limit = value.length === MAX_ELEMENTS + 1 ? value.length : MAX_ELEMENTS;
+    const shown = (mentioned.length > 0 ? mentioned : value).slice(0, limit);
     const more = value.length > shown.length ? `; ${value.length - shown.length} more` : '';
     const elements = `${shown.map((element) => listFields(element, focus, depth + 1).join(', ')).join('; ')}${more}`;
     // Slots identify themselves. The fields of other records would be mistaken for the message's own.

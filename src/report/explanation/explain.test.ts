@@ -107,6 +107,42 @@ test('without messages between nodes, has the faults, the leaders and every log 
   ]);
 });
 
+test('says that a message was already in flight when the partition that dropped it began', () => {
+  const drop = (fromSeq: number) => ({ v: 'relay', k: 'drop', node: 'n2', from: 'n1', fromSeq, why: 'partition' });
+  const history = record(
+    send('n1', 1, 'n2', { type: 'early' }),
+    { v: 'fault', k: 'begin', fault: 1, body: '{"name":"partition"}' },
+    drop(1) as HandWrittenEvent,
+    send('n1', 2, 'n2', { type: 'late' }),
+    drop(2) as HandWrittenEvent,
+    wrong('n1'),
+  );
+  const messages = explain(history, [5]).filter(({ kind }) => kind === 'message');
+  expect(messages.map(({ warnings }) => warnings)).toEqual([['lost in flight (partition)'], ['lost (partition)']]);
+});
+
+test('says what a receiver did before a message reached it, and leaves out fields that are always null', () => {
+  const history = record(
+    send('n1', 1, 'n2', { type: 'ack', index: 1, extensions: null }),
+    send('n2', 1, 'n1', { type: 'append' }),
+    deliver('n2', 1, 'n1'),
+    deliver('n1', 1, 'n2'),
+    wrong('n2'),
+  );
+  expect(explain(history, [4])[0]).toMatchObject({ text: 'ack index 1', context: ['arrives after #1'] });
+});
+
+test('names the request of a reply that comes after its client has given up', () => {
+  const history = record(
+    { v: 'client', k: 'invoke', node: 'c1', op: 1, body: '{"do":"write"}' },
+    { ...send('c1', 1, 'n1', { type: 'write', value: 1 }), msgId: 1 } as HandWrittenEvent,
+    deliver('c1', 1, 'n1'),
+    { v: 'client', k: 'info', node: 'c1', op: 1, body: '{}' },
+    { ...send('n1', 1, 'c1', { type: 'write_ok' }), inReplyTo: 1 } as HandWrittenEvent,
+  );
+  expect(explain(history, [4]).at(-1)!.warnings).toContain('answers #1, write value 1, which its client had given up');
+});
+
 test.each(Object.entries(HOSTILE_STRINGS))('hostile text stays text in the terminal: %s', (_, text) => {
   const history = record(send('n1', 1, 'n2', { type: 'm', [text]: text }), deliver('n1', 1, 'n2'), wrong('n2'));
   const steps = explain(history, [2], [logOf(history, 'n2', { 1: text })]);

@@ -1,6 +1,7 @@
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
+import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
@@ -10,8 +11,8 @@ import { groupByCause } from './cause-groups.js';
 import { buildDiagramRows, type DiagramRow } from './diagram-rows.js';
 import { describeLines, numberLines } from './line-text.js';
 import { selectLogSteps } from './log-steps.js';
-import { findCarrier, kindNameAt, participantAt } from './messages.js';
-import { findNemesisFaults } from './nemesis-faults.js';
+import { kindNameAt, participantAt } from './messages.js';
+import { findNemesisFaults, type NemesisFault } from './nemesis-faults.js';
 import { findInput } from './required-events.js';
 import { type Story, selectStory } from './select-events.js';
 import type { ExplanationStep, ViolationExplanation } from './step.js';
@@ -69,9 +70,10 @@ function toSteps(history: History, story: Story, violation: Violation): Explanat
   const proofs = numberLines(lines, stepsInTimeOrder(violation));
   const texts = describeLines(history, lines, proofs, story);
   const witness = witnessRowsOf(violation);
-  const outputs = new Map(
-    story.rows.filter((row) => witness.has(row)).map((row) => [findInput(history, row), findCarrier(history, row)]),
-  );
+  const outputs = new Map<number | undefined, number>();
+  for (const { events } of lines)
+    for (const row of events.filter((one) => witness.has(one)))
+      getOrCreate(outputs, findInput(history, row), () => Math.min(...events));
   return lines.map((line, i) => {
     const { events, arrows, at } = line;
     const isAny = (...outcomes: string[]) => arrows.some(({ outcome }) => outcomes.includes(outcome));
@@ -82,10 +84,30 @@ function toSteps(history: History, story: Story, violation: Violation): Explanat
       events: events.toSorted((a, b) => a - b),
       ...(hasRealTimes(history) && { time: history.time[Math.floor(at)]! }),
       ...texts[i]!,
+      context: [...texts[i]!.context, ...describeOvertaking(history, lines, i, proofs)],
       proves: proofs[i]!,
       ...(outcome && { outcome }),
       ...(handledBefore !== undefined && { handledBefore }),
     };
+  });
+}
+
+/**
+ * Says which of its receiver's lines a message arrives after. In a diagram, the slant of the arrow shows that. If the
+ * message crosses a step of the violation, its line already has a warning.
+ */
+function describeOvertaking(
+  history: History,
+  lines: readonly DiagramRow[],
+  index: number,
+  proofs: readonly number[][],
+): string[] {
+  const { arrows } = lines[index]!;
+  return arrows.flatMap(({ to, linesCrossed = 0 }) => {
+    const [start, end] = [index + 1, index + 1 + linesCrossed];
+    const own = lines.slice(start, end).findLast(({ row }) => participantAt(history, row) === to);
+    if (own === undefined || proofs.slice(start, end).flat().length > 0) return [];
+    return [`${arrows.length > 1 ? `to ${to} ` : ''}arrives after #${Math.min(...own.events)}`];
   });
 }
 
@@ -97,19 +119,23 @@ function classifyLine(history: History, { kind, row }: DiagramRow): ExplanationS
   return name.startsWith('client ') ? 'operation' : 'event';
 }
 
-/** Adds the last faults of Jepsen's nemesis that were active during the evidence, or else the last one before it. */
+/**
+ * Adds the faults of Jepsen's nemesis that are nearest to an event of the evidence, among those that were active between
+ * its first and its last event. If there is none, adds the last one before it.
+ */
 function withNemesis(history: History, steps: ExplanationStep[]): ExplanationStep[] {
   const cited = steps.flatMap(({ proves, events }) => (proves.length > 0 ? events : []));
   if (cited.length === 0) return steps;
   const [first, last] = [Math.min(...steps[0]!.events), Math.max(...cited)];
   const earlier = findNemesisFaults(nemesisLogOf(history)).filter(({ begin }) => begin.row <= last);
   const active = earlier.filter(({ end }) => end === undefined || end.row > first);
-  const edges = (active.length > 0 ? active.slice(-MAX_NEMESIS_FAULTS) : earlier.slice(-1)).flatMap(
-    ({ label, begin, end }) => [
-      { ...begin, text: label },
-      ...(end !== undefined && end.row <= last ? [{ ...end, text: `${label} ends` }] : []),
-    ],
-  );
+  const distanceOf = ({ begin, end }: NemesisFault) =>
+    Math.min(...cited.map((row) => Math.max(begin.row - row, row - (end?.row ?? row), 0)));
+  const nearest = active.toSorted((a, b) => distanceOf(a) - distanceOf(b)).slice(0, MAX_NEMESIS_FAULTS);
+  const edges = (nearest.length > 0 ? nearest : earlier.slice(-1)).flatMap(({ label, begin, end }) => [
+    { ...begin, text: label },
+    ...(end !== undefined && end.row <= last ? [{ ...end, text: `${label} ends` }] : []),
+  ]);
   const merged = [...steps];
   for (const { row, time, text } of edges.sort((a, b) => a.row - b.row || a.time - b.time)) {
     const next = merged.findIndex(({ events }) => events[0]! >= row);

@@ -8,7 +8,7 @@ import { isBetweenNodes } from './messages.js';
 export interface FieldUsage {
   /** Fields in which a retransmission differs from the original. */
   counters: ReadonlySet<string>;
-  /** Fields that tell a reader nothing: random IDs, encoded payloads, and constant headers. */
+  /** Fields that tell a reader nothing: random IDs, encoded payloads, constant headers, and what is always null. */
   noise: ReadonlySet<string>;
 }
 
@@ -43,12 +43,13 @@ export const fieldUsageOf = oncePerHistory((history: History): FieldUsage => {
   const isCounter = ({ values, changes, repeats }: FieldSamples) =>
     values.size >= 2 * operations + MIN_COUNTER_VALUES && changes > 4 * repeats;
   const isNoise = ({ values, sentValues, senders, types }: FieldSamples, name: string) => {
-    const areTexts = values.size > 0 && [...values].every((value) => typeof value === 'string');
+    if (values.size === 0) return true;
+    const areTexts = [...values].every((value) => typeof value === 'string');
     const texts = areTexts ? ([...values] as string[]) : [];
     // Long words, such as the names of phases, have no digits.
     if (texts.some((text) => /\d/.test(text)) && texts.every((text) => OPAQUE_TEXT.test(text))) return true;
     const isHeader = types.size >= MIN_TYPES_WITH_HEADER && sentValues.size === senders.size;
-    return isHeader && (areTexts || /version/i.test(name));
+    return isHeader && (areTexts || (/version/i.test(name) && !values.has(NESTED)));
   };
   return { counters: new Set([...KNOWN_COUNTERS, ...namesWhere(isCounter)]), noise: new Set(namesWhere(isNoise)) };
 });
@@ -69,7 +70,7 @@ function sampleFields(history: History): Map<string, FieldSamples> {
         repeats: 0,
       }));
       if (value !== null) samples.values.add(value);
-      samples.sentValues.add(`${sender} ${value}`);
+      samples.sentValues.add(`${sender} ${String(value)}`);
       samples.senders.add(sender);
       samples.types.add(history.type[row]!);
       const link = `${sender} ${history.to[row]} ${history.type[row]} ${name}`;
@@ -83,13 +84,17 @@ function sampleFields(history: History): Map<string, FieldSamples> {
 const MAX_DEPTH = 3;
 const MAX_FIELDS = 32;
 
-/** Lists the scalar fields of a body and of the records in it. A list counts with its first element. */
+/** Stands for the value of a field that is a record or a list. */
+const NESTED = Symbol();
+
+/** Lists the fields of a body and of the records in it. A list counts with its first element. */
 function listLeaves(body: object, depth: number): [string, unknown][] {
   return Object.entries(body)
     .slice(0, MAX_FIELDS)
     .flatMap(([name, field]): [string, unknown][] => {
+      if (typeof field !== 'object' || field === null) return [[name, field]];
       const value = Array.isArray(field) ? field[0] : field;
-      if (typeof value === 'object' && value !== null) return depth < MAX_DEPTH ? listLeaves(value, depth + 1) : [];
-      return Array.isArray(field) ? [] : [[name, value]];
+      const hasFields = typeof value === 'object' && value !== null && depth < MAX_DEPTH;
+      return [[name, NESTED], ...(hasFields ? listLeaves(value, depth + 1) : [])];
     });
 }

@@ -1,9 +1,10 @@
 import type { Violation } from '../../../checkers/core/verdict.js';
+import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { witnessRowsOf } from '../violations.js';
 import type { Focus } from './event-label.js';
 import { fieldUsageOf } from './field-usage.js';
-import { findCarrier, kindNameAt } from './messages.js';
+import { findCarrier, isBetweenNodes, kindNameAt } from './messages.js';
 
 const VERSIONS = ['version', 'previous'];
 
@@ -45,6 +46,13 @@ export function findFocus(
   const listField = (name: string) => new Set(bodies.flatMap((body) => (name in body ? [String(body[name])] : [])));
   const hasSeveralEpochs = listField('ballot').size > 1 || listField('term').size > 1;
   const isElection = hasSeveralEpochs || rows.some((row) => history.kind[row] === history.kindOf('node', 'lead'));
+  const { noise } = fieldUsageOf(history);
+  // A random ID is worth showing if a client or a node's event has it too, but not for being in a cited message.
+  const cited = [...rows, ...invocations].map((row, i) =>
+    isBetweenNodes(history, findCarrier(history, row))
+      ? Object.entries(bodies[i]!).flatMap(([name, value]) => (noise.has(name) ? [] : [value]))
+      : Object.values(bodies[i]!),
+  );
   return {
     fields: [
       ...(FIELDS_BY_CHECKER.get(checker) ?? []),
@@ -52,8 +60,9 @@ export function findFocus(
       ...(isElection ? ['ballot'] : []),
     ],
     accounts: violation.accounts ?? [...listField('account')],
-    values: new Set(bodies.flatMap((body) => listScalars(body, 0))),
-    noise: fieldUsageOf(history).noise,
+    values: new Set(cited.flat().flatMap((value) => listScalars(value, 1))),
+    noise,
+    nameAccount: (account) => formatAccount(history, account),
     types: new Set(rows.map((row) => history.type[findCarrier(history, row)]!)),
   };
 }

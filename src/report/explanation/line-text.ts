@@ -3,10 +3,10 @@ import type { History } from '../../history/history.js';
 import { truncateText } from '../../support/format-text.js';
 import { hasRealTimes } from '../event-times.js';
 import { describeDiskAtCrash, describeDiskBefore } from './crash-label.js';
-import type { DiagramArrow, DiagramRow } from './diagram-rows.js';
+import type { DiagramRow } from './diagram-rows.js';
 import { labelEvent } from './event-label.js';
 import { faultSpansOf } from './faults.js';
-import { followsTimer, isRejection, kindNameAt, mayBeUnreadAt, participantAt } from './messages.js';
+import { findCompletion, followsTimer, isRejection, kindNameAt, mayBeUnreadAt, participantAt } from './messages.js';
 import type { Story } from './select-events.js';
 import type { LineText } from './step.js';
 
@@ -62,9 +62,25 @@ export function describeLines(
         ...(isClientRequest && isRejection(history, row) ? ['gets an error'] : []),
         ...describeRepeats(history, repeats.get(row) ?? []),
       ],
-      warnings: [...describeOutcomes(arrows, stepsOfLines.slice(i + 1)), ...unread],
+      warnings: [
+        ...describeOutcomes(history, line, stepsOfLines.slice(i + 1)),
+        ...describeLateReply(history, row),
+        ...unread,
+      ],
     };
   });
+}
+
+/** A reply to a request that its client has given up would be mistaken for the reply to that client's latest one. */
+function describeLateReply(history: History, reply: number): string[] {
+  const request = history.ref[reply]!;
+  if (request < 0 || history.processes[history.process[request]!]?.role !== 'client') return [];
+  const invoke = history.kindOf('client', 'invoke');
+  let row = request;
+  while (row >= 0 && (history.kind[row] !== invoke || history.process[row] !== history.process[request])) row--;
+  const completion = row < 0 ? undefined : findCompletion(history, row);
+  if (completion === undefined || completion > reply || kindNameAt(history, completion) !== 'client info') return [];
+  return [`answers #${request}, ${labelEvent(history, request)}, which its client had given up`];
 }
 
 function describeRepeats(history: History, repeats: readonly number[]): string[] {
@@ -111,17 +127,26 @@ function describeRivalLeader(history: History, row: number): string[] {
   return [];
 }
 
+/** Whether a message was sent before the partition or crash that dropped it had begun. */
+function precedesFault(history: History, send: number, why: string, to: string): boolean {
+  const spans = faultSpansOf(history).filter(
+    ({ name, nodes, end }) => name === why && end > send && (why !== 'down' || nodes.includes(to)),
+  );
+  return spans.length > 0 && spans.every(({ begin }) => history.time[begin]! > history.time[send]!);
+}
+
 /** Returns notes such as `lost`, `to n2 held (partition)` or `arrives after step 2`. */
-function describeOutcomes(arrows: readonly DiagramArrow[], laterSteps: readonly number[][]): string[] {
+function describeOutcomes(history: History, { arrows, row }: DiagramRow, laterSteps: readonly number[][]): string[] {
   const receivers = new Map<string, string[]>();
   for (const { to, outcome, why = '', linesCrossed = 0, isAfterLast } of arrows) {
     const overtakingStep = laterSteps.slice(0, linesCrossed).flat().at(-1);
     if (outcome === 'delivered' && overtakingStep === undefined) continue;
     const reason = why === '' || why === 'loss' ? '' : ` (${truncateText(why, 30)})`;
+    const when = outcome === 'lost' && precedesFault(history, row, why, to) ? ' in flight' : '';
     const note =
       outcome === 'delivered'
         ? `arrives after step ${overtakingStep}`
-        : `${OUTCOME_NOTES[outcome === 'late' && isAfterLast ? 'afterLast' : outcome]}${reason}`;
+        : `${OUTCOME_NOTES[outcome === 'late' && isAfterLast ? 'afterLast' : outcome]}${when}${reason}`;
     receivers.set(note, [...(receivers.get(note) ?? []), to]);
   }
   return [...receivers].map(([note, names]) =>

@@ -1,4 +1,5 @@
 import type { NemesisEntry } from '../../history/nemesis-log.js';
+import { getOrCreate } from '../../support/collections.js';
 
 /** A fault of Jepsen's nemesis. Without `end`, it lasted to the end of the log. */
 export interface NemesisFault {
@@ -35,20 +36,22 @@ const MAX_SIDES = 3;
 export function findNemesisFaults(entries: readonly NemesisEntry[]): NemesisFault[] {
   const hasKills = entries.some(({ f }) => ENDED_BY_WORD.start!.includes(f));
   const faults: NemesisFault[] = [];
-  let open: NemesisFault[] = [];
+  const openByName = new Map<string, NemesisFault[]>();
   for (const { invoke, completion } of pairEntries(entries)) {
     const { f } = invoke;
     const words = splitWords(f);
     if (words.some((word) => ENDING_WORDS.includes(word)) || (f === 'start' && hasKills)) {
-      const ended = new Set(open.filter(({ begin }) => endsFault(f, begin.f)));
-      for (const fault of ended) fault.end = completion;
-      open = open.filter((fault) => !ended.has(fault));
+      for (const [name, open] of openByName) {
+        if (!endsFault(f, name)) continue;
+        for (const fault of open) fault.end = completion;
+        openByName.delete(name);
+      }
       continue;
     }
     const isLasting = words.some((word) => BEGINNING_WORDS.includes(word) || NODE_FAULTS.includes(word));
     const fault = { ...describeFault(f, completion.value), begin: invoke, end: isLasting ? undefined : completion };
     faults.push(fault);
-    open.push(fault);
+    getOrCreate(openByName, f, () => []).push(fault);
   }
   return faults;
 }

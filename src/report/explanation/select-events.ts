@@ -79,9 +79,8 @@ export function selectStory(
 }
 
 function isSmallRunWithFaults(history: History, lastWitness: number): boolean {
-  const operations = rowsOfKind(history, 'client', 'invoke').filter((row) =>
-    history.header.clients.includes(participantAt(history, row)!),
-  );
+  const clients = new Set(history.header.clients);
+  const operations = rowsOfKind(history, 'client', 'invoke').filter((row) => clients.has(participantAt(history, row)!));
   return operations.length <= MAX_SCRIPTED_OPERATIONS && faultSpansOf(history).some(({ begin }) => begin < lastWitness);
 }
 

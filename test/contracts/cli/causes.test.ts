@@ -126,6 +126,23 @@ test("the explanation of an imported log names the nemesis's fault between a wri
   expect(out).not.toContain('pause');
 });
 
+test('the fault during which a lost element was added is named, however many faults follow', async () => {
+  const nemesis = (f: string, node: string) =>
+    ['nil', `{"${node}" :done}`].map((value) => `:process :nemesis :type :info :f :${f} :value ${value}`);
+  const operation = (f: string, request: string, result = request) => [
+    `:process 0 :type :invoke :f :${f} :value ${request}`,
+    `:process 0 :type :ok :f :${f} :value ${result}`,
+  ];
+  const entries = [1, 2, 3, 4, 5, 6].flatMap((n) => [
+    ...nemesis('pause', `n${n}`),
+    ...operation('add', `${n}`),
+    ...nemesis('resume', `n${n}`),
+  ]);
+  const lines = [...entries, ...operation('read', 'nil', '#{2 3 4 5 6}')];
+  const log = save('set.edn', lines.map((entry, i) => `{${entry} :time ${i * 1e9}}`).join('\n'));
+  expect((await runCli(['check', log])).out).toMatch(/nemesis +pause of n1\n.*invokes add 1\n/);
+});
+
 test('every output shows the equal timestamps of two requests that were both granted', async () => {
   const transfer = (client: string, at: string, to: string) => ({ client, at, do: { transfer: { to, amount: 1 } } });
   const scenario = {
