@@ -113,8 +113,8 @@ function renderLabel({ subject, text, context, warnings }: LineText): string {
   return [
     subject !== '' && `<b>${escapeXml(subject)}</b>`,
     escapeXml(text),
-    context.length > 0 && `<small>${escapeXml(context.join('; '))}</small>`,
     warnings.length > 0 && `<em>${escapeXml(warnings.join('; '))}</em>`,
+    context.length > 0 && `<small>${escapeXml(context.join('; '))}</small>`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -103,6 +103,7 @@ const OVERVIEW_CSS = `
 .overview { max-width: 90rem; margin: 0 auto; } .overview > .where { margin: .1rem 0; font-size: 13px; overflow-wrap: anywhere; }
 .fix { position: relative; margin: 1rem 0; padding: .8rem 1rem; border: 1px solid var(--line); border-left: 4px solid var(--bad); border-radius: 6px; } .fix p { margin: .3rem 0; overflow-wrap: anywhere; }
 .fix h2 small { margin-left: .4rem; font-size: 14px; font-weight: 400; } .fix pre { margin: .5rem 0 0; padding: .5rem .7rem; border-radius: 4px; background: var(--panel); }
+.fix pre, .group > pre { max-height: 24rem; overflow: auto; white-space: pre; }
 .overview > section:not([class]) > section:first-child, .overview > section:not([class]):first-child { margin-top: 0; border: 0; }
 .progress { margin-top: 1rem; padding: 0; border: 0; } .progress .rule { font-size: 13px; }
 @media (min-width: 50rem) { .fix > .button { position: absolute; top: .7rem; right: 1rem; } }

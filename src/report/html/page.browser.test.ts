@@ -146,7 +146,7 @@ inBrowser('the HTML report in a browser', () => {
     const labels = await diagram.locator('.label').allInnerTexts();
     expect(labels).toEqual(
       expect.arrayContaining([
-        'n1 → n2, n3 ACCEPT slot 1, c1-1 lost',
+        'n1 → n2, n3 ACCEPT slot 1, c1-1 lost with 1 unsynced write',
         expect.stringMatching(/^n1 crashes: had synced/),
       ]),
     );

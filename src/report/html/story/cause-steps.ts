@@ -14,7 +14,7 @@ export function renderCauseSteps(steps: readonly ExplanationStep[], hasTimeline:
     .map((step) => {
       const [row] = step.events;
       const link = row === undefined ? '' : hasTimeline ? `<a href="#e${row}">#${row}</a>` : `#${row}`;
-      const when = step.time === undefined ? '' : formatTimestamp(step.time);
+      const when = step.time === undefined ? '' : formatTimestamp(step.time).replace(' ', '&nbsp;');
       return `<li><b>${escapeXml(step.subject)}</b> ${escapeXml(formatStepText(step))} <small>${link} ${when}</small></li>`;
     });
   return items.length === 0 ? '' : `<h3>What led to it</h3><div class="repeats"><ul>${items.join('')}</ul></div>`;
