@@ -259,10 +259,12 @@ function findWrongTransfers(anomaly: Anomaly): Mistake[] | undefined {
   return undefined;
 }
 
-/** For each operation, the first definite error that a node sent. The client may have retried, and got another result. */
+/** For each operation, the definite errors that nodes sent. The client may have retried, and got another result. */
 const definiteErrorsOf = oncePerHistory((history) => {
-  const errors = clientRepliesOf(history).filter((reply) => isDefiniteErrorReply(history, reply));
-  return new Map(errors.toReversed().map(({ operation, row }) => [operation, row]));
+  const errors = new Map<unknown, number[]>();
+  for (const reply of clientRepliesOf(history))
+    if (isDefiniteErrorReply(history, reply)) getOrCreate(errors, reply.operation, () => []).push(reply.row);
+  return errors;
 });
 
 function wholeTransferMistakes({ history, read }: Anomaly, transfer: TransferCall): Mistake[] {
@@ -272,11 +274,18 @@ function wholeTransferMistakes({ history, read }: Anomaly, transfer: TransferCal
     steps: [callStep(transfer)],
   });
   if (transfer.is !== 'applied') {
-    const error = definiteErrorsOf(history).get(transfer.operation);
-    if (error === undefined || error > read.end)
+    const errors = (definiteErrorsOf(history).get(transfer.operation) ?? []).filter((row) => row < read.end);
+    const error = errors.at(-1);
+    if (error === undefined)
       return [mistake(transfer, `was applied although it ${transfer.is === 'refused' ? 'was refused' : 'had failed'}`)];
     const answer = `${nodeAt(history, error)} answered an attempt with error ${history.body(error).code}`;
-    const { steps, ...applied } = mistake(transfer, `was applied although ${answer}, which guarantees no effect`);
+    // The history does not show which of the attempts took effect.
+    const earlier =
+      errors.length > 1 ? `, as did the errors of ${pluralize(errors.length - 1, 'earlier attempt')}` : '';
+    const { steps, ...applied } = mistake(
+      transfer,
+      `was applied although ${answer}, which guarantees no effect${earlier}`,
+    );
     return [{ ...applied, steps: [step(answer, error), ...steps] }];
   }
   // Applying a concurrent transfer twice takes its regular effect as well, which the search adds.

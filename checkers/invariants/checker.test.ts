@@ -97,3 +97,18 @@ test('ranks a broken invariant before the exit that may follow it, and a malform
   expect(rankOfRule('invariants/assert')).toBeLessThan(rankOfRule('protocol/died'));
   expect(rankOfRule('invariants/malformed')).toBe(rankOfRule('protocol/malformed'));
 });
+
+test.each([
+  ['a request that is still open', 'c1', 'write', [], true],
+  ['a request that was turned away', 'c1', 'write', ['error'], false],
+  ["the harness's init", 'harness', 'init', [], false],
+])('whether %s is cited as the message before a report', (_, from, type, replies, isCited) => {
+  const events = [
+    { v: 'relay', k: 'send', node: from, seq: 1, to: 'n1', type, msgId: 1, body: '{}' },
+    { v: 'relay', k: 'deliver', node: 'n1', from, fromSeq: 1 },
+    ...replies.map((type) => ({ v: 'relay', k: 'send', node: 'n1', to: from, type, inReplyTo: 1, body: '{}' })),
+    { v: 'node', k: 'assert', node: 'n1', body: '{"name":"holds","ok":false}' },
+  ] as EventLine[];
+  const { violations } = invariants.check(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, events), {});
+  expect(violations[0]!.steps.some((step) => step.events.includes(0))).toBe(isCited);
+});

@@ -14,7 +14,7 @@ const wrong = (node: string): HandWrittenEvent => ({ v: 'node', k: 'decide', nod
 
 /** The events are one ms apart. */
 function record(...events: HandWrittenEvent[]): History {
-  const header = { nodes: ['n1', 'n2'], clients: ['c1'], host: 'sim' as const };
+  const header = { nodes: ['n1', 'n2', 'n3'], clients: ['c1'], host: 'sim' as const };
   return historyFromEvents(
     header,
     events.map((event, i) => ({ ...event, t: i * 1e6 })),
@@ -130,6 +130,18 @@ test('says what a receiver did before a message reached it, and leaves out field
     wrong('n2'),
   );
   expect(explain(history, [4])[0]).toMatchObject({ text: 'ack index 1', context: ['arrives after #1'] });
+});
+
+test('does not take equal answers to different nodes for a broadcast', () => {
+  const history = record(
+    send('n2', 1, 'n1', { type: 'ask' }),
+    deliver('n2', 1, 'n1'),
+    send('n1', 1, 'n2', { type: 'answer' }),
+    send('n3', 1, 'n1', { type: 'ask' }),
+    deliver('n3', 1, 'n1'),
+    send('n1', 2, 'n3', { type: 'answer' }),
+  );
+  expect(explain(history, [2, 5]).map(({ subject }) => subject)).toEqual(['n2 → n1', 'n1 → n2', 'n3 → n1', 'n1 → n3']);
 });
 
 test('names the request of a reply that comes after its client has given up', () => {

@@ -172,14 +172,26 @@ export function findBroadcast(history: History, send: number, focus: Focus): num
       copies.push(row);
     }
   }
-  // A destination that comes up again begins the next broadcast.
+  // A destination that comes up again begins the next broadcast. A copy may also be an answer that only looks the same.
   let sends: number[] = [];
   for (const row of copies.sort((a, b) => a - b)) {
-    const isNext = sends.some((other) => to[other] === to[row]);
+    const isNext =
+      sends.some((other) => to[other] === to[row]) || followsMessageFromReceiver(history, sends[0] ?? row, row);
     if (isNext && sends.includes(send)) break;
     sends = isNext ? [row] : [...sends, row];
   }
   return sends;
+}
+
+/** Whether the sender of a message heard from its receiver after the event `since`, and does not report what it read. */
+function followsMessageFromReceiver(history: History, since: number, send: number): boolean {
+  const { process, ref, participants, to, seen } = history;
+  if (seen[send]! >= 0) return false;
+  for (let row = since + 1; row < send; row++) {
+    if (process[row] !== process[send] || kindNameAt(history, row) !== 'relay deliver') continue;
+    if (participantAt(history, ref[row]!) === participants[to[send]!]) return true;
+  }
+  return false;
 }
 
 /** Whether a message is a client's request that got an error, or is that error. */
