@@ -142,6 +142,7 @@ function onRunEvent({ history, violation, isProgram }: State, row: number, kind:
   const why = history.why(row);
   if (kind === 'misprint')
     violation('misprint', endSentence(truncateNodeText(why)), step('the program prints the output', row));
+  if (kind === 'member-exit') onExit(`the member ${history.body(row).member}`);
   if (history.process[row] < 0) return;
   if (kind === 'start') isProgram[history.process[row]] = 1;
   const node = formatIncarnation(history, history.process[row]);
@@ -151,10 +152,14 @@ function onRunEvent({ history, violation, isProgram }: State, row: number, kind:
       endSentence(`${node} ${truncateNodeText(why)}`),
       step(`the harness detects the violation by ${node}`, row),
     );
-  if (kind !== 'exit') return;
-  const end = summarizeExit(why);
-  const summary = endSentence(`${node} exited unexpectedly${end === '' ? '' : ` (${end})`}`);
-  violation('died', summary, step(`${node} exits without being stopped by the harness`, row));
+  // In a cluster, a node is only an adapter. Its exit aborts the run, and says nothing about the servers.
+  if (kind === 'exit' && history.header.spec.members === undefined) onExit(node);
+
+  function onExit(who: string): void {
+    const end = summarizeExit(why);
+    const summary = endSentence(`${who} exited unexpectedly${end === '' ? '' : ` (${end})`}`);
+    violation('died', summary, step(`${who} exits without being stopped by the harness`, row));
+  }
 }
 
 function onMessage(state: State, row: number, node: string): void {

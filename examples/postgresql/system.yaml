@@ -1,16 +1,19 @@
 name: postgresql
 description: a bank in two tables of a scratch PostgreSQL server
 extends: bank
-node: {command: [node, adapter.mjs], transport: stdio}
+adapter: ./adapter.mjs
+config:
+  isolation: SERIALIZABLE # of transfers
+  thinkMs: 0 # a pause between a transfer's read and its writes
+  flags: "" # for the server, such as -c synchronous_commit=off
+members:
+  ports: [client]
+  requires: {initdb: "apt-get install postgresql, or conda install -c conda-forge postgresql"}
+  path: [/usr/lib/postgresql/*/bin]
+  nonRoot: true
+  files: {password: "{password}"}
+  install: initdb -D data -U bank -A scram-sha-256 --pwfile password --no-sync --no-locale -E UTF8
+  command: postgres -D data -h {host} -p {port.client} -k '' -c shared_buffers=16MB {config.flags}
+  stopSignal: SIGQUIT # lets the server remove its shared memory
 outside:
-  setup: sh server.sh setup
-  teardown: sh server.sh teardown
-  proxies: {db: "127.0.0.1:$BANK_PG_PORT"}
-  environment:
-    DATABASE_URL: postgres://bank:$BANK_PG_PASSWORD@$TOUCHSTONE_PROXY_DB/postgres?sslmode=disable
-    ISOLATION: SERIALIZABLE
-    THINK_MS: 0
-    SERVER_OPTIONS: ""
-  faults:
-    db-crash: {begin: sh server.sh crash, end: sh server.sh start}
-  parallel: true # every run has a server of its own
+  proxies: {db: $TOUCHSTONE_MEMBER_N1_CLIENT} # for lose-reply

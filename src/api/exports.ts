@@ -28,8 +28,10 @@ export {
 export { createReplyParser, noArgumentOperation } from '../clients/operation-builders.js';
 export type { SystemSpec } from '../history/header.js';
 export type { History } from '../history/history.js';
+export type { Cluster, Member } from '../node-api/members.js';
 export type { Body as MessageBody, Message } from '../node-api/message.js';
 export type { Handlers, NodeContext, NodeProgram } from '../node-api/program.js';
+export type { Adapter } from '../outside/cluster/adapter.js';
 export type { BenchmarkFigures } from '../report/benchmark/figures.js';
 export type { ConformanceSummary } from '../report/conformance/summary.js';
 export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../reshard/problem.js';

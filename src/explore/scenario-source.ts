@@ -1,9 +1,10 @@
 import { withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { type ClusterSpace, generateClusterScenario } from './generate/cluster-scenario.js';
 import { generateScenario, type ScenarioSpace } from './generate/generate.js';
 
 /** What a generator needs besides its pilot scenario. It is plain JSON, and names no program. */
-export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'>;
+export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'> | { cluster: ClusterSpace };
 
 /**
  * What gives an exploration the scenario of each seed. With `generator`, this scenario is only the pilot, which names the
@@ -12,5 +13,7 @@ export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'>;
 export type ScenarioSource = Scenario & { generator?: GeneratorInputs };
 
 export function scenarioOfSeed({ generator, ...scenario }: ScenarioSource, seed: number): Scenario {
-  return generator === undefined ? withSeed(scenario, seed) : generateScenario({ pilot: scenario, ...generator }, seed);
+  if (generator === undefined) return withSeed(scenario, seed);
+  if ('cluster' in generator) return generateClusterScenario(scenario, generator.cluster, seed);
+  return generateScenario({ pilot: scenario, ...generator }, seed);
 }

@@ -14,7 +14,7 @@ interface CrashOptions {
 export const crash: Fault<CrashOptions> = {
   name: 'crash',
   says:
-    'kills the given nodes or clients (n2, [n1, c1] or a role) and restarts them when the fault ends; a node keeps ' +
+    'kills the given nodes or clients (n2, [n1, c1], all or a role) and restarts them when the fault ends; a node keeps ' +
     'only its disk, and a client keeps nothing',
   schema: NODES_SCHEMA,
   lasting: true,
@@ -31,5 +31,6 @@ export const crash: Fault<CrashOptions> = {
     begin: [...nodes, ...clients].map((node): NodeAction => ({ do: 'kill', node })),
     end: [...nodes, ...clients].map((node): NodeAction => ({ do: 'start', node })),
   }),
+  onMembers: ({ nodes }) => (nodes.length === 0 ? undefined : { kind: 'crash', members: nodes }),
   breaks: ({ nodes }) => ({ crashes: nodes.length > 0 }),
 };

@@ -3,6 +3,12 @@
 /** The node that has recently exchanged the most messages with other nodes. In most protocols, that is the leader. */
 export const BUSIEST = 'busiest';
 
+/** The first node that is not the leader, while there is one. Only systems with the role `leader` have this target. */
+export const FOLLOWER = 'follower';
+
+/** Every node, in a list of nodes. */
+export const ALL_NODES = 'all';
+
 /** The participants of what fired a fault's `when`. The sender of a local event or a disk call is its node. */
 export interface TriggerParticipants {
   sender?: string;

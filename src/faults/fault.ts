@@ -58,6 +58,8 @@ export interface Fault<Options = unknown> {
   actions?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
   /** Returns what the fault does to a system outside the run. */
   outside?(options: Options): OutsideAction;
+  /** Returns what the fault does to the members of a cluster. It then spares their adapters, whatever `actions` says. */
+  onMembers?(options: Options, members: readonly string[]): MemberAction | undefined;
   /** Returns the hosts that cannot inject the fault. Omitted if every host can. */
   unsupported?(options: Options): UnsupportedHosts;
   /** Returns a random instance as a scenario entry, such as `{crash: 'n2'}`. `random` and `nemesis` require this. */
@@ -127,8 +129,14 @@ export interface OutsideAction {
   every?: number;
 }
 
+/** A fault of the members of a cluster. */
+export type MemberAction =
+  | { kind: 'crash' | 'pause' | 'power-loss'; members: readonly string[] }
+  | { kind: 'partition'; links: (readonly [from: string, to: string])[] };
+
 /** The names that a fault may refer to. */
 export interface FaultTargets {
+  /** In a cluster, these include the members that serve no clients. */
   nodes: readonly string[];
   clients: readonly string[];
   /** The system's roles, such as `leader`, and the other targets that are resolved when a fault begins. */
@@ -136,7 +144,7 @@ export interface FaultTargets {
   /** Names that earlier steps have given to nodes. They are replaced by those nodes before the fault begins. */
   aliases?: readonly string[];
   /** The names under `outside.faults` and `outside.proxies`. */
-  outside?: { faults: readonly string[]; proxies: readonly string[] } | undefined;
+  outside?: { faults: readonly string[]; proxies: readonly string[]; hasMembers?: boolean } | undefined;
   /** Whether a partition drops messages by default, as Maelstrom's do. */
   partitionsDrop?: boolean | undefined;
 }

@@ -25,7 +25,7 @@ export function createNemesisFault(registry: Readonly<Record<string, Fault>>): F
     says:
       'injects and heals one kind of fault in turn, as in {nemesis: partition, interval: 10s}. The first fault begins ' +
       'at once, and each later change follows after a random time of up to twice the interval. A partition drops ' +
-      'messages, and separates one node, less than a third, two halves, or overlapping majorities. A crash or pause ' +
+      'messages, and separates one node, less than a third, two halves, or overlapping majorities. A crash, pause or power loss ' +
       'hits one node, a minority, a majority or all nodes',
     schema: {
       title: 'kind of fault',
@@ -84,7 +84,7 @@ function sampleEntry(fault: Fault, targets: FaultTargets, random: Random): Recor
     .sort((a, b) => a.rank - b.rank)
     .map(({ node }) => node);
   if (fault.name === 'partition') return { partition: samplePartition(nodes, random), drop: true };
-  if (fault.name !== 'crash' && fault.name !== 'pause') return fault.sample!(targets, random);
+  if (!['crash', 'pause', 'power-loss'].includes(fault.name)) return fault.sample!(targets, random);
   const majority = Math.floor(nodes.length / 2) + 1;
   const counts = [1, Math.max(1, nodes.length - majority), majority, nodes.length];
   return { [fault.name]: nodes.slice(0, pick(counts, random('count'))) };

@@ -1,5 +1,5 @@
 import { integerIn } from '../node-api/random.js';
-import { parseAllBut } from './dynamic-targets.js';
+import { ALL_NODES, parseAllBut } from './dynamic-targets.js';
 import { FaultError, type FaultStartContext, type FaultTargets } from './fault.js';
 
 /** JSON Schema of one node or a list of nodes. */
@@ -7,7 +7,7 @@ export const NODES_SCHEMA = {
   oneOf: [{ type: 'string' }, { title: 'list of nodes', type: 'array', minItems: 1, items: { type: 'string' } }],
 };
 
-/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role, `all but` one of those, or member of `clients`. */
+/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role, `all`, `all but` a node or role, or member of `clients`. */
 export function parseNodeList(
   value: unknown,
   fault: string,
@@ -18,8 +18,8 @@ export function parseNodeList(
   for (const [index, name] of names.entries()) {
     const path = typeof value === 'string' ? [fault] : [fault, index];
     const spared = parseAllBut(name);
-    if (spared === undefined) checkNodeName(name, path, targets, clients);
-    else checkNodeName(spared, path, { ...targets, aliases: [] });
+    if (spared !== undefined) checkNodeName(spared, path, { ...targets, aliases: [] });
+    else if (name !== ALL_NODES) checkNodeName(name, path, targets, clients);
     if (names.indexOf(name) < index) throw new FaultError(`"${name}" is listed twice`, [fault, index]);
   }
   return names;
@@ -62,8 +62,9 @@ export function bindNodes<Options extends { nodes: string[] }>(
   for (const name of options.nodes) {
     const spared = parseAllBut(name);
     const node = context.resolveNode(spared ?? name);
-    if (node === undefined) return undefined;
-    nodes.push(...(spared === undefined ? [node] : context.candidatesOf(spared).filter((other) => other !== node)));
+    if (node === undefined && name !== ALL_NODES) return undefined;
+    if (node !== undefined && spared === undefined) nodes.push(node);
+    else nodes.push(...context.candidatesOf(spared ?? name).filter((other) => other !== node));
   }
   return { ...options, nodes: [...new Set(nodes)] };
 }

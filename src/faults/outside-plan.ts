@@ -1,4 +1,5 @@
-import type { FaultTargets, OutsideAction } from './fault.js';
+import type { ClusterDefinition } from '../node-api/members.js';
+import type { FaultTargets, MemberAction, OutsideAction } from './fault.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */
 export interface OutsidePlan {
@@ -11,8 +12,15 @@ export interface OutsidePlan {
   /** The time limit of each command, in ns. */
   timeout: number;
   parallel: boolean;
+  /** Set if the system has `members`, unless it is only the stand-in for a history's system. */
+  cluster?: ClusterPlan;
   /** Set if the plan was read from a history, which may come from anyone. Such a plan is never executed. */
   isRecorded?: true;
+}
+
+export interface ClusterPlan extends ClusterDefinition {
+  /** The names of the members that serve clients. */
+  nodes: string[];
 }
 
 export interface OutsideCommand {
@@ -25,13 +33,24 @@ export interface OutsideCommand {
 /** Applies faults to a system outside the run. Unlike other faults, these take time to begin and to end. */
 export interface OutsideFaults {
   /** Begins a fault, and calls `onBegun` once it is in effect. Returns the function that ends it. */
-  begin(action: OutsideAction, onBegun: () => void): EndOutsideFault;
+  begin(action: OutsideAction | MemberAction, onBegun: () => void): EndOutsideFault;
+  /** Reports what happens in the cluster from now on, if there is one. */
+  observe?(observer: ClusterObserver): void;
+}
+
+export interface ClusterObserver {
+  /** The run's clock, in ns. */
+  now(): number;
+  /** The leader has changed. `member` is undefined if none is known. */
+  onLeader(member: string | undefined): void;
+  /** A member has exited by itself. `why` has its status and its last output. */
+  onExit(member: string, why: string): void;
 }
 
 /** `onEnded` is called after `onBegun`. `hits` counts the connections that a proxy's fault affected. */
 export type EndOutsideFault = (onEnded: (hits?: number) => void) => void;
 
 /** Returns the names that faults may refer to. */
-export function outsideTargetsOf(plan: OutsidePlan | undefined): FaultTargets['outside'] {
-  return plan && { faults: Object.keys(plan.faults), proxies: Object.keys(plan.proxies) };
+export function outsideTargetsOf(plan: OutsidePlan | undefined, hasMembers: boolean): FaultTargets['outside'] {
+  return plan && { faults: Object.keys(plan.faults), proxies: Object.keys(plan.proxies), hasMembers };
 }

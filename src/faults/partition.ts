@@ -44,6 +44,12 @@ export const partition: Fault<PartitionOptions> = {
     if (!isLinkCut(form, from, to, clients === true)) return undefined;
     return drop ? { drop: true } : { hold: true };
   },
+  onMembers: ({ form }, members) => ({
+    kind: 'partition',
+    links: members.flatMap((from) =>
+      members.filter((to) => isLinkCut(form, from, to, false)).map((to) => [from, to] as const),
+    ),
+  }),
   breaks: ({ drop }) => ({ loss: drop }),
 };
 

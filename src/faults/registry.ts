@@ -10,6 +10,7 @@ import { createNemesisFault } from './nemesis.js';
 import { outsideCommand, proxyCut, proxyLoseReply, proxyStall } from './outside.js';
 import { partition } from './partition.js';
 import { pause } from './pause.js';
+import { powerLoss } from './power-loss.js';
 import { createRandomFault } from './random.js';
 import { reorder } from './reorder.js';
 import { skew } from './skew.js';
@@ -24,6 +25,7 @@ const BASIC_FAULTS = {
   loss,
   partition,
   pause,
+  'power-loss': powerLoss,
   reorder,
   skew,
   'bit-flip': bitFlip,

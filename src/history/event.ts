@@ -42,6 +42,7 @@ export const EVENT_KINDS = {
     'planned',
     'resharded',
     'exit',
+    'member-exit',
     'crash',
     'stall',
     'stop',

@@ -155,6 +155,11 @@ export interface SystemSpec {
   totals?: TotalsSpec;
   /** Roles such as `leader`, by name. A fault that targets a role applies to the node that holds it at that moment. */
   roles?: Record<string, RoleSpec>;
+  /**
+   * Set if each node is the adapter of a real server with the same name, on which the faults act. `count` is the default number
+   * of nodes, and `others` names the servers that have no clients.
+   */
+  members?: { count: number; others: string[] };
 }
 
 /** The read operations that guarantee how recent their result is. Recency is measured by account versions. */

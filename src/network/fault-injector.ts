@@ -6,6 +6,7 @@ import {
   type FaultStartContext,
   type FaultTargets,
   type GeneratedFault,
+  type MemberAction,
   type MessageInfo,
   type MessagePattern,
   matchesEvent,
@@ -46,7 +47,7 @@ export interface FaultInjector {
   addFault(plan: PlannedFault): void;
   /** Begins or ends a fault that is controlled by scenario steps. */
   step(what: 'begin' | 'end', number: number, aliases?: NodeAliases): void;
-  /** Calls `then` once no fault is beginning or ending. Only the commands of an outside system take time to do that. */
+  /** Calls `then` once no fault is beginning or ending. Only those of an outside system or a cluster take time. */
   whenSteady(then: () => void): void;
   /** Returns whether any fault is active, not counting those that only generate other faults. */
   isAnyActive(): boolean;
@@ -91,6 +92,7 @@ export function createFaultInjector(
   const randoms = new Map<string, KeyedRandom>();
   const nodes = new Set(ports.targets.nodes);
   const clients = new Set(ports.targets.clients);
+  const hasMembers = ports.targets.outside?.hasMembers === true;
   let generatedCount = 0;
   let startTime: number | undefined;
   let isHealed = false;
@@ -133,13 +135,14 @@ export function createFaultInjector(
     awaitingRole.delete(plan);
     active.set(plan, options);
     ports.record({ v: 'fault', k: 'begin', fault: plan.number, body: describe(plan, options) });
-    for (const action of actionsOf(plan, options).begin) {
+    for (const action of actionsOf(plan, options, 'begin')) {
       // The process takes a moment to exit, and the next step must not find it still holding a role.
       if (action.do === 'kill' && 'step' in plan.trigger) ports.roles.nodeStopped(action.node);
       ports.apply(action, immediately, plan.lasts === undefined);
     }
-    if (fault.outside === undefined) scheduleEnd(plan);
-    else beginOutside(plan, fault.outside(options));
+    const outside = fault.outside?.(options) ?? (hasMembers ? fault.onMembers?.(options, [...nodes]) : undefined);
+    if (outside === undefined) scheduleEnd(plan);
+    else beginOutside(plan, outside);
     if (fault.generator !== undefined) scheduleGenerated(plan, fault.generator, count, 1);
   }
 
@@ -153,7 +156,7 @@ export function createFaultInjector(
   }
 
   /** The duration counts from when the fault is in effect. */
-  function beginOutside(plan: KeyedFault, action: OutsideAction): void {
+  function beginOutside(plan: KeyedFault, action: OutsideAction | MemberAction): void {
     changing++;
     const finish = ports.outside!.begin(action, () => {
       scheduleEnd(plan);
@@ -208,10 +211,16 @@ export function createFaultInjector(
     const options = active.get(plan);
     active.delete(plan);
     if (plan.entry !== undefined) plans.splice(plans.indexOf(plan), 1);
-    if (outsideEnds.has(plan)) return endOutside(plan);
-    ports.record({ v: 'fault', k: 'end', fault: plan.number });
-    for (const action of actionsOf(plan, options).end) ports.apply(action, false, false);
+    if (outsideEnds.has(plan)) endOutside(plan);
+    else ports.record({ v: 'fault', k: 'end', fault: plan.number });
+    for (const action of actionsOf(plan, options, 'end')) ports.apply(action, false, false);
     ports.onFaultEnd();
+  }
+
+  /** In a cluster, the nodes are adapters, which keep running. */
+  function actionsOf(plan: KeyedFault, options: unknown, when: 'begin' | 'end'): NodeAction[] {
+    const actions = FAULTS[plan.fault]!.actions?.(options)[when] ?? [];
+    return hasMembers ? actions.filter((action) => !('node' in action && nodes.has(action.node))) : actions;
   }
 
   function randomFor(plan: KeyedFault, purpose: string, owner: string): KeyedRandom {
@@ -357,10 +366,6 @@ export function createFaultInjector(
 
 function withKey(plan: PlannedFault): KeyedFault {
   return { ...plan, key: String(plan.stream ?? plan.number) };
-}
-
-function actionsOf(plan: KeyedFault, options: unknown): { begin: NodeAction[]; end: NodeAction[] } {
-  return FAULTS[plan.fault]!.actions?.(options) ?? { begin: [], end: [] };
 }
 
 function isLasting(plan: KeyedFault): boolean {

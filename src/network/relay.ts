@@ -25,6 +25,8 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
   /** Both are set if the scenario has an outside system. */
   outside?: OutsideFaults | undefined;
   outsideTargets?: FaultTargets['outside'];
+  /** The members of a cluster that serve no clients. Faults treat them as nodes. */
+  otherMembers?: readonly string[] | undefined;
   /** Message types, such as heartbeats, that do not keep the system from settling. */
   background: readonly string[];
   traits?: SystemTraits;
@@ -80,13 +82,14 @@ export function createRelay(options: RelayOptions): Relay {
   const { seed, nodes, clients, now, schedule, record, traits = traitsOf(undefined) } = options;
   const { harness, services } = traits;
   const participants = [...nodes, ...clients, ...services, harness];
-  const roles = createRoleTracker(options.roles ?? {}, nodes);
+  const targetNodes = [...nodes, ...(options.otherMembers ?? [])];
+  const roles = createRoleTracker(options.roles ?? {}, targetNodes);
   const isNode = new Set(nodes);
   const injector = createFaultInjector(options.faults, seed, {
     now,
     schedule,
     record,
-    targets: { nodes, clients, outside: options.outsideTargets, partitionsDrop: traits.partitionsDrop },
+    targets: { nodes: targetNodes, clients, outside: options.outsideTargets, partitionsDrop: traits.partitionsDrop },
     outside: options.outside,
     roles,
     onFaultEnd: () => router.resume(),

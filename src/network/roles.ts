@@ -1,4 +1,4 @@
-import { BUSIEST } from '../faults/dynamic-targets.js';
+import { BUSIEST, FOLLOWER } from '../faults/dynamic-targets.js';
 import type { ScopedRole } from '../history/groups.js';
 
 /** Tracks which nodes hold each role, based on their local events. See SystemSpec. */
@@ -38,6 +38,14 @@ export function createRoleTracker(
     return nodes[counts.indexOf(Math.max(...counts))];
   }
 
+  function holder(role: string, among?: readonly string[]): string | undefined {
+    const holders = roles.find(({ name }) => name === role)?.holders;
+    if (holders !== undefined) return [...holders].findLast((node) => among?.includes(node) !== false);
+    if (role !== FOLLOWER) return role === BUSIEST ? findBusiest() : undefined;
+    const leader = holder('leader');
+    return leader && nodes.find((node) => node !== leader);
+  }
+
   return {
     beforeEvent(node, kind) {
       let gainedClusterRole = false;
@@ -55,11 +63,7 @@ export function createRoleTracker(
     nodeStopped(node) {
       for (const { holders } of roles) holders.delete(node);
     },
-    holder(role, among) {
-      const holders = roles.find(({ name }) => name === role)?.holders;
-      if (holders === undefined) return role === BUSIEST ? findBusiest() : undefined;
-      return [...holders].findLast((node) => among?.includes(node) !== false);
-    },
+    holder,
     candidatesOf: (role) => roles.find(({ name }) => name === role)?.among ?? nodes,
     onDelivery(from, to) {
       recent[next] = from;

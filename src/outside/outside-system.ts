@@ -2,28 +2,38 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
+import type { NodeExtras } from '../hosts/process/node-launcher.js';
 import { guardCleanup } from '../nats/process-groups.js';
 import { parseHostAndPort } from '../support/host-and-port.js';
+import { type ClusterOptions, createRunningCluster } from './cluster/cluster.js';
 import { createCommandQueue } from './command-queue.js';
 import { startTcpProxy, type TcpProxy } from './tcp-proxy.js';
 import { createOutsideVariables, type OutsideVariables } from './variables.js';
 
-/** A system that Touchstone does not run itself, but controls through the user's commands and through TCP proxies. */
+/** A system behind adapters: the members of a cluster, or whatever the user's commands and TCP proxies control. */
 export interface OutsideSystem {
-  /** Starts the proxies and runs `setup`. `close` must be called afterward, whatever happens. */
+  /** Starts the members and the proxies, and runs `setup`. `close` must be called afterward, whatever happens. */
   open(signal: AbortSignal | undefined): Promise<void>;
   /** Returns the variables for the nodes, and the passwords that their logs must not show. */
-  forNodes(): { environment: Record<string, string>; secrets: string[] };
+  forNodes(): NodeExtras;
   /** Returns the interface for faults. Its callbacks, and `onFailure`, are called through `dispatch`. */
   attach(dispatch: (callback: () => void) => void, onFailure: (problem: string) => void): OutsideFaults;
-  /** Ends the active faults, runs `teardown` and stops the proxies. */
+  /** Ends the active faults, runs `teardown`, and stops the proxies and the members. */
   close(): Promise<void>;
   /** Describes each command that has failed so far and, after `close`, each proxy that left the system unreachable. */
   readonly problems: readonly string[];
 }
 
-/** `folder` is the run's folder, and `config` the system's configuration. */
-export function createOutsideSystem(plan: OutsidePlan, folder: string, config: unknown): OutsideSystem {
+/** How the scenario's cluster must be set up. */
+export type ClusterNeeds = Omit<ClusterOptions, 'config' | 'logFolder' | 'onFailure'>;
+
+/** `folder` is the run's folder, and `config` the system's configuration. `needs` is required if the plan has a cluster. */
+export function createOutsideSystem(
+  plan: OutsidePlan,
+  folder: string,
+  config: Record<string, unknown>,
+  needs?: ClusterNeeds,
+): OutsideSystem {
   // These files may hold passwords, so they stay out of the run's folder, which is often published.
   const privateFolder = mkdtempSync(resolve(tmpdir(), 'touchstone-outside-'));
   const cleanup = guardCleanup(privateFolder);
@@ -43,15 +53,22 @@ export function createOutsideSystem(plan: OutsidePlan, folder: string, config: u
     commandVariables,
     folder,
     cleanupScript: cleanup.script,
-    onFailure(problem) {
-      if (!problems.includes(problem)) problems.push(problem);
-      notify(problem);
-    },
+    onFailure,
   });
+  const cluster =
+    plan.cluster && createRunningCluster(plan.cluster, { ...needs!, config, logFolder: folder, onFailure });
+
+  function onFailure(problem: string): void {
+    if (!problems.includes(problem)) problems.push(problem);
+    notify(problem);
+  }
 
   return {
     problems,
     async open(signal) {
+      await cluster?.open(signal).catch((error: Error) => onFailure(error.message));
+      if (problems.length > 0) return;
+      Object.assign(addresses, cluster?.addresses());
       writeFileSync(commandVariables.TOUCHSTONE_ENV, '');
       writeFileSync(commandVariables.TOUCHSTONE_CONFIG, JSON.stringify(config));
       for (const [name, target] of Object.entries(plan.proxies)) {
@@ -67,11 +84,28 @@ export function createOutsideSystem(plan: OutsidePlan, folder: string, config: u
       if (problems.length === 0)
         problems.push(...(signal?.aborted ? ['interrupted'] : findUnresolved(plan, variables)));
     },
-    forNodes: () => ({ environment: variables.values(), secrets: variables.secrets() }),
-    attach(dispatch, onFailure) {
-      notify = (problem) => dispatch(() => onFailure(problem));
+    forNodes() {
+      const { environment, secrets = [], prefix = [] } = cluster?.forAdapters() ?? {};
       return {
+        environment: { ...environment, ...variables.values() },
+        secrets: [...secrets, ...variables.secrets()],
+        prefix,
+      };
+    },
+    attach(dispatch, onProblem) {
+      notify = (problem) => dispatch(() => onProblem(problem));
+      return {
+        observe: ({ now, onLeader, onExit }) =>
+          cluster?.observe({
+            now,
+            onLeader: (member) => dispatch(() => onLeader(member)),
+            onExit: (member, why) => dispatch(() => onExit(member, why)),
+          }),
         begin(action, onBegun) {
+          if (!('name' in action)) {
+            const end = cluster!.begin(action, () => dispatch(onBegun));
+            return (onEnded) => end(() => dispatch(onEnded));
+          }
           if (action.kind === 'command') {
             void commands.beginFault(action.name).then(() => dispatch(onBegun));
             return (onEnded) => void commands.endFault(action.name).then(() => dispatch(onEnded));
@@ -89,6 +123,7 @@ export function createOutsideSystem(plan: OutsidePlan, folder: string, config: u
       for (const proxy of proxies.values()) proxy.endFaults();
       await commands.close();
       await Promise.all([...proxies.values()].map((proxy) => proxy.close()));
+      await cluster?.close();
       cleanup.release();
     },
   };

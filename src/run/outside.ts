@@ -1,5 +1,7 @@
+import { FOLLOWER } from '../faults/dynamic-targets.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
-import { createOutsideSystem, type OutsideSystem } from '../outside/outside-system.js';
+import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../outside/cluster/requirements.js';
+import { type ClusterNeeds, createOutsideSystem, type OutsideSystem } from '../outside/outside-system.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { maskPasswords } from '../support/redact.js';
 import { RunNotStartedError } from './not-started-error.js';
@@ -15,21 +17,22 @@ interface OutsideRunOptions {
  * makes the run broken. Throws RunNotStartedError if setup fails.
  */
 export async function withOutsideSystem<Outcome extends { broken?: string | undefined }>(
-  { outside: plan, config }: Scenario,
+  scenario: Scenario,
   { folder, signal, onProgress }: OutsideRunOptions,
   work: (outside?: OutsideSystem) => Promise<Outcome>,
 ): Promise<Outcome> {
+  const { outside: plan, config } = scenario;
   if (plan === undefined) return work();
-  const outside = createOutsideSystem(plan, folder, config);
+  const outside = createOutsideSystem(plan, folder, config, plan.cluster && findClusterNeeds(scenario, plan));
   const withProblems = (first: string | undefined) =>
     [...new Set([...(first === undefined ? [] : [first]), ...outside.problems])].join('\nAlso, ');
   const close = () => {
-    onProgress?.('running teardown');
+    onProgress?.(plan.cluster === undefined ? 'running teardown' : 'stopping the members');
     return outside.close();
   };
   let outcome: Outcome;
   try {
-    onProgress?.('running setup');
+    onProgress?.(plan.cluster === undefined ? 'running setup' : 'starting the members');
     await outside.open(signal);
     if (outside.problems.length > 0) throw new RunNotStartedError(outside.problems[0]);
     outcome = await work(outside);
@@ -40,6 +43,21 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
   }
   await close();
   return outside.problems.length === 0 ? outcome : { ...outcome, broken: withProblems(outcome.broken) };
+}
+
+/** The adapter gives up before the client does, because only the adapter knows whether the request was sent. */
+const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
+
+function findClusterNeeds({ faults, live, limits }: Scenario, plan: OutsidePlan): ClusterNeeds {
+  const targets = faults.map(({ options }) => JSON.stringify(options));
+  return {
+    hasNamespaces: whyNoNamespaces(plan) === undefined,
+    // The faults of a live run are not known yet.
+    hasLossyDisks:
+      live === undefined ? faults.some((one) => injectsFault(one, 'power-loss')) : whyNoLossyDisk(plan) === undefined,
+    needsLeader: targets.some((text) => new RegExp(`[" ](leader|${FOLLOWER})"`).test(text)),
+    requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
+  };
 }
 
 const HIDDEN = '***';

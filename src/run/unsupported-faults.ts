@@ -1,5 +1,6 @@
 import type { UnsupportedHosts } from '../faults/fault.js';
 import { FAULTS } from '../faults/registry.js';
+import { findUnsupportedMemberFault } from '../outside/cluster/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */
@@ -9,6 +10,8 @@ export function findUnsupportedFault(
 ): string | undefined {
   if (outside?.isRecorded)
     return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
+  if (outside?.cluster !== undefined && host === 'sim')
+    return 'the members of a cluster are real servers, which cannot be simulated. Run the scenario without --sim.';
   if (outside !== undefined && host === 'sim')
     return 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.';
   if (stalls.length > 0 && host === 'nats') return `only the simulator can stall goroutines. ${REMEDY.nats}.`;
@@ -19,9 +22,9 @@ export function findUnsupportedFault(
         ? 'only a simulated disk can trigger a fault'
         : FAULTS[fault]!.unsupported?.(options)[host];
     if (why === undefined) continue;
-    return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${REMEDY[host]}.`;
+    return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
   }
-  return undefined;
+  return outside?.cluster && findUnsupportedMemberFault(outside, faults);
 }
 
 /** Like findUnsupportedFault, for the host and the broker that the user chose. */

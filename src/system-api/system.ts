@@ -1,6 +1,7 @@
 import type { CustomChecker } from '../../checkers/core/custom-checker.js';
 import type { ClientOperation } from '../clients/operation.js';
 import type { Group, Header, SystemSpec } from '../history/header.js';
+import type { ClusterDefinition } from '../node-api/members.js';
 import type { NodeProgram } from '../node-api/program.js';
 import { UserError } from '../support/user-error.js';
 import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings } from './assignment.js';
@@ -36,6 +37,8 @@ export interface System<Config = Record<string, unknown>> {
   file?: string;
   /** The commands and proxies that every scenario of the system gets. By default, the commands run in the folder of `file`. */
   outside?: OutsideSection & { folder?: string };
+  /** The real servers that Touchstone starts for each run. `spec.members` must describe them. */
+  cluster?: ClusterDefinition;
   /** The folder with the scenarios that `conform` runs. The default is `scenarios`, beside `file`. */
   scenarios?: string;
   /** The built-in system whose reference scenarios `conform` runs too. */

@@ -49,7 +49,7 @@ describe('PostgreSQL', () => {
 
   testWithPostgres('passes with a crash', async () => {
     await expectPass(example('postgresql/scenarios/crash.yaml'));
-    expect(readRunFile('postgresql.log')).toContain('automatic recovery in progress');
+    expect(readRunFile('n1.member.log')).toContain('automatic recovery in progress');
   });
 
   testWithPostgres('passes with lost COMMIT replies', async () => {
@@ -62,17 +62,17 @@ describe('PostgreSQL', () => {
 
   testWithPostgres('passes the same interleaving at SERIALIZABLE', async () => {
     const text = readFileSync(example('postgresql/bugs/read-committed.yaml'), 'utf8')
-      .replace('ISOLATION: READ COMMITTED', 'ISOLATION: SERIALIZABLE')
+      .replace('isolation: READ COMMITTED', 'isolation: SERIALIZABLE')
       .replace('../system.yaml', JSON.stringify(example('postgresql/system.yaml')));
     writeFileSync(join(out, 'control.yaml'), text);
     await expectPass(join(out, 'control.yaml'));
-    expect(readRunFile('postgresql.log')).toContain('could not serialize access');
+    expect(readRunFile('n1.member.log')).toContain('could not serialize access');
   });
 
   testWithPostgres('loses an acknowledged transfer in a crash with synchronous_commit=off', () =>
     expectFailure(
       example('postgresql/bugs/asynchronous-commit.yaml'),
-      /acknowledged transfer c1-1 .* was lost.*db-crash/,
+      /acknowledged transfer c1-1 .* was lost.*crash/,
     ),
   );
 });

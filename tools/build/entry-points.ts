@@ -10,6 +10,7 @@ export const BUNDLE_ENTRIES = [
   'src/explore/shrink/confirm-worker.ts',
   'src/explore/worker.ts',
   'src/run/child.ts',
+  'src/outside/cluster/adapter-main.ts',
   'src/hosts/sim/lockstep/monitor-worker.ts',
   'src/nats/embedded-broker/worker.ts',
   'src/run/live/check-worker.ts',

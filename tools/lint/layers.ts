@@ -35,7 +35,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/nats': [...BASE, 'src/network'],
   'src/hosts': HOSTS,
   'src/scenario': [...CATALOG, 'src/faults', 'specs'],
-  'src/outside': [...HOSTS, 'src/faults'],
+  'src/outside': [...HOSTS, 'src/faults', 'checkers'],
   'src/run': RUNS,
   'src/explore': RUNS,
   'src/selftest': RUNS,

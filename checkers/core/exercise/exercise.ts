@@ -6,6 +6,7 @@ import { clientOperationsOf, ENDED_FAIL } from '../../analysis/operations.js';
 import { isBetweenGroups } from '../../analysis/transfer-groups.js';
 import { type FaultExercise, faultImpactOf } from './faults.js';
 import { type FinalReadCoverage, measureFinalReads } from './final-state.js';
+import { countLeaderChanges } from './leaders.js';
 import { findUnseenWrites, type UnseenWrites } from './unseen-writes.js';
 import { isUpdate, observableEffectsOf } from './updates.js';
 
@@ -20,6 +21,8 @@ export interface RunExercise {
   /** The updates that overlapped another update. Absent for an imported log, and with fewer than two updates. */
   overlappingUpdates?: number;
   faults: FaultExercise[];
+  /** Only for a cluster whose adapter has named a leader. */
+  leaderChanges?: number;
   /** What was answered after the last fault or restart that touched the system. Absent if none did. */
   afterFaults?: AnsweredCounts;
   /** What was answered after the wait of `limits.recovery`. Absent if the run had no such wait. */
@@ -59,6 +62,7 @@ export function measureExercise(history: History, planned?: number): RunExercise
   const { faults, lastEnd } = faultImpactOf(history);
   const recovery = findRecoveryStart(history);
   const finalReads = measureFinalReads(history, Math.max(lastEnd, recovery));
+  const leaderChanges = countLeaderChanges(history);
   const kinds = countKinds(history);
   const unseenWrites = findUnseenWrites(
     history,
@@ -70,6 +74,7 @@ export function measureExercise(history: History, planned?: number): RunExercise
     overlapping: countOverlapping(history, byClients),
     ...(updates.length > 1 && { overlappingUpdates: countOverlapping(history, updates) }),
     faults,
+    ...(leaderChanges !== undefined && { leaderChanges }),
     ...(lastEnd >= 0 && { afterFaults: countAnsweredAfter(history, lastEnd) }),
     ...(recovery >= 0 && { afterRecovery: countAnsweredAfter(history, recovery) }),
     ...(unseenWrites && { unseenWrites }),

@@ -30,6 +30,7 @@ export const FAULT_TARGETS: Readonly<Record<string, FaultTarget>> = {
   reorder: 'message',
   crash: 'process',
   pause: 'process',
+  'power-loss': 'process',
   skew: 'process',
   broker: 'process',
   'torn-write': 'disk',
@@ -40,6 +41,9 @@ export const FAULT_TARGETS: Readonly<Record<string, FaultTarget>> = {
   stall: 'connection',
   'lose-reply': 'connection',
 };
+
+/** The faults that act on the servers of a cluster, whose messages a history does not have. */
+const MEMBER_FAULTS = ['partition', 'crash', 'pause', 'power-loss'];
 
 /** The disk event by which each disk fault shows. */
 const DISK_EVENTS: Readonly<Record<string, string>> = {
@@ -78,6 +82,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
   return (instance) => {
     const { kind, options, begin, end, hasMissed } = instance;
     if (begin === end) return true;
+    if (history.header.spec.members !== undefined && MEMBER_FAULTS.includes(kind)) return true;
     switch (FAULT_TARGETS[kind]) {
       case 'message':
         return hasAffectedMessage(instance);

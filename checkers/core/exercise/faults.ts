@@ -50,7 +50,7 @@ export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
  */
 export const faultImpactOf = oncePerHistory((history: History) => {
   const planned = scenarioFaultsOf(history);
-  const instances = findInstances(history, planned);
+  const instances = faultInstancesOf(history);
   const hasTouched = createTouchTest(history);
   const generators = instances.filter(({ kind }) => GENERATORS.includes(kind));
   const byFault = new Map<string, FaultExercise>();
@@ -79,7 +79,9 @@ export const faultImpactOf = oncePerHistory((history: History) => {
   }
 });
 
-function findInstances(history: History, planned: readonly ScenarioFault[]): FaultInstance[] {
+/** Returns every activation of a fault, in order. */
+export function faultInstancesOf(history: History): FaultInstance[] {
+  const planned = scenarioFaultsOf(history);
   const rows = ['begin', 'strike', 'missed', 'end'].flatMap((k) => [...rowsOfKind(history, 'fault', k)]);
   const instances: FaultInstance[] = [];
   const active = new Map<number, FaultInstance>();

@@ -21,6 +21,7 @@ import {
 } from './exercise.js';
 import { warnAboutFaults } from './fault-gaps.js';
 import { faultImpactOf } from './faults.js';
+import { warnAboutUnreplacedLeaders } from './leaders.js';
 import type { UnseenWrites } from './unseen-writes.js';
 import { READ_KINDS } from './updates.js';
 
@@ -51,7 +52,11 @@ export function findExerciseGaps(history: History, exercise: RunExercise): Exerc
     ...(unanswered.length > 0 ? [] : findMissingEffects(history, exercise)),
     ...findBlindReads(history, exercise),
     ...findNoConcurrency(history, exercise),
-    ...warnAboutFaults(history).map((warning) => ({ about: 'faults' as const, isDecisive: false, ...warning })),
+    ...[...warnAboutFaults(history), ...warnAboutUnreplacedLeaders(history)].map((warning) => ({
+      about: 'faults' as const,
+      isDecisive: false,
+      ...warning,
+    })),
     ...(unanswered.length > 0 ? [] : findNoRecovery(history, exercise)),
     ...findUnobservedWait(exercise),
     ...findUnreadState(history, exercise),

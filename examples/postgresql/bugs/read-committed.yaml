@@ -1,10 +1,10 @@
 # Both transactions read a1 before either writes it, so the second write overwrites the first.
 scenario: read-then-write at READ COMMITTED
 system: ../system.yaml
-nodes: {count: 1}
-config: {balances: {a1: 20, a2: 20, a3: 20}}
-outside:
-  environment: {ISOLATION: READ COMMITTED, THINK_MS: 500}
+config:
+  balances: {a1: 20, a2: 20, a3: 20}
+  isolation: READ COMMITTED
+  thinkMs: 500
 steps:
   # Opens two connections, so that neither transfer has to wait for one.
   - together:

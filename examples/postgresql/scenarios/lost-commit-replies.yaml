@@ -1,6 +1,5 @@
 scenario: replies to COMMIT are lost
 system: ../system.yaml
-nodes: {count: 2}
 workload: {operations: 200}
 faults:
   - {at: 0ms, lose-reply: db, after: COMMIT, every: 10}

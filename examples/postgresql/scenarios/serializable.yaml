@@ -1,4 +1,3 @@
 scenario: concurrent transfers at SERIALIZABLE
 system: ../system.yaml
-nodes: {count: 2}
 workload: {operations: 200}

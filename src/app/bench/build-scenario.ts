@@ -35,7 +35,7 @@ export function buildBenchScenario(nameOrPath: string, flags: BenchFlags): Scena
     ...(takesInitialBalance(system, flags) && { initialBalance: INITIAL_BALANCE }),
     ...(isClustered && hasConfigKey(system, 'items') && { items: CLUSTERED_ITEMS }),
   };
-  const defaultCount = system.groups === undefined ? NODE_COUNTS.unsharded : NODE_COUNTS.sharded;
+  const defaultCount = system.spec.members?.count ?? NODE_COUNTS[system.groups === undefined ? 'unsharded' : 'sharded'];
   const base = {
     scenario: `${systemName} benchmark (${presetNameOf(flags)})`,
     system: systemReference(system),

@@ -87,7 +87,7 @@ export function formatExploreWarnings(exploration: Exploration): string[] {
 }
 
 function formatOmittedFaults({ definition, generator }: ExploreReport['scenario']): string[] {
-  const omitted = generator === undefined ? [] : listOmittedFaults(definition, generator);
+  const omitted = generator === undefined || 'cluster' in generator ? [] : listOmittedFaults(definition, generator);
   if (omitted.length === 0) return [];
   return [`${omitted.join(', ')}: not among the faults that the system tolerates (see "tolerates" in a system file)`];
 }

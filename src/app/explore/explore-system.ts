@@ -13,6 +13,7 @@ import type { HostChoice } from '../run/host-choice.js';
 import { saveScenarioDocument } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
+import { exploreCluster } from './explore-cluster.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
 
 /**
@@ -26,6 +27,7 @@ export async function exploreSystem(
   hooks: ExploreHooks = {},
 ): Promise<ExploredScenario> {
   const system = resolveSystemArgument(nameOrPath);
+  if (system.cluster !== undefined) return exploreCluster(system, nameOrPath, given, context, hooks);
   ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
   const unplanned = withMutant({ ...createPilotScenario(system, setups[0]!), file: nameOrPath }, given.mutant);

@@ -19,6 +19,8 @@ export function readNodeLogs(path: string | undefined, { header, processes }: Hi
   return processes.flatMap(({ participant, life: incarnation }, index) =>
     endings
       .map((ending) => `${participant}.${incarnation}.${ending}`)
+      // A member's adapter has one life, however often the server restarts.
+      .concat(header.spec.members === undefined ? [] : `${participant}.member.log`)
       .filter((file) => file === basename(file) && isLogFile(join(dirname(path), file)))
       .map((file) => ({ file, process: index, read: () => read(join(dirname(path), file)) })),
   );

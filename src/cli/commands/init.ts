@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { Option } from 'commander';
 import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
@@ -8,6 +9,7 @@ import type { Transport } from '../../node-api/transport.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining, PACKAGE_ROOT, VERSION } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
+import { createDatabaseStarter, DATABASES } from '../database-starter.js';
 
 /** The starter files and commands for one language. */
 interface Language {
@@ -62,6 +64,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
 interface Options {
   system: string;
   language: string;
+  database?: string;
 }
 
 /** The starter of this system talks over stdio, so it needs neither a link nor a library. Its scenario names the node. */
@@ -83,18 +86,37 @@ function starterCommands({ system, language }: Options): {
   };
 }
 
+function listNodeSteps(invocation: string, options: Options): string[] {
+  const { prepare, nodeFlags, scenarioFlags } = starterCommands(options);
+  return [
+    ...prepare,
+    `${invocation} run scenario.yaml${scenarioFlags}`,
+    `${invocation} explore scenario.yaml${scenarioFlags} --shrink`,
+    `${invocation} conform ${options.system}${nodeFlags} --sim`,
+  ];
+}
+
 /** `touchstone init`. */
 export const addInitCommand: AddCommand = (program, console, finish) => {
   program
     .command('init')
-    .description('create a starter scenario, node and GitHub workflow, without overwriting any file')
+    .description(
+      'create a starter scenario, node and GitHub workflow, or a test of a database, without overwriting any file',
+    )
     .argument('[folder]', 'the directory to write to', '.')
     .option('--system <name>', 'the system that the node implements (see touchstone list systems)', 'mutex-ledger')
     .option('--language <name>', `the language of the node: ${Object.keys(LANGUAGES).join(', ')}`, 'python')
+    .addOption(
+      new Option('--database <name>', `write a test of a real server instead: ${DATABASES.join(', ')}`).conflicts([
+        'system',
+        'language',
+      ]),
+    )
     .addHelpText('after', HELP)
     .action((folder: string, options: Options) => {
-      const texts = generateFiles(folder, options);
-      rejectOtherSystem(folder, options.system);
+      const starter = options.database === undefined ? undefined : createDatabaseStarter(options.database, folder);
+      const texts = starter?.files ?? generateFiles(folder, options);
+      if (starter === undefined) rejectOtherSystem(folder, options.system);
       createOutputDirectory(folder);
       for (const [file, text] of Object.entries(texts)) {
         const path = join(folder, file);
@@ -106,15 +128,15 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
         console.out(`${exists ? 'exists ' : 'created'}  ${escapeTerminal(path)}\n`);
       }
       const invocation = [...console.program].map(quoteShellWord).join(' ');
-      const { prepare, nodeFlags, scenarioFlags } = starterCommands(options);
       const steps = [
         ...(folder === '.' ? [] : [`cd ${quoteShellWord(folder)}`]),
-        ...prepare,
-        `${invocation} run scenario.yaml${scenarioFlags}`,
-        `${invocation} explore scenario.yaml${scenarioFlags} --shrink`,
-        `${invocation} conform ${options.system}${nodeFlags} --sim`,
+        ...(starter?.listSteps(invocation) ?? listNodeSteps(invocation, options)),
       ];
       console.out(`\nNext steps:\n${steps.map((step) => `  ${step}\n`).join('')}`);
+      if (starter !== undefined) {
+        console.out(starter.notes.map((note) => `\n${escapeTerminal(note)}\n`).join(''));
+        return finish(0);
+      }
       if (options.system === OWN_BANK)
         console.out(
           `\nThen replace the node with your own bank. The guide is ${join(PACKAGE_ROOT, 'docs', 'own-bank.md')}\n`,
@@ -151,6 +173,7 @@ Examples:
   touchstone init my-bank --system bank
   touchstone init my-node --language go
   touchstone init --system snapshot-bank --language javascript
+  touchstone init --database etcd etcd-test
 `;
 
 /** Returns the contents of the starter files, keyed by relative path. */

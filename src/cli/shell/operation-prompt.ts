@@ -35,7 +35,13 @@ export function createOperationPrompt(system: System): Prompt {
   };
   return {
     commands: [...commands, doCommand],
-    defaultCluster: { nodes: [0, 1, 2].map((i) => `n${traitsOf(system.spec).firstNodeNumber + i}`), config: {} },
+    defaultCluster: {
+      nodes: Array.from(
+        { length: system.spec.members?.count ?? 3 },
+        (_, i) => `n${traitsOf(system.spec).firstNodeNumber + i}`,
+      ),
+      config: {},
+    },
     open: (cluster) => ({
       parse(line) {
         const typed = splitValues(line);

@@ -37,9 +37,10 @@ export function findJobDifference(a: JobDescription, b: JobDescription, sides: S
     findNodeDifference(a.programs, b.programs, sides) ??
     findProgramDifference('client', a.client, b.client, sides);
   if (code !== undefined) return code;
-  if (!isDeepStrictEqual(a.generator?.setups, b.generator?.setups))
+  const [setupsA, setupsB] = [a, b].map(({ generator }) => generator && { ...generator, profile: undefined });
+  if (!isDeepStrictEqual(setupsA, setupsB))
     return `${first} and ${second} do not generate scenarios for the same clusters`;
-  if (!isDeepStrictEqual(a.generator?.profile, b.generator?.profile))
+  if (!isDeepStrictEqual(a.generator, b.generator))
     return `the nodes behaved differently in the pilot runs of ${first} and ${second}`;
   if (a.scenario.digest !== b.scenario.digest)
     return `the scenario of ${first} (${a.scenario.file}) differs from that of ${second} (${b.scenario.file})`;

@@ -37,6 +37,8 @@ export interface LocalLauncherOptions {
 export interface NodeExtras {
   environment: Record<string, string>;
   secrets: readonly string[];
+  /** The words before a stdio node's command, which run it in the network of a cluster. */
+  prefix?: readonly string[];
 }
 
 export function createLocalLauncher(options: LocalLauncherOptions): NodeLauncher {

@@ -44,7 +44,7 @@ export function launchStdioNode(plan: StdioLaunchPlan, listener: HostListener): 
     TOUCHSTONE_NODE: node,
   };
   const options = {
-    command,
+    command: [...(extras?.prefix ?? []), ...command],
     environment,
     folder,
     name: `${node}.${incarnation}`,

@@ -1,5 +1,7 @@
+import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
 import type { ClientProcess } from '../../clients/client-process.js';
 import type { NodeAction } from '../../faults/fault.js';
+import type { ClusterObserver } from '../../faults/outside-plan.js';
 import { HARNESS, harnessOf } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
 import { traitsOf } from '../../history/traits.js';
@@ -20,6 +22,7 @@ import type { NodeSetup } from '../node-setup.js';
 import type { PublishQuota } from '../publish-quota.js';
 import type { Supervisor } from '../supervisor.js';
 import type { RunClients } from './clients.js';
+import { isPhaseBefore } from './phase.js';
 import type { RunContext } from './run-context.js';
 
 /** Routes the host's notifications and the relay's deliveries and fault actions to the components that handle them. */
@@ -71,7 +74,10 @@ export function createHostListener(
     exited(id, incarnation, status) {
       const { run, components } = current();
       const isUnexpected = components.supervisor.exited(id, incarnation, status);
-      if (isUnexpected && components.nodes.has(id) && isMonitored(run)) components.detector?.died(id);
+      if (!isUnexpected || !components.nodes.has(id)) return;
+      if (run.header.spec.members === undefined) return isMonitored(run) ? components.detector?.died(id) : undefined;
+      const why = [status.signal ?? `code ${status.code}`, status.stderrTail ?? []].flat().join(': ');
+      run.abort(`the adapter of ${id} exited (${summarizeExit(why)})`);
     },
     misbehaved,
     disk(node, incarnation, k, fields) {
@@ -81,6 +87,26 @@ export function createHostListener(
       current().run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
     },
     diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
+  };
+}
+
+/** Records what happens in a cluster. A change of leader becomes local events of the nodes, so that faults can use it. */
+export function createClusterObserver(run: RunContext, { relay, supervisor }: RunComponents): ClusterObserver {
+  let leader: string | undefined;
+
+  function report(node: string | undefined, kind: string): void {
+    if (node !== undefined && supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
+      relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
+  }
+
+  return {
+    now: run.host.now,
+    onLeader(member) {
+      report(leader, 'resign');
+      leader = member;
+      report(leader, 'lead');
+    },
+    onExit: (member, why) => void run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) }),
   };
 }
 

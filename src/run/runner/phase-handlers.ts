@@ -9,7 +9,7 @@ import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { createRoundReader } from './agreed-reads.js';
 import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
-import type { RunComponents } from './dispatch.js';
+import { createClusterObserver, type RunComponents } from './dispatch.js';
 import {
   type Confirmation,
   type DumpedState,
@@ -61,6 +61,7 @@ const starting: PhaseHandler = {
 /** Injects the faults while the driver issues operations. */
 const working: PhaseHandler = {
   enter(active) {
+    active.run.outside?.observe?.(createClusterObserver(active.run, active.components));
     if (skipIfUnsupported(active)) return;
     active.components.relay.startFaults();
     active.driver.start(createDriverContext(active), () => {

@@ -1,4 +1,4 @@
-import { BUSIEST } from '../../faults/dynamic-targets.js';
+import { BUSIEST, FOLLOWER } from '../../faults/dynamic-targets.js';
 import { type EventPattern, type Fault, FaultError, type PlannedFault } from '../../faults/fault.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
@@ -99,7 +99,9 @@ function resolveFault(
 /** Only a fault with `when` has a sender, and only a message has a receiver. */
 function withDynamicTargets(names: KnownNames, { when }: RawMap): KnownNames {
   const participants = when === undefined ? [] : isMessageTrigger(when) ? ['sender', 'receiver'] : ['sender'];
-  return { ...names, roles: [...new Set([...(names.roles ?? []), BUSIEST, ...participants])] };
+  const { roles = [] } = names;
+  const follower = roles.includes('leader') ? [FOLLOWER] : [];
+  return { ...names, roles: [...new Set([...roles, ...follower, BUSIEST, ...participants])] };
 }
 
 function isMessageTrigger(when: unknown): boolean {

@@ -1,3 +1,4 @@
+import type { SystemSpec } from '../../history/header.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import type { Transport } from '../../node-api/transport.js';
 import type { System } from '../../system-api/system.js';
@@ -10,10 +11,17 @@ type RawNodes = { count?: number; run?: RawRun } & Record<string, { run: RawRun 
 type RawRun = 'reference' | { mutant: string } | { command: string[]; transport?: Transport };
 
 /** Returns the node IDs. If the count is invalid, returns every possible ID to avoid follow-up errors. */
-export function resolveNodeIds(document: ScenarioDocument, traits: SystemTraits): string[] {
+export function resolveNodeIds(
+  document: ScenarioDocument,
+  traits: SystemTraits,
+  members: SystemSpec['members'],
+): string[] {
   const named = resolveNamedNodes(document, traits);
   if (named !== undefined) return named;
-  const { count = 3 } = (document.value.nodes ?? {}) as { count?: number };
+  const { count = members?.count ?? 3 } = (document.value.nodes ?? {}) as { count?: number };
+  // Copies of a single server would not share their data, and would be accused of losing it.
+  if (members?.count === 1 && count !== 1 && document.isValid(['nodes']))
+    document.report({ path: ['nodes', 'count'], message: 'this system is a single server', expected: '1' });
   const first = traits.firstNodeNumber;
   return Array.from({ length: document.isValid(['nodes']) ? count : MAX_SCENARIO_NODES }, (_, i) => `n${first + i}`);
 }

@@ -8,15 +8,21 @@ import { resolvePositiveDuration } from './durations.js';
 
 const DEFAULT_TIMEOUT = 60e9;
 
-/** Merges the scenario's `outside` into the system's, entry by entry. Returns undefined if neither has one. */
+/** Merges the scenario's `outside` into the system's, entry by entry. Returns undefined if neither has one, and the system has no members. */
 export function resolveOutside(
   document: ScenarioDocument,
-  system: Pick<System, 'outside' | 'file'> | undefined,
+  system: Pick<System, 'outside' | 'file' | 'cluster' | 'spec'> | undefined,
+  nodes: string[],
 ): OutsidePlan | undefined {
   const own = document.isValid(['outside']) ? (document.value.outside as OutsideSection | undefined) : undefined;
-  if (own === undefined && system?.outside === undefined) return undefined;
+  if (own === undefined && system?.outside === undefined && system?.spec.members === undefined) return undefined;
   if (own !== undefined) checkSection(document, own);
   const plan: OutsidePlan = { environment: {}, proxies: {}, faults: {}, timeout: DEFAULT_TIMEOUT, parallel: false };
+  if (system?.cluster !== undefined) {
+    plan.cluster = { ...system.cluster, nodes };
+    // Each run has its own cluster, but may share what a setup command creates.
+    plan.parallel = (own?.setup ?? system.outside?.setup) === undefined;
+  }
   if (system?.outside !== undefined)
     addSection(plan, system.outside, system.outside.folder ?? dirname(system.file ?? document.file));
   if (own !== undefined) addSection(plan, own, dirname(document.file));

@@ -1,6 +1,7 @@
 import { accountsByCluster } from '../../clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../clients/migration.js';
 import { outsideTargetsOf } from '../../faults/outside-plan.js';
+import { powerLoss } from '../../faults/power-loss.js';
 import { ADMIN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../history/event.js';
 import { holdersOf, rolesOf } from '../../history/groups.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
@@ -31,7 +32,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ? registries.systems[String(value.system)]
     : undefined;
   const traits = traitsOf(system?.spec);
-  const nodes = resolveNodeIds(document, traits);
+  const members = system?.spec.members;
+  const nodes = resolveNodeIds(document, traits, members);
   const hasAdmin = hasResharding(document);
   const clients = [...resolveClientIds(document, nodes), ...(hasAdmin ? [ADMIN_CLIENT] : [])];
   const config = resolveConfig(document, system, nodes);
@@ -42,9 +44,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const clusters = () => accounts && accountsByCluster(accounts, holders);
   const workload = document.isValid(['workload']) ? resolveWorkload(document, system, nodes, clusters) : undefined;
   const roles = system === undefined ? {} : rolesOf({ spec: system.spec, ...(groups && { groups }) });
-  const outside = resolveOutside(document, system);
+  const outside = resolveOutside(document, system, nodes);
   const names = {
-    nodes,
+    nodes: [...nodes, ...(members?.others ?? [])],
     clients,
     roles: Object.keys(roles),
     areRolesUnknown: system?.groups !== undefined && groups === undefined,
@@ -56,7 +58,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowsUndeclaredNames: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
-    outside: outsideTargetsOf(outside),
+    outside: outsideTargetsOf(outside, members !== undefined),
   };
   const features = findRequiredFeatures(document, system);
   const steps = resolveSteps(document, {
@@ -64,14 +66,17 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     roles,
     reserved: [
       HARNESS,
-      nodes,
+      names.nodes,
       clients,
       names.roles,
       names.messages,
       names.events,
-      // The faults of an outside system reserve their names only in scenarios that have one.
-      Object.values(registries.faults).flatMap((fault) => (fault.outside && !outside ? [] : fault.name)),
-      Object.values(names.outside ?? {}).flat(),
+      // The faults of an outside system or a cluster reserve their names only in scenarios that have one.
+      Object.values(registries.faults).flatMap((fault) =>
+        (fault.outside && !outside) || (fault === powerLoss && !members) ? [] : fault.name,
+      ),
+      names.outside?.faults ?? [],
+      names.outside?.proxies ?? [],
     ].flat(),
     system,
     nodes,
@@ -117,7 +122,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     expect: resolveExpectation(document, checks),
     ...(targets && { targets }),
     limits: document.isValid(['limits'])
-      ? resolveLimits(document, config && system?.maxIdleMs?.(config))
+      ? resolveLimits(document, config && system?.maxIdleMs?.(config), members !== undefined)
       : DEFAULT_LIMITS,
     source: value.scenario === undefined ? { scenario: name, ...value } : value,
   };
@@ -125,6 +130,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
 
 const MAX_TITLE_LENGTH = 200;
 const DEFAULT_INBOX = 2e6;
+/** The clients of an isolated member must get to send several requests during one partition. */
+const MEMBER_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
 
 function resolveConfig(
@@ -197,11 +204,12 @@ function resolveNetwork(document: ScenarioDocument, traits: SystemTraits): Scena
 }
 
 /** The default `quiet` must cover the longest time that the system's nodes can stay idle while work is pending. */
-function resolveLimits(document: ScenarioDocument, maxIdleMs = 0): ScenarioLimits {
+function resolveLimits(document: ScenarioDocument, maxIdleMs = 0, hasMembers = false): ScenarioLimits {
   const raw = (document.value.limits ?? {}) as Record<string, unknown>;
   const maxIdle = maxIdleMs * 1e6;
   const defaults = {
     ...DEFAULT_LIMITS,
+    ...(hasMembers && { timeout: MEMBER_TIMEOUT }),
     quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
     settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle),
   };

@@ -5,6 +5,7 @@ import type { SystemSpec } from '../../history/header.js';
 import { defineSystem } from '../../system-api/define-system.js';
 import type { System } from '../../system-api/system.js';
 import { compileChecks } from './checks.js';
+import { compileCluster } from './cluster.js';
 import { compileConfiguration } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
@@ -51,9 +52,12 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     });
   const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks });
   const setup = compileSetup(source, document, operations, checks);
+  const configuration = compileConfiguration(source, document, base);
+  const cluster = compileCluster(source, document, spec, configuration.configSchema);
   return defineSystem({
     ...base,
-    ...compileConfiguration(source, document, base),
+    ...configuration,
+    ...cluster,
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
     spec: { ...spec, ...checks },
@@ -66,8 +70,8 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...(document.node && { node: resolveNodeCommand(document.node, folder) }),
     ...(document.program && { program: document.program, mutants: {} }),
     ...(scenarios && { scenarios }),
-    // The faults of the reference scenarios would hit only the adapters of an outside system.
-    ...(base && !scenarios && !document.outside && { inheritsScenariosOf: base.name }),
+    // The faults of the reference scenarios would hit only the adapters of an outside system, and are too short for real servers.
+    ...(base && !scenarios && !document.outside && !document.members && { inheritsScenariosOf: base.name }),
     ...(document.outside && { outside: { ...document.outside, folder } }),
     ...(finalRead && { finalRead }),
     ...(setup && { setup }),

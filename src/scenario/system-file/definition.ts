@@ -1,6 +1,7 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
 import type { ClientProgram, SessionMemory } from '../../clients/operation.js';
 import type { Conditions, SystemSpec } from '../../history/header.js';
+import type { MembersSection } from '../../node-api/members.js';
 import type { Body } from '../../node-api/message.js';
 import type { System } from '../../system-api/system.js';
 
@@ -40,6 +41,9 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   checks?: (string | Record<string, Fields> | CustomChecker)[];
   scenarios?: string;
   outside?: System['outside'];
+  members?: MembersSection;
+  /** The path of a module that exports an `Adapter`. */
+  adapter?: string;
 }
 
 export interface OperationDefinition {

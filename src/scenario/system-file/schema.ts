@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { CompleteRegistries } from '../registries.js';
 import { embedSchema, type GrammarSchema, listSchema, recordSchema, schemaRef } from '../schema/definitions.js';
+import { MEMBERS_SCHEMA } from '../schema/members.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
 import { SPEC_SECTIONS } from './definition.js';
 import { generatorSchema } from './generator-schema.js';
@@ -195,6 +196,8 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     },
     tolerates: TOLERATES_SCHEMA,
     checks: checksSchema(registries),
+    members: MEMBERS_SCHEMA,
+    adapter: text('The JavaScript module that connects clients to the members, relative to this file.'),
     outside: OUTSIDE_SCHEMA,
     scenarios: {
       ...text('The folder of the scenarios that `conform` runs, relative to this file.'),

@@ -163,7 +163,7 @@ function isWhole(this: unknown, value: unknown, place?: { instancePath: string }
 
 function parsePointerBelow(pointer: string, base: FieldPath, root: unknown): FieldPath {
   let current = root;
-  for (const part of base) current = (current as Record<string | number, unknown>)[part];
+  for (const part of base) current = Object(current)[part];
   return parseJsonPointer(pointer, current);
 }
 
@@ -176,7 +176,7 @@ function parseJsonPointer(pointer: string, value: unknown): FieldPath {
     .map((part) => {
       const key = part.replaceAll('~1', '/').replaceAll('~0', '~');
       const step = Array.isArray(current) ? Number(key) : key;
-      current = (current as Record<string | number, unknown>)[step];
+      current = Object(current)[step];
       return step;
     });
 }

@@ -1,0 +1,5 @@
+scenario: etcd keeps its writes when all members lose power
+system: ../system.yaml
+workload: {clients: 6, think: 20ms, duration: 6s}
+faults:
+  - {at: 3s, for: 100ms, power-loss: all}

@@ -1,0 +1,16 @@
+name: etcd
+description: registers in an etcd cluster
+extends: lin-kv
+adapter: ./etcd.mjs
+config:
+  serializable: false # whether a member answers reads from its own state
+  flags: ""
+members:
+  count: 3
+  ports: [client, peer]
+  requires: {etcd: "apt-get install etcd-server, or conda install -c conda-forge etcd"}
+  command: >
+    etcd --name {name} --data-dir {dir}/data --heartbeat-interval 50 --election-timeout 500
+    --listen-client-urls http://{listen.client} --advertise-client-urls http://{address.client}
+    --listen-peer-urls http://{listen.peer} --initial-advertise-peer-urls http://{address.peer}
+    --initial-cluster {each:{name}=http://{address.peer}} {config.flags}

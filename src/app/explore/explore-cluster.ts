@@ -1,0 +1,70 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createClusterPilot } from '../../explore/generate/cluster-scenario.js';
+import type { OutsidePlan } from '../../faults/outside-plan.js';
+import { startAdapterHooks } from '../../outside/cluster/adapter-hooks.js';
+import { whyNoLossyDisk, whyNoNamespaces } from '../../outside/cluster/requirements.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { ScenarioError } from '../../scenario/scenario-error.js';
+import type { System } from '../../system-api/system.js';
+import type { AppContext } from '../context.js';
+import { applyClusterFlags, flagProblemError } from '../options/cluster-settings.js';
+import type { RunRequest } from '../options/run-request.js';
+import { UsageError } from '../usage-error.js';
+import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
+
+/** Explores a system with `members`, with one generated scenario per seed, in real time. Throws UsageError. */
+export async function exploreCluster(
+  system: System,
+  file: string,
+  given: RunRequest,
+  context: AppContext,
+  hooks: ExploreHooks,
+): Promise<ExploredScenario> {
+  const request = { ...given, failFast: given.failFast ?? true };
+  const { nodes, config } = applyClusterFlags(system.spec.members!.count, {}, request);
+  const setup = { nodes: nodes.count, ...(Object.keys(config).length > 0 && { config }) };
+  let unplanned: Scenario;
+  try {
+    unplanned = { ...createClusterPilot(system, setup), file };
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    throw flagProblemError(request.config === undefined ? '--nodes' : '--config', error.problems[0]!);
+  }
+  const { scenario, hostChoice } = planExploration(unplanned, request, context);
+  const cluster = {
+    setup,
+    kinds: listFaultKinds(scenario, context),
+    hasLeader: await hasLeaderHook(system.cluster!.adapter),
+  };
+  return explorePlanned({ scenario: { ...scenario, generator: { cluster } }, hostChoice }, request, context, hooks);
+}
+
+/** Notes each kind that this machine cannot inject, because a pass says nothing about it. */
+function listFaultKinds({ definition: { spec }, nodes, outside }: Scenario, { onNotice }: AppContext): string[] {
+  const isPossible = (kind: string, findProblem: (plan: OutsidePlan) => string | undefined) => {
+    const why = findProblem(outside!);
+    if (why !== undefined) onNotice(`Note: the search leaves out ${kind}, because ${why}.`);
+    return why === undefined ? [kind] : [];
+  };
+  const hasLinks = nodes.length + spec.members!.others.length > 1;
+  return [
+    'pause',
+    ...(hasLinks ? isPossible('partition', whyNoNamespaces) : []),
+    ...(spec.tolerates.crashes ? ['crash', ...isPossible('power-loss', whyNoLossyDisk)] : []),
+  ];
+}
+
+async function hasLeaderHook(adapter: string): Promise<boolean> {
+  const folder = mkdtempSync(join(tmpdir(), 'touchstone-adapter-'));
+  const hooks = startAdapterHooks(adapter, folder, { environment: {}, secrets: [] });
+  try {
+    return await hooks.load();
+  } catch (error) {
+    throw new UsageError(`${(error as Error).message}.`);
+  } finally {
+    await hooks.close();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

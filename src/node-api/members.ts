@@ -1,0 +1,57 @@
+/** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
+export interface MemberGroupSection {
+  count?: number;
+  ports: string[];
+  command: string;
+  install?: string;
+  /** Templates of files, by their path within the member's folder. */
+  files?: Record<string, string>;
+  stopSignal?: string;
+}
+
+/** The members that serve clients, and the settings of the whole cluster. */
+export interface MembersSection extends MemberGroupSection {
+  groups?: Record<string, MemberGroupSection>;
+  /** The command that installs each program. */
+  requires?: Record<string, string>;
+  path?: string[];
+  nonRoot?: boolean;
+  timeout?: string;
+}
+
+/** Everything that is needed to start a system's cluster. Paths are absolute. */
+export interface ClusterDefinition {
+  members: MembersSection;
+  adapter: string;
+  /** The folder of the system file. */
+  folder: string;
+}
+
+/** One server of a running cluster. */
+export interface Member {
+  name: string;
+  /** The position in its group, from 0. */
+  index: number;
+  host: string;
+  /** The port numbers, by the names under `ports`. */
+  ports: Record<string, number>;
+  /** Its own folder, which it keeps across restarts. */
+  dir: string;
+}
+
+/** A running cluster, as templates and adapters see it. */
+export interface Cluster {
+  /** The members that serve clients. */
+  members: Member[];
+  /** The members of each entry of `groups`. */
+  groups: Record<string, Member[]>;
+  /** The system's configuration, with the scenario's changes. */
+  config: Record<string, unknown>;
+  /** A random password for this run. It is masked in logs and histories. */
+  password: string;
+}
+
+/** Returns the names of a group's members, such as `sentinel1` and `sentinel2`. */
+export function nameGroupMembers(group: string, { count = 1 }: MemberGroupSection): string[] {
+  return Array.from({ length: count }, (_, index) => `${group}${index + 1}`);
+}

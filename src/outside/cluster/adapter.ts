@@ -1,0 +1,115 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ERROR_CODES } from '../../history/error-codes.js';
+import type { Cluster, Member } from '../../node-api/members.js';
+
+type Awaitable<Value> = Value | Promise<Value>;
+type Fields = Record<string, unknown>;
+
+/** The module that connects Touchstone's clients to a cluster. See docs/clusters.md. */
+export interface Adapter<Connection = unknown> {
+  /** Connects one client to its member. */
+  open(member: Member, cluster: Cluster): Awaitable<Connection>;
+  /**
+   * Performs one request and returns the fields of the reply, or `{error: CODE}` if the outcome is known to be an error. An
+   * exception leaves the outcome unknown, and closes the connection.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: the fields depend on the workload.
+  invoke(connection: Connection, request: { type: string } & Record<string, any>, cluster: Cluster): Awaitable<unknown>;
+  close?(connection: Connection): Awaitable<unknown>;
+  /** Creates the schema. It is repeated until it does not throw. */
+  prepare?(cluster: Cluster): Awaitable<unknown>;
+  /** Throws unless the whole cluster serves requests. The default opens a connection to each member. */
+  recovered?(cluster: Cluster): Awaitable<unknown>;
+  /** Returns the member that leads now, or its name. */
+  leader?(cluster: Cluster): Awaitable<Member | string | undefined>;
+}
+
+export type AdapterHook = 'prepare' | 'recovered' | 'leader';
+
+/** Without this pause, the clients of a member that is down would fill the history with refused connections. */
+const PAUSE_AFTER_ERROR_MS = 100;
+
+/** Returns the function that turns a client's request into the body of its reply. It never rejects. */
+export function createRequestHandler(adapter: Adapter, member: Member, cluster: Cluster, timeoutMs: number) {
+  const connections = new Map<string, Promise<unknown>>();
+
+  return async (client: string, request: { type: string } & Fields): Promise<Fields> => {
+    const deadline = performance.now() + timeoutMs;
+    const isRead = isReadOnly(request);
+    // A connection is taken while it is in use, because a client that has given up may already send its next request.
+    const opening = connections.get(client) ?? attempt(() => adapter.open(member, cluster));
+    connections.delete(client);
+    let isSent = false;
+    try {
+      const connection = await withDeadline(opening, deadline, 'open');
+      isSent = true;
+      const result = attempt(() => adapter.invoke(connection, request, cluster));
+      const reply = toReply(request.type, await withDeadline(result, deadline, 'invoke'));
+      if (connections.has(client)) closeQuietly(adapter, opening);
+      else connections.set(client, opening);
+      return reply;
+    } catch (error) {
+      closeQuietly(adapter, opening);
+      if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
+      const { code } = isSent && !isRead ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
+      return { type: 'error', code, text: describeAdapterError(error, cluster) };
+    }
+  };
+}
+
+function toReply(type: string, result: unknown): Fields {
+  if (result === undefined || result === null) return { type: `${type}_ok` };
+  if (typeof result !== 'object' || Array.isArray(result))
+    throw new Error('invoke must return nothing, or an object with the fields of the reply, such as {value: 1}');
+  const { error, text, ...fields } = result as Fields;
+  // JSON cannot hold every value, and this must fail while the error can still be reported.
+  if (error === undefined) return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
+  if (!Number.isInteger(error)) throw new Error('invoke must return an error as a code, such as {error: 30}');
+  return { type: 'error', code: error, ...(text !== undefined && { text: String(text) }) };
+}
+
+/** A request without effects cannot have an unknown outcome. */
+function isReadOnly({ type, txn }: { type: string } & Fields): boolean {
+  if (type === 'txn') return Array.isArray(txn) && txn.every((step) => step?.[0] === 'r');
+  return type === 'read' || type === 'balance';
+}
+
+/** Calls a hook, or its default. For `leader`, the result is a member's name. */
+export async function callAdapterHook(adapter: Adapter, hook: AdapterHook, cluster: Cluster): Promise<unknown> {
+  if (hook === 'leader') {
+    const leader = await adapter.leader?.(cluster);
+    return typeof leader === 'string' ? leader : leader?.name;
+  }
+  if (hook === 'prepare' || adapter.recovered !== undefined) return void (await adapter[hook]?.(cluster));
+  for (const member of cluster.members) {
+    const opening = attempt(() => adapter.open(member, cluster));
+    await opening;
+    closeQuietly(adapter, opening);
+  }
+  return undefined;
+}
+
+/** Returns one line without the cluster's password. `fetch` and `Promise.any` keep the useful part in a nested error. */
+export function describeAdapterError(error: unknown, cluster?: Cluster): string {
+  const { message = String(error), cause, errors } = Object(error);
+  const inner = cause ?? errors?.find?.((one: unknown) => one !== undefined);
+  const text = [message, inner && (inner.message ?? inner)].filter(Boolean).join(': ').replace(/\s+/g, ' ');
+  return (cluster === undefined ? text : text.replaceAll(cluster.password, '***')).slice(0, 500);
+}
+
+async function attempt<Value>(work: () => Awaitable<Value>): Promise<Value> {
+  return work();
+}
+
+function closeQuietly(adapter: Adapter, opening: Promise<unknown>): void {
+  opening.then((connection) => adapter.close?.(connection)).catch(() => {});
+}
+
+/** Rejects at `deadline`, which is a value of `performance.now()`. */
+export function withDeadline<Value>(work: Promise<Value>, deadline: number, what: string): Promise<Value> {
+  let timer: NodeJS.Timeout;
+  const late = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(`${what} timed out`)), deadline - performance.now());
+  });
+  return Promise.race([work, late]).finally(() => clearTimeout(timer));
+}

@@ -1,0 +1,144 @@
+import { chownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { createOutputFile } from '../../hosts/process/output-file.js';
+import { expandMemberTemplate, type TemplateScope } from '../../node-api/member-template.js';
+import type { MemberGroupSection } from '../../node-api/members.js';
+import { withDeadline } from './adapter.js';
+import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
+
+export type MemberState = 'running' | 'paused' | 'down';
+
+/** One member over the whole run: its folder, its log and its current process. */
+export interface MemberServer {
+  name: string;
+  /** Writes the files and runs `install`. Rejects with a message for the user. */
+  install(timeoutMs: number): Promise<void>;
+  /** Starts, pauses, resumes or kills the server. A server that has exited by itself stays down. */
+  setState(state: MemberState): Promise<void>;
+  /** Returns the end of the log. */
+  tail(): string;
+  close(): Promise<void>;
+}
+
+export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 'output'> {
+  group: MemberGroupSection;
+  scope: TemplateScope;
+  /** The run's folder. */
+  logFolder: string;
+  secrets: readonly string[];
+  /** The run's clock, for the times of the log lines. */
+  now(): number;
+  /** Called if the server exits by itself, with its status and its last output. */
+  onExit(why: string): void;
+}
+
+/** Time between `stopSignal` and SIGKILL. */
+const STOP_TIMEOUT_MS = 2000;
+const NOT_FOUND = 127;
+
+export function createMemberServer(options: MemberServerOptions): MemberServer {
+  const { group, scope, logFolder, secrets, now, owner, onExit } = options;
+  const { name, dir } = scope.member;
+  const log = createOutputFile(join(logFolder, `${name}.member.log`), secrets, now);
+  const output = new PassThrough();
+  log.capture(output);
+  let current: MemberProcess | undefined;
+  let state: MemberState = 'down';
+  let hasFailed = false;
+
+  function run(template: string): MemberProcess {
+    const command = expandMemberTemplate(template, { ...scope, quote: quotePath });
+    return startMemberProcess(replaceShell(joinLines(command)), { ...options, dir, output });
+  }
+
+  async function describeExit(code: number | null): Promise<string> {
+    await setImmediate();
+    return [`code ${code}`, log.tail() || []].flat().join(': ');
+  }
+
+  function start(): void {
+    const started = run(group.command);
+    current = started;
+    void started.exited.then(async (code) => {
+      if (current !== started) return;
+      [current, hasFailed] = [undefined, true];
+      onExit(await describeExit(code));
+    });
+  }
+
+  async function end(signal = 'SIGKILL'): Promise<void> {
+    const ending = current;
+    current = undefined;
+    if (ending !== undefined && signal !== 'SIGKILL') {
+      ending.signal('SIGCONT');
+      ending.signal(signal as NodeJS.Signals);
+      await Promise.race([ending.exited, sleep(STOP_TIMEOUT_MS, undefined, { ref: false })]);
+    }
+    await ending?.kill();
+  }
+
+  return {
+    name,
+    tail: log.tail,
+    async install(timeoutMs) {
+      mkdirSync(dir, { mode: 0o700 });
+      for (const [file, template] of Object.entries(group.files ?? {})) {
+        mkdirSync(dirname(join(dir, file)), { recursive: true });
+        writeFileSync(join(dir, file), expandMemberTemplate(template, scope));
+      }
+      if (owner !== undefined)
+        for (const path of ['', ...readdirSync(dir, { recursive: true, encoding: 'utf8' })])
+          chownSync(join(dir, path), owner, owner);
+      if (group.install === undefined) return;
+      current = run(group.install);
+      const what = `the install command of ${name}`;
+      const code = await withDeadline(current.exited, performance.now() + timeoutMs, `${what} (members.timeout)`);
+      current = undefined;
+      if (code !== 0) throw new Error(`${what} exited with ${await describeExit(code)}`);
+    },
+    async setState(wanted) {
+      if (wanted === state || hasFailed) return;
+      const previous = state;
+      state = wanted;
+      if (wanted === 'down') {
+        await end();
+        output.write('[touchstone killed this member]\n');
+        return;
+      }
+      if (previous === 'down') start();
+      if (wanted === 'paused' || previous === 'paused') current!.signal(wanted === 'paused' ? 'SIGSTOP' : 'SIGCONT');
+    },
+    async close() {
+      await end(group.stopSignal);
+      await setImmediate();
+      log.close();
+    },
+  };
+}
+
+/** Returns advice for a member that exits before the run has begun. `why` is the argument of `onExit`. */
+export function adviseOnEarlyExit(why: string): string {
+  if (/^code 0\b/.test(why))
+    return '\nThe command must stay in the foreground. Turn off any option that makes it a daemon.';
+  return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';
+}
+
+function quotePath(path: string): string {
+  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+}
+
+/**
+ * Lets a single program take the place of its shell. A server that is killed together with its parent stays a zombie until
+ * init reaps it, and PostgreSQL does not restart while the process in its lock file exists.
+ */
+function replaceShell(command: string): string {
+  const isSingleProgram = /^(?!exec\s|\.\s|\w+=)[^;&|(\n]+$/.test(command.trim());
+  return isSingleProgram ? `exec ${command.trim()}` : command;
+}
+
+/** YAML's `>` keeps the line break before an indented line, but a line that begins with an option continues the command. */
+function joinLines(command: string): string {
+  return command.replace(/(?<!\\)\n(?=[ \t]*-)/g, ' ');
+}

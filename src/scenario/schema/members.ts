@@ -1,0 +1,89 @@
+import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS } from './definitions.js';
+import { MAX_SCENARIO_NODES } from './nodes.js';
+
+const MAX_GROUPS = 8;
+const MAX_GROUP_SIZE = 16;
+
+function templateSchema(description: string, example: string): GrammarSchema {
+  return { title: 'shell command', description, type: 'string', pattern: '\\S', examples: [example] };
+}
+
+function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
+  return {
+    count: { type: 'integer', minimum: 1, default: 1, ...count },
+    ports: {
+      ...listSchema(SCHEMA_DEFINITIONS.id!),
+      description: 'A name for each port of a member. Touchstone chooses the numbers.',
+      examples: ['[client, peer]'],
+    },
+    command: templateSchema(
+      'Runs one member in the foreground, at the start and after each crash.',
+      '"etcd --name {name} --data-dir {dir}"',
+    ),
+    install: templateSchema('Runs once for each member, before its first start.', '"initdb -D {dir}/data"'),
+    files: {
+      description: "Templates of the files that are written to each member's folder before `install`, by name.",
+      type: 'object',
+      additionalProperties: { type: 'string' },
+      examples: ['{server.conf: "port {port.client}"}'],
+    },
+    stopSignal: {
+      description: 'The signal that stops a member at the end of a run. SIGKILL follows after two seconds.',
+      enum: ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGQUIT'],
+      default: 'SIGKILL',
+    },
+  };
+}
+
+const REQUIRED = ['ports', 'command'];
+
+/** The schema of `members` in a system file. */
+export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
+  {
+    ...groupProperties({
+      description: 'The number of members that serve clients. They have the names of the nodes.',
+      maximum: MAX_SCENARIO_NODES,
+    }),
+    groups: {
+      description:
+        'Further kinds of member that serve no clients, by name. Those of "sentinel" are sentinel1 and so on.',
+      type: 'object',
+      maxProperties: MAX_GROUPS,
+      additionalProperties: false,
+      patternProperties: {
+        '^[a-z][a-z-]{1,23}$': {
+          title: 'a name of 2 to 24 lower-case letters',
+          examples: ['sentinel'],
+          ...recordSchema(
+            groupProperties({ description: 'The number of members in the group.', maximum: MAX_GROUP_SIZE }),
+            REQUIRED,
+            'One group of members.',
+          ),
+        },
+      },
+    },
+    requires: {
+      description: 'The programs that must be installed, each with the command that installs it.',
+      type: 'object',
+      additionalProperties: { type: 'string' },
+      examples: ['{etcd: apt-get install etcd-server}'],
+    },
+    path: {
+      ...listSchema({ type: 'string' }),
+      description: 'Folders to search for programs after those of PATH. They may contain *.',
+      examples: ['[/usr/lib/postgresql/*/bin]'],
+    },
+    nonRoot: {
+      description: 'Whether the server refuses to run as root. Without namespaces, root then runs it as nobody.',
+      type: 'boolean',
+      default: false,
+    },
+    timeout: {
+      ...SCHEMA_DEFINITIONS.duration,
+      description: 'How long `install`, `prepare` and each recovery may take.',
+      default: '30s',
+    },
+  },
+  REQUIRED,
+  'The servers that Touchstone starts, disturbs and stops. The commands run with your user permissions; see docs/clusters.md.',
+);
