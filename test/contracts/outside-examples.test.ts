@@ -70,10 +70,7 @@ describe('PostgreSQL', () => {
   });
 
   testWithPostgres('loses an acknowledged transfer in a crash with synchronous_commit=off', () =>
-    expectFailure(
-      example('postgresql/bugs/asynchronous-commit.yaml'),
-      /acknowledged transfer c1-1 .* was lost.*crash/,
-    ),
+    expectFailure(example('postgresql/bugs/asynchronous-commit.yaml'), /acknowledged transfer c1-1 .* was lost.*crash/),
   );
 });
 

@@ -1,0 +1,40 @@
+import { type Adapter, createRequestHandler } from './adapter.js';
+
+const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' };
+const cluster = { members: [member], groups: {}, config: {}, password: 'hunter22' };
+const fail = () => Promise.reject(new Error('refused hunter22'));
+const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000) =>
+  createRequestHandler({ open: () => ({}), invoke() {}, ...adapter }, member, cluster, timeoutMs);
+
+test.each<[string, Partial<Adapter>, string, object]>([
+  ['a reply', { invoke: () => ({ value: 1 }) }, 'read', { type: 'read_ok', value: 1 }],
+  ['a definite error', { invoke: () => ({ error: 22 }) }, 'cas', { type: 'error', code: 22 }],
+  ['a failed write', { invoke: fail }, 'write', { type: 'error', code: 13, text: 'refused ***' }],
+  ['a failed read', { invoke: fail }, 'read', { type: 'error', code: 11 }],
+  ['a write that was never sent', { open: fail }, 'write', { type: 'error', code: 11 }],
+  ['an error without a code', { invoke: () => ({ error: 'no' }) }, 'write', { type: 'error', code: 13 }],
+])('classifies %s', async (_name, adapter, type, reply) => {
+  expect(await handlerOf(adapter)('c1', { type })).toMatchObject(reply);
+});
+
+test('a write that never returns has an unknown outcome', async () => {
+  const handle = handlerOf({ invoke: () => new Promise(() => {}) }, 10);
+  expect(await handle('c1', { type: 'write' })).toMatchObject({ code: 13, text: 'invoke timed out' });
+});
+
+test('each client keeps its own connection until a request throws', async () => {
+  let opened = 0;
+  const closed: unknown[] = [];
+  const handle = handlerOf({
+    open: () => ++opened,
+    invoke: (connection, { type }) => (type === 'write' ? fail() : { value: connection }),
+    close: (connection) => closed.push(connection),
+  });
+  const used = [];
+  for (const step of ['c1 read', 'c2 read', 'c1 read', 'c1 write', 'c1 read']) {
+    const [client, type] = step.split(' ');
+    used.push((await handle(client!, { type: type! })).value);
+  }
+  expect(used).toEqual([1, 2, 1, undefined, 3]);
+  expect(closed).toEqual([1]);
+});
