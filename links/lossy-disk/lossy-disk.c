@@ -120,7 +120,7 @@ static int on_open(const char *path, struct fuse_file_info *file) { return on_cr
 static int on_truncate(const char *path, off_t size, struct fuse_file_info *file) {
   int fd = file ? dup(fd_of(file)) : openat(root, relative(path), O_RDWR);
   if (fd < 0) return -errno;
-  mark_synced(fd);
+  if (size < lseek(fd, 0, SEEK_END)) mark_synced(fd);
   int result = result_of(ftruncate(fd, size));
   close(fd);
   return result;

@@ -73,12 +73,14 @@ test.each<[string, unknown, object, object[], object[]]>([
   expect(actionsOf(name, value, siblings)).toEqual({ begin, end });
 });
 
+const withMembers = { ...targets, outside: { faults: [], proxies: [], hasMembers: true } };
+
 test('every fault accepts its own random samples', () => {
   const random = randomSequence(keyedRandom(1, 'test', ''));
   for (const fault of Object.values(FAULTS)) {
     for (let n = 0; fault.sample !== undefined && n < 100; n++) {
       const { [fault.name]: value, ...siblings } = fault.sample(targets, random);
-      expect(() => fault.breaks(fault.resolve(value, siblings, targets))).not.toThrow();
+      expect(() => fault.breaks(fault.resolve(value, siblings, withMembers))).not.toThrow();
     }
   }
 });
@@ -87,7 +89,7 @@ test('faults name the hosts that do not support them', () => {
   const hosts = Object.values(FAULTS).flatMap((fault) => {
     if (fault.sample === undefined) return [];
     const { [fault.name]: value, ...siblings } = fault.sample(targets, () => 0.3);
-    const where = Object.keys(fault.unsupported?.(fault.resolve(value, siblings, targets)) ?? {});
+    const where = Object.keys(fault.unsupported?.(fault.resolve(value, siblings, withMembers)) ?? {});
     return where.length === 0 ? [] : [`${fault.name}: ${where.join(', ')}`];
   });
   expect(hosts.sort()).toEqual([

@@ -7,7 +7,7 @@ export const NODES_SCHEMA = {
   oneOf: [{ type: 'string' }, { title: 'list of nodes', type: 'array', minItems: 1, items: { type: 'string' } }],
 };
 
-/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role, `all`, `all but` a node or role, or member of `clients`. */
+/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role, `all`, `all but` one of those, or member of `clients`. */
 export function parseNodeList(
   value: unknown,
   fault: string,
@@ -15,11 +15,14 @@ export function parseNodeList(
   clients?: readonly string[],
 ): string[] {
   const names = typeof value === 'string' ? [value] : (value as string[]);
+  // A system may have given this name to something else.
+  const taken = [...targets.nodes, ...(targets.roles ?? []), ...(targets.aliases ?? []), ...(clients ?? [])];
+  if (names.length === 1 && names[0] === ALL_NODES && !taken.includes(ALL_NODES)) return [...targets.nodes];
   for (const [index, name] of names.entries()) {
     const path = typeof value === 'string' ? [fault] : [fault, index];
     const spared = parseAllBut(name);
-    if (spared !== undefined) checkNodeName(spared, path, { ...targets, aliases: [] });
-    else if (name !== ALL_NODES) checkNodeName(name, path, targets, clients);
+    if (spared === undefined) checkNodeName(name, path, targets, clients);
+    else checkNodeName(spared, path, { ...targets, aliases: [] });
     if (names.indexOf(name) < index) throw new FaultError(`"${name}" is listed twice`, [fault, index]);
   }
   return names;
@@ -62,9 +65,8 @@ export function bindNodes<Options extends { nodes: string[] }>(
   for (const name of options.nodes) {
     const spared = parseAllBut(name);
     const node = context.resolveNode(spared ?? name);
-    if (node === undefined && name !== ALL_NODES) return undefined;
-    if (node !== undefined && spared === undefined) nodes.push(node);
-    else nodes.push(...context.candidatesOf(spared ?? name).filter((other) => other !== node));
+    if (node === undefined) return undefined;
+    nodes.push(...(spared === undefined ? [node] : context.candidatesOf(spared).filter((other) => other !== node)));
   }
   return { ...options, nodes: [...new Set(nodes)] };
 }

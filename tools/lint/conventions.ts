@@ -55,7 +55,7 @@ export const BANS: readonly Ban[] = [
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
   {
     files:
-      /^(?!src\/cli\/|src\/hosts\/process\/|src\/run\/child\.|src\/app\/run\/run-worker\.|src\/support\/user-code-guards\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
+      /^(?!src\/cli\/|src\/hosts\/process\/|src\/outside\/cluster\/adapter-main\.|src\/run\/child\.|src\/app\/run\/run-worker\.|src\/support\/user-code-guards\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
     words: /\bprocess\s*\.\s*exit\b/,
     instead: 'an error',
   },
@@ -76,7 +76,7 @@ export const PACKAGES: Readonly<Record<string, RegExp>> = {
   'hdr-histogram-js': /^src\/report\/benchmark\/tally\.ts$/,
   'js-yaml': /^src\/scenario\//,
   nanoid: /^src\/(run|nats)\//,
-  tinyglobby: /^src\/(app|distributed)\//,
+  tinyglobby: /^src\/((app|distributed)\/|cli\/database-starter|outside\/cluster\/requirements)/,
   'playwright-core': /^bench\//,
   nats: /^src\/(nats\/client\.ts$|distributed\/queue\/)/,
 };

@@ -49,7 +49,14 @@ export function createOperationPrompt(system: System): Prompt {
         const [word, ...rest] = typed[0]!.toLowerCase() === 'do' ? typed.slice(1) : typed;
         if (word === undefined) throw promptUsageError(doCommand);
         const command = findPromptCommand(commands, word) as OperationCommand;
-        return { commands: [{ do: parseInvocation(command, rest), line: 1 }] };
+        return {
+          commands: [
+            {
+              do: parseInvocation(command, rest, system.spec.members?.count === 1 ? cluster.nodes[0]! : 'n1'),
+              line: 1,
+            },
+          ],
+        };
       },
       load: () => [],
       flush: () => ({ restart: cluster, commands: [] }),
@@ -98,9 +105,13 @@ function exampleValue(name: string, { type, format, enum: choices, minimum = 1 }
   return { array: '[]', object: '{}', boolean: 'true' }[String(type)] ?? name.toUpperCase();
 }
 
-function parseInvocation(command: OperationCommand, words: readonly string[]): AssignmentOperation {
+function parseInvocation(
+  command: OperationCommand,
+  words: readonly string[],
+  defaultNode: string,
+): AssignmentOperation {
   const { operation, parameters, required } = command;
-  const target: { at: string; client?: string } = { at: 'n1' };
+  const target: { at: string; client?: string } = { at: defaultNode };
   const named = new Map<string, string>();
   const positional: string[] = [];
   for (const word of words) {

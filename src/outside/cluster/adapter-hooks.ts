@@ -40,8 +40,8 @@ export function startAdapterHooks(
   );
   createInterface({ input: child.pipes!.stdout }).on('line', (line) => {
     // A program that the adapter starts may write to the same pipe.
-    if (!line.startsWith('{"id":')) return;
-    const { id, value, error } = JSON.parse(line);
+    if (!line.startsWith('{"adapterCall":')) return;
+    const { adapterCall: id, value, error } = JSON.parse(line);
     if (error === undefined) pending.get(id)?.resolve(value);
     else pending.get(id)?.reject(new Error(error));
   });

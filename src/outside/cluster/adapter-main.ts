@@ -69,9 +69,12 @@ async function serveHooks(path: string): Promise<void> {
     try {
       const adapter = await loading;
       const value = hook === 'load' ? adapter.leader !== undefined : await callAdapterHook(adapter, hook, cluster!);
-      send({ id, value });
+      send({ adapterCall: id, value });
     } catch (error) {
-      send({ id, error: describeAdapterError(error, cluster) });
+      // The caller only repeats the call, so the log is where a mistake in the function shows.
+      if (hook === 'leader' || error instanceof TypeError || error instanceof ReferenceError)
+        console.error(hook, error);
+      send({ adapterCall: id, error: describeAdapterError(error, cluster) });
     }
   });
 }

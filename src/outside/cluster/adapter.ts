@@ -45,6 +45,7 @@ export function createRequestHandler(adapter: Adapter, member: Member, cluster: 
       isSent = true;
       const result = attempt(() => adapter.invoke(connection, request, cluster));
       const reply = toReply(request.type, await withDeadline(result, deadline, 'invoke'));
+      if (typeof reply.text === 'string') reply.text = reply.text.replaceAll(cluster.password, '***');
       if (connections.has(client)) closeQuietly(adapter, opening);
       else connections.set(client, opening);
       return reply;

@@ -36,7 +36,7 @@ const LOG_LINES = 5;
 const RETRY_INTERVAL_MS = 100;
 const LEADER_INTERVAL_MS = 200;
 /** The limits of one call. A query to a member that is paused or cut off may never return. */
-const CALL_TIMEOUTS_MS = { leader: 2000, recovered: 5000, prepare: 15_000 };
+const CALL_TIMEOUTS_MS = { leader: 2000, recovered: 5000 };
 
 export function createRunningCluster(plan: ClusterPlan, options: ClusterOptions): RunningCluster {
   const timeoutMs = parseDuration(plan.members.timeout ?? DEFAULT_TIMEOUT)! / 1e6;
@@ -81,9 +81,11 @@ export function createRunningCluster(plan: ClusterPlan, options: ClusterOptions)
     const deadline = performance.now() + timeoutMs;
     while (!isClosed && exits.size === 0 && hookFailure === undefined && !isPointless()) {
       try {
-        return void (await hooks.call(hook, Math.min(CALL_TIMEOUTS_MS[hook], timeoutMs)));
+        // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
+        const limitMs = hook === 'prepare' ? timeoutMs : Math.min(CALL_TIMEOUTS_MS.recovered, timeoutMs);
+        return void (await hooks.call(hook, limitMs));
       } catch (error) {
-        if (performance.now() > deadline)
+        if (performance.now() + RETRY_INTERVAL_MS > deadline)
           throw new Error(
             `within ${timeoutMs / 1000} s (members.timeout). The last error of the adapter's "${hook}" was: ${(error as Error).message}`,
           );

@@ -121,7 +121,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
 /** Returns advice for a member that exits before the run has begun. `why` is the argument of `onExit`. */
 export function adviseOnEarlyExit(why: string): string {
   if (/^code 0\b/.test(why))
-    return '\nThe command must stay in the foreground. Turn off any option that makes it a daemon.';
+    return '\nThe command must stay in the foreground. Turn off any option that makes it a daemon. That daemon may still be running.';
   return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';
 }
 

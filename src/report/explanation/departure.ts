@@ -1,9 +1,12 @@
+import { ERROR_CODES } from '../../history/error-codes.js';
 import type { History } from '../../history/history.js';
 import { type ComparedEvents, findFirstDifference } from '../first-difference.js';
 import { type Focus, labelEvent } from './event-label.js';
 import { fieldUsageOf } from './field-usage.js';
 import { isRejection, kindNameAt, participantAt } from './messages.js';
 import { deservesLine } from './relevance.js';
+
+const NOT_READY = ERROR_CODES.temporarilyUnavailable.code;
 
 /** The first thing that a node does differently in a failing run and in one without a violation. */
 export interface Departure {
@@ -52,7 +55,7 @@ function selectNewActions(history: History, ignored: ReadonlySet<string>): Compa
   for (let row = 0; row < history.length; row++) {
     const isAction = history.position[row]! >= 0 && history.processes[history.process[row]!]!.role === 'node';
     // A node that is not ready turns requests away at times that any change shifts.
-    if (!isAction || isRejection(history, row)) continue;
+    if (!isAction || (isRejection(history, row) && history.body(row).code === NOT_READY)) continue;
     // Replies to the final reads count, although they have no line in an explanation.
     if (history.type[row]! < 0 && !deservesLine(history, row)) continue;
     const signature = signatureOf(row);

@@ -38,7 +38,7 @@ interface Flight {
 const MAX_LINES_CROSSED = 3;
 
 /**
- * Turns events into the lines of a diagram. A broadcast is one line, and so are consecutive faults. An arrow is
+ * Turns events into the lines of a diagram. A broadcast is one line, and so are simultaneous faults. An arrow is
  * horizontal only if its message arrives before the next line. Otherwise it slants, or the arrival gets its own line.
  */
 export function buildDiagramRows(history: History, rows: readonly number[], focus: Focus): DiagramRow[] {
@@ -83,7 +83,10 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
       }
     }
   }
-  const ordered = mergeFaults([...shown, ...arrivalLines].sort((a, b) => a.at - b.at || a.row - b.row));
+  const ordered = mergeFaults(
+    history,
+    [...shown, ...arrivalLines].sort((a, b) => a.at - b.at || a.row - b.row),
+  );
   for (const { line, arrow, arrivesAt } of flights)
     arrow.linesCrossed = ordered.filter(({ at }) => at > line.at && at < arrivesAt).length;
   return ordered;
@@ -92,11 +95,13 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
 /** How many beginnings and ends of faults share a line. */
 const MAX_FAULTS_IN_LINE = 3;
 
-function mergeFaults(lines: readonly DiagramRow[]): DiagramRow[] {
+function mergeFaults(history: History, lines: readonly DiagramRow[]): DiagramRow[] {
   const merged: DiagramRow[] = [];
   for (const line of lines) {
     const previous = merged.at(-1);
-    if (line.kind === 'faults' && previous?.kind === 'faults' && previous.events.length < MAX_FAULTS_IN_LINE)
+    // A line shows one time, which must be right for each of its faults.
+    const isSimultaneous = previous?.kind === 'faults' && Object.is(history.time[previous.row], history.time[line.row]);
+    if (line.kind === 'faults' && isSimultaneous && previous.events.length < MAX_FAULTS_IN_LINE)
       previous.events.push(...line.events);
     else merged.push(line);
   }

@@ -21,3 +21,14 @@ test('names the sides of a partition and the killed nodes', () => {
   expect(faultsOf('start start', { 1: ['isolated', grudge] })).toEqual(['partition n1 | n2, n3 0-']);
   expect(faultsOf('kill kill', { 0: 'one', 1: { n2: 'killed' } })).toEqual(['kill of n2 0-']);
 });
+
+test('a bare start that partitions is not the restart of killed nodes', () => {
+  const entries = [
+    { f: 'kill', value: { n2: '' }, row: 0, time: 0 },
+    { f: 'start', value: ['isolated', { n1: ['n2'], n2: ['n1'] }], row: 1, time: 1 },
+  ];
+  expect(findNemesisFaults(entries).map(({ label, end }) => [label, end])).toEqual([
+    ['kill of n2', undefined],
+    ['partition n1 | n2', undefined],
+  ]);
+});

@@ -40,7 +40,8 @@ export function findNemesisFaults(entries: readonly NemesisEntry[]): NemesisFaul
   for (const { invoke, completion } of pairEntries(entries)) {
     const { f } = invoke;
     const words = splitWords(f);
-    if (words.some((word) => ENDING_WORDS.includes(word)) || (f === 'start' && hasKills)) {
+    const isRestart = f === 'start' && hasKills && !isPartition(completion.value);
+    if (words.some((word) => ENDING_WORDS.includes(word)) || isRestart) {
       for (const [name, open] of openByName) {
         if (!endsFault(f, name)) continue;
         for (const fault of open) fault.end = completion;
@@ -86,7 +87,7 @@ function endsFault(ending: string, beginning: string): boolean {
 
 function describeFault(f: string, value: unknown): Pick<NemesisFault, 'label' | 'nodes'> {
   const name = subjectOf(f).join(' ') || 'nemesis';
-  if (Array.isArray(value) && value[0] === 'isolated' && isMap(value[1])) {
+  if (isPartition(value)) {
     const sides = findSides(value[1]);
     const isClear = sides.length > 1 && sides.length <= MAX_SIDES;
     return {
@@ -109,6 +110,10 @@ function findSides(grudge: Record<string, unknown>): string[][] {
     sides.set(peers, [...(sides.get(peers) ?? []), node]);
   }
   return [...sides.values()];
+}
+
+function isPartition(value: unknown): value is ['isolated', Record<string, unknown>] {
+  return Array.isArray(value) && value[0] === 'isolated' && isMap(value[1]);
 }
 
 function isMap(value: unknown): value is Record<string, unknown> {

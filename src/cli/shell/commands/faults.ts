@@ -131,7 +131,9 @@ async function endFault({ cluster, screen }: ShellSession, { name, fault }: Star
   if (kind === undefined) return screen.print(`Ended: ${formatStartedFault(fault)}`);
   const node = fault[kind] as string;
   if (kind === 'pause') return screen.print(`${node} resumed.`);
-  const isReady = await cluster.execute({ until: { message: 'init_ok', from: node } });
+  // A member has recovered when its fault ends, and gets no "init".
+  const isMember = cluster.plan.scenario.definition.spec.members !== undefined;
+  const isReady = isMember || (await cluster.execute({ until: { message: 'init_ok', from: node } }));
   screen.print(isReady ? `${node} restarted.` : `${node} was restarted, but has not answered "init".`);
 }
 
