@@ -13,12 +13,12 @@ export interface OutsidePlan {
   timeout: number;
   parallel: boolean;
   /** Set if the system has `members`, unless it is only the stand-in for a history's system. */
-  cluster?: ClusterPlan;
+  cluster?: MembersPlan;
   /** Set if the plan was read from a history, which may come from anyone. Such a plan is never executed. */
   isRecorded?: true;
 }
 
-export interface ClusterPlan extends ClusterDefinition {
+export interface MembersPlan extends ClusterDefinition {
   /** The names of the members that serve clients. */
   nodes: string[];
 }

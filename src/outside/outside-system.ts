@@ -5,7 +5,7 @@ import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
 import type { NodeExtras } from '../hosts/process/node-launcher.js';
 import { guardCleanup } from '../nats/process-groups.js';
 import { parseHostAndPort } from '../support/host-and-port.js';
-import { type ClusterOptions, createRunningCluster } from './cluster/cluster.js';
+import { createRunningCluster, type RunningClusterOptions } from './cluster/cluster.js';
 import { createCommandQueue } from './command-queue.js';
 import { startTcpProxy, type TcpProxy } from './tcp-proxy.js';
 import { createOutsideVariables, type OutsideVariables } from './variables.js';
@@ -25,7 +25,7 @@ export interface OutsideSystem {
 }
 
 /** How the scenario's cluster must be set up. */
-export type ClusterNeeds = Omit<ClusterOptions, 'config' | 'logFolder' | 'onFailure'>;
+export type ClusterNeeds = Omit<RunningClusterOptions, 'config' | 'logFolder' | 'onFailure'>;
 
 /** `folder` is the run's folder, and `config` the system's configuration. `needs` is required if the plan has a cluster. */
 export function createOutsideSystem(

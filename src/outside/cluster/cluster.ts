@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberAction } from '../../faults/fault.js';
-import type { ClusterObserver, ClusterPlan, EndOutsideFault } from '../../faults/outside-plan.js';
+import type { ClusterObserver, EndOutsideFault, MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { parseDuration } from '../../node-api/duration.js';
 import { type AdapterHooks, startAdapterHooks } from './adapter-hooks.js';
@@ -24,7 +24,7 @@ export interface RunningCluster {
   close(): Promise<void>;
 }
 
-export interface ClusterOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'defer'> {
+export interface RunningClusterOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'defer'> {
   /** Whether a fault of the scenario has the leader or a follower as its target. */
   needsLeader: boolean;
   /** Called if the run cannot continue. */
@@ -38,7 +38,7 @@ const LEADER_INTERVAL_MS = 200;
 /** The limits of one call. A query to a member that is paused or cut off may never return. */
 const CALL_TIMEOUTS_MS = { leader: 2000, recovered: 5000 };
 
-export function createRunningCluster(plan: ClusterPlan, options: ClusterOptions): RunningCluster {
+export function createRunningCluster(plan: MembersPlan, options: RunningClusterOptions): RunningCluster {
   const timeoutMs = parseDuration(plan.members.timeout ?? DEFAULT_TIMEOUT)! / 1e6;
   const cleanups: (() => unknown)[] = [];
   const active = new Set<MemberAction>();

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { ClusterPlan } from '../../faults/outside-plan.js';
+import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import { guardFolder, removeGuardedFolder } from '../../nats/process-groups.js';
@@ -42,7 +42,7 @@ const NOBODY = 65534;
 /** A proxy of the user's network cannot reach the members. */
 const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
 
-export async function createClusterMachines(plan: ClusterPlan, options: MachineOptions): Promise<ClusterMachines> {
+export async function createClusterMachines(plan: MembersPlan, options: MachineOptions): Promise<ClusterMachines> {
   const { hasNamespaces, hasLossyDisks, requestTimeoutMs, config, defer } = options;
   const { members: section, adapter } = plan;
   // Data folders are large and may hold the password, so they stay out of the run's folder.
