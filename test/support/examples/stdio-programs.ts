@@ -37,12 +37,17 @@ export const STDIO_OPERATIONS = 12;
 /** Returns functions that run a program as both nodes of a short scenario, in the simulator or in real time. */
 export function useStdioPrograms() {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-stdio-'));
+  const { PYTHONUNBUFFERED, PYTHONPATH, PYTHONDONTWRITEBYTECODE } = process.env;
   beforeAll(() => {
     // The variable would hide a missing flush.
     delete process.env.PYTHONUNBUFFERED;
     Object.assign(process.env, { PYTHONPATH: STDIO_TESTDATA, PYTHONDONTWRITEBYTECODE: '1' });
   });
   afterAll(() => {
+    // The worker process goes on to other test files.
+    for (const [name, value] of Object.entries({ PYTHONUNBUFFERED, PYTHONPATH, PYTHONDONTWRITEBYTECODE }))
+      if (value === undefined) delete process.env[name];
+      else process.env[name] = value;
     discardPooledProcesses();
     rmSync(folder, { recursive: true, force: true });
   });
