@@ -80,7 +80,9 @@ export const faultImpactOf = oncePerHistory((history: History) => {
 });
 
 /** Returns every activation of a fault, in order. */
-export function faultInstancesOf(history: History): FaultInstance[] {
+export const faultInstancesOf = oncePerHistory(findInstances);
+
+function findInstances(history: History): FaultInstance[] {
   const planned = scenarioFaultsOf(history);
   const rows = ['begin', 'strike', 'missed', 'end'].flatMap((k) => [...rowsOfKind(history, 'fault', k)]);
   const instances: FaultInstance[] = [];

@@ -23,7 +23,7 @@ const send = (message: object) => void writeLine(`${JSON.stringify(message)}\n`)
 // Stdout carries the messages, so whatever the adapter prints goes to the log.
 process.stdout.write = process.stderr.write.bind(process.stderr);
 globalThis.console = new Console(process.stderr);
-// Many drivers emit an error that nobody listens for when a connection breaks. The request fails or times out anyway.
+// Many drivers emit an unhandled error when a connection breaks. The request fails or times out anyway.
 process.on('uncaughtException', (error) => console.error('uncaught:', error));
 
 function readSettings(): AdapterSettings {

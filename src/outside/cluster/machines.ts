@@ -10,6 +10,7 @@ import { type Cluster, nameGroupMembers } from '../../node-api/members.js';
 import { isSecretName } from '../../support/redact.js';
 import type { AdapterSettings } from './adapter-main.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
+import { UNPRIVILEGED_ID } from './member-process.js';
 import { createMemberServer, type MemberServer } from './member-server.js';
 import { type ClusterNetwork, openLoopbackNetwork, openNamespaceNetwork } from './network.js';
 import { clusterSearchPath } from './requirements.js';
@@ -38,7 +39,6 @@ export interface MachineOptions {
   defer(cleanup: () => unknown): void;
 }
 
-const NOBODY = 65534;
 /** A proxy of the user's network cannot reach the members. */
 const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
 
@@ -49,7 +49,7 @@ export async function createClusterMachines(plan: MembersPlan, options: MachineO
   const folder = mkdtempSync(resolve(tmpdir(), 'touchstone-cluster-'));
   guardFolder(folder);
   defer(() => removeGuardedFolder(folder));
-  const owner = section.nonRoot === true && !hasNamespaces && process.getuid?.() === 0 ? NOBODY : undefined;
+  const owner = section.nonRoot === true && !hasNamespaces && process.getuid?.() === 0 ? UNPRIVILEGED_ID : undefined;
   if (owner !== undefined) chmodSync(folder, 0o711);
 
   const planned = [

@@ -24,6 +24,9 @@ export interface MemberProcessOptions {
   output: Writable;
 }
 
+/** The ID of the account `nobody` and of its group. */
+export const UNPRIVILEGED_ID = 65534;
+
 /** The outer shell stays, so that there is a parent that outlives the server and reaps its orphans. */
 const RUN = `cd "$1" && /bin/sh -c 'exec /bin/sh -c "$0" 2>&1' "$0"; exit $?`;
 const KILL_INTERVAL_MS = 20;
@@ -36,8 +39,7 @@ const DRAIN_TIMEOUT_MS = 500;
  */
 function isolate(prefix: readonly string[]): string[] {
   if (prefix.length === 0) return [];
-  const nobody = 65534;
-  const user = `--map-user=${process.getuid!() || nobody} --map-group=${process.getgid!() || nobody}`;
+  const user = `--map-user=${process.getuid!() || UNPRIVILEGED_ID} --map-group=${process.getgid!() || UNPRIVILEGED_ID}`;
   // The member's folder may itself be in /dev/shm.
   const setup = `case $5 in /dev/shm/*) ;; *) mount -t tmpfs tmpfs /dev/shm 2>/dev/null ;; esac; exec unshare --user ${user} "$@"`;
   return [...prefix, 'unshare', '--pid', '--kill-child', '--mount-proc', '--ipc', '/bin/sh', '-c', setup, 'sh'];
@@ -60,7 +62,7 @@ export function startMemberProcess(command: string, options: MemberProcessOption
   if (root !== undefined) guardGroup(root);
   const drained = new Promise((resolve) => stdout.on('error', () => {}).on('close', resolve));
   stdout.on('data', (chunk) => output.write(chunk));
-  // Only the programs around the server write here, and they complain when it is killed.
+  // Only the wrapper processes write to stderr. Their messages about a deliberate kill are omitted.
   stderr.on('error', () => {}).on('data', (chunk) => isKilled || output.write(chunk));
 
   const exited = new Promise<number | null>((resolve) => {
