@@ -15,12 +15,12 @@ export interface PendingCleanup {
 /** Returns a POSIX shell script that does the cleanup. Each command runs even if the one before it failed or hung. */
 export function formatCleanupScript({ commands, variables, variableFile, timeoutMs, groups }: PendingCleanup): string {
   return `${Object.entries(variables)
-    .map(([name, value]) => `export ${name}=${quote(value)}`)
+    .map(([name, value]) => `export ${name}=${quoteForSh(value)}`)
     .join('\n')}
 run() {
   while IFS= read -r line; do
     case $line in [A-Za-z_]*=*) command export "$line" ;; esac
-  done <${quote(variableFile)}
+  done <${quoteForSh(variableFile)}
   (cd "$1" && exec /bin/sh -c "$2") &
   job=$!
   (sleep ${Math.ceil(timeoutMs / 1000)}; kill -9 $job) &
@@ -28,11 +28,13 @@ run() {
   wait $job
   kill $timer
 }
-${commands.map(({ folder, text }) => `run ${quote(folder)} ${quote(text)}`).join('\n')}
+${commands.map(({ folder, text }) => `run ${quoteForSh(folder)} ${quoteForSh(text)}`).join('\n')}
 ${groups.map((group) => `kill -9 -${group}`).join('\n')}
 `;
 }
 
-function quote(word: string): string {
+/** Unlike `quoteShellWord`, which is for terminals, this uses no syntax that /bin/sh may lack. */
+export function quoteForSh(word: string): string {
+  if (/^[\w./-]+$/.test(word)) return word;
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }

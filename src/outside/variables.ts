@@ -46,18 +46,27 @@ export function createOutsideVariables(
       return malformed < 0 ? undefined : malformed + 1;
     },
     secrets() {
-      // An unrelated variable such as USE_KEY=1 must not mask every digit 1.
-      const plausible = Object.entries(inherited).filter(([, value]) => value.length >= 4);
-      const variables = [...plausible, ...Object.entries(values())];
       const faults = Object.values(plan.faults).flatMap(({ begin, end }) => [begin, end]);
       const commands = [plan.setup, plan.teardown, ...faults].map((command) => command?.text ?? '');
       const found = [
-        ...variables.flatMap(([name, value]) => (isSecretName(name) ? [value] : findPasswords(value))),
+        ...listInheritedSecrets(),
+        ...Object.entries(values()).flatMap(secretsOfVariable),
         ...commands.flatMap(findPasswords),
       ];
       return [...new Set(found)].filter((secret) => secret !== '');
     },
   };
+}
+
+/** Returns the passwords in the environment of this process. */
+export function listInheritedSecrets(): string[] {
+  // An unrelated variable such as USE_KEY=1 must not mask every digit 1.
+  const plausible = Object.entries(inheritedEnvironment()).filter(([, value]) => value.length >= 4);
+  return plausible.flatMap(secretsOfVariable).filter((secret) => secret !== '');
+}
+
+function secretsOfVariable([name, value]: [string, string]): string[] {
+  return isSecretName(name) ? [value] : findPasswords(value);
 }
 
 function expandWith(variables: Record<string, string>, text: string): string | undefined {

@@ -5,7 +5,6 @@ import { hashBehaviours } from '../../explore/behaviours.js';
 import { createExplorationCollector, INTERRUPTED_REASON } from '../../explore/collector.js';
 import { hashDeliveryOrder } from '../../explore/coverage.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
-import { MIN_CLUSTER_RUN_MS } from '../../explore/generate/cluster-scenario.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
 import { listFindingSeeds } from '../../explore/tally.js';
 import { findFailureStop } from '../../explore/try-seeds.js';
@@ -14,11 +13,14 @@ import type { Report } from '../../report/report.js';
 import { type AppContext, createSilentContext, withSignal } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
-import { executeRuns } from '../run/execute-runs.js';
-import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
+import { executeRuns, type RunObserver } from '../run/execute-runs.js';
+import type { PlannedRun } from '../run/plan-runs.js';
 import { tallyReport } from './tally-report.js';
 
 type SearchRun = PlannedRun & { scenario: ScenarioSource };
+
+/** Generating a scenario takes time, and most searches stop long before their last seed. */
+const BATCH_SIZE = 200;
 
 /**
  * Runs consecutive seeds in real time, several at once. A seed does not reproduce such a run, so every run is recorded,
@@ -34,15 +36,19 @@ export async function exploreOnBrokers(
   const { outside } = planned.scenario;
   // One cluster keeps several cores busy.
   const defaultJobs = outside?.parallel === false || outside?.cluster !== undefined ? 1 : availableParallelism();
-  const { firstSeed, jobs = defaultJobs, signal } = options;
+  const { firstSeed, seeds, jobs = defaultJobs, signal } = options;
   const collector = createExplorationCollector(options);
   // The exploration shows its own progress.
   const quiet = withSignal(createSilentContext(context), signal);
-  await executeRuns(planSearchRuns(planned, options, jobs), jobs, request, quiet, {
+  let isStopped = false;
+  const observerFrom = (start: number): RunObserver => ({
     // Without a history, no node ran. The broker is unreachable, or the output cannot be written.
-    shouldStop: ({ report }) => report.history === undefined || !collector.wantsMore(),
+    shouldStop({ report }) {
+      isStopped ||= report.history === undefined || !collector.wantsMore();
+      return isStopped;
+    },
     onRun({ index, report, code, loadHistory }) {
-      const first = firstSeed + index;
+      const first = start + index;
       if (code === EXIT.interrupted) collector.skip({ first, count: 1 }, INTERRUPTED_REASON);
       else {
         const log = loadHistory();
@@ -64,14 +70,12 @@ export async function exploreOnBrokers(
       else rmSync(dirname(report.history), { recursive: true, force: true });
     },
   });
+  for (let done = 0; done < seeds && !isStopped && !signal.aborted; done += BATCH_SIZE) {
+    const runs = Array.from({ length: Math.min(BATCH_SIZE, seeds - done) }, (_, n) => ({
+      scenario: scenarioOfSeed(planned.scenario, firstSeed + done + n),
+      hostChoice: planned.hostChoice,
+    }));
+    await executeRuns(runs, jobs, request, quiet, observerFrom(firstSeed + done));
+  }
   return collector.finish();
-}
-
-/** Generating a scenario takes time, so a timed search plans only the runs that can start. */
-function planSearchRuns(planned: SearchRun, options: ExploreOptions, jobs: number): PlannedRun[] {
-  const { firstSeed, seeds, durationMs = Infinity } = options;
-  const { scenario, hostChoice } = planned;
-  if (scenario.generator === undefined) return planSeeds(planned, seeds, firstSeed);
-  const length = Math.min(seeds, jobs * Math.ceil(durationMs / MIN_CLUSTER_RUN_MS));
-  return Array.from({ length }, (_, n) => ({ scenario: scenarioOfSeed(scenario, firstSeed + n), hostChoice }));
 }

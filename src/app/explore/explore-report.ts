@@ -137,7 +137,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
   if (hostChoice.kind === 'nats' && histories.size > 0)
     lines.push(
       '',
-      'On a broker, a seed does not fix the timing, so a rerun may differ. The histories show what happened.',
+      'In real time, a seed does not fix the timing, so a rerun may differ. The histories show what happened.',
     );
   if (notShrunk !== undefined) lines.push('', ...wrapText('', 2, `nothing was shrunk: ${notShrunk}`, layout, 0));
   const isFine = ['as expected', 'deferred'].includes(outcome.kind) && !exploration.interrupted;
@@ -287,7 +287,8 @@ export function rerunSeedCommand(report: ExploreReport, seed: number): string {
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
   const { scenario, hostChoice, flags, program } = report;
-  const host = hostChoice.kind === 'sim' ? [] : ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'];
+  const needsBroker = hostChoice.kind === 'nats' && scenario.outside?.cluster === undefined;
+  const host = needsBroker ? ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'] : [];
   const seeds = ['--first-seed', String(first), '--seeds', String(count)];
   const search =
     scenario.generator === undefined

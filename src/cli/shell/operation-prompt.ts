@@ -49,14 +49,8 @@ export function createOperationPrompt(system: System): Prompt {
         const [word, ...rest] = typed[0]!.toLowerCase() === 'do' ? typed.slice(1) : typed;
         if (word === undefined) throw promptUsageError(doCommand);
         const command = findPromptCommand(commands, word) as OperationCommand;
-        return {
-          commands: [
-            {
-              do: parseInvocation(command, rest, system.spec.members?.count === 1 ? cluster.nodes[0]! : 'n1'),
-              line: 1,
-            },
-          ],
-        };
+        const defaultNode = cluster.nodes.includes('n1') ? 'n1' : cluster.nodes[0]!;
+        return { commands: [{ do: parseInvocation(command, rest, defaultNode), line: 1 }] };
       },
       load: () => [],
       flush: () => ({ restart: cluster, commands: [] }),

@@ -17,7 +17,7 @@ export interface ClusterSpace {
 const OUTAGE_MS = [300, 7000] as const;
 const GAP_MS = [300, 2500] as const;
 /** Outages follow each other until one ends after this time. */
-export const MIN_CLUSTER_RUN_MS = 10_000;
+const MIN_RUN_MS = 10_000;
 const RECOVERY_MS = 2000;
 /** The mean number of operations per second that the clients try to perform together. */
 const LOADS = [100, 200, 400];
@@ -34,7 +34,7 @@ export function generateClusterScenario(pilot: Scenario, space: ClusterSpace, se
   const kinds = draw.sample(space.kinds, draw.pick([1, 1, 2]), (kind) => (kind === 'partition' ? 2 : 1));
   const faults = [];
   let end = 0;
-  for (let at = draw.between(...GAP_MS); end < MIN_CLUSTER_RUN_MS; ) {
+  for (let at = draw.between(...GAP_MS); end < MIN_RUN_MS; ) {
     const kind = draw.pick(kinds);
     const lasts = draw.chance(0.5) ? draw.between(...OUTAGE_MS) : draw.magnitude(...OUTAGE_MS);
     const target = (kind === 'partition' ? drawPartition : drawVictims)(draw, members, space.hasLeader);

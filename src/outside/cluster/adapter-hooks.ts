@@ -51,7 +51,7 @@ export function startAdapterHooks(
     const id = ++lastId;
     const reply = new Promise((resolve, reject) => pending.set(id, { resolve, reject }));
     child.pipes!.stdin.write(`${JSON.stringify({ id, hook })}\n`);
-    const what = hook === 'load' ? 'loading the adapter' : 'the call';
+    const what = hook === 'load' ? 'loading the adapter' : `in "${hook}": the call`;
     return withDeadline(reply, performance.now() + timeoutMs, what).finally(() => pending.delete(id));
   }
 

@@ -1,10 +1,16 @@
 import { Console } from 'node:console';
-import { readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import type { Cluster } from '../../node-api/members.js';
-import { type Adapter, callAdapterHook, createRequestHandler, describeAdapterError } from './adapter.js';
+import {
+  type Adapter,
+  callAdapterHook,
+  createRequestHandler,
+  describeAdapterError,
+  isAdapterMistake,
+} from './adapter.js';
 
 /**
  * Runs the user's adapter in a process of its own, so that a driver cannot harm the run. With no argument, this is the stdio
@@ -16,6 +22,8 @@ export interface AdapterSettings {
   adapter: string;
   cluster: Cluster;
   requestTimeoutMs: number;
+  /** Gets a line for each mistake in the adapter. The node protocol has no way to say that the test itself is broken. */
+  mistakesFile: string;
 }
 
 const writeLine = process.stdout.write.bind(process.stdout);
@@ -28,6 +36,10 @@ process.on('uncaughtException', (error) => console.error('uncaught:', error));
 
 function readSettings(): AdapterSettings {
   return JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
+}
+
+function reportMistake(problem: string): void {
+  appendFileSync(readSettings().mistakesFile, `${problem}\n`);
 }
 
 async function loadAdapter(path: string): Promise<Adapter> {
@@ -52,12 +64,17 @@ function onEachLine<Line>(handle: (line: Line) => Promise<void>): void {
 }
 
 async function serveRequests(): Promise<void> {
-  const { adapter, cluster, requestTimeoutMs } = readSettings();
+  const { adapter, cluster, requestTimeoutMs: timeoutMs } = readSettings();
   const member = cluster.members.find(({ name }) => name === process.env.TOUCHSTONE_NODE)!;
-  const handle = createRequestHandler(await loadAdapter(adapter), member, cluster, requestTimeoutMs);
+  const handle = createRequestHandler(await loadAdapter(adapter), {
+    member,
+    cluster,
+    timeoutMs,
+    onMistake: reportMistake,
+  });
   onEachLine<{ src: string; body: { type: string; msg_id: number } }>(async ({ src, body: { msg_id, ...request } }) => {
     const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
-    send({ src: member.name, dest: src, body: { ...reply, in_reply_to: msg_id } });
+    if (reply !== undefined) send({ src: member.name, dest: src, body: { ...reply, in_reply_to: msg_id } });
   });
 }
 
@@ -72,9 +89,12 @@ async function serveHooks(path: string): Promise<void> {
       send({ adapterCall: id, value });
     } catch (error) {
       // The caller only repeats the call, so the log is where a mistake in the function shows.
-      if (hook === 'leader' || error instanceof TypeError || error instanceof ReferenceError)
-        console.error(hook, error);
-      send({ adapterCall: id, error: describeAdapterError(error, cluster) });
+      if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
+      const text = describeAdapterError(error, cluster);
+      if (isAdapterMistake(error)) reportMistake(text);
+      // The default of `recovered` only opens connections.
+      const name = hook === 'recovered' && (await loading).recovered === undefined ? 'open' : hook;
+      send({ adapterCall: id, error: hook === 'load' ? text : `in "${name}": ${text}` });
     }
   });
 }

@@ -3,8 +3,8 @@ import { type Adapter, createRequestHandler } from './adapter.js';
 const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' };
 const cluster = { members: [member], groups: {}, config: {}, password: 'hunter22' };
 const fail = () => Promise.reject(new Error('refused hunter22'));
-const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000) =>
-  createRequestHandler({ open: () => ({}), invoke() {}, ...adapter }, member, cluster, timeoutMs);
+const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000, onMistake = (_problem: string) => {}) =>
+  createRequestHandler({ open: () => ({}), invoke() {}, ...adapter }, { member, cluster, timeoutMs, onMistake });
 
 test.each<[string, Partial<Adapter>, string, object]>([
   ['a reply', { invoke: () => ({ value: 1 }) }, 'read', { type: 'read_ok', value: 1 }],
@@ -12,9 +12,21 @@ test.each<[string, Partial<Adapter>, string, object]>([
   ['a failed write', { invoke: fail }, 'write', { type: 'error', code: 13, text: 'refused ***' }],
   ['a failed read', { invoke: fail }, 'read', { type: 'error', code: 11 }],
   ['a write that was never sent', { open: fail }, 'write', { type: 'error', code: 11 }],
-  ['an error without a code', { invoke: () => ({ error: 'no' }) }, 'write', { type: 'error', code: 13 }],
 ])('classifies %s', async (_name, adapter, type, reply) => {
   expect(await handlerOf(adapter)('c1', { type })).toMatchObject(reply);
+});
+
+test.each<[string, Adapter['invoke'], RegExp | undefined]>([
+  ['a bare value', () => 5, /^"invoke" returned 5 for a read, but must return nothing, or an object/],
+  ['an error without a code', () => ({ error: 'no' }), /returned \{ error: 'no' \} .* as a code/],
+  ['a BigInt', () => ({ value: 1n }), /only JSON values/],
+  ['an undefined name', () => Promise.reject(new ReferenceError('x')), /^x \(adapter\.test\.[jt]s:\d+\)$/],
+  ['a failed fetch', () => Promise.reject(new TypeError('fetch failed')), undefined],
+  ['an exception', fail, undefined],
+])('tells whether %s is a mistake in the adapter', async (_name, invoke, expected) => {
+  const mistakes: string[] = [];
+  await handlerOf({ invoke }, 50, (problem) => mistakes.push(problem))('c1', { type: 'read' });
+  expect(mistakes).toEqual(expected === undefined ? [] : [expect.stringMatching(expected)]);
 });
 
 test('a write that never returns has an unknown outcome', async () => {
@@ -33,7 +45,7 @@ test('each client keeps its own connection until a request throws', async () => 
   const used = [];
   for (const step of ['c1 read', 'c2 read', 'c1 read', 'c1 write', 'c1 read']) {
     const [client, type] = step.split(' ');
-    used.push((await handle(client!, { type: type! })).value);
+    used.push((await handle(client!, { type: type! }))!.value);
   }
   expect(used).toEqual([1, 2, 1, undefined, 3]);
   expect(closed).toEqual([1]);

@@ -1,4 +1,6 @@
+import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { Cluster, Member } from '../../node-api/members.js';
 
@@ -29,11 +31,36 @@ export type AdapterHook = 'prepare' | 'recovered' | 'leader';
 /** Without this pause, the clients of a member that is down would fill the history with refused connections. */
 const PAUSE_AFTER_ERROR_MS = 100;
 
-/** Returns the function that turns a client's request into the body of its reply. It never rejects. */
-export function createRequestHandler(adapter: Adapter, member: Member, cluster: Cluster, timeoutMs: number) {
+/** `invoke` has returned something that is not a reply. */
+class InvalidReplyError extends Error {}
+
+/**
+ * Returns whether an error proves a mistake in the adapter. A TypeError does not: `fetch` reports a broken connection with
+ * one, and so does code that reads a field which a server's error response lacks.
+ */
+export function isAdapterMistake(error: unknown): boolean {
+  return error instanceof InvalidReplyError || error instanceof ReferenceError;
+}
+
+export interface RequestHandlerOptions {
+  member: Member;
+  cluster: Cluster;
+  timeoutMs: number;
+  /** Called with a message for the user if the adapter is at fault, which says nothing about the servers. */
+  onMistake(problem: string): void;
+}
+
+/**
+ * Returns the function that turns a client's request into the body of its reply. It never rejects. After a mistake there is
+ * no reply, because the checkers would hold an error against the servers.
+ */
+export function createRequestHandler(
+  adapter: Adapter,
+  { member, cluster, timeoutMs, onMistake }: RequestHandlerOptions,
+) {
   const connections = new Map<string, Promise<unknown>>();
 
-  return async (client: string, request: { type: string } & Fields): Promise<Fields> => {
+  return async (client: string, request: { type: string } & Fields): Promise<Fields | undefined> => {
     const deadline = performance.now() + timeoutMs;
     const isRead = isReadOnly(request);
     // A connection is taken while it is in use, because a client that has given up may already send its next request.
@@ -51,22 +78,33 @@ export function createRequestHandler(adapter: Adapter, member: Member, cluster: 
       return reply;
     } catch (error) {
       closeQuietly(adapter, opening);
+      const text = describeAdapterError(error, cluster);
+      if (isAdapterMistake(error)) return void onMistake(text);
       if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
       const { code } = isSent && !isRead ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
-      return { type: 'error', code, text: describeAdapterError(error, cluster) };
+      return { type: 'error', code, text };
     }
   };
 }
 
 function toReply(type: string, result: unknown): Fields {
   if (result === undefined || result === null) return { type: `${type}_ok` };
+  const invalid = (expected: string) => {
+    const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: 40, depth: 1 });
+    return new InvalidReplyError(`"invoke" returned ${shown} for a ${type}, but must return ${expected}`);
+  };
   if (typeof result !== 'object' || Array.isArray(result))
-    throw new Error('invoke must return nothing, or an object with the fields of the reply, such as {value: 1}');
+    throw invalid('nothing, or an object with the fields of the reply, such as {value: 1}');
   const { error, text, ...fields } = result as Fields;
-  // JSON cannot hold every value, and this must fail while the error can still be reported.
-  if (error === undefined) return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
-  if (!Number.isInteger(error)) throw new Error('invoke must return an error as a code, such as {error: 30}');
-  return { type: 'error', code: error, ...(text !== undefined && { text: String(text) }) };
+  if (error !== undefined) {
+    if (!Number.isInteger(error)) throw invalid('an error as a code, such as {error: 30}');
+    return { type: 'error', code: error, ...(text !== undefined && { text: String(text) }) };
+  }
+  try {
+    return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
+  } catch {
+    throw invalid('only JSON values. Convert a BigInt with Number()');
+  }
 }
 
 /** A request without effects cannot have an unknown outcome. */
@@ -95,7 +133,15 @@ export function describeAdapterError(error: unknown, cluster?: Cluster): string 
   const { message = String(error), cause, errors } = Object(error);
   const inner = cause ?? errors?.find?.((one: unknown) => one !== undefined);
   const text = [message, inner && (inner.message ?? inner)].filter(Boolean).join(': ').replace(/\s+/g, ' ');
-  return (cluster === undefined ? text : text.replaceAll(cluster.password, '***')).slice(0, 500);
+  return (cluster === undefined ? text : text.replaceAll(cluster.password, '***')).slice(0, 500) + locate(error);
+}
+
+/** Returns the file and line of what may be a programming error, such as " (etcd.mjs:12)", or else nothing. */
+function locate(error: unknown): string {
+  if (![TypeError, ReferenceError, RangeError, SyntaxError].some((type) => error instanceof type)) return '';
+  const frames = [...String((error as Error).stack).matchAll(/^ +at (?:.*? \()?(?:async )?(.+):(\d+):\d+\)?$/gm)];
+  const frame = frames.find(([, file]) => /^(file:|\/)/.test(file!) && !file!.includes('/node_modules/'));
+  return frame === undefined ? '' : ` (${basename(frame[1]!)}:${frame[2]})`;
 }
 
 async function attempt<Value>(work: () => Awaitable<Value>): Promise<Value> {

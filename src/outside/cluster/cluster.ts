@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberAction } from '../../faults/fault.js';
 import type { ClusterObserver, EndOutsideFault, MembersPlan } from '../../faults/outside-plan.js';
@@ -34,7 +35,7 @@ export interface RunningClusterOptions extends Omit<MachineOptions, 'now' | 'onE
 const DEFAULT_TIMEOUT = '30s';
 const LOG_LINES = 5;
 const RETRY_INTERVAL_MS = 100;
-const LEADER_INTERVAL_MS = 200;
+const WATCH_INTERVAL_MS = 200;
 /** The limits of one call. A query to a member that is paused or cut off may never return. */
 const CALL_TIMEOUTS_MS = { leader: 2000, recovered: 5000 };
 
@@ -49,7 +50,7 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
   let disks: Map<string, LossyDisk>;
   let observer: ClusterObserver | undefined;
   let leader: string | undefined;
-  let hookFailure: string | undefined;
+  let adapterFailure: string | undefined;
   let isClosed = false;
   /** Changes to the cluster happen one at a time. */
   let changes = Promise.resolve();
@@ -79,7 +80,7 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
   /** Repeats a hook until it succeeds, or until waiting is pointless. Rejects after `members.timeout`. */
   async function retry(hook: 'prepare' | 'recovered', isPointless: () => boolean): Promise<void> {
     const deadline = performance.now() + timeoutMs;
-    while (!isClosed && exits.size === 0 && hookFailure === undefined && !isPointless()) {
+    while (!isClosed && exits.size === 0 && adapterFailure === undefined && !isPointless()) {
       try {
         // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
         const limitMs = hook === 'prepare' ? timeoutMs : Math.min(CALL_TIMEOUTS_MS.recovered, timeoutMs);
@@ -87,7 +88,7 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
       } catch (error) {
         if (performance.now() + RETRY_INTERVAL_MS > deadline)
           throw new Error(
-            `within ${timeoutMs / 1000} s (members.timeout). The last error of the adapter's "${hook}" was: ${(error as Error).message}`,
+            `within ${timeoutMs / 1000} s (members.timeout). The adapter last failed ${(error as Error).message}`,
           );
         await sleep(RETRY_INTERVAL_MS);
       }
@@ -108,11 +109,22 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
     options.onFailure(`the adapter's "leader" returned ${JSON.stringify(name)}, but must return ${expected}`);
   }
 
-  async function watchLeader(): Promise<void> {
+  function failAdapter(problem: string): void {
+    adapterFailure ??= problem;
+    options.onFailure(adapterFailure);
+  }
+
+  function checkAdapter(): void {
+    const mistake = adapterFailure === undefined ? machines.findAdapterMistake() : undefined;
+    if (mistake !== undefined) failAdapter(`the adapter ${basename(plan.adapter)} has a mistake: ${mistake}`);
+  }
+
+  /** Repeats a check until the cluster is closed. */
+  async function watch(check: () => unknown): Promise<void> {
     for (;;) {
-      await sleep(LEADER_INTERVAL_MS);
+      await sleep(WATCH_INTERVAL_MS);
       if (isClosed) return;
-      await askForLeader();
+      await check();
     }
   }
 
@@ -121,10 +133,11 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
       await retry(hook, () => signal?.aborted === true).catch((error: Error) => {
         const [{ name, tail }] = machines.servers;
         const end = tail().trimEnd().split('\n').slice(-LOG_LINES).join('\n');
-        throw new Error(`the cluster did not become ready ${error.message}\nThe log of ${name} ends with:\n${end}`);
+        const log = end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;
+        throw new Error(`the cluster did not become ready ${error.message}\n${log}`);
       });
     for (const [name, why] of exits) throw new Error(`the member ${name} exited with ${why}${adviseOnEarlyExit(why)}`);
-    if (hookFailure !== undefined) throw new Error(hookFailure);
+    if (adapterFailure !== undefined) throw new Error(adapterFailure);
   }
 
   return {
@@ -141,11 +154,10 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
           setLeader(leader);
         },
       });
-      hooks = startAdapterHooks(plan.adapter, options.logFolder, machines.forAdapters, (problem) => {
-        hookFailure = problem;
-        options.onFailure(problem);
-      });
-      cleanups.unshift(hooks.close);
+      hooks = startAdapterHooks(plan.adapter, options.logFolder, machines.forAdapters, failAdapter);
+      // A mistake in the last request must be found too.
+      cleanups.unshift(hooks.close, checkAdapter);
+      void watch(checkAdapter);
       const hasLeader = await hooks.load();
       if (options.needsLeader && !hasLeader)
         throw new Error('a fault is aimed at the leader or a follower, but the adapter has no function "leader"');
@@ -154,7 +166,7 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
       await awaitService(signal);
       // Real servers would have run for a long time before the first fault.
       for (const disk of disks.values()) await disk.keepUnsynced();
-      if (hasLeader) await askForLeader().then(() => void watchLeader());
+      if (hasLeader) await askForLeader().then(() => void watch(askForLeader));
     },
     forAdapters: () => machines.forAdapters,
     addresses: () =>

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { MembersPlan } from '../../faults/outside-plan.js';
@@ -7,7 +7,7 @@ import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import { guardFolder, removeGuardedFolder } from '../../nats/process-groups.js';
 import { type Cluster, nameGroupMembers } from '../../node-api/members.js';
-import { isSecretName } from '../../support/redact.js';
+import { listInheritedSecrets } from '../variables.js';
 import type { AdapterSettings } from './adapter-main.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
@@ -22,6 +22,8 @@ export interface ClusterMachines {
   servers: MemberServer[];
   /** What a process needs to run the adapter. */
   forAdapters: NodeExtras;
+  /** Returns the first mistake that a process of the adapter has reported. */
+  findAdapterMistake(): string | undefined;
   /** Installs the servers and mounts their disks. Returns the disks by member. */
   install(timeoutMs: number): Promise<Map<string, LossyDisk>>;
 }
@@ -73,15 +75,13 @@ export async function createClusterMachines(plan: MembersPlan, options: MachineO
     password: randomBytes(16).toString('hex'),
   };
   const settingsFile = join(folder, 'adapter.json');
-  const settings: AdapterSettings = { adapter, cluster, requestTimeoutMs };
+  const mistakesFile = join(folder, 'adapter-mistakes.txt');
+  const settings: AdapterSettings = { adapter, cluster, requestTimeoutMs, mistakesFile };
+  writeFileSync(mistakesFile, '', { mode: 0o600 });
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
-  const inherited = inheritedEnvironment();
   const environment = { ...NO_PROXY, PATH: clusterSearchPath(plan) };
-  const secrets = [
-    cluster.password,
-    ...Object.entries(inherited).flatMap(([name, value]) => (isSecretName(name) && value.length >= 4 ? value : [])),
-  ];
+  const secrets = [cluster.password, ...listInheritedSecrets()];
   const disks = new Map<string, LossyDisk>();
   defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
   const servers = members.map((member, i) =>
@@ -90,7 +90,7 @@ export async function createClusterMachines(plan: MembersPlan, options: MachineO
       group: planned[i]!.group,
       scope: { member, cluster, folder: plan.folder },
       prefix: network.places[i]!.prefix,
-      environment: { ...inherited, ...environment },
+      environment: { ...inheritedEnvironment(), ...environment },
       owner,
       secrets,
       onExit: (why) => options.onExit(member.name, why),
@@ -107,6 +107,7 @@ export async function createClusterMachines(plan: MembersPlan, options: MachineO
       secrets,
       prefix: network.clientPrefix,
     },
+    findAdapterMistake: () => /^.+(?=\n)/.exec(readFileSync(mistakesFile, 'utf8'))?.[0],
     async install(timeoutMs) {
       await Promise.all(servers.map((server) => server.install(timeoutMs)));
       if (!hasLossyDisks) return disks;

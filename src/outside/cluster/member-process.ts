@@ -58,6 +58,8 @@ export function startMemberProcess(command: string, options: MemberProcessOption
   const [stdout, stderr] = [streams[1]!, streams[2]!];
   const root = child.pid;
   let isKilled = false;
+  /** A stopped process cannot notice that its parent has died, and it may lead a group of its own. */
+  const stopped = new Set<number>();
   let hasExited = root === undefined;
   if (root !== undefined) guardGroup(root);
   const drained = new Promise((resolve) => stdout.on('error', () => {}).on('close', resolve));
@@ -89,12 +91,19 @@ export function startMemberProcess(command: string, options: MemberProcessOption
     // The root must keep running to report the exit. It is stopped only so that it cannot start the server during a pause.
     signalGroup(root!, isStop ? 'SIGSTOP' : 'SIGCONT');
     for (const pid of listDescendants(root!)) {
+      if (isStop) {
+        stopped.add(pid);
+        guardGroup(pid);
+      }
       try {
         process.kill(pid, name);
       } catch {
         // The process has already exited.
       }
     }
+    if (isStop) return;
+    for (const pid of stopped) releaseGroup(pid);
+    stopped.clear();
   }
 
   return {

@@ -5,6 +5,7 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { expandMemberTemplate, type TemplateScope } from '../../node-api/member-template.js';
 import type { MemberGroupSection } from '../../node-api/members.js';
+import { quoteForSh } from '../cleanup-script.js';
 import { withDeadline } from './adapter.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 
@@ -49,7 +50,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let hasFailed = false;
 
   function run(template: string): MemberProcess {
-    const command = expandMemberTemplate(template, { ...scope, quote: quotePath });
+    const command = expandMemberTemplate(template, { ...scope, quote: quoteForSh });
     return startMemberProcess(replaceShell(joinLines(command)), { ...options, dir, output });
   }
 
@@ -122,11 +123,9 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
 export function adviseOnEarlyExit(why: string): string {
   if (/^code 0\b/.test(why))
     return '\nThe command must stay in the foreground. Turn off any option that makes it a daemon. That daemon may still be running.';
+  if (/address already in use|EADDRINUSE/i.test(why))
+    return '\nEach port must come from members.ports. If it does, another program has just taken it, so run again.';
   return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';
-}
-
-function quotePath(path: string): string {
-  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
 
 /**

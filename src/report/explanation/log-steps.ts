@@ -40,6 +40,7 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
   for (const { process, from, to, lines: count } of windows) {
     for (const { file, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
       const { lines, times } = read();
+      const isAdapter = history.header.spec.members !== undefined && !file.endsWith('.member.log');
       const isInside = (time = Number.NaN) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
       const quoted = lines.flatMap((line, i) => (isInside(times[i]) && line.trim() !== '' ? [i] : [])).slice(-count);
       for (const i of quoted)
@@ -48,7 +49,7 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
           events: [],
           time: times[i]!,
           subject: history.processes[process]!.participant,
-          text: `prints: ${truncateText(cleanLogLine(lines[i]!), MAX_LINE_LENGTH)}`,
+          text: `${isAdapter ? 'its adapter prints' : 'prints'}: ${truncateText(cleanLogLine(lines[i]!), MAX_LINE_LENGTH)}`,
           context: [],
           warnings: [],
           proves: [],

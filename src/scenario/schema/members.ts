@@ -74,7 +74,8 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
       examples: ['[/usr/lib/postgresql/*/bin]'],
     },
     nonRoot: {
-      description: 'Whether the server refuses to run as root. Without namespaces, root then runs it as nobody.',
+      description:
+        'Whether the server refuses to run as root. Without namespaces, root then runs it under the account "nobody".',
       type: 'boolean',
       default: false,
     },
