@@ -4,6 +4,7 @@ import {
   type BranchVersionVector,
   findBranchExecution,
   isCoveredByVector,
+  replayLikelyOrders,
   type ServedRequest,
 } from './execution-search.js';
 import { findImpossibleAcrossSessions, findImpossibleInSession, type ImpossibleReply } from './impossible-reply.js';
@@ -14,6 +15,8 @@ import { findImpossibleAcrossSessions, findImpossibleInSession, type ImpossibleR
  * checkers report it.
  */
 export function emitConcurrentSessions(input: CustomerSessions, history: BranchHistoryBuilder): void {
+  const likely = replayLikelyOrders(input);
+  if (likely !== undefined) return emitExecution(likely, history);
   const inSession = findImpossibleInSession(input);
   const execution = inSession === undefined ? findBranchExecution(input) : 'none';
   if (typeof execution !== 'string') return emitExecution(execution, history);

@@ -43,12 +43,17 @@ const MAX_SYNCHRONOUS_WORK = MAX_WORK / 10;
  * search reaches its work limit.
  */
 export function findBranchExecution(input: CustomerSessions): ServedRequest[] | 'none' | 'too many' {
+  const served = replayLikelyOrders(input) ?? search(input, true);
+  return typeof served === 'string' ? search(input, false) : served;
+}
+
+/** Returns the execution of the first likely order that gives the printed replies. */
+export function replayLikelyOrders(input: CustomerSessions): ServedRequest[] | undefined {
   for (const order of input.likelyOrders ?? []) {
     const served = replay(input, order);
     if (served !== undefined) return served;
   }
-  const synchronous = search(input, true);
-  return typeof synchronous === 'string' ? search(input, false) : synchronous;
+  return undefined;
 }
 
 /** Serves the requests in the given order, with instant propagation. Returns undefined if a reply differs. */
