@@ -32,7 +32,7 @@ export const mutexLedger: System<LedgerConfig> = {
     }),
   ),
   standardMix: { read: 'balance', others: { transfer: 1 } },
-  readInput: (text, file) => [readLedgerInput(text, file)],
+  readInput: (text, file, settings) => [readLedgerInput(text, file, settings)],
   prompt: LEDGER_PROMPT,
   createPrinter: createLedgerPrinter,
   readOutput: readLedgerOutput,

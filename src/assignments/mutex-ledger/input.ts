@@ -3,6 +3,7 @@ import {
   type AssignmentInput,
   AssignmentInputError,
   type ClusterSetup,
+  type InputSettings,
 } from '../../system-api/assignment.js';
 import type { PromptAction } from '../../system-api/prompt.js';
 import { parseMinorUnits } from '../decimal.js';
@@ -14,10 +15,12 @@ import { LEDGER_PRINT_TARGETS } from './printer.js';
 const DECIMALS = 2;
 const MAX_CLIENTS = 100;
 
+const DEFAULT_BALANCE = 1000;
+
 /** Three clients with $10 each. */
 export const DEFAULT_LEDGER_CLUSTER: ClusterSetup = {
   nodes: numberedNodes(3),
-  config: { initialBalance: 1000, decimals: DECIMALS },
+  config: { initialBalance: DEFAULT_BALANCE, decimals: DECIMALS },
 };
 
 const GRAMMAR = [
@@ -26,7 +29,7 @@ const GRAMMAR = [
   ...LEDGER_PRINT_TARGETS.map((target) => `print ${target} [CLIENT]`),
   'wait SECONDS',
   'clients COUNT',
-  'initial balance AMOUNT',
+  'initial balance AMOUNT...',
   'exit',
 ];
 
@@ -48,9 +51,12 @@ export interface LedgerScriptLine {
  * Parses a script with one command per line. Case and spacing are ignored, and `#` or `//` starts a comment. A line may
  * start with its client: `1: transfer 2 4` means `transfer 1 2 4`. Client 1 is node n1. The default is three clients with
  * $10 each; `clients` and `initial balance` change that before the first command. `exit` ends the script.
+ * `settings` take precedence over the script.
  */
-export function readLedgerInput(text: string, file: string): AssignmentInput {
-  let cluster = DEFAULT_LEDGER_CLUSTER;
+export function readLedgerInput(text: string, file: string, settings: InputSettings = {}): AssignmentInput {
+  if ((settings.decimals ?? DECIMALS) !== DECIMALS)
+    throw new AssignmentInputError(file, 1, 'a script has dollars and cents, so "decimals" cannot be changed');
+  let cluster = { ...DEFAULT_LEDGER_CLUSTER, nodes: numberedNodes(countLedgerNodes(settings)) };
   const commands: AssignmentCommand[] = [];
   for (const line of splitLines(text, file)) {
     const [command] = line.words;
@@ -63,7 +69,27 @@ export function readLedgerInput(text: string, file: string): AssignmentInput {
   }
   if (commands.length === 0)
     throw new AssignmentInputError(file, 1, `the script has no commands: expected lines such as "transfer 1 2 4"`);
-  return { ...cluster, commands };
+  const [given, count] = [countLedgerNodes(settings), cluster.nodes.length];
+  if (isPerClient(settings.initialBalance) && given !== count)
+    throw new AssignmentInputError(file, 1, `the script has ${count} clients, but initialBalance has ${given} entries`);
+  return { nodes: cluster.nodes, config: { ...cluster.config, ...settings }, commands };
+}
+
+/** Returns the number of clients that `settings` imply. They may be invalid. */
+export function countLedgerNodes({ initialBalance }: InputSettings): number {
+  return isPerClient(initialBalance)
+    ? Math.max(1, Object.keys(initialBalance).length)
+    : DEFAULT_LEDGER_CLUSTER.nodes.length;
+}
+
+function isPerClient(initialBalance: unknown): initialBalance is Record<string, number> {
+  return typeof initialBalance === 'object' && initialBalance !== null;
+}
+
+/** Returns the initial balance of each of `nodes`. A node that `initialBalance` does not list gets the default. */
+function balancesOf(nodes: readonly string[], initialBalance: unknown): Record<string, unknown> {
+  const balanceOf = (node: string) => (isPerClient(initialBalance) ? initialBalance[node] : initialBalance);
+  return Object.fromEntries(nodes.map((node) => [node, balanceOf(node) ?? DEFAULT_BALANCE]));
 }
 
 /** Parses one line, which has at least one word. `clients` and `initial balance` return a changed cluster. */
@@ -75,10 +101,15 @@ export function parseLedgerLine(line: LedgerScriptLine, { nodes, config }: Clust
     case 'quit':
       // "2: exit" closes only that client's terminal, so the script continues.
       return { commands: [], isEnd: rest.length === 0 };
-    case 'clients':
-      return { commands: [], restart: { nodes: numberedNodes(parseClientCount(line, rest)), config } };
+    case 'clients': {
+      const resized = numberedNodes(parseClientCount(line, rest));
+      const balances = isPerClient(config.initialBalance) && {
+        initialBalance: balancesOf(resized, config.initialBalance),
+      };
+      return { commands: [], restart: { nodes: resized, config: { ...config, ...balances } } };
+    }
     case 'initial': {
-      const initialBalance = parseInitialBalance(line, rest, decimals);
+      const initialBalance = parseInitialBalance(line, rest, { nodes, config }, decimals);
       return { commands: [], restart: { nodes, config: { ...config, initialBalance } } };
     }
     default:
@@ -183,12 +214,27 @@ function parseClientCount(line: LedgerScriptLine, args: string[]): number {
   throw inputError(line, `invalid number of clients "${args[0]}": expected 1 to ${MAX_CLIENTS}`);
 }
 
-function parseInitialBalance(line: LedgerScriptLine, args: string[], decimals: number): number {
-  const [word, amount] = requireArgs(line, args, 2, 'initial balance AMOUNT');
-  if (word !== 'balance') throw inputError(line, `expected "initial balance AMOUNT", found "initial ${word}"`);
-  const units = parseAmount(line, amount!, decimals);
-  if (units >= 0) return units;
-  throw inputError(line, 'the initial balance cannot be negative');
+/** Parses one amount for all clients, one for each, or one for the client that starts the line. */
+function parseInitialBalance(
+  line: LedgerScriptLine,
+  args: string[],
+  { nodes, config }: ClusterSetup,
+  decimals: number,
+) {
+  const client = /^\d+$/.test(args[0] ?? '') && args.length > 1 ? parseClient(line, args[0], nodes.length) : undefined;
+  const [word, ...texts] = client === undefined ? args : args.slice(1);
+  if (word !== 'balance')
+    throw inputError(line, `expected "initial balance AMOUNT", found "${['initial', word].join(' ').trim()}"`);
+  const amounts = texts.map((text) => parseAmount(line, text, decimals));
+  if (amounts.some((amount) => amount < 0)) throw inputError(line, 'the initial balance cannot be negative');
+  if (amounts.length === 1)
+    return client === undefined ? amounts[0] : { ...balancesOf(nodes, config.initialBalance), [client]: amounts[0] };
+  if (client === undefined && amounts.length === nodes.length)
+    return Object.fromEntries(nodes.map((node, i) => [node, amounts[i]]));
+  throw inputError(
+    line,
+    `expected one amount, or one for each of the ${nodes.length} clients, found ${amounts.length}. For one client, write "1: initial balance 20"`,
+  );
 }
 
 function inputError(line: LedgerScriptLine, reason: string): AssignmentInputError {

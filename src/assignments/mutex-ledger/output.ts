@@ -1,4 +1,10 @@
-import { type AssignmentCommand, type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
+import {
+  type AssignmentCommand,
+  type AssignmentFile,
+  AssignmentInputError,
+  type InputSettings,
+} from '../../system-api/assignment.js';
+import { resolveLedgerConfig } from '../../systems/mutex-ledger/config.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
 import { historyOfUnreadLines } from '../unread-lines.js';
@@ -32,8 +38,9 @@ export function readLedgerOutput(
   outputs: readonly AssignmentFile[],
   warn: (text: string) => void = () => {},
   onCompared: (values: number) => void = () => {},
+  settings: InputSettings = {},
 ): string[] {
-  const { nodes, config, commands } = readLedgerInput(input.text, input.file);
+  const { nodes, config, commands } = readLedgerInput(input.text, input.file, settings);
   const [output, ...extraOutputs] = outputs;
   if (output === undefined || extraOutputs.length > 0)
     throw new AssignmentInputError(
@@ -51,9 +58,9 @@ export function readLedgerOutput(
       'the output has no balance and no transfer result: expected lines such as "Balance: $6.0" or "Transaction SUCCESS!"';
     throw new AssignmentInputError(output.file, 1, why);
   }
-  const initial = config.initialBalance as number;
+  const initial = Object.values(resolveLedgerConfig(config, nodes).balances);
   // If all amounts are whole dollars, use dollars as the unit, so that messages show the same numbers as the output.
-  const amounts = [initial, ...[...requests, ...printed].flatMap(amountsIn)];
+  const amounts = [...initial, ...[...requests, ...printed].flatMap(amountsIn)];
   const unit = amounts.every((amount) => Number.isNaN(amount) || amount % DOLLAR === 0) ? DOLLAR : 1;
   if (unit === 1) warn('amounts in this report are in cents');
   const events = buildEvents(requests, printed, nodes.length, unit);
@@ -63,7 +70,7 @@ export function readLedgerOutput(
     { name: 'linearizability', options: { model: 'bank' }, named: true },
     { name: 'protocol', options: {}, named: false },
   ];
-  const accounts = Object.fromEntries(clients.map((client) => [client, initial / unit]));
+  const accounts = Object.fromEntries(clients.map((client, i) => [client, initial[i] / unit]));
   const header = createOutputHeader({ spec, accounts, nodes: [], clients, checks });
   return [header, ...events].map((line) => JSON.stringify(line));
 }

@@ -2,11 +2,13 @@ import type { LedgerBlock } from '../../history/block-hash.js';
 import type {
   AssignmentOperation,
   AssignmentPrinter,
+  AssignmentReply,
   FinalBalancesByNode,
   ReportedAccounts,
 } from '../../system-api/assignment.js';
 import type { LedgerConfig } from '../../systems/mutex-ledger/config.js';
 import type { LedgerLeg } from '../../systems/mutex-ledger/ledger.js';
+import { validateTransfer } from '../../systems/mutex-ledger/node.js';
 import { formatTypedFailure } from '../prompt-line.js';
 import { formatDollars, formatShortDollars } from './dollars.js';
 import { createMessageLog } from './message-log.js';
@@ -90,6 +92,17 @@ export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string
     return formatTransferReply(result, args.amount as number);
   }
 
+  /** No node may apply an invalid transfer, so its outcome is known even without an answer. */
+  function closeIfInvalid(
+    { operation, at, arguments: args }: AssignmentOperation,
+    reply: AssignmentReply,
+  ): AssignmentReply {
+    if ('result' in reply || !reply.isOpen || operation !== 'transfer') return reply;
+    const transfer = { from: at, to: String(args.to), amount: Number(args.amount), tx: 'any' };
+    const why = validateTransfer(transfer, new Map(Object.entries(config.balances)));
+    return why === undefined ? reply : { why };
+  }
+
   return {
     onStart: () => nodes.map((node) => `Balance: ${formatShortDollars(config.balances[node]!, config.decimals)}`),
     onEvent(event) {
@@ -98,7 +111,8 @@ export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string
       const text = typeof event.body === 'string' ? event.body : Buffer.from(event.body).toString();
       chains.get(event.node!)?.push(JSON.parse(text) as LedgerBlock);
     },
-    onReply(operation, reply) {
+    onReply(operation, received) {
+      const reply = closeIfInvalid(operation, received);
       if (operation.isTyped && 'why' in reply && (reply.isOpen || operation.operation === 'balance'))
         return [formatTypedFailure(reply, operation.operation === 'transfer')];
       if (!('result' in reply)) return [`Cannot perform transaction: ${reply.why}!`, 'Transaction FAILED!'];

@@ -1,7 +1,13 @@
 import type { AssignmentCommand, ClusterSetup } from '../../system-api/assignment.js';
 import type { Prompt, PromptCommand, PromptReader } from '../../system-api/prompt.js';
 import { findPromptCommand, markTyped, PROMPT_FILE, promptUsageError } from '../prompt-line.js';
-import { DEFAULT_LEDGER_CLUSTER, parseLedgerLine, readLedgerInput, splitLedgerWords } from './input.js';
+import {
+  countLedgerNodes,
+  DEFAULT_LEDGER_CLUSTER,
+  parseLedgerLine,
+  readLedgerInput,
+  splitLedgerWords,
+} from './input.js';
 
 /** Time for the last block and RELEASE to reach the other nodes, in ns. */
 const PROPAGATION_NS = 150e6;
@@ -45,8 +51,9 @@ const COMMANDS: readonly PromptCommand[] = [
   { name: 'clients', usage: 'clients COUNT', description: 'Start again with this many clients.', example: 'clients 5' },
   {
     name: 'initial',
-    usage: 'initial balance AMOUNT',
-    description: 'Start again with this many dollars for every client.',
+    usage: 'initial balance AMOUNT...',
+    description:
+      'Start again with this many dollars: one amount for all clients, or one for each. "2: initial balance 5" changes only client 2.',
     example: 'initial balance 20',
   },
 ];
@@ -59,7 +66,12 @@ const BLOCKCHAIN_ALIAS = /(?<=^|:)\s*(?:print)?blockchain\b/i;
 const TABLE_ALIAS = /(?<=^|:)\s*(?:balance\s*)?table\b/i;
 
 /** A typed line is parsed as a line of a script. */
-export const LEDGER_PROMPT: Prompt = { commands: COMMANDS, defaultCluster: DEFAULT_LEDGER_CLUSTER, open: createReader };
+export const LEDGER_PROMPT: Prompt = {
+  commands: COMMANDS,
+  defaultCluster: DEFAULT_LEDGER_CLUSTER,
+  countNodes: countLedgerNodes,
+  open: createReader,
+};
 
 function createReader(first: ClusterSetup): PromptReader {
   let cluster = first;
@@ -74,7 +86,11 @@ function createReader(first: ClusterSetup): PromptReader {
       return { ...action, commands: action.commands.flatMap(waitBeforePrint).map(markTyped) };
     },
     load(text, file) {
-      const { nodes, config, commands } = readLedgerInput(text, file);
+      // Balances that the session started with are a setting, unless they are the default or in other units.
+      const { initialBalance, decimals } = first.config;
+      const usual = DEFAULT_LEDGER_CLUSTER.config;
+      const isSetting = initialBalance !== usual.initialBalance && decimals === usual.decimals;
+      const { nodes, config, commands } = readLedgerInput(text, file, isSetting ? { initialBalance } : {});
       const start = () => {
         cluster = { nodes, config: { ...cluster.config, ...config } };
         return { restart: cluster, commands };
