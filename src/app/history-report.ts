@@ -6,7 +6,12 @@ import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { SYSTEMS } from '../catalog/registry.js';
 import type { History } from '../history/history.js';
-import { comparedValuesOf, importWarningsOf, skippedWriteOf } from '../history/import/warnings.js';
+import {
+  comparedValuesOf,
+  importWarningsOf,
+  skippedWriteOf,
+  whyVerdictIsRuledOut,
+} from '../history/import/warnings.js';
 import { traitsOf } from '../history/traits.js';
 import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
@@ -25,19 +30,29 @@ export function runSelectedChecks(
 ): Verdict[] {
   const checks = runCheckers(history, selectChecks(history, selection), onProgress, budget);
   const skippedWrite = skippedWriteOf(history);
-  const supported = skippedWrite === undefined ? checks : checks.map((check) => withoutVerdict(check, skippedWrite));
+  const supported = checks.map((check) => {
+    // A write that the checker did not see can explain an apparent violation, and can hide a real one.
+    if (skippedWrite !== undefined)
+      return withoutVerdict(check, {
+        why: `the operation ${skippedWrite} was skipped, and it may have written`,
+        remedy: 'remove such operations from the log if they do not affect the checked data',
+      });
+    const why = whyVerdictIsRuledOut(history, check.verdict);
+    return why === undefined ? check : withoutVerdict(check, { why });
+  });
   return withImportWarnings(supported, importWarningsOf(history));
 }
 
-/** A write that the checker did not see can explain an apparent violation, and can hide a real one. */
-function withoutVerdict({ checker, options, coverage }: Verdict, skippedWrite: string): Verdict {
+function withoutVerdict(
+  { checker, options, coverage }: Verdict,
+  explanation: { why: string; remedy?: string },
+): Verdict {
   return {
     checker,
     options,
     verdict: 'unknown',
     reason: 'incomplete-history',
-    why: `the operation ${skippedWrite} was skipped, and it may have written`,
-    remedy: 'remove such operations from the log if they do not affect the checked data',
+    ...explanation,
     violations: [],
     coverage: { counts: coverage.counts, warnings: [], unjudged: coverage.unjudged },
   };

@@ -19,12 +19,18 @@ export interface ClusterSetup {
 export interface AssignmentInput extends ClusterSetup {
   /** Executed sequentially. */
   commands: AssignmentCommand[];
-  /** Something in the input that is allowed, but may be a mistake. */
+  /** What the report must mention: a likely mistake in the input, an assumption, or sets that were left out. */
   warning?: string;
 }
 
-/** Valid configuration values that take precedence over what an assignment input implies. */
-export type InputSettings = Readonly<Record<string, unknown>>;
+/** Valid configuration values that take precedence over what an assignment input implies, and the sets to use. */
+export type InputSettings = Readonly<Record<string, unknown>> & {
+  /** Ranges of set numbers. Absent for all sets. */
+  readonly sets?: readonly (readonly [first: number, last: number])[];
+};
+
+/** Reports what the check of an output ignored or assumed. If the verdict is `rulesOut`, it becomes unknown for that reason. */
+export type OutputWarning = (text: string, rulesOut?: 'pass' | 'fail') => void;
 
 export type AssignmentCommand =
   | { do: AssignmentOperation; line: number }

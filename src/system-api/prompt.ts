@@ -7,6 +7,8 @@ export interface Prompt {
   defaultCluster: ClusterSetup;
   /** Returns the usual number of nodes for some settings, which may be invalid. Absent if inputs take no settings. */
   countNodes?(settings: InputSettings): number;
+  /** Whether inputs consist of numbered sets. */
+  hasSets?: true;
   /** Returns the reader for one session, which starts on `cluster`. It stays valid when the cluster is replaced. */
   open(cluster: ClusterSetup): PromptReader;
 }

@@ -4,7 +4,7 @@ import type { Group, Header, SystemSpec } from '../history/header.js';
 import type { ClusterDefinition } from '../node-api/members.js';
 import type { NodeProgram } from '../node-api/program.js';
 import { UserError } from '../support/user-error.js';
-import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings } from './assignment.js';
+import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings, OutputWarning } from './assignment.js';
 import type { Prompt } from './prompt.js';
 
 /** A system under test, built in or the user's. `defineSystem` creates one from the fields that have no default. */
@@ -82,7 +82,7 @@ export interface System<Config = Record<string, unknown>> {
   readOutput?(
     input: AssignmentFile,
     outputs: readonly AssignmentFile[],
-    warn?: (text: string) => void,
+    warn?: OutputWarning,
     onCompared?: (values: number) => void,
     settings?: InputSettings,
   ): string[];

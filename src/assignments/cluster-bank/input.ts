@@ -1,36 +1,17 @@
-import {
-  type AssignmentCommand,
-  type AssignmentFile,
-  type AssignmentInput,
-  AssignmentInputError,
-  type AssignmentOperation,
-  type InputSettings,
+import type {
+  AssignmentCommand,
+  AssignmentInput,
+  AssignmentOperation,
+  InputSettings,
 } from '../../system-api/assignment.js';
-import {
-  accountsOfCommand,
-  type BankLayout,
-  clusterIndexOf,
-  inferBankLayout,
-  warnOfUnknownAccount,
-} from './bank-layout.js';
-import {
-  type InputCommand,
-  type InputReadMode,
-  isReshardCommand,
-  MAX_INPUT_ROWS,
-  parseTransferSets,
-  type TransferSet,
-} from './input-parser.js';
+import { accountsOfCommand, type BankLayout, clusterIndexOf } from './bank-layout.js';
+import { type InputCommand, type InputReadMode, isReshardCommand, type TransferSet } from './input-parser.js';
+import { type InputRules, planInputRuns } from './input-plan.js';
 import { EXECUTE_RESHARD, SET_SUMMARY } from './printer.js';
 import { createProbePlanner, type InputOperation } from './recovery-probes.js';
 
 /** The differences between the assignment inputs of paxos-bank and shard-bank. */
-export interface AssignmentVariant {
-  items: number;
-  /** Whether each set starts from the initial balances. Otherwise it continues from the previous set. */
-  resetsBetweenSets: boolean;
-  /** Whether PrintReshard and ExecuteReshard are commands. */
-  canReshard: boolean;
+export interface AssignmentVariant extends InputRules {
   /** The client operation for each read mode. */
   reads: Record<InputReadMode, string>;
   /** The argument of a transfer that names the receiver's contact server, if the system has one. */
@@ -58,33 +39,17 @@ const MAX_BATCH_SIZE = 1000;
 export function createClusterInputReader(
   variant: AssignmentVariant,
 ): (text: string, file: string, settings?: InputSettings) => AssignmentInput[] {
-  return (text, file, settings) => {
-    const sets = parseAssignmentInput({ text, file }, variant.canReshard);
-    const bank = inferBankLayout(variant.items, sets, file, settings);
-    const runs = variant.resetsBetweenSets && !bank.hasLetters ? sets.map((set) => [set]) : [sets];
-    return runs.map((run) => {
+  return (text, file, settings) =>
+    planInputRuns({ text, file }, variant, settings).map(({ bank, sets, notes }) => {
       const { translateSet, translateProbes } = createClusterTranslator(variant, bank);
-      const warning = warnOfUnknownAccount(bank, run);
+      const commands = [...sets.flatMap(translateSet), ...translateProbes(sets.at(-1)!)];
       return {
         nodes: bank.nodes,
         config: bank.config,
-        commands: [...run.flatMap(translateSet), ...translateProbes(run.at(-1)!)],
-        ...(warning !== undefined && { warning }),
+        commands,
+        ...(notes.length > 0 && { warning: notes.join('; ') }),
       };
     });
-  };
-}
-
-/** Parses an input that is to be run or checked. Throws AssignmentInputError. */
-export function parseAssignmentInput({ text, file }: AssignmentFile, canReshard: boolean): TransferSet[] {
-  const sets = parseTransferSets(text, file, MAX_INPUT_ROWS);
-  const unsupported = canReshard ? undefined : sets.flatMap(({ commands }) => commands).find(isReshardCommand);
-  if (unsupported === undefined) return sets;
-  throw new AssignmentInputError(
-    file,
-    unsupported.line,
-    'this system cannot reshard: remove the command, or use --system paxos-bank',
-  );
 }
 
 /** Translates the commands of one run, in order. It remembers which nodes are disconnected. */

@@ -1,13 +1,18 @@
 import { displayNameOfAccount } from '../../history/account-names.js';
-import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../system-api/assignment.js';
+import {
+  type AssignmentFile,
+  AssignmentInputError,
+  type InputSettings,
+  type OutputWarning,
+} from '../../system-api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
 import { rejectOverlappingOutputs } from '../overlapping-outputs.js';
 import { historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
-import { accountsOfCommand, type BankLayout, inferBankLayout, warnOfUnknownAccount } from './bank-layout.js';
+import { accountsOfCommand, type BankLayout } from './bank-layout.js';
 import type { OutputContext } from './grammar/tokens.js';
-import { type AssignmentVariant, parseAssignmentInput } from './input.js';
 import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
+import { type InputRules, planOutputCheck } from './input-plan.js';
 import { createOutputConverter } from './output-converter.js';
 import { type ClusterOutputLine, parseClusterOutput, splitTables } from './output-parser.js';
 import { mergeRepeatedOutcomes } from './repeated-outcomes.js';
@@ -27,28 +32,20 @@ const UNREAD_REMEDY =
  * barriers (a read, a node failure, a print, a new set) are concurrent. A disconnected node's balances date from some
  * time before it failed. The `linearizability` checker then decides whether any order explains all of the balances.
  */
-export function createClusterOutputReader(
-  system: string,
-  { items, resetsBetweenSets, canReshard }: Pick<AssignmentVariant, 'items' | 'resetsBetweenSets' | 'canReshard'>,
-) {
+export function createClusterOutputReader(system: string, rules: InputRules) {
+  const { resetsBetweenSets, canReshard } = rules;
   return (
     input: AssignmentFile,
     outputs: readonly AssignmentFile[],
-    warn: (text: string) => void = () => {},
+    warn: OutputWarning = () => {},
     onCompared: (values: number) => void = () => {},
     settings: InputSettings = {},
   ): string[] => {
-    const sets = parseAssignmentInput(input, canReshard);
-    const bank = inferBankLayout(items, sets, input.file, settings);
-    const warning = warnOfUnknownAccount(bank, sets);
-    if (warning !== undefined) warn(warning);
-    const requested = sets.map(
-      ({ commands }) => new Set(commands.filter((command) => command.kind === 'transfer').map(transferTupleKey)),
-    );
-    const context = createOutputContext(sets, bank);
+    const { all, bank, selectPrinted } = planOutputCheck(input, rules, settings, warn);
+    const context = createOutputContext(all, bank);
     const resharding: ReshardParserContext = {
       clusters: bank.config.clusters,
-      requestsResharding: sets.some(({ commands }) => commands.some(isReshardCommand)),
+      requestsResharding: all.some(({ commands }) => commands.some(isReshardCommand)),
       hasTransfer: (from, to, amount) => context.countTransfers(from, to, amount) > 0,
     };
     const parsed = outputs.map(({ text }) => parseClusterOutput(text, context, canReshard ? resharding : undefined));
@@ -59,16 +56,24 @@ export function createClusterOutputReader(
     );
     const printed = parts.flat();
     const unmatched = new Map<ClusterOutputLine, string>();
-    const printedBySet = mergeRepeatedOutcomes(sets, splitBySet(sets, requested, printed), (entry, why) =>
-      unmatched.set(entry, why),
-    );
+    const { sets, printedBySet: split } = selectPrinted((some) => splitBySet(some, printed));
+    const printedBySet = mergeRepeatedOutcomes(sets, split, (entry, why) => unmatched.set(entry, why));
     const hasSetHeadings = printed.some(({ kind }) => kind === 'set');
     for (const [entry, why] of findUnmatchedLines(sets, printedBySet, hasSetHeadings, bank)) unmatched.set(entry, why);
     // Line numbers order a commit and a print only within one file.
     for (const entry of outputs.length > 1 ? printed : [])
       if (entry.kind === 'transfer' && (entry.commitLine !== undefined || (entry.wasQueued && entry.result === 'done')))
         unmatched.set(entry, 'shows a transfer that commits late, which cannot be ordered across several files');
-    const unread = parsed.flatMap(({ lines, unread }, i): UnreadLine[] => {
+    const checked = new Set(split.flat());
+    const isLeftOut = (entry?: ClusterOutputLine) =>
+      entry?.kind === 'set'
+        ? !sets.some(({ name }) => name === entry.name)
+        : entry !== undefined && !checked.has(entry);
+    const unread = parsed.flatMap(({ lines, unread: everywhere }, i): UnreadLine[] => {
+      // An unread line belongs to the set of the entry before it.
+      const unread = everywhere.filter(
+        ({ line }) => sets.length === all.length || !isLeftOut(lines.findLast((entry) => entry.line < line)),
+      );
       const written = unmatched.size === 0 ? [] : outputs[i].text.split('\n');
       const others = lines
         .filter((entry) => unmatched.has(entry))
@@ -152,13 +157,9 @@ function formatHeader(
 
 /**
  * Assigns lines to sets by their headings and transfers. An output of tables alone has one per set, or only the last
- * set's. `requested` has the keys of each set's transfers.
+ * set's.
  */
-function splitBySet(
-  sets: readonly TransferSet[],
-  requested: readonly ReadonlySet<string>[],
-  printed: readonly ClusterOutputLine[],
-): ClusterOutputLine[][] {
+function splitBySet(sets: readonly TransferSet[], printed: readonly ClusterOutputLine[]): ClusterOutputLine[][] {
   const printedBySet = sets.map((): ClusterOutputLine[] => []);
   if (!printed.some(({ kind }) => kind === 'set' || kind === 'transfer')) {
     const tables = splitTables(printed);
@@ -166,6 +167,9 @@ function splitBySet(
     printedBySet[sets.length - 1] = [...printed];
     return printedBySet;
   }
+  const requested = sets.map(
+    ({ commands }) => new Set(commands.filter((command) => command.kind === 'transfer').map(transferTupleKey)),
+  );
   const belongsTo = (entry: ClusterOutputLine, set: number) =>
     entry.kind !== 'transfer' || requested[set].has(transferTupleKey(entry));
   let current = 0;

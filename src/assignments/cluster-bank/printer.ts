@@ -7,7 +7,11 @@ import type {
   AssignmentReply,
   RecordedEvents,
 } from '../../system-api/assignment.js';
-import { type ClusterBankConfig, createClusterLookup } from '../../systems/cluster-bank/config.js';
+import {
+  type ClusterBankConfig,
+  createClusterLookup,
+  createRequestValidator,
+} from '../../systems/cluster-bank/config.js';
 import { createLateCommitTracker } from './late-commits.js';
 import { createLogPrinter } from './log-printer.js';
 import { createPerformanceMeter, formatCountersPerNode } from './performance.js';
@@ -32,6 +36,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
   return (config: ClusterBankConfig, nodes: readonly string[], host?: Header['host']): AssignmentPrinter => {
     const { groups, initialBalance } = config;
     const initialClusterOf = createClusterLookup(config);
+    const { checkTransfer } = createRequestValidator(nodes[0], config);
     const resharding = createReshardPrinter(config);
     const clusterOf = resharding.ownerOf;
     /** Keyed by node and account. A restarted node reports all of its changes again. Null if given away. */
@@ -44,9 +49,13 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
     let counts = { done: 0, failed: 0, queued: 0 };
     const displayName = (node: string) => nodePrefix + node.slice(1);
 
-    /** The node that the client asked last does not know that another cluster is the obstacle. The input does. */
-    function explainFailure({ noQuorumAt }: AssignmentOperation, reply: AssignmentReply): AssignmentReply {
+    /** Replaces a client's last error with the real obstacle, if the input shows it. */
+    function explainFailure(request: AssignmentOperation, reply: AssignmentReply): AssignmentReply {
       if ('result' in reply) return reply;
+      const { operation, arguments: args, noQuorumAt } = request;
+      // A client that got no answer from some node leaves the outcome open, but no node may apply an invalid transfer.
+      const invalid = operation === 'transfer' ? checkTransfer({ ...args, tx: 'any' }) : undefined;
+      if (invalid !== undefined) return { why: invalid };
       if (reply.isOpen && noQuorumAt !== undefined)
         return { ...reply, why: `the cluster of ${displayName(noQuorumAt)} has no majority` };
       return reply;

@@ -10,9 +10,10 @@ import {
   promptUsageError,
   splitScriptWords,
 } from '../prompt-line.js';
-import { type BankLayout, checkNodeNumbers, countBankNodes, inferBankLayout } from './bank-layout.js';
-import { type AssignmentVariant, createClusterTranslator, parseAssignmentInput } from './input.js';
+import { type BankLayout, countBankNodes, highestNodeOf } from './bank-layout.js';
+import { type AssignmentVariant, createClusterTranslator } from './input.js';
 import { addRowToSet, type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
+import { describeAssumedBank, parseSetSeries } from './input-plan.js';
 import { parseInputRows } from './input-rows.js';
 import { CLUSTER_PROMPT_COMMANDS, MAX_PRINTED_ACCOUNTS, RESHARD_PROMPT_COMMANDS } from './prompt-commands.js';
 
@@ -28,6 +29,7 @@ export function createClusterPrompt(variant: AssignmentVariant): Prompt {
     commands,
     defaultCluster: { nodes: numberedNodes(9), config: { items: variant.items } },
     countNodes: countBankNodes,
+    hasSets: true,
     open: (cluster) => createReader(variant, commands, cluster),
   };
 }
@@ -49,10 +51,9 @@ function createReader(
   }
 
   function validate(set: TransferSet): void {
-    checkNodeNumbers(bank, [set], PROMPT_FILE);
-    const unknown = [...(set.live ?? []), ...(set.contacts ?? [])].find((node) => node > bank.nodes.length);
-    if (unknown !== undefined)
-      throw promptLineError(`there is no node n${unknown}: the bank has ${bank.nodes.length} nodes`);
+    const highest = highestNodeOf([set]);
+    if (highest > bank.nodes.length)
+      throw promptLineError(`there is no node n${highest}: the bank has ${bank.nodes.length} nodes`);
     // A transfer goes to the nodes as it is, because they must reject an unknown account.
     const missing = set.commands.flatMap(accountsToShow).find((account) => account < 1 || account > bank.config.items);
     if (missing !== undefined)
@@ -70,21 +71,22 @@ function createReader(
       return { commands: describeOutages(translated, wasFailed).map(markTyped), isEnd };
     },
     load(text, file) {
-      const sets = parseAssignmentInput({ text, file }, variant.canReshard);
       // The default number of accounts is not a setting: it does not apply to an input with letters.
       const { items, ...others } = first.config;
       const settings = items === variant.items ? others : first.config;
-      const { nodes, config, hasLetters } = inferBankLayout(variant.items, sets, file, settings);
-      let hasStarted = false;
-      return sets.map((set) => ({
+      const { all, banks, carriesOver } = parseSetSeries({ text, file }, variant, settings);
+      let started: BankLayout | undefined;
+      return all.map((set, i) => ({
         name: set.name,
         size: set.commands.length,
         start() {
-          const isFresh = (variant.resetsBetweenSets && !hasLetters) || !hasStarted;
-          hasStarted = true;
+          const { nodes, config, hasLetters, isAssumed } = banks[i];
+          const isFresh = !carriesOver || started !== banks[i];
+          started = banks[i];
           const { accountLetters: _ofEarlierInput, ...earlier } = cluster.config;
           const action = isFresh ? restart({ nodes, config: { ...earlier, ...config } }, hasLetters) : {};
-          return { ...action, commands: translator.translateSet(set) };
+          const note = { print: `Note: ${describeAssumedBank({ bank: started, sets: [set] })}.`, line: set.line };
+          return { ...action, commands: [...(isAssumed ? [note] : []), ...translator.translateSet(set)] };
         },
       }));
     },

@@ -1,4 +1,3 @@
-import { formatOptions } from '../../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import {
   applyOutputPatterns,
@@ -8,20 +7,19 @@ import {
 } from '../../assignments/output-patterns.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import type { History } from '../../history/history.js';
-import { setComparedValues, setImportWarnings } from '../../history/import/warnings.js';
+import { setComparedValues, setImportWarnings, setRuledOutVerdicts } from '../../history/import/warnings.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { parseHistory } from '../../history/io/read.js';
 import { stripLogPrefixes } from '../../support/plain-text.js';
 import { AssignmentInputError } from '../../system-api/assignment.js';
-import { parseInputSettings } from './input-settings.js';
+import { formatInputSettings, type InputSettingFlags, parseInputSettings } from './input-settings.js';
 import { readTextArgument } from './read-text.js';
 
-export interface AssignmentFlags {
+export interface AssignmentFlags extends InputSettingFlags {
   system?: string;
   input?: string;
   output?: readonly string[];
   patterns?: string;
-  config?: readonly string[];
 }
 
 /** The other assignments prescribe their output formats. */
@@ -68,10 +66,14 @@ export function readAssignmentOutput({
     return { ...written, text: stripped };
   });
   let compared = 0;
+  const ruledOut: { pass?: string; fail?: string } = {};
   const lines = readOutput(
     inputText,
     outputTexts,
-    (text) => warnings.push(text),
+    (text, rulesOut) => {
+      warnings.push(text);
+      if (rulesOut !== undefined) ruledOut[rulesOut] ??= text;
+    },
     (count) => (compared = count),
     settings,
   );
@@ -79,6 +81,7 @@ export function readAssignmentOutput({
   try {
     const history = parseHistory(Buffer.from(`${lines.join('\n')}\n`), displayName);
     setImportWarnings(history, warnings);
+    setRuledOutVerdicts(history, ruledOut);
     setComparedValues(history, compared);
     return history;
   } catch (error) {
@@ -112,7 +115,7 @@ export function assignmentOutputArgs({ system, input, output, patterns, ...flags
     system!,
     '--input',
     input!,
-    ...formatOptions(flags, ['config']),
+    ...formatInputSettings(flags),
     ...patternArgs,
     '--output',
     ...output!,

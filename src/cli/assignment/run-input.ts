@@ -1,19 +1,20 @@
 import { setFlagsFromString } from 'node:v8';
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../app/live/input-scenario.js';
-import { formatOptions, parseRunRequest } from '../../app/options/run-request.js';
+import { parseRunRequest } from '../../app/options/run-request.js';
 import { planRuns } from '../../app/run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../../app/run/run-one.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { escapeTerminal } from '../../report/escape.js';
+import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { type CliConsole, contextOf, createProgressLine, layoutFor } from '../console.js';
 import { openReports, type ReportFlags } from '../output/report-files.js';
 import { openGrowingText } from './growing-text.js';
-import { parseInputSettings } from './input-settings.js';
+import { formatInputSettings, parseInputSettings } from './input-settings.js';
 import type { AssignmentFlags } from './read-output.js';
 import { readTextArgument, STANDARD_INPUT } from './read-text.js';
 import { streamAssignmentInput } from './stream-input.js';
@@ -49,8 +50,12 @@ export async function runAssignmentInput(
   const settings = parseInputSettings(system, options);
   setFlagsFromString(HEAP_GROWTH_FLAG);
 
-  // The programs of --client start with the cluster, so all clients must be known by then.
-  const stream = file === '-' && request.client === undefined ? console.openInput?.().stream : undefined;
+  // The programs of --client start with the cluster, so all clients must be known by then. Only the whole input
+  // shows whether it has the sets of --sets.
+  const stream =
+    file === '-' && request.client === undefined && settings.sets === undefined
+      ? console.openInput?.().stream
+      : undefined;
   const growing = stream && openGrowingText(stream);
   await growing?.waitForPause();
   const arrived = growing?.read();
@@ -59,8 +64,6 @@ export async function runAssignmentInput(
 
   const displayName = file === '-' ? STANDARD_INPUT : file;
   const inputs = system.readInput((arrived ?? readTextArgument('--input', file)).text, displayName, settings);
-  const warning = inputs.find((input) => input.warning !== undefined)?.warning;
-  if (warning !== undefined) console.err(`Note: ${warning}.\n`);
   const progress = createProgressLine(console);
   const scenarios = inputs.map((input, i) => {
     progress.show(displayName, 'preparing the run');
@@ -71,10 +74,15 @@ export async function runAssignmentInput(
   progress.clear();
   const planned = planRuns(scenarios, request, contextOf(console));
 
-  const source = ['--system', name, '--input', file, ...formatOptions(options, ['config'])];
+  const source = ['--system', name, '--input', file, ...formatInputSettings(options)];
   for (const [i, run] of planned.entries()) {
     const again = rerunArguments(run, request, source);
-    const { report, result, interrupted } = await runAndReport(run, again, request, contextOf(console));
+    const { warning } = inputs[i];
+    const amendReport = (report: Report) =>
+      warning === undefined ? report : { ...report, remarks: [warning, ...(report.remarks ?? [])] };
+    const { report, result, interrupted } = await runAndReport(run, again, request, contextOf(console), {
+      amendReport,
+    });
     const printer = system.createPrinter?.(run.scenario.config, inputs[i]!.nodes, run.hostChoice.kind);
     if (result.log !== undefined && printer !== undefined)
       for (const line of assignmentOutputLines(inputs[i]!, printer, result.log, result.stepRows))

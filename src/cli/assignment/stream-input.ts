@@ -82,6 +82,7 @@ async function runPart(stream: InputStream, index: number): Promise<boolean> {
     if (!(error instanceof RunEndedError)) throw error;
   } finally {
     await cluster?.close();
+    if (executed?.warning !== undefined) console.err(`Note: ${executed.warning}.\n`);
   }
   return false;
 }

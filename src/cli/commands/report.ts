@@ -143,6 +143,7 @@ function compareHistories(file: string, other: string, options: Options, console
       '--csv': options.csv,
       '--markdown': options.markdown,
       '--config': options.config,
+      '--sets': options.sets,
       '--system': options.system,
       '--patterns': options.patterns,
     },

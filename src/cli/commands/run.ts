@@ -9,7 +9,7 @@ import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatScenarioProblems, ScenarioError } from '../../scenario/scenario-error.js';
-import { INPUT_CONFIG_HELP } from '../assignment/input-settings.js';
+import { INPUT_CONFIG_HELP, SETS_OPTION } from '../assignment/input-settings.js';
 import type { AssignmentFlags } from '../assignment/read-output.js';
 import { runAssignmentInput } from '../assignment/run-input.js';
 import type { AddCommand } from '../command.js';
@@ -43,6 +43,7 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
       'run this assignment input (- for standard input, which is answered as it arrives) and print the assignment output on stdout',
     ),
     declareOption('config', INPUT_CONFIG_HELP),
+    new Option(...SETS_OPTION),
     ...EXTERNAL_OPTIONS,
   ]);
   addReportFlags(addRequirementFlags(command))
@@ -51,6 +52,8 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
       const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
       if (!isInput && options.config !== undefined)
         throw new UsageError('--config requires --system and --input. A scenario has its own "config".');
+      if (!isInput && options.sets !== undefined)
+        throw new UsageError('--sets selects sets of an assignment input, so it requires --system and --input.');
       finish(await (isInput ? runAssignmentInput : runScenarioFiles)(files, options, console));
     });
 };
@@ -68,6 +71,7 @@ Examples:
   touchstone run bank/reference-crashes --system ./my-bank.yaml
   touchstone run --system mutex-ledger --input transfers.txt
   touchstone run --system paxos-bank --input input.csv --config clusters=5 --sim
+  touchstone run --system paxos-bank --input input.csv --sets 1-9 --sim
 
 TOUCHSTONE_NATS_URL is the default for --nats. NATS_SERVER_BIN is the executable that --nats server starts.
 A broker URL may contain user:password@ or token@, and may list several servers separated by commas. A tls:// URL never

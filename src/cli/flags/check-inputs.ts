@@ -9,7 +9,7 @@ import { HistoryError } from '../../history/io/errors.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { isSystemPath } from '../../scenario/system-file/load.js';
-import { INPUT_CONFIG_HELP } from '../assignment/input-settings.js';
+import { INPUT_CONFIG_HELP, SETS_OPTION } from '../assignment/input-settings.js';
 import {
   type AssignmentFlags,
   assignmentOutputArgs,
@@ -53,6 +53,7 @@ export function addCheckCommandFlags(command: Command, { output, html }: Record<
     .option('--input <file>', 'the assignment input that the program was given; requires --system')
     .addOption(output)
     .addOption(declareOption('config', INPUT_CONFIG_HELP))
+    .option(...SETS_OPTION)
     .option('--patterns <file>', 'describes the lines of an assignment output that are not in a usual format');
   return addReportFlags(addOptions(command, VERDICT_OPTIONS));
 }
@@ -84,6 +85,8 @@ export async function parseCheckCommandFlags(
   }
   if (options.config !== undefined && options.input === undefined)
     throw new UsageError('--config describes the bank of an assignment input, so it requires --system and --input.');
+  if (options.sets !== undefined && options.input === undefined)
+    throw new UsageError('--sets selects sets of an assignment input, so it requires --system and --input.');
   if (options.patterns !== undefined && options.input === undefined)
     throw new UsageError('--patterns describes assignment outputs, so it requires --system and --input.');
   return selection;

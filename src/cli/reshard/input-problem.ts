@@ -1,5 +1,5 @@
-import { inferBankLayout } from '../../assignments/cluster-bank/bank-layout.js';
-import { parseTransferSets } from '../../assignments/cluster-bank/input-parser.js';
+import { BankLayoutError, inferBankLayouts } from '../../assignments/cluster-bank/bank-layout.js';
+import { parseTransferSets, type TransferSet } from '../../assignments/cluster-bank/input-parser.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
 import { configureClusterBank, createClusterLookup } from '../../systems/cluster-bank/config.js';
@@ -10,7 +10,7 @@ export const DEFAULT_INPUT_ITEMS = 9000;
 /** Takes the transfers of all sets of an assignment input, and the initial placement: one range per cluster. */
 export function problemOfInput(input: AssignmentFile, flags: LayoutFlags): ProblemOfFile {
   const sets = parseTransferSets(input.text, input.file);
-  const clusters = flags.clusters ?? inferBankLayout(DEFAULT_INPUT_ITEMS, sets, input.file).config.clusters;
+  const clusters = flags.clusters ?? countClusters(sets, input.file);
   const items = flags.items ?? DEFAULT_INPUT_ITEMS;
   const nodes = Array.from({ length: clusters }, (_, i) => `n${i + 1}`);
   const config = configureClusterBank({ clusters, items }, nodes);
@@ -44,4 +44,16 @@ export function problemOfInput(input: AssignmentFile, flags: LayoutFlags): Probl
     transactions,
     warnings: invalidLines.length > 0 ? [`${input.file}:${invalidLines[0]}: ${ignored}`] : [],
   };
+}
+
+function countClusters(sets: readonly TransferSet[], file: string): number {
+  try {
+    const banks = inferBankLayouts(DEFAULT_INPUT_ITEMS, sets, file);
+    return banks.find(({ isAssumed }) => !isAssumed)!.config.clusters;
+  } catch (error) {
+    if (!(error instanceof BankLayoutError) || error.fitting === undefined) throw error;
+    // This command has no --config.
+    const hint = `Pass the number of clusters, as in --clusters ${error.fitting.clusters}`;
+    throw new AssignmentInputError(file, error.line, `${error.problem}. ${hint}`);
+  }
 }

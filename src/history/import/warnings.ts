@@ -27,6 +27,17 @@ export function skippedWriteOf(history: History): string | undefined {
   return skippedWrites.get(history);
 }
 
+const ruledOutVerdicts = new WeakMap<History, Partial<Record<string, string>>>();
+
+/** Records why the history cannot support a pass, or a failure: the importer left something out, or had to assume it. */
+export function setRuledOutVerdicts(history: History, reasons: { pass?: string; fail?: string }): void {
+  ruledOutVerdicts.set(history, reasons);
+}
+
+export function whyVerdictIsRuledOut(history: History, verdict: string): string | undefined {
+  return ruledOutVerdicts.get(history)?.[verdict];
+}
+
 const comparedValues = new WeakMap<History, number>();
 
 /** Records how many values of an assignment output the history contains. */

@@ -154,7 +154,7 @@ describe('--config', () => {
   });
 
   test('is suggested for an account that does not exist', () => {
-    expect(paxosBank.readInput!('1,"(1, 9001, 3)"', 'input')[0]!.warning).toContain('--config items=N');
+    expect(paxosBank.readInput!('1,"(1, 9001, 3)"', 'input')[0]!.warning).toContain('--config items=12000');
   });
 });
 
