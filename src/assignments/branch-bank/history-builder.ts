@@ -3,13 +3,9 @@ import type { CheckRequest, Header, SystemSpec } from '../../history/header.js';
 import { JOINT_ACCOUNT } from '../../systems/branch-bank/config.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
+import type { BankFile } from './bank-file.js';
 
-/** Describes a history that is built from an assignment output. Participants have the IDs of the input file. */
 export interface BranchHistoryOptions {
-  branches: readonly number[];
-  customers: readonly number[];
-  /** The initial balance of every branch, in minor units. */
-  initialBalance: number;
   checks: Header['checks'];
   /** Returns the parts of the system's spec that differ for this output format. */
   specOverrides?: (spec: SystemSpec) => Partial<SystemSpec>;
@@ -56,7 +52,11 @@ const LISTED = 'listed';
 export const outputBranchName = (label: number) => `branch-${label}`;
 export const outputCustomerName = (label: number) => `customer-${label}`;
 
-export function createBranchHistoryBuilder(options: BranchHistoryOptions): BranchHistoryBuilder {
+/** Participants have the IDs of the input file. */
+export function createBranchHistoryBuilder(
+  { branches, customers }: BankFile,
+  options: BranchHistoryOptions,
+): BranchHistoryBuilder {
   const events: EventLine[] = [];
   const unreadableErrors: EventLine[] = [];
   const namingErrors: EventLine[] = [];
@@ -69,9 +69,9 @@ export function createBranchHistoryBuilder(options: BranchHistoryOptions): Branc
   const header = (checks: Header['checks']) =>
     createOutputHeader({
       spec,
-      accounts: { [JOINT_ACCOUNT]: options.initialBalance },
-      nodes: options.branches.map(outputBranchName),
-      clients: [...new Set(options.customers.map(outputCustomerName))],
+      accounts: { [JOINT_ACCOUNT]: branches[0].balance },
+      nodes: branches.map(({ id }) => outputBranchName(id)),
+      clients: [...new Set(customers.map(({ id }) => outputCustomerName(id)))],
       checks,
     });
 

@@ -61,7 +61,7 @@ function checkRoundTrips(amounts: readonly number[], wrongVisit: number, error: 
 test.each([
   ['equal amounts', Array(50).fill(10), 0, 27],
   ['one odd amount', [...Array(99).fill(10), 3], 150, 5],
-  ['different amounts', Array.from({ length: 200 }, (_, i) => 25 * (i + 1)), 199, -10],
+  ['different amounts', Array.from({ length: 500 }, (_, i) => 25 * (i + 1)), 499, -10],
 ])('a balance that no combination of %s gives fails', (_, amounts, visit, error) => {
   expect(checkRoundTrips(amounts, visit, 0).verdict).toBe('pass');
   expect(checkRoundTrips(amounts, visit, error).verdict).toBe('fail');

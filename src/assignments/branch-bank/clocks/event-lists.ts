@@ -1,8 +1,9 @@
 import { type BranchHistoryBuilder, outputBranchName, outputCustomerName } from '../history-builder.js';
 import { lookupList, lookupNumber, lookupText } from '../json-fields.js';
 import type { TolerantValue } from '../tolerant-json.js';
-import type { BranchInputRequest, ProcessEventLists } from './interleave.js';
+import type { ProcessEventLists } from './interleave.js';
 import { type ListedClockEvent, parseListedEvent } from './listed-event.js';
+import type { BranchInputRequest } from './request-events.js';
 
 /** The three lists of a phase 2 output. */
 export interface ClockEventLists extends ProcessEventLists {

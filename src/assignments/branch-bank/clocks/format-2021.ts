@@ -1,4 +1,4 @@
-import { JOINT_ACCOUNT } from '../../../systems/branch-bank/config.js';
+import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import type { BankFile } from '../bank-file.js';
 import {
   type BranchHistoryBuilder,
@@ -10,7 +10,7 @@ import {
 import { lookupList, lookupNumber, lookupText } from '../json-fields.js';
 import { lookupValue, type TolerantValue } from '../tolerant-json.js';
 import { checksForClockOutput, indexInputRequests, reportMissingBranches } from './history.js';
-import { type BranchInputRequest, branchRequestTx } from './interleave.js';
+import { type BranchInputRequest, branchRequestTx, createRequestEmitter } from './request-events.js';
 
 /**
  * One stage of a request at one branch. The origin branch receives, executes and answers the request. The others
@@ -43,10 +43,7 @@ export function is2021Format(values: readonly TolerantValue[]): boolean {
 export function historyFrom2021Format(input: BankFile, inputName: string, values: readonly TolerantValue[]): string[] {
   const requests = indexInputRequests(input, inputName);
   const branches = input.branches.map(({ id }) => id);
-  const history = createBranchHistoryBuilder({
-    branches,
-    customers: input.customers.map(({ id }) => id),
-    initialBalance: input.branches[0]!.balance,
+  const history = createBranchHistoryBuilder(input, {
     checks: checksForClockOutput(requests),
     specOverrides: ({ messages, events }) => ({
       messages: {
@@ -145,7 +142,7 @@ function checkStages(
   others: number,
   { reportError }: BranchHistoryBuilder,
 ): void {
-  const byRequest = stagesByRequest(stages);
+  const byRequest = groupByKey(stages, ({ request }) => request);
   for (const [request, { branch, interface: name, change }] of requests) {
     const all = byRequest.get(request) ?? [];
     const atOrigin = all.filter((stage) => stage.branch === branch);
@@ -211,8 +208,7 @@ function interleaveStages(
   /** Messages in flight. Propagations are keyed by request and receiver, acknowledgments by request and sender. */
   const inFlight = new Map<string, BranchMessageRef>();
   const ackSenders = ackSendersByClock(stages);
-  const writeIds = new Map<number, [by: number, seq: number]>();
-  const lastSeqs = new Map<number, number>();
+  const { emitInvocation, emitApply, emitReply } = createRequestEmitter(requests, isApplied, history);
   const pendingRequests = new Map<string, number>();
   const listed = new Set(stages.map(stageKey));
   const propagated = new Set(stages.filter(({ isPropagated }) => isPropagated).map(({ request }) => request));
@@ -268,20 +264,12 @@ function interleaveStages(
   }
 
   function emitRequest(name: string, request: number, clock: number): void {
-    const { customer, branch, interface: operation, change } = requests.get(request)!;
+    const { customer, interface: operation } = requests.get(request)!;
     const client = outputCustomerName(customer);
     const before = pendingRequests.get(client);
     if (before !== undefined) emitReply(client, before);
     pendingRequests.set(client, request);
-    history.invoke(client, {
-      do: operation,
-      at: outputBranchName(branch),
-      ...(change !== 0 && { amount: Math.abs(change), change, tx: branchRequestTx(request) }),
-    });
-    const sent = history.send(client, outputBranchName(branch), {
-      type: operation,
-      body: { tx: branchRequestTx(request) },
-    });
+    const sent = emitInvocation(client, request);
     history.receive(sent, name, { kind: 'receive', clock, body: { request, interface: operation } });
   }
 
@@ -297,42 +285,11 @@ function interleaveStages(
     });
   }
 
-  function emitApply(name: string, request: number): void {
-    const { branch, change } = requests.get(request)!;
-    if (!writeIds.has(request)) {
-      lastSeqs.set(branch, (lastSeqs.get(branch) ?? 0) + 1);
-      writeIds.set(request, [branch, lastSeqs.get(branch)!]);
-    }
-    const [by, seq] = writeIds.get(request)!;
-    history.apply(name, {
-      by: outputBranchName(by),
-      seq,
-      tx: branchRequestTx(request),
-      account: JOINT_ACCOUNT,
-      change,
-    });
-  }
-
   /** A deposit always succeeds. A withdrawal succeeded if it was propagated, or if there is no other branch. */
   function isApplied(request: number): boolean {
     const { change } = requests.get(request)!;
     return change > 0 || (change < 0 && (branches.length === 1 || propagated.has(request)));
   }
-
-  function emitReply(customer: string, request: number): void {
-    const { change } = requests.get(request)!;
-    const result = change === 0 ? 'read' : isApplied(request) ? 'applied' : 'refused';
-    history.complete(customer, { result, ...(change !== 0 && { tx: branchRequestTx(request) }) });
-  }
-}
-
-function stagesByRequest(stages: readonly Stage[]): Map<number, Stage[]> {
-  const byRequest = new Map<number, Stage[]>();
-  for (const stage of stages) {
-    if (!byRequest.has(stage.request)) byRequest.set(stage.request, []);
-    byRequest.get(stage.request)!.push(stage);
-  }
-  return byRequest;
 }
 
 /** Identifies a stage regardless of its clock and line. */
@@ -347,11 +304,9 @@ function stageKey({ branch, request, isPropagated, stage }: Omit<Stage, 'clock' 
 function ackSendersByClock(stages: readonly Stage[]): Map<number, (number | undefined)[]> {
   const ackSenders = new Map<number, (number | undefined)[]>();
   const executed = stages.filter(({ isPropagated, stage }) => isPropagated && stage === 'execute');
-  for (const { request, branch } of executed.toSorted((a, b) => a.clock - b.clock)) {
-    if (!ackSenders.has(request)) ackSenders.set(request, []);
-    ackSenders.get(request)!.push(branch);
-  }
-  const byRequest = stagesByRequest(stages);
+  for (const { request, branch } of executed.toSorted((a, b) => a.clock - b.clock))
+    getOrCreate(ackSenders, request, () => []).push(branch);
+  const byRequest = groupByKey(stages, ({ request }) => request);
   for (const [request, from] of ackSenders) {
     const all = byRequest.get(request)!;
     const ackCount = all.filter(({ isPropagated, stage }) => isPropagated && stage === 'response').length;

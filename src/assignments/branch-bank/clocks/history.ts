@@ -9,8 +9,9 @@ import {
 } from '../history-builder.js';
 import type { TolerantValue } from '../tolerant-json.js';
 import { type ClockEventLists, readClockEventLists } from './event-lists.js';
-import { type BranchInputRequest, interleaveEventLists } from './interleave.js';
+import { interleaveEventLists } from './interleave.js';
 import type { ListedClockEvent } from './listed-event.js';
+import type { BranchInputRequest } from './request-events.js';
 
 /**
  * Returns the checks for a clock output. It has no balances, but it still shows whether a withdrawal could have been
@@ -39,12 +40,7 @@ export function historyFromClockLists(
   const requests = indexInputRequests(input, inputName);
   const branches = input.branches.map(({ id }) => id);
   const customers = input.customers.map(({ id }) => id);
-  const history = createBranchHistoryBuilder({
-    branches,
-    customers,
-    initialBalance: input.branches[0]!.balance,
-    checks: checksForClockOutput(requests),
-  });
+  const history = createBranchHistoryBuilder(input, { checks: checksForClockOutput(requests) });
   const lists = readClockEventLists(values, new Set(branches), new Set(customers), requests, history);
   if (lists.customers.size === 0 || lists.branches.size === 0) {
     const missing = lists.branches.size === 0 ? 'branches' : 'customers';

@@ -1,20 +1,12 @@
-import { JOINT_ACCOUNT } from '../../../systems/branch-bank/config.js';
+import { getOrCreate } from '../../../support/collections.js';
 import {
   type BranchHistoryBuilder,
   type BranchMessageRef,
   outputBranchName,
   outputCustomerName,
 } from '../history-builder.js';
-import type { ListedClockEvent, ReportBranchOutputError } from './listed-event.js';
-
-/** A request as the input defines it. */
-export interface BranchInputRequest {
-  customer: number;
-  branch: number;
-  interface: string;
-  /** The change to the balance in minor units, or 0 for a query. */
-  change: number;
-}
+import type { ListedClockEvent } from './listed-event.js';
+import { type BranchInputRequest, branchRequestTx, createRequestEmitter } from './request-events.js';
 
 /** The event list of each process, in program order. */
 export interface ProcessEventLists {
@@ -40,12 +32,15 @@ export function interleaveEventLists(
   requests: ReadonlyMap<number, BranchInputRequest>,
   history: BranchHistoryBuilder,
 ): void {
-  const reportError: ReportBranchOutputError = history.reportError;
+  const { reportError } = history;
   const inFlight = new Map<string, BranchMessageRef[]>();
   const pendingSends = countSends(listed, requests);
   const applied = inferAppliedRequests(listed, requests);
-  const writeIds = new Map<number, [branch: number, seq: number]>();
-  const lastSeqs = new Map<number, number>();
+  const { emitInvocation, emitApply, emitReply } = createRequestEmitter(
+    requests,
+    (request) => applied.has(request),
+    history,
+  );
   /** The request that each customer is waiting for. */
   const pendingRequests = new Map<string, number>();
   /** Requests that their origin branch has received and decided. */
@@ -117,21 +112,11 @@ export function interleaveEventLists(
   }
 
   function emitRequest(customer: string, { request, clock }: ListedClockEvent): void {
-    const { branch, interface: name, change } = requests.get(request)!;
     const before = pendingRequests.get(customer);
     if (before !== undefined && decided.has(before)) emitReply(customer, before);
     else if (before !== undefined) history.abandon(customer, 'its next request was received before this one');
     pendingRequests.set(customer, request);
-    const at = outputBranchName(branch);
-    const tx = branchRequestTx(request);
-    history.invoke(customer, { do: name, at, ...(change !== 0 && { amount: Math.abs(change), change, tx }) });
-    addInFlight(`${request} ${customer} ${branch}`, history.send(customer, at, { type: name, clock, body: { tx } }));
-  }
-
-  function emitReply(customer: string, request: number): void {
-    const { change } = requests.get(request)!;
-    const result = change === 0 ? 'read' : applied.has(request) ? 'applied' : 'refused';
-    history.complete(customer, { result, ...(change !== 0 && { tx: branchRequestTx(request) }) });
+    addInFlight(`${request} ${customer} ${requests.get(request)!.branch}`, emitInvocation(customer, request, clock));
   }
 
   function emitSend(
@@ -167,24 +152,6 @@ export function interleaveEventLists(
     if (applied.has(request) && !isDecidedLater) emitApply(name, request);
   }
 
-  function emitApply(name: string, request: number): void {
-    if (!writeIds.has(request)) {
-      const by = requests.get(request)!.branch;
-      const seq = (lastSeqs.get(by) ?? 0) + 1;
-      lastSeqs.set(by, seq);
-      writeIds.set(request, [by, seq]);
-    }
-    const [by, seq] = writeIds.get(request)!;
-    const { change } = requests.get(request)!;
-    history.apply(name, {
-      by: outputBranchName(by),
-      seq,
-      tx: branchRequestTx(request),
-      account: JOINT_ACCOUNT,
-      change,
-    });
-  }
-
   /**
    * Returns the key of the send that matches a receipt. If a branch names itself as the sender, uses the request's
    * origin instead.
@@ -199,12 +166,9 @@ export function interleaveEventLists(
 
   function addInFlight(key: string, message: BranchMessageRef): void {
     pendingSends.set(key, (pendingSends.get(key) ?? 0) - 1);
-    if (!inFlight.has(key)) inFlight.set(key, []);
-    inFlight.get(key)!.push(message);
+    getOrCreate(inFlight, key, () => []).push(message);
   }
 }
-
-export const branchRequestTx = (request: number) => `request-${request}`;
 
 function hasMore({ events, next }: Cursor): boolean {
   return next < events.length;

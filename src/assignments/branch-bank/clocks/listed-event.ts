@@ -19,7 +19,7 @@ export interface ListedClockEvent {
  */
 export type ListedEventRole = 'request-send' | 'request-receive' | 'peer-send' | 'peer-receive';
 
-export type ReportBranchOutputError = (why: string, line?: number) => void;
+type ReportBranchOutputError = (why: string, line?: number) => void;
 
 const COMMENT =
   /^\W*(?:event[_ -]?)?(?:(sen[dt])|recv|rec(?:ei|ie)ved?)[_\s]+(from|to|by)[_\s]+(?:(customer|client)|branch|bank|server)[\s_#:-]*(\d+)\W*$/;

@@ -1,3 +1,4 @@
+import { groupByKey } from '../../../support/collections.js';
 import { normalizeAmount, parseMinorUnits } from '../../decimal.js';
 import type { BankFile, BankFileCustomer, BankFileEvent } from '../bank-file.js';
 import {
@@ -36,10 +37,7 @@ export function historyFromBranchReplies(
   const initialBalance = input.branches[0]!.balance;
   const ids = [...new Set(customers.map(({ id }) => id))];
   const isSingleRoamingCustomer = phase === 3 && ids.length === 1;
-  const history = createBranchHistoryBuilder({
-    branches: input.branches.map(({ id }) => id),
-    customers: ids,
-    initialBalance,
+  const history = createBranchHistoryBuilder(input, {
     checks: [
       { name: 'money-conservation', options: {}, named: true },
       { name: 'read-your-writes', options: {}, named: false },
@@ -53,9 +51,11 @@ export function historyFromBranchReplies(
     id: customer.id,
     requests: matchReplies(customer, repliesFor(customer, customers, replies.get(customer.id) ?? []), input, history),
   }));
+  const entries = groupByKey(parsed, ({ id }) => id);
   const sessions = ids.map((id) =>
-    parsed
-      .flatMap((entry) => (entry.id === id ? entry.requests : []))
+    entries
+      .get(id)!
+      .flatMap(({ requests }) => requests)
       .map((request, i): CustomerRequest => ({ ...request, tx: `${request.customer}-${i + 1}` })),
   );
   if (sessions.length > 1) {

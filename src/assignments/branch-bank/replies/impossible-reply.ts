@@ -18,19 +18,42 @@ const MAX_CANDIDATE_BALANCES = 16;
  * Finds the first reply that is impossible regardless of the other customers. A customer sees all of its own writes and
  * any subset of theirs.
  */
-export function findImpossibleInSession({ initialBalance, sessions }: CustomerSessions): ImpossibleReply | undefined {
-  for (const session of sessions) {
+export function findImpossibleInSession(input: CustomerSessions): ImpossibleReply | undefined {
+  const { initialBalance, sessions } = input;
+  // Each test takes time for every write, so only the replies that no likely order explains are tested.
+  const explained = new Set((input.likelyOrders ?? []).flatMap((order) => findExplainedReplies(input, order)));
+  for (const session of sessions.filter((requests) => !requests.every((request) => explained.has(request)))) {
     const others = sessions.filter((other) => other !== session).flatMap((other) => other.filter(mayBeWrite));
     const optionalChanges = others.map(({ change }) => change);
     let ownBalance = initialBalance;
     for (const [index, request] of session.entries()) {
-      if (!isPossible(request, ownBalance, optionalChanges))
+      if (!explained.has(request) && !isPossible(request, ownBalance, optionalChanges))
         return { request, before: session.slice(0, index), others };
-      if (request.interface === 'deposit' || request.result === 'applied') ownBalance += request.change;
+      if (isCertainWrite(request)) ownBalance += request.change;
       else if (mayBeWrite(request)) optionalChanges.push(request.change);
     }
   }
   return undefined;
+}
+
+/** Returns the requests whose replies are right if the customers run in this order, with instant propagation. */
+function findExplainedReplies(
+  { initialBalance, sessions }: CustomerSessions,
+  order: readonly number[],
+): CustomerRequest[] {
+  const next = sessions.map(() => 0);
+  const explained: CustomerRequest[] = [];
+  let balance = initialBalance;
+  for (const session of order) {
+    const request = sessions[session][next[session]++];
+    if (isPossible(request, balance, [])) explained.push(request);
+    if (isCertainWrite(request)) balance += request.change;
+  }
+  return explained;
+}
+
+function isCertainWrite({ interface: name, result }: CustomerRequest): boolean {
+  return name === 'deposit' || result === 'applied';
 }
 
 function mayBeWrite({ interface: name, result }: CustomerRequest): boolean {
