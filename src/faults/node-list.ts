@@ -7,7 +7,7 @@ export const NODES_SCHEMA = {
   oneOf: [{ type: 'string' }, { title: 'list of nodes', type: 'array', minItems: 1, items: { type: 'string' } }],
 };
 
-/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role, `all`, `all but` one of those, or member of `clients`. */
+/** Parses `all`, one name or a list of names. Throws FaultError unless each is a distinct node, role, `all but` one of those, or member of `clients`. */
 export function parseNodeList(
   value: unknown,
   fault: string,

@@ -58,11 +58,17 @@ export function createOutsideVariables(
   };
 }
 
-/** Returns the passwords in the environment of this process. */
-export function listInheritedSecrets(): string[] {
-  // An unrelated variable such as USE_KEY=1 must not mask every digit 1.
-  const plausible = Object.entries(inheritedEnvironment()).filter(([, value]) => value.length >= 4);
-  return plausible.flatMap(secretsOfVariable).filter((secret) => secret !== '');
+/** An unrelated variable such as USE_KEY=1 must not mask every digit 1. */
+const isPlausibleSecret = (text: string) => text.length >= 4;
+
+/** Returns what the output of a cluster and of its adapter must not show. */
+export function listClusterSecrets(password: string): string[] {
+  return [password, ...listInheritedSecrets().filter(isPlausibleSecret)];
+}
+
+function listInheritedSecrets(): string[] {
+  const plausible = Object.entries(inheritedEnvironment()).filter(([, value]) => isPlausibleSecret(value));
+  return plausible.flatMap(secretsOfVariable);
 }
 
 function secretsOfVariable([name, value]: [string, string]): string[] {

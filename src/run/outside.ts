@@ -48,7 +48,7 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 /** The adapter gives up before the client does, because only the adapter knows whether the request was sent. */
 const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
 
-function findClusterNeeds({ faults, live, limits }: Scenario, plan: OutsidePlan): ClusterNeeds {
+function findClusterNeeds({ faults, live, limits, definition }: Scenario, plan: OutsidePlan): ClusterNeeds {
   const targets = faults.map(({ options }) => JSON.stringify(options));
   return {
     hasNamespaces: whyNoNamespaces(plan) === undefined,
@@ -57,6 +57,12 @@ function findClusterNeeds({ faults, live, limits }: Scenario, plan: OutsidePlan)
       live === undefined ? faults.some((one) => injectsFault(one, 'power-loss')) : whyNoLossyDisk(plan) === undefined,
     needsLeader: targets.some((text) => new RegExp(`[" ](leader|${FOLLOWER})"`).test(text)),
     requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
+    replyFields: Object.fromEntries(
+      Object.entries(definition.spec.messages).map(([type, { body }]) => [
+        type,
+        (body as { required?: string[] }).required ?? [],
+      ]),
+    ),
   };
 }
 

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -59,7 +59,7 @@ function scenarioWith(faults: object[], duration = '2s'): string[] {
 }
 
 function start(args: string[]) {
-  const env = { ...process.env, PATH: `${folder}${delimiter}${process.env.PATH}` };
+  const env = { ...process.env, PATH: `${folder}${delimiter}${process.env.PATH}`, STORE_TOKEN: 'hunter22' };
   return spawn(process.execPath, [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), ...args], { cwd: folder, env });
 }
 
@@ -79,14 +79,17 @@ test('a partition is refused with the remedy', async () => {
 });
 
 test('the shell pauses, crashes and restarts the only member', async () => {
-  const lines = ['add 1', 'pause n0', 'resume n0', 'add 2', 'crash n0', 'restart n0', 'read'];
+  const lines = ['add 1', 'pause n0', 'resume n0', 'add 2', 'crash n0', 'status', 'restart n0', 'read'];
   const { code, output } = await run(['shell', 'system.yaml'], `${lines.join('\n')}\n`);
-  expect(output).toMatch(/n0 paused.*n0 resumed.*n0 crashed.*n0 restarted\.\nok \{"value":\[1,2\]\}/s);
+  expect(output).toMatch(
+    /n0 paused.*n0 resumed.*n0 crashed.*nodes +n0 crashed.*n0 restarted\.\nok \{"value":\[1,2\]\}/s,
+  );
   expect(code).toBe(0);
 });
 
 test.each([
-  ['returns a bare value', '{ value: await get(url) }', 'await get(url)', /"invoke" returned \[.* for a read/],
+  ['returns a bare value', '{ value: await get(url) }', 'await get(url)', /for a read, "invoke" must .* returned \[/],
+  ['omits a field', '{ value:', '{ val:', /for a read, .* the field "value"/],
   ['has an undefined name in invoke', 'url + element', 'url + elemnt', /elemnt is not defined \(adapter\.mjs:10\)/],
   ['has an undefined name in open', 'ports.client', 'port.client', /port is not defined \(adapter\.mjs:4\)/],
 ])('an adapter that %s makes the run broken', async (_name, right, wrong, message) => {
@@ -96,9 +99,34 @@ test.each([
   expect(code).toBe(4);
 });
 
+test('an exception in some requests is noted, without the secrets in it', async () => {
+  const failing = "if (element % 2) throw new Error('bad ' + process.env.STORE_TOKEN); await get(url + element)";
+  write('adapter.mjs', ADAPTER.replace('await get(url + element)', failing));
+  const { output } = await run(scenarioWith([]));
+  expect(output).toMatch(/Note: without any fault, \d+ operations? ended with: bad \*\*\*/);
+});
+
+test('a fault that is aimed at the leader needs an adapter that finds it', async () => {
+  write('adapter.mjs', ADAPTER.replace('async open', 'recovered() {}, leader: (all) => all.member[0], async open'));
+  writeSystem({ timeout: '1s' });
+  const { code, output } = await run(scenarioWith([{ at: '1s', for: '1s', pause: 'leader' }]));
+  expect(output.replace(/\s+/g, ' ')).toMatch(/failed in "leader": .* \(adapter\.mjs:3\)/);
+  expect(code).toBe(4);
+});
+
+test('an interrupt does not wait for the adapter', async () => {
+  const hanging = "prepare: () => import('node:fs').then((fs) => new Promise(() => fs.mkdirSync('FLAG'))), async open";
+  write('adapter.mjs', ADAPTER.replace('async open', hanging.replace('FLAG', join(folder, 'preparing'))));
+  writeSystem({ timeout: '1000s' });
+  const child = start(scenarioWith([]));
+  while (!existsSync(join(folder, 'preparing')) && child.exitCode === null) await sleep(50);
+  child.kill('SIGINT');
+  expect((await once(child, 'exit'))[0]).toBe(130);
+});
+
 test('a cluster that never becomes ready is reported with the line that failed', async () => {
   write('adapter.mjs', ADAPTER.replace('ports.client', 'ports.a.b'));
-  writeSystem({ timeout: '3s' });
+  writeSystem({ timeout: '1s' });
   const { code, output } = await run(scenarioWith([]));
   expect(output.replace(/\s+/g, ' ')).toMatch(/failed in "open": .* \(adapter\.mjs:4\) n0 has printed nothing/);
   expect(code).toBe(4);

@@ -2,10 +2,11 @@ import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
+import { createFaultLookup } from '../../analysis/fault-lookup.js';
 import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { describeUnusedSections } from '../../analysis/mapping.js';
-import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
+import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
@@ -50,6 +51,7 @@ export function findExerciseGaps(history: History, exercise: RunExercise): Exerc
     ...unanswered,
     ...findLowLoad(history, exercise),
     ...(unanswered.length > 0 ? [] : findMissingEffects(history, exercise)),
+    ...(unanswered.length > 0 ? [] : findAdapterErrors(history)),
     ...findBlindReads(history, exercise),
     ...findNoConcurrency(history, exercise),
     ...[...warnAboutFaults(history), ...warnAboutUnreplacedLeaders(history)].map((warning) => ({
@@ -101,15 +103,33 @@ function findNoAnswers(history: History, { operations: { tookEffect, declined, u
 }
 
 /** Returns the most frequent reason given for unsuccessful operations, how often it was given, and the first such operation. */
-function mostFrequentFailureReason(history: History): [reason: string, times: number, first: number] | undefined {
+function mostFrequentFailureReason(
+  history: History,
+  isCounted: (operation: number) => boolean = () => true,
+): [reason: string, times: number, first: number] | undefined {
   const operations = clientOperationsOf(history);
   const reasons = new Map<string, [string, number, number]>();
   for (let i = 0; i < operations.count; i++) {
     if (operations.isHarness(i) || operations.ending[i] === ENDED_OK || operations.end[i] < 0) continue;
     const reason = history.why(operations.end[i]);
-    if (reason !== '') getOrCreate(reasons, reason, (): [string, number, number] => [reason, 0, i])[1]++;
+    if (reason !== '' && isCounted(i))
+      getOrCreate(reasons, reason, (): [string, number, number] => [reason, 0, i])[1]++;
   }
   return [...reasons.values()].sort((a, b) => b[1] - a[1])[0];
+}
+
+/** An adapter's exception is a legal outcome, so a bug that affects only some requests would otherwise go unnoticed. */
+function findAdapterErrors(history: History): ExerciseGap[] {
+  if (history.header.spec.members === undefined) return [];
+  const { end } = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
+  const isDisturbed = createFaultLookup(history);
+  const isUnprovoked = (i: number) =>
+    effects[i] === UNANSWERED && !isDisturbed(-1, end[i]) && history.body(end[i]).code !== ERROR_CODES.txnConflict.code;
+  const [reason, times] = mostFrequentFailureReason(history, isUnprovoked) ?? [];
+  if (reason === undefined) return [];
+  const text = `without any fault, ${pluralize(times!, 'operation')} ended with: ${truncateMessage(reason)}`;
+  return [gap('load', false, text, 'some operations ended with an error without any fault')];
 }
 
 /** A handful of answers suffices for a short scenario, but not for one that asked for twenty times as many. */

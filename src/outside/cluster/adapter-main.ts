@@ -4,6 +4,7 @@ import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import type { Cluster } from '../../node-api/members.js';
+import { listClusterSecrets } from '../variables.js';
 import {
   type Adapter,
   callAdapterHook,
@@ -22,6 +23,8 @@ export interface AdapterSettings {
   adapter: string;
   cluster: Cluster;
   requestTimeoutMs: number;
+  /** See RequestHandlerOptions. */
+  replyFields: Record<string, string[]>;
   /** Gets a line for each mistake in the adapter. The node protocol has no way to say that the test itself is broken. */
   mistakesFile: string;
 }
@@ -45,7 +48,9 @@ function reportMistake(problem: string): void {
 async function loadAdapter(path: string): Promise<Adapter> {
   const module = await import(pathToFileURL(path).href).catch((error) => {
     const isPackage = /^Cannot find (package|module) '[^./]/.test(error?.message);
-    const advice = isPackage ? `. Run "npm install" in ${dirname(path)}` : '';
+    // The error of a module does not have the position.
+    const otherAdvice = error instanceof SyntaxError ? `. To see the line, run: node --check ${path}` : '';
+    const advice = isPackage ? `. Run "npm install" in ${dirname(path)}` : otherAdvice;
     const cause = isPackage ? error.message.replace(/( imported from|\n).*/s, '') : describeAdapterError(error);
     throw new Error(`cannot load the adapter ${basename(path)}: ${cause}${advice}`);
   });
@@ -64,12 +69,14 @@ function onEachLine<Line>(handle: (line: Line) => Promise<void>): void {
 }
 
 async function serveRequests(): Promise<void> {
-  const { adapter, cluster, requestTimeoutMs: timeoutMs } = readSettings();
+  const { adapter, cluster, requestTimeoutMs: timeoutMs, replyFields } = readSettings();
   const member = cluster.members.find(({ name }) => name === process.env.TOUCHSTONE_NODE)!;
   const handle = createRequestHandler(await loadAdapter(adapter), {
     member,
     cluster,
     timeoutMs,
+    replyFields,
+    secrets: listClusterSecrets(cluster.password),
     onMistake: reportMistake,
   });
   onEachLine<{ src: string; body: { type: string; msg_id: number } }>(async ({ src, body: { msg_id, ...request } }) => {
@@ -90,7 +97,7 @@ async function serveHooks(path: string): Promise<void> {
     } catch (error) {
       // The caller only repeats the call, so the log is where a mistake in the function shows.
       if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
-      const text = describeAdapterError(error, cluster);
+      const text = describeAdapterError(error, cluster && listClusterSecrets(cluster.password));
       if (isAdapterMistake(error)) reportMistake(text);
       // The default of `recovered` only opens connections.
       const name = hook === 'recovered' && (await loading).recovered === undefined ? 'open' : hook;

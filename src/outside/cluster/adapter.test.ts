@@ -4,7 +4,10 @@ const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' };
 const cluster = { members: [member], groups: {}, config: {}, password: 'hunter22' };
 const fail = () => Promise.reject(new Error('refused hunter22'));
 const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000, onMistake = (_problem: string) => {}) =>
-  createRequestHandler({ open: () => ({}), invoke() {}, ...adapter }, { member, cluster, timeoutMs, onMistake });
+  createRequestHandler(
+    { open: () => ({}), invoke() {}, ...adapter },
+    { member, cluster, timeoutMs, replyFields: { read_ok: ['value'] }, secrets: [cluster.password], onMistake },
+  );
 
 test.each<[string, Partial<Adapter>, string, object]>([
   ['a reply', { invoke: () => ({ value: 1 }) }, 'read', { type: 'read_ok', value: 1 }],
@@ -17,8 +20,10 @@ test.each<[string, Partial<Adapter>, string, object]>([
 });
 
 test.each<[string, Adapter['invoke'], RegExp | undefined]>([
-  ['a bare value', () => 5, /^"invoke" returned 5 for a read, but must return nothing, or an object/],
-  ['an error without a code', () => ({ error: 'no' }), /returned \{ error: 'no' \} .* as a code/],
+  ['a bare value', () => 5, /^for a read, "invoke" must return nothing, or an object .* returned 5$/],
+  ['a read without a value', () => {}, /with the field "value", but it returned undefined/],
+  ['a long text', () => `${'x'.repeat(36)}hunter22`, /x\*\*\*'$/],
+  ['an error without a code', () => ({ error: 'no' }), /as a code, .* returned \{ error: 'no' \}/],
   ['a BigInt', () => ({ value: 1n }), /only JSON values/],
   ['an undefined name', () => Promise.reject(new ReferenceError('x')), /^x \(adapter\.test\.[jt]s:\d+\)$/],
   ['a failed fetch', () => Promise.reject(new TypeError('fetch failed')), undefined],

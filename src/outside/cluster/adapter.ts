@@ -46,6 +46,10 @@ export interface RequestHandlerOptions {
   member: Member;
   cluster: Cluster;
   timeoutMs: number;
+  /** The fields that a reply must have, by its type. */
+  replyFields: Record<string, string[]>;
+  /** What no error text may contain. */
+  secrets: readonly string[];
   /** Called with a message for the user if the adapter is at fault, which says nothing about the servers. */
   onMistake(problem: string): void;
 }
@@ -56,9 +60,17 @@ export interface RequestHandlerOptions {
  */
 export function createRequestHandler(
   adapter: Adapter,
-  { member, cluster, timeoutMs, onMistake }: RequestHandlerOptions,
+  { member, cluster, timeoutMs, replyFields, secrets, onMistake }: RequestHandlerOptions,
 ) {
   const connections = new Map<string, Promise<unknown>>();
+  const close = (opening: Promise<unknown>) =>
+    void opening.then(
+      (connection) =>
+        attempt(() => adapter.close?.(connection)).catch(
+          (error) => isAdapterMistake(error) && onMistake(describeAdapterError(error, secrets)),
+        ),
+      () => {},
+    );
 
   return async (client: string, request: { type: string } & Fields): Promise<Fields | undefined> => {
     const deadline = performance.now() + timeoutMs;
@@ -71,14 +83,14 @@ export function createRequestHandler(
       const connection = await withDeadline(opening, deadline, 'open');
       isSent = true;
       const result = attempt(() => adapter.invoke(connection, request, cluster));
-      const reply = toReply(request.type, await withDeadline(result, deadline, 'invoke'));
-      if (typeof reply.text === 'string') reply.text = reply.text.replaceAll(cluster.password, '***');
-      if (connections.has(client)) closeQuietly(adapter, opening);
+      const reply = toReply(request.type, await withDeadline(result, deadline, 'invoke'), replyFields);
+      if (typeof reply.text === 'string') reply.text = mask(reply.text, secrets);
+      if (connections.has(client)) close(opening);
       else connections.set(client, opening);
       return reply;
     } catch (error) {
-      closeQuietly(adapter, opening);
-      const text = describeAdapterError(error, cluster);
+      close(opening);
+      const text = describeAdapterError(error, secrets);
       if (isAdapterMistake(error)) return void onMistake(text);
       if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
       const { code } = isSent && !isRead ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
@@ -87,23 +99,25 @@ export function createRequestHandler(
   };
 }
 
-function toReply(type: string, result: unknown): Fields {
-  if (result === undefined || result === null) return { type: `${type}_ok` };
+function toReply(type: string, result: unknown, replyFields: Record<string, string[]>): Fields {
   const invalid = (expected: string) => {
-    const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: 40, depth: 1 });
-    return new InvalidReplyError(`"invoke" returned ${shown} for a ${type}, but must return ${expected}`);
+    // A shortened string could end in a part of a secret, which would not be masked.
+    const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: null, depth: 1 });
+    return new InvalidReplyError(`for a ${type}, "invoke" must return ${expected}, but it returned ${shown}`);
   };
-  if (typeof result !== 'object' || Array.isArray(result))
+  if (typeof (result ?? {}) !== 'object' || Array.isArray(result))
     throw invalid('nothing, or an object with the fields of the reply, such as {value: 1}');
-  const { error, text, ...fields } = result as Fields;
+  const { error, text, ...fields } = (result ?? {}) as Fields;
   if (error !== undefined) {
     if (!Number.isInteger(error)) throw invalid('an error as a code, such as {error: 30}');
     return { type: 'error', code: error, ...(text !== undefined && { text: String(text) }) };
   }
+  const missing = replyFields[`${type}_ok`]?.find((name) => fields[name] === undefined);
+  if (missing !== undefined) throw invalid(`an object with the field "${missing}"`);
   try {
     return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
   } catch {
-    throw invalid('only JSON values. Convert a BigInt with Number()');
+    throw invalid('only JSON values (convert a BigInt with Number)');
   }
 }
 
@@ -121,19 +135,23 @@ export async function callAdapterHook(adapter: Adapter, hook: AdapterHook, clust
   }
   if (hook === 'prepare' || adapter.recovered !== undefined) return void (await adapter[hook]?.(cluster));
   for (const member of cluster.members) {
-    const opening = attempt(() => adapter.open(member, cluster));
-    await opening;
-    closeQuietly(adapter, opening);
+    const connection = await adapter.open(member, cluster);
+    attempt(() => adapter.close?.(connection)).catch(() => {});
   }
   return undefined;
 }
 
-/** Returns one line without the cluster's password. `fetch` and `Promise.any` keep the useful part in a nested error. */
-export function describeAdapterError(error: unknown, cluster?: Cluster): string {
+/** Returns one line without the secrets. `fetch` and `Promise.any` keep the useful part in a nested error. */
+export function describeAdapterError(error: unknown, secrets: readonly string[] = []): string {
   const { message = String(error), cause, errors } = Object(error);
   const inner = cause ?? errors?.find?.((one: unknown) => one !== undefined);
-  const text = [message, inner && (inner.message ?? inner)].filter(Boolean).join(': ').replace(/\s+/g, ' ');
-  return (cluster === undefined ? text : text.replaceAll(cluster.password, '***')).slice(0, 500) + locate(error);
+  const text = [message, inner && (inner.message ?? inner)].filter(Boolean).join(': ');
+  // An error with a cause comes from a library, such as the TypeError of a failed `fetch`.
+  return mask(text, secrets).replace(/\s+/g, ' ').slice(0, 500) + (cause === undefined ? locate(error) : '');
+}
+
+function mask(text: string, secrets: readonly string[]): string {
+  return secrets.reduce((masked, secret) => masked.replaceAll(secret, '***'), text);
 }
 
 /** Returns the file and line of what may be a programming error, such as " (etcd.mjs:12)", or else nothing. */
@@ -146,10 +164,6 @@ function locate(error: unknown): string {
 
 async function attempt<Value>(work: () => Awaitable<Value>): Promise<Value> {
   return work();
-}
-
-function closeQuietly(adapter: Adapter, opening: Promise<unknown>): void {
-  opening.then((connection) => adapter.close?.(connection)).catch(() => {});
 }
 
 /** Rejects at `deadline`, which is a value of `performance.now()`. */

@@ -1,9 +1,11 @@
+import { once } from 'node:events';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberAction } from '../../faults/fault.js';
 import type { ClusterObserver, EndOutsideFault, MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { parseDuration } from '../../node-api/duration.js';
+import type { AdapterHook } from './adapter.js';
 import { type AdapterHooks, startAdapterHooks } from './adapter-hooks.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { type ClusterMachines, createClusterMachines, type MachineOptions } from './machines.js';
@@ -38,6 +40,8 @@ const RETRY_INTERVAL_MS = 100;
 const WATCH_INTERVAL_MS = 200;
 /** The limits of one call. A query to a member that is paused or cut off may never return. */
 const CALL_TIMEOUTS_MS = { leader: 2000, recovered: 5000 };
+/** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
+const LAST_CALL_MS = 2000;
 
 export function createRunningCluster(plan: MembersPlan, options: RunningClusterOptions): RunningCluster {
   const timeoutMs = parseDuration(plan.members.timeout ?? DEFAULT_TIMEOUT)! / 1e6;
@@ -78,13 +82,16 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
   }
 
   /** Repeats a hook until it succeeds, or until waiting is pointless. Rejects after `members.timeout`. */
-  async function retry(hook: 'prepare' | 'recovered', isPointless: () => boolean): Promise<void> {
+  async function retry(hook: AdapterHook, isPointless: () => boolean): Promise<void> {
     const deadline = performance.now() + timeoutMs;
+    // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
+    const limitMs = hook === 'prepare' ? Infinity : CALL_TIMEOUTS_MS[hook];
     while (!isClosed && exits.size === 0 && adapterFailure === undefined && !isPointless()) {
       try {
-        // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
-        const limitMs = hook === 'prepare' ? timeoutMs : Math.min(CALL_TIMEOUTS_MS.recovered, timeoutMs);
-        return void (await hooks.call(hook, limitMs));
+        const remainingMs = Math.max(deadline - performance.now(), LAST_CALL_MS);
+        const result = await hooks.call(hook, Math.min(limitMs, remainingMs));
+        if (hook === 'leader' && result === undefined) throw new Error('in "leader": it returned no member');
+        return;
       } catch (error) {
         if (performance.now() + RETRY_INTERVAL_MS > deadline)
           throw new Error(
@@ -129,8 +136,9 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
   }
 
   async function awaitService(signal: AbortSignal | undefined): Promise<void> {
-    for (const hook of ['prepare', 'recovered'] as const)
-      await retry(hook, () => signal?.aborted === true).catch((error: Error) => {
+    const aborted = signal === undefined ? [] : [once(signal, 'abort')];
+    for (const hook of ['prepare', 'recovered', ...(options.needsLeader ? ['leader' as const] : [])] as const)
+      await Promise.race([retry(hook, () => signal?.aborted === true), ...aborted]).catch((error: Error) => {
         const [{ name, tail }] = machines.servers;
         const end = tail().trimEnd().split('\n').slice(-LOG_LINES).join('\n');
         const log = end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;

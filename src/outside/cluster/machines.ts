@@ -7,7 +7,7 @@ import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import { guardFolder, removeGuardedFolder } from '../../nats/process-groups.js';
 import { type Cluster, nameGroupMembers } from '../../node-api/members.js';
-import { listInheritedSecrets } from '../variables.js';
+import { listClusterSecrets } from '../variables.js';
 import type { AdapterSettings } from './adapter-main.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
@@ -32,6 +32,8 @@ export interface MachineOptions {
   hasNamespaces: boolean;
   hasLossyDisks: boolean;
   requestTimeoutMs: number;
+  /** The fields that a reply must have, by its type. */
+  replyFields: Record<string, string[]>;
   config: Record<string, unknown>;
   /** The run's folder. */
   logFolder: string;
@@ -45,7 +47,7 @@ export interface MachineOptions {
 const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
 
 export async function createClusterMachines(plan: MembersPlan, options: MachineOptions): Promise<ClusterMachines> {
-  const { hasNamespaces, hasLossyDisks, requestTimeoutMs, config, defer } = options;
+  const { hasNamespaces, hasLossyDisks, requestTimeoutMs, replyFields, config, defer } = options;
   const { members: section, adapter } = plan;
   // Data folders are large and may hold the password, so they stay out of the run's folder.
   const folder = mkdtempSync(resolve(tmpdir(), 'touchstone-cluster-'));
@@ -76,12 +78,12 @@ export async function createClusterMachines(plan: MembersPlan, options: MachineO
   };
   const settingsFile = join(folder, 'adapter.json');
   const mistakesFile = join(folder, 'adapter-mistakes.txt');
-  const settings: AdapterSettings = { adapter, cluster, requestTimeoutMs, mistakesFile };
+  const settings: AdapterSettings = { adapter, cluster, requestTimeoutMs, replyFields, mistakesFile };
   writeFileSync(mistakesFile, '', { mode: 0o600 });
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
   const environment = { ...NO_PROXY, PATH: clusterSearchPath(plan) };
-  const secrets = [cluster.password, ...listInheritedSecrets()];
+  const secrets = listClusterSecrets(cluster.password);
   const disks = new Map<string, LossyDisk>();
   defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
   const servers = members.map((member, i) =>

@@ -77,6 +77,8 @@ export function startMemberProcess(command: string, options: MemberProcessOption
     if (root !== undefined) {
       signalGroup(root, 'SIGKILL');
       releaseGroup(root);
+      for (const pid of stopped) signalGroup(pid, 'SIGKILL');
+      releaseStopped();
     }
     await Promise.race([drained, sleep(DRAIN_TIMEOUT_MS, undefined, { ref: false })]);
     stdout.destroy();
@@ -101,7 +103,10 @@ export function startMemberProcess(command: string, options: MemberProcessOption
         // The process has already exited.
       }
     }
-    if (isStop) return;
+    if (!isStop) releaseStopped();
+  }
+
+  function releaseStopped(): void {
     for (const pid of stopped) releaseGroup(pid);
     stopped.clear();
   }

@@ -12,7 +12,11 @@ import type { ClusterDefinition } from '../../node-api/members.js';
 /** Returns the PATH of a cluster's programs. Debian has servers and `ip` in folders that only root searches. */
 export function clusterSearchPath(definition?: ClusterDefinition): string {
   const own = (definition?.members.path ?? []).flatMap((pattern) =>
-    globSync(resolve(definition!.folder, pattern), { onlyDirectories: true, expandDirectories: false, absolute: true })
+    globSync(resolve(definition!.folder, pattern.replace(/^\{folder\}/, '.')), {
+      onlyDirectories: true,
+      expandDirectories: false,
+      absolute: true,
+    })
       // The newest version comes first.
       .sort((a, b) => b.localeCompare(a, 'en', { numeric: true })),
   );

@@ -70,7 +70,8 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
     },
     path: {
       ...listSchema({ type: 'string' }),
-      description: 'Folders to search for programs after those of PATH. They may contain *.',
+      description:
+        'Folders to search for programs after those of PATH. They may be relative to this file, and contain *.',
       examples: ['[/usr/lib/postgresql/*/bin]'],
     },
     nonRoot: {

@@ -121,19 +121,24 @@ async function startFault(session: ShellSession, fault: StartedFault['fault']): 
   session.faultCount++;
   const kind = nodeFaultKind(fault);
   // A killed node keeps running for a moment, in the simulator too, and could still answer the next command.
-  if (kind === 'crash') await cluster.waitWhile(() => cluster.state.conditionOf(fault.crash as string) === 'up');
+  if (kind === 'crash' && !hasMembers(session))
+    await cluster.waitWhile(() => cluster.state.conditionOf(fault.crash as string) === 'up');
   screen.print(kind ? `${fault[kind]} ${PARTICIPLES[kind]}.` : `Started: ${formatStartedFault(fault)}`);
 }
 
-async function endFault({ cluster, screen }: ShellSession, { name, fault }: StartedFault): Promise<void> {
+function hasMembers({ cluster }: ShellSession): boolean {
+  return cluster.plan.scenario.definition.spec.members !== undefined;
+}
+
+async function endFault(session: ShellSession, { name, fault }: StartedFault): Promise<void> {
+  const { cluster, screen } = session;
   await cluster.execute({ heal: name });
   const kind = nodeFaultKind(fault);
   if (kind === undefined) return screen.print(`Ended: ${formatStartedFault(fault)}`);
   const node = fault[kind] as string;
   if (kind === 'pause') return screen.print(`${node} resumed.`);
   // A member has recovered when its fault ends, and gets no "init".
-  const isMember = cluster.plan.scenario.definition.spec.members !== undefined;
-  const isReady = isMember || (await cluster.execute({ until: { message: 'init_ok', from: node } }));
+  const isReady = hasMembers(session) || (await cluster.execute({ until: { message: 'init_ok', from: node } }));
   screen.print(isReady ? `${node} restarted.` : `${node} was restarted, but has not answered "init".`);
 }
 

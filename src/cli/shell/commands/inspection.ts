@@ -123,6 +123,8 @@ function formatStatus(session: ShellSession): string[] {
 function formatNode({ state, activeFaults }: ShellCluster, node: string): string {
   const faults = activeFaults().map(({ fault }) => fault);
   let condition: string = faults.some(({ pause }) => pause === node) ? 'paused' : state.conditionOf(node);
+  // The events of a member are those of its adapter, which stays up.
+  if (faults.some(({ crash, ...timing }) => crash === node && Object.keys(timing).length === 0)) condition = 'crashed';
   if (condition === 'up' && faults.some((fault) => findDisconnected(fault) === node)) condition = 'disconnected';
   const roles = state.roles.filter((role) => state.holderOf(role) === node).map((role) => role.split(' ')[0]);
   return `${node} ${condition}${roles.length === 0 ? '' : ` (${roles.join(', ')})`}`;
