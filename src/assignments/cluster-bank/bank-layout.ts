@@ -19,8 +19,13 @@ export interface BankLayout {
   initialBalance: number;
   /** Whether the input is of the edition that names accounts by letters. Its balances carry over from set to set. */
   hasLetters: boolean;
-  /** Present if neither the input nor the settings say how the nodes are divided. */
+  /** Present for an extra set that does not fit the bank of the others, so that its own is a guess. */
   isAssumed?: true;
+  /**
+   * Present if the input can be read in two ways, and the settings do not say which: its small sets are for a bank of
+   * this shape, or they have many nodes of a larger one down.
+   */
+  usualShape?: BankShape;
 }
 
 interface LayoutSettings {
@@ -50,8 +55,8 @@ export class BankLayoutError extends AssignmentInputError {
 
 /**
  * Returns the bank of each set. The input's node lists supply whatever `settings` leave open, and `usualItems` is the
- * assignment's account count. Sets share a bank, except that some inputs have extra sets for a larger one. Throws
- * BankLayoutError.
+ * assignment's account count. All sets share a bank if one fits them. Otherwise those that do not fit the usual bank
+ * are extra sets for a larger one. Throws BankLayoutError.
  */
 export function inferBankLayouts(
   usualItems: number,
@@ -78,17 +83,19 @@ export function inferBankLayouts(
   const { usual, whole, misfit } = inferShapes(sets, given, hasLetters);
   const usualCount = usual.clusters * usual.size;
   const fits = (set: TransferSet) => highestNodeOf([set]) <= usualCount && !contradicts(set, given);
-  // In a bank of 12 nodes, a set may list only the first 8. It is unlikely to list exactly the 9 of the usual bank.
-  const listed = sets.filter((set) => set.live !== undefined);
-  const usualSets = listed.filter(fits);
-  const looksMixed =
-    2 * usualSets.length > listed.length || usualSets.some(({ live }) => new Set(live).size === usualCount);
-  const isMixed = !hasLetters && (misfit === undefined ? looksMixed : sets.some(fits));
-  if (!isMixed && misfit !== undefined) throw new BankLayoutError(file, misfit.line, misfit.why, guessShape(sets));
-  const shared = layoutOf(isMixed ? usual : whole);
+  if (misfit !== undefined && (hasLetters || !sets.some(fits)))
+    throw new BankLayoutError(file, misfit.line, misfit.why, guessShape(sets));
+  const shared = layoutOf(misfit === undefined ? whole : usual);
+  if (given.clusterSize === undefined && !hasLetters) {
+    const listed = sets.filter(({ live }) => live !== undefined);
+    const small = listed.filter(fits);
+    // In a bank of 12 nodes, a set may list only the first 8. It seldom lists exactly the 9 of the usual bank.
+    const looksUsual = 2 * small.length > listed.length || small.some(({ live }) => new Set(live).size === usualCount);
+    if (misfit !== undefined || (whole.size > usual.size && looksUsual)) shared.usualShape = usual;
+  }
   const assumed = new Map<string, BankLayout>();
   return sets.map((set) => {
-    if (!isMixed || (misfit === undefined ? highestNodeOf([set]) <= usualCount : fits(set))) return shared;
+    if (misfit === undefined || fits(set)) return shared;
     const shape = guessShape([set]);
     const highest = highestNodeOf([set]);
     if (shape === undefined)

@@ -73,13 +73,14 @@ function selectSets(all: TransferSet[], file: string, { sets: ranges }: InputSet
 
 /** Returns the runs of an input, each with the notes that its report must carry. Throws AssignmentInputError. */
 export function planInputRuns(input: AssignmentFile, rules: InputRules, settings?: InputSettings) {
-  const { all, series, findOmitted } = parseSetSeries(input, rules, settings);
+  const { all, banks, series, findOmitted } = parseSetSeries(input, rules, settings);
+  const hasOneBank = new Set(banks).size === 1;
   const selected = series.flatMap(({ sets }) => sets);
   return series.map(({ bank, sets }) => {
     const omitted = findOmitted(sets);
     const notes = [
       ...(selected.length < all.length ? [`the run covers only ${nameSets(selected)} of the input`] : []),
-      ...(bank.isAssumed ? [`${describeAssumedBank({ bank, sets })}. ${suggestBank({ bank, sets })}`] : []),
+      ...(bank.isAssumed || hasOneBank ? warnOfGuessedBank({ bank, sets }) : []),
       ...(omitted.length > 0 ? [`the balances do not include the transfers of ${nameSets(omitted)}`] : []),
       ...warnOfUnknownAccount(bank, sets),
     ];
@@ -107,10 +108,10 @@ export function planOutputCheck(
     const names = nameSets(skipped.flatMap(({ sets }) => sets));
     const why = `skipped ${names}, because the input changes the size of the bank and a check covers one bank`;
     const others = skipped[0].bank.isAssumed ? `. ${suggestBank(skipped[0])}` : '';
-    warn(`${why}. For a verdict on ${nameSets(chosen)} alone, pass --sets ${formatSetRanges(chosen)}${others}`, 'pass');
+    const flags = `--sets ${formatSetRanges(chosen)}${bank.usualShape ? ` ${formatShapeFlags(bank.usualShape)}` : ''}`;
+    warn(`${why}. For a verdict on ${nameSets(chosen)} alone, pass ${flags}${others}`, 'pass');
   }
-  if (bank.isAssumed)
-    warn(`${describeAssumedBank({ bank, sets: chosen })}. ${suggestBank({ bank, sets: chosen })}`, 'fail');
+  for (const warning of warnOfGuessedBank({ bank, sets: chosen })) warn(warning, 'fail');
   for (const warning of warnOfUnknownAccount(bank, chosen)) warn(warning);
 
   /** Returns the sets to check, with their lines. `split` assigns all lines of the output to the given sets. */
@@ -140,6 +141,20 @@ export function planOutputCheck(
   }
 
   return { all, bank, selectPrinted };
+}
+
+/** Returns a warning if the program may have had another bank, on which other results are right. */
+function warnOfGuessedBank(series: SetSeries): string[] {
+  const { bank } = series;
+  if (bank.isAssumed) return [`${describeAssumedBank(series)}. ${suggestBank(series)}`];
+  if (bank.usualShape === undefined) return [];
+  const shape = shapeOfBank(bank);
+  const guess = `the sets list different numbers of nodes, so ${shape.clusters} clusters of ${shape.size} nodes are assumed`;
+  const other =
+    shape.size === bank.usualShape.size
+      ? ''
+      : `. If only the largest sets are for such a bank, pass ${formatShapeFlags(bank.usualShape)}`;
+  return [`${guess}. To confirm that, pass ${formatShapeFlags(shape)}${other}`];
 }
 
 export function describeAssumedBank({ bank, sets }: SetSeries): string {

@@ -123,11 +123,11 @@ describe('a set for a larger bank', () => {
   test.each([
     [
       [9, 15, 9],
-      [9, 15, 9],
+      [15, 15, 15],
     ],
     [
       [12, 9],
-      [12, 9],
+      [12, 12],
     ],
     [
       [8, 7, 25],
@@ -143,10 +143,10 @@ describe('a set for a larger bank', () => {
   });
 
   test.each([
-    ['paxos-bank', `1,"(1, 40, 4)",${live(9)}\n2,"(1, 90, 1)",${live(15)}\n3,"(1, 2, 3)",${live(9)}`],
+    ['paxos-bank', `1,"(1, 40, 4)",${live(9)}\n2,"(1, 90, 1)",${live(25)}\n3,"(1, 2, 3)",${live(9)}`],
     [
       'shard-bank',
-      `1,"(1, 40, 4)",${live(9)},"[S1, S4, S7]"\n,PrintDB\n2,"(1, 90, 1)",${live(12)},"[S1, S4, S7, S10]"\n,PrintDB`,
+      `1,"(1, 40, 4)",${live(9)},"[S1, S4, S7]"\n,PrintDB\n2,"(1, 90, 1)",${live(20)},"[S1, S6, S11, S16]"\n,PrintDB`,
     ],
   ])('makes a check of %s unknown, and every suggestion works', async (system, input) => {
     const { run, check } = commandsFor(system, input);
@@ -154,15 +154,35 @@ describe('a set for a larger bank', () => {
     const checked = await check(ran.out);
     expect([ran.code, checked.code]).toEqual([0, 3]);
     expect(checked.out.split('\n')[0]).toContain('skipped set 2');
-    const suggestions = suggestionsIn(ran.err + checked.err);
+    const suggestions = suggestionsIn(ran.err + checked.err).filter(([flag]) => flag === '--sets');
     expect(suggestions).toHaveLength(2);
     for (const flags of suggestions) {
       expect(await run(...flags)).toMatchObject({ code: 0, err: expect.not.stringContaining('assumed') });
       expect(await check(ran.out, ...flags)).toMatchObject({ code: 0 });
     }
-    expect(await check(ran.out.replaceAll('40=14', '40=15'))).toMatchObject({ code: 1 });
+    const wrong = ran.out.replaceAll('40=14', '40=15');
+    expect(await check(wrong)).toMatchObject({ code: 3 });
+    expect(await check(wrong, '--config', 'clusters=3', '--config', 'clusterSize=3')).toMatchObject({ code: 1 });
     // The program may have divided the nodes in another way.
     expect(await check(ran.out.replaceAll('90=11', '90=12'), '--sets', '2')).toMatchObject({ code: 3 });
+  });
+
+  test.each([
+    ['12 nodes, of which a set lists 9', [9, 12], 3, 4, 0],
+    ['15 nodes, most of them often down', [8, 8, 15], 3, 5, 0],
+    ['16 nodes, of which a set lists 9', [9, 16], 4, 4, 3],
+    ['9 nodes, with an extra set for 12', [9, 12], 3, 3, 3],
+  ])('a right output for %s does not fail on a guessed bank', async (_, listed, clusters, size, code) => {
+    const input = listed.map((count, i) => `${i + 1},"(1, 40, 4)",${live(count)}\n,PrintBalance(40)`).join('\n');
+    const { run, check } = commandsFor('paxos-bank', input);
+    const { out } = await run('--config', `clusters=${clusters}`, '--config', `clusterSize=${size}`);
+    expect(await check(out)).toMatchObject({ code });
+    expect(await check(out, '--sets', '1')).toMatchObject({ code });
+  });
+
+  test('is not suspected if a set only has nodes down, so a wrong balance fails', async () => {
+    const { run, check } = commandsFor('paxos-bank', `1,"(1, 40, 4)",${live(12)}\n,PrintDB\n2,"(1, 2, 1)",${live(8)}`);
+    expect(await check((await run()).out.replaceAll('40=14', '40=15'))).toMatchObject({ code: 1 });
   });
 
   test('gets its own bank in the shell', async () => {
