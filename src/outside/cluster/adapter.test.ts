@@ -34,6 +34,19 @@ test.each<[string, Adapter['invoke'], RegExp | undefined]>([
   expect(mistakes).toEqual(expected === undefined ? [] : [expect.stringMatching(expected)]);
 });
 
+test('a required field may be named "text"', async () => {
+  const adapter = { open: () => ({}), invoke: () => ({ text: 'a' }) };
+  const options = {
+    member,
+    cluster,
+    timeoutMs: 60_000,
+    replyFields: { read_ok: ['text'] },
+    secrets: [],
+    onMistake() {},
+  };
+  expect(await createRequestHandler(adapter, options)('c1', { type: 'read' })).toEqual({ type: 'read_ok', text: 'a' });
+});
+
 test('a write that never returns has an unknown outcome', async () => {
   const handle = handlerOf({ invoke: () => new Promise(() => {}) }, 10);
   expect(await handle('c1', { type: 'write' })).toMatchObject({ code: 13, text: 'invoke timed out' });

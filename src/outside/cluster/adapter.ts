@@ -112,7 +112,7 @@ function toReply(type: string, result: unknown, replyFields: Record<string, stri
     if (!Number.isInteger(error)) throw invalid('an error as a code, such as {error: 30}');
     return { type: 'error', code: error, ...(text !== undefined && { text: String(text) }) };
   }
-  const missing = replyFields[`${type}_ok`]?.find((name) => fields[name] === undefined);
+  const missing = replyFields[`${type}_ok`]?.find((name) => (name === 'text' ? text : fields[name]) === undefined);
   if (missing !== undefined) throw invalid(`an object with the field "${missing}"`);
   try {
     return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
