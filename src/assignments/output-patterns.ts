@@ -18,6 +18,7 @@ const KINDS: Readonly<Record<string, { allowed: string[]; required: string[]; su
   down: { allowed: ['node', 'account'], required: [], suffix: ': down' },
   empty: { allowed: ['node'], required: [], suffix: ': no modified items' },
   heading: { allowed: ['set', 'node', 'account'], required: [], suffix: '' },
+  nextset: { allowed: [], required: [], suffix: 'Next set' },
   printbalance: { allowed: ['account'], required: [], suffix: '' },
   printdb: { allowed: [], required: [], suffix: '' },
   ignore: { allowed: ['set', 'node', 'account', 'balance', ...TRANSFER], required: [], suffix: '' },

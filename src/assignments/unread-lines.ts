@@ -2,8 +2,11 @@ import { truncateText } from '../support/format-text.js';
 import { pluralize } from '../support/pluralize.js';
 import { readSystemSpec } from '../systems/spec-file.js';
 import { createOutputHeader } from './output-header.js';
+import { draftOutputPatterns } from './reader/draft-patterns.js';
+import type { TokenizedLine } from './reader/facts.js';
+import type { OutputContext } from './reader/tokens.js';
 
-/** A line of an assignment output that looks like a result but is not fully understood. */
+/** A line of an assignment output that keeps it from getting a verdict. */
 export interface UnreadLine {
   line: number;
   text: string;
@@ -16,6 +19,44 @@ export interface UnreadLine {
 const MAX_QUOTE_LENGTH = 100;
 const MAX_LISTED_LINES = 5;
 
+/** Quotes the first line, and counts the others. */
+export function formatUnreadLines(unread: readonly UnreadLine[]): string {
+  const [{ line, text, why, file }, ...others] = unread;
+  const trimmed = text.trim();
+  const quote = truncateText(trimmed, MAX_QUOTE_LENGTH, '...');
+  const listed = others.slice(0, MAX_LISTED_LINES).map((other) => other.line);
+  const more =
+    others.length === 0
+      ? ''
+      : `. ${pluralize(others.length, 'other line')} cannot be read either (${listed.join(', ')}${others.length > listed.length ? ', ...' : ''})`;
+  return `line ${line} of ${file ?? 'the output'} ${why}: "${quote}"${more}`;
+}
+
+/** Warns of the lines in which the reader found nothing, and returns a draft pattern file for them and the `suspects`. */
+export function describeIgnoredLines(
+  parts: readonly {
+    file: string;
+    sources: readonly TokenizedLine[];
+    ignored: readonly { line: number; risk?: string }[];
+  }[],
+  context: OutputContext,
+  warn: (text: string) => void,
+  suspects: ReadonlySet<number> = new Set(),
+): string[] {
+  const lines = parts.flatMap(({ file, sources, ignored }) => {
+    const risks = new Map(ignored.map(({ line, risk }) => [line, risk]));
+    const listed =
+      [...risks.keys()].slice(0, MAX_LISTED_LINES).join(', ') + (risks.size > MAX_LISTED_LINES ? ', ...' : '');
+    if (risks.size > 0)
+      warn(
+        `ignored ${pluralize(risks.size, 'line')}${parts.length > 1 ? ` of ${file}` : ''} without a result (${listed})`,
+      );
+    const rank = ({ line }: TokenizedLine) => (suspects.has(line) ? 0 : risks.get(line) === undefined ? 2 : 1);
+    return sources.filter(({ line }) => risks.has(line) || suspects.has(line)).sort((a, b) => rank(a) - rank(b));
+  });
+  return draftOutputPatterns(lines, context);
+}
+
 /**
  * Returns a history whose verdict is unknown, and whose reason quotes the first unread line. It leaves out the lines
  * that were understood: an unread line can change what its neighbors mean, so they prove no violation either.
@@ -27,15 +68,8 @@ export function historyOfUnreadLines(
   hasResults: boolean,
   remedy = 'To get a verdict, print it in the format that the assignment prescribes',
 ): string[] {
-  const [{ line, text, why, file }, ...others] = unread;
-  const trimmed = text.trim();
-  const quote = truncateText(trimmed, MAX_QUOTE_LENGTH, '...');
-  const listed = others.slice(0, MAX_LISTED_LINES).map((other) => other.line);
-  const more =
-    others.length === 0
-      ? ''
-      : `. ${pluralize(others.length, 'other line')} cannot be read either (${listed.join(', ')}${others.length > listed.length ? ', ...' : ''})`;
-  const reason = `line ${line} of ${file ?? 'the output'} ${why}: "${quote}"${more}. ${remedy}`;
+  const [{ line }] = unread;
+  const reason = `${formatUnreadLines(unread)}. ${remedy}`;
   const header = createOutputHeader({
     spec: { ...readSystemSpec(system), promises: [] },
     accounts: {},

@@ -38,9 +38,12 @@ export function checkAssignmentOutput(
   input: string,
   output: string,
 ): { verdict: string; because: string } {
-  const lines = SYSTEMS[system]!.readOutput!({ file: 'input', text: input }, [{ file: 'output', text: output }]);
+  let doubt: string | undefined;
+  const warn = (text: string, rulesOut?: string) => void (doubt ??= rulesOut === 'fail' ? text : undefined);
+  const lines = SYSTEMS[system]!.readOutput!({ file: 'input', text: input }, [{ file: 'output', text: output }], warn);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output');
-  return computeRunVerdict(runCheckers(history, history.header.checks), history.header.checks, history);
+  const result = computeRunVerdict(runCheckers(history, history.header.checks), history.header.checks, history);
+  return result.verdict === 'fail' && doubt !== undefined ? { verdict: 'unknown', because: doubt } : result;
 }
 
 /**

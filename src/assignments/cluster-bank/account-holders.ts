@@ -1,6 +1,6 @@
 import type { NodeAvailability } from './availability.js';
 import type { OutputHistoryBuilder } from './history-builder.js';
-import type { ClusterOutputLine } from './output-parser.js';
+import type { ClusterOutputLine } from './output-line.js';
 import type { PossibleOwners } from './possible-owners.js';
 
 export type ReplicasLine = Extract<ClusterOutputLine, { kind: 'replicas' }>;

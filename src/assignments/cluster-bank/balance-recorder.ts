@@ -4,7 +4,7 @@ import type { NodeAvailability } from './availability.js';
 import { accountsOfCommand, type BankLayout } from './bank-layout.js';
 import type { OutputHistoryBuilder } from './history-builder.js';
 import type { TransferSet } from './input-parser.js';
-import type { ClusterOutputLine } from './output-parser.js';
+import type { ClusterOutputLine } from './output-line.js';
 import type { PossibleOwners } from './possible-owners.js';
 import type { ReplicaProgress } from './replica-progress.js';
 
@@ -19,6 +19,10 @@ export interface BalanceRecorder {
   showsOnlyInitialBalances(): boolean;
   /** Records that all accounts return to their initial balance now. */
   reset(): void;
+  /** Records that a transfer may have changed these accounts. */
+  noteChanges(accounts: readonly string[]): void;
+  /** Records that a set begins. */
+  startSet(): void;
   /** Records a read of an account's current balance. */
   recordRead(account: string, balance: number, line: number): void;
   /** Records a read of a balance that the account had at some time since the last reset. */
@@ -32,7 +36,7 @@ export interface BalanceRecorder {
   recordReplicas(printed: readonly ReplicasLine[], account: string | undefined): void;
   /** Records the balances of disconnected nodes. Call it after the last set. */
   finish(): void;
-  /** Returns a connected node that owns an account used by the input but is not in `nodes`. */
+  /** Returns a connected node that is not in `nodes`, although its cluster is, or owns an account that may have changed. */
   findMissingNode(nodes: ReadonlySet<number>): number | undefined;
 }
 
@@ -54,6 +58,8 @@ export function createBalanceRecorder(
   const frozen = new Map<string, { at: string; span: readonly [number, number]; line: number; balances: Balances }>();
   /** When the accounts last had their initial balance. */
   let resetAt = 0;
+  /** The accounts that may have changed since then, and in the current set. */
+  const [changed, changedInSet] = [new Set<string>(), new Set<string>()];
   let readerCount = 0;
   let count = 0;
   /** The distinct balances since the last reset. */
@@ -116,11 +122,47 @@ export function createBalanceRecorder(
     const foreign = balances.find(([name]) => !(isStale ? owners.ever : owners.now)(name).includes(cluster));
     if (foreign !== undefined)
       reportError(`n${node} lists account ${accountName(foreign[0])}, which belongs to another cluster`, printed.line);
+    if (!isStale) compareWithPeers(printed, table, own);
     const valid = balances.filter((balance) => balance !== foreign && isComparable(balance[0]));
     return {
       ...Object.fromEntries(own.map((name) => [name, bank.initialBalance])),
       ...Object.fromEntries(valid),
     };
+  }
+
+  /** Looks for accounts that a row omits, although the omission may not mean that they have their initial balance. */
+  function compareWithPeers(
+    { node, balances, line }: TableRow,
+    table: readonly ClusterOutputLine[],
+    own: readonly string[],
+  ): void {
+    const peers = table
+      .filter((row) => row.kind === 'table-row')
+      .filter(
+        (row) =>
+          row.node !== node &&
+          availability.clusterOf(row.node) === availability.clusterOf(node) &&
+          !availability.staleSpanOf(row.node),
+      )
+      .map((row) => new Map(row.balances));
+    const listed = new Map(balances);
+    const lacking = [...(peers[0]?.keys() ?? [])].find(
+      (name) =>
+        !listed.has(name) &&
+        (peers.length > 1 || !isUsed.has(name)) &&
+        peers.every((peer) => peer.get(name) === bank.initialBalance),
+    );
+    if (lacking !== undefined && listed.size > 0)
+      reportUnreadable(
+        `the balance of account ${accountName(lacking)} on n${node} is missing from the table on line ${line}`,
+      );
+    const earlier = own.find(
+      (name) => changed.has(name) && !changedInSet.has(name) && ![listed, ...peers].some((row) => row.has(name)),
+    );
+    if (earlier !== undefined)
+      history.reportDoubt(
+        `the table on line ${line} omits account ${accountName(earlier)}, so it may list only the changes of its own set`,
+      );
   }
 
   /** Records one node's balances, as current if it is up to date and as a snapshot otherwise. */
@@ -159,7 +201,12 @@ export function createBalanceRecorder(
     reset() {
       resetAt = tick();
       seen.clear();
+      changed.clear();
     },
+    noteChanges(accounts) {
+      for (const account of accounts) for (const known of [changed, changedInSet]) known.add(account);
+    },
+    startSet: () => changedInSet.clear(),
     recordRead(account, balance, line) {
       count++;
       seen.add(balance);
@@ -181,9 +228,8 @@ export function createBalanceRecorder(
     recordReplicas(printed, account) {
       count++;
       if (account === undefined)
-        return reportError(
-          'the line lists balances but no account is named: expected "PrintBalance(101)" before it',
-          printed[0].line,
+        return reportUnreadable(
+          `line ${printed[0].line} of the output lists balances, but no account is named: expected "PrintBalance(101)" before it`,
         );
       for (const { node, balance, line } of selectHolderBalances(
         printed,
@@ -199,8 +245,12 @@ export function createBalanceRecorder(
       for (const { at, span, line, balances } of frozen.values()) recordSnapshot(at, span, balances, line);
     },
     findMissingNode(nodes) {
-      const sole = used.map(owners.now).filter((clusters) => clusters.length === 1);
-      return availability.findMissingNode([...new Set(sole.flat())].sort(), nodes);
+      const listed = new Set([...nodes].map(availability.clusterOf));
+      const sole = used.flatMap((account) => {
+        const clusters = owners.now(account);
+        return clusters.length === 1 && (changed.has(account) || listed.has(clusters[0])) ? clusters : [];
+      });
+      return availability.findMissingNode([...new Set(sole)].sort(), nodes);
     },
   };
 }

@@ -1,4 +1,5 @@
 import { displayNameOfAccount } from '../../history/account-names.js';
+import type { OutputWarning } from '../../system-api/assignment.js';
 
 /** Builds a history of client operations from an assignment output. Times are logical: only their order matters. */
 export interface OutputHistoryBuilder {
@@ -15,6 +16,8 @@ export interface OutputHistoryBuilder {
   reportError(why: string, line: number): void;
   /** Reports that the response to a command is missing or cannot be parsed. The verdict is then unknown. */
   reportUnreadable(why: string): void;
+  /** Reports that the output may have been misread. It can then still pass, but cannot fail. */
+  reportDoubt(why: string): void;
   /** Returns the name that the input has for an account. */
   accountName(account: string): string;
   clients(): string[];
@@ -22,9 +25,10 @@ export interface OutputHistoryBuilder {
 }
 
 /** Accounts are numbers up to here. With `hasLetters`, the history names them as the input does. */
-export function createOutputHistoryBuilder(hasLetters: boolean): OutputHistoryBuilder {
+export function createOutputHistoryBuilder(hasLetters: boolean, warn: OutputWarning): OutputHistoryBuilder {
   const events: { at: number; event: object }[] = [];
   const clients = new Set<string>();
+  let hasDoubt = false;
   let now = 0;
   const tick = () => ++now;
   const accountName = (account: string) => displayNameOfAccount({ accountLetters: hasLetters }, account);
@@ -45,6 +49,10 @@ export function createOutputHistoryBuilder(hasLetters: boolean): OutputHistoryBu
     tick,
     addOperation,
     accountName,
+    reportDoubt(why) {
+      if (!hasDoubt) warn(why, 'fail');
+      hasDoubt = true;
+    },
     reportError: (why, line) =>
       void events.push({ at: tick(), event: { v: 'run', k: 'misprint', why, body: { line } } }),
     reportUnreadable: (why) => addOperation('reader', [tick(), tick()], { do: 'balance' }, { unread: why }),

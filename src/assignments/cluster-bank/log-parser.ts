@@ -1,4 +1,4 @@
-import { isSameTransferTuple, type TransferTuple } from './transfer-tuple.js';
+import { isSameTransferTuple, type TransferTuple } from '../reader/transfer-tuple.js';
 
 /** A transfer in a node's printed log. */
 interface PrintedLogEntry extends TransferTuple {
@@ -20,7 +20,7 @@ const SLOT = /^seq\w*\W*(\d+)/i;
 const CHOSEN = /(?:^|\W)(?:[ce]|committed|executed)\W*$/i;
 
 /** Parses `n1: Seq=1 Txn=(1->10:3) E, Seq=2 ...`, `S1: [<1,S1>, (100, 501, 8)] -> ...` or `n1: (empty)`. */
-export function parsePrintedLog(text: string, normalizeAccount: (written: string) => string): PrintedLog | undefined {
+export function parsePrintedLog(text: string): PrintedLog | undefined {
   const [, node, rest = ''] = NODE_LINE.exec(text) ?? [];
   if (node === undefined) return undefined;
   if (/^\W*empty\W*$/i.test(rest)) return { node: Number(node), entries: [] };
@@ -43,6 +43,12 @@ export function parsePrintedLog(text: string, normalizeAccount: (written: string
   });
   // A line without transfers counts as a log only if it has no-ops or migrations.
   return entries.length > 0 || /no-?op|\btxn=admin-/i.test(rest) ? { node: Number(node), entries } : undefined;
+}
+
+/** Converts a letter to an account number (A is 1) and removes leading zeros. */
+function normalizeAccount(text: string): string {
+  if (/^[a-z]$/i.test(text)) return String(text.toLowerCase().charCodeAt(0) - 96);
+  return /^\d+$/.test(text) ? String(Number(text)) : text;
 }
 
 /** Finds two different transfers that nodes of one cluster show as chosen for the same slot. */

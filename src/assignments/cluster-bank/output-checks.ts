@@ -1,11 +1,11 @@
+import { formatTransferTuple, type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import type { NodeAvailability } from './availability.js';
 import type { BalanceRecorder } from './balance-recorder.js';
 import type { BankLayout } from './bank-layout.js';
 import type { OutputHistoryBuilder } from './history-builder.js';
 import { findLogConflict } from './log-parser.js';
-import { type ClusterOutputLine, splitTables } from './output-parser.js';
+import { type ClusterOutputLine, splitTables } from './output-line.js';
 import type { PossibleOwners } from './possible-owners.js';
-import { formatTransferTuple, type TransferTuple, transferTupleKey } from './transfer-tuple.js';
 
 type LogLine = Extract<ClusterOutputLine, { kind: 'log' }>;
 

@@ -1,16 +1,17 @@
+import type { OutputWarning } from '../../system-api/assignment.js';
+import { formatTransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import { createNodeAvailability } from './availability.js';
 import { accountExists, createBalanceRecorder } from './balance-recorder.js';
 import type { BankLayout } from './bank-layout.js';
 import { createOutputHistoryBuilder } from './history-builder.js';
 import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
 import { checkPrintedLogs, checkPrintedSet } from './output-checks.js';
-import { type ClusterOutputLine, splitTables } from './output-parser.js';
+import { type ClusterOutputLine, showsBalances, splitTables } from './output-line.js';
 import { createPossibleOwners } from './possible-owners.js';
 import { createReplicaProgress } from './replica-progress.js';
 import { createReshardChecker, matchReshardPrints } from './reshard-checks.js';
 import type { PrintedReshard } from './reshard-parser.js';
 import { createTransferRecorder, type InputTransfer } from './transfer-recorder.js';
-import { formatTransferTuple, transferTupleKey } from './transfer-tuple.js';
 
 interface ConverterOptions {
   resetsBetweenSets: boolean;
@@ -20,7 +21,7 @@ interface ConverterOptions {
   printsReads: boolean;
   /** The prints of the resharding commands of all sets. If undefined, they are matched within each set. */
   reshardPrints: ReadonlyMap<InputCommand, PrintedReshard> | undefined;
-  warn(text: string): void;
+  warn: OutputWarning;
 }
 
 /** Converts an output into a history, one set at a time. */
@@ -29,8 +30,8 @@ export function createOutputConverter(
   sets: readonly TransferSet[],
   { resetsBetweenSets, hasLetters, printsReads, reshardPrints, warn }: ConverterOptions,
 ) {
-  const history = createOutputHistoryBuilder(hasLetters);
-  const { tick, addOperation, reportError, reportUnreadable, accountName } = history;
+  const history = createOutputHistoryBuilder(hasLetters, warn);
+  const { tick, addOperation, reportError, reportUnreadable, reportDoubt, accountName } = history;
   const availability = createNodeAvailability(bank);
   const owners = createPossibleOwners(bank);
   const progress = createReplicaProgress(history, bank.initialBalance);
@@ -47,6 +48,9 @@ export function createOutputConverter(
   );
   /** The keys of the transfers in the sets so far. */
   const requested = new Set<string>();
+
+  /** Whether the set has had a PrintDB (true) or a PrintBalance (false) so far. */
+  const taken = new Set<boolean>();
 
   function convertRead(
     { account, mode, line }: Extract<InputCommand, { kind: 'read' }>,
@@ -68,34 +72,44 @@ export function createOutputConverter(
     }
   }
 
-  /** Converts the output of PrintBalance or PrintDB. Takes and returns the account that the last PrintBalance named. */
+  /** Converts the output of PrintBalance or PrintDB. `pending` has this command and the later ones of its set. */
   function convertPrint(
     what: string,
     line: number,
     remaining: ClusterOutputLine[],
-    account: string | undefined,
     pending: readonly InputCommand[],
-  ): string | undefined {
+  ): void {
     const requested = /^PrintBalance\((\d+)\)$/.exec(what)?.[1];
-    if (requested === undefined && what !== 'PrintDB') return account;
-    const table = requested === undefined ? takeTable(remaining, 'table-row') : takeReplicas(remaining, pending);
+    if (requested === undefined && what !== 'PrintDB') return;
+    const table =
+      requested === undefined ? takeTable(remaining, 'table-row') : takeReplicas(remaining, requested, pending);
     if (table.length === 0) {
       const example = requested === undefined ? '"Node 1: 101=6, 102=14"' : '"n1 : 6, n2 : 6, n3 : 6"';
-      reportUnreadable(`found no output for ${what} on line ${line} of the input: expected a line such as ${example}`);
-      return requested;
+      const why = `found no output for ${what} on line ${line} of the input: expected a line such as ${example}`;
+      // The output of this command may have been taken for that of an earlier one.
+      if (taken.has(requested === undefined)) reportDoubt(why);
+      reportUnreadable(why);
+      return;
     }
+    taken.add(requested === undefined);
     convertTable(table, requested);
     const missingNode = requested === undefined ? balances.findMissingNode(new Set(table.flatMap(nodesOf))) : undefined;
     if (missingNode !== undefined)
       reportUnreadable(
         `the balances of n${missingNode} are missing from the output for PrintDB on line ${line} of the input`,
       );
-    return requested;
   }
 
   /** Takes the lines of one PrintBalance. If the output does not separate it from the other `pending` ones, it ends with its cluster. */
-  function takeReplicas(remaining: ClusterOutputLine[], pending: readonly InputCommand[]): ClusterOutputLine[] {
-    if (remaining.some(({ kind }) => kind === 'print-balance')) return takeTable(remaining, 'replicas');
+  function takeReplicas(
+    remaining: ClusterOutputLine[],
+    account: string,
+    pending: readonly InputCommand[],
+  ): ClusterOutputLine[] {
+    const start = remaining.findIndex((entry) => entry.kind === 'replicas' && (entry.account ?? account) === account);
+    if (start < 0) return [];
+    if (remaining.some(({ kind }) => kind === 'print-balance'))
+      return takeTable(remaining, 'replicas', undefined, start);
     const rest = [...remaining];
     const isRunTogether = pending.some(
       (command) => isPrintBalance(command) && takeTable(rest, 'replicas').length === 0,
@@ -112,6 +126,8 @@ export function createOutputConverter(
 
   function convertLine(entry: ClusterOutputLine, table: readonly ClusterOutputLine[]): void {
     if (entry.kind === 'table-row') balances.recordTableRow(entry, table);
+    else if (entry.kind === 'read' && accountExists(entry.account, bank))
+      balances.recordRead(entry.account, entry.balance, entry.line);
     else if (entry.kind === 'transfer' && entry.result !== 'unclear')
       reportError(
         `the output shows ${formatTransferTuple(entry, accountName)}, but the input has no such transfer at that point`,
@@ -119,13 +135,8 @@ export function createOutputConverter(
       );
   }
 
-  /** Converts the prints that the input does not request. Takes and returns the account that was named last. */
-  function convertUnrequested(
-    lines: readonly ClusterOutputLine[],
-    named: string | undefined,
-    checksMoves: boolean,
-  ): string | undefined {
-    let account = named;
+  /** Converts the prints that the input does not request. */
+  function convertUnrequested(lines: readonly ClusterOutputLine[], checksMoves: boolean): void {
     const rows = lines.filter(({ kind }) => kind === 'table-row');
     const missingNode = rows.length > 0 ? balances.findMissingNode(new Set(rows.flatMap(nodesOf))) : undefined;
     if (missingNode !== undefined)
@@ -134,18 +145,17 @@ export function createOutputConverter(
       const rest = [...table];
       while (rest.length > 0) {
         if (rest[0].kind === 'replicas') {
+          const { account } = rest[0];
           convertTable(takeTable(rest, 'replicas'), account);
           continue;
         }
         const entry = rest.shift()!;
         if (entry.kind === 'table-row')
           transfers.completeLateCommits(table.find(({ kind }) => kind === 'table-row')!.line);
-        if (entry.kind === 'print-balance') account = entry.account;
-        else if (entry.kind !== 'reshard') convertLine(entry, table);
+        if (entry.kind !== 'reshard') convertLine(entry, table);
         else if (checksMoves) resharding.checkUnrequested(entry.print);
       }
     }
-    return account;
   }
 
   /** Runs the checks that need everything since the last reset. */
@@ -184,20 +194,21 @@ export function createOutputConverter(
         balances.reset();
       }
       availability.startSet(live, tick(), resetsBetweenSets);
+      taken.clear();
+      const lastPrint = commands.findLastIndex(
+        (command) => isPrintBalance(command) || (command.kind === 'print' && command.what === 'PrintDB'),
+      );
+      const outcomes = printed.filter((entry) => entry.kind === 'transfer' && entry.result !== 'unclear');
       // Prints that precede every transfer may come from another file, so their position says nothing.
-      const hasMenuPrints =
-        !commands.some(
-          (command) => isPrintBalance(command) || (command.kind === 'print' && command.what === 'PrintDB'),
-        ) && printed.findIndex(isBalancePrint) > printed.findIndex(({ kind }) => kind === 'transfer');
-      let account: string | undefined;
+      const hasMenuPrints = printed.findIndex(isBalancePrint) > printed.findIndex(({ kind }) => kind === 'transfer');
       for (let i = 0; i < commands.length; i++) {
         const command = commands[i]!;
         if (command.kind === 'transfer') {
           let end = i + 1;
           while (commands[end]?.kind === 'transfer') end++;
           const batch = commands.slice(i, end) as InputTransfer[];
+          if (hasMenuPrints && i > lastPrint && i > 0) convertUnrequested(takePrintsBefore(batch, remaining), false);
           i += batch.length - 1;
-          if (hasMenuPrints) account = convertUnrequested(takePrintsBefore(batch, remaining), account, false);
           const isRecovered = lastRecovery > i;
           transfers.recordBatch(batch, remaining, isRecovered || (!resetsBetweenSets && setIndex < sets.length - 1));
           continue;
@@ -220,11 +231,18 @@ export function createOutputConverter(
             balances,
             history,
           );
-        else account = convertPrint(command.what, command.line, remaining, account, commands.slice(i));
+        else convertPrint(command.what, command.line, remaining, commands.slice(i));
       }
       // Treat any remaining lines as printed at the end of the set.
       const arePrintsUnrequested = (reshardPrints?.size ?? 0) === 0 && !commands.some(isReshardCommand);
-      convertUnrequested(remaining, account, arePrintsUnrequested);
+      const early = remaining.find(showsBalances);
+      if (
+        early !== undefined &&
+        printed.indexOf(early) < printed.indexOf(outcomes.at(-1)!) &&
+        early.line < outcomes.at(-1)!.line
+      )
+        reportDoubt(`the balances on line ${early.line} may have been printed before the last transfer of their set`);
+      convertUnrequested(remaining, arePrintsUnrequested);
     },
     /** Runs the checks that need the whole output. */
     finish(): void {
@@ -276,8 +294,8 @@ function takeTable(
   remaining: ClusterOutputLine[],
   kind: 'table-row' | 'replicas',
   groupOf: (node: number) => number = () => 0,
+  first = remaining.findIndex((entry) => entry.kind === kind),
 ): ClusterOutputLine[] {
-  const first = remaining.findIndex((entry) => entry.kind === kind);
   if (first < 0) return [];
   const nodes = new Set<number>();
   const group = groupOf(nodesOf(remaining[first])[0]);

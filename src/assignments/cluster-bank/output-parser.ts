@@ -1,217 +1,174 @@
-import type { UnreadLine } from '../unread-lines.js';
-import { createBalanceReader, mentionsBalance, type TokenizedLine } from './grammar/balance-reader.js';
-import { toLogicalLines } from './grammar/logical-lines.js';
-import { looksLikeResult } from './grammar/result-likeness.js';
-import { isMarkToken, type OutputContext, type OutputToken, tokenizeOutputLine } from './grammar/tokens.js';
-import { findLineTransfers } from './grammar/transfer-line.js';
-import { createTransferReader } from './grammar/transfer-reader.js';
+import type { OutputFact, OutputFactOf, TokenizedLine } from '../reader/facts.js';
+import { createOutputReader } from '../reader/output-reader.js';
+import type { OutputContext } from '../reader/tokens.js';
+import { transferTupleKey } from '../reader/transfer-tuple.js';
+import { type BalanceCell, groupBalanceCells, type RequestedPrints } from './balance-prints.js';
 import { type PrintedLog, parsePrintedLog } from './log-parser.js';
-import type { ClusterOutputLine } from './output-line.js';
+import type { ClusterOutputLine, TransferOutputLine } from './output-line.js';
 import { createReshardParser, type ReshardParserContext } from './reshard-parser.js';
-import { parseTransferStatus } from './transfer-status.js';
-import type { TransferTuple } from './transfer-tuple.js';
-
-export type { ClusterOutputLine };
-
-export interface ParsedClusterOutput {
-  lines: ClusterOutputLine[];
-  /** The lines that look like results but are not fully understood. */
-  unread: UnreadLine[];
-}
 
 const SUMMARY = /^\W*(\d+) done, (\d+) failed\b/i;
 const NODE_COMMAND = /^\W*(?:[FR]\s*\(\s*[ns]?\d+\s*\)|LF)\W*$/i;
 /** The history already allows a queued transfer to commit later, and the balances show whether it did. */
 const LATE_COMMIT = /^Late commit of queued transfer /;
-const MENU_ENTRY = /^\W*\d\s*[-.):\]]+\s*\p{L}[^\d:=]*$/u;
-/** A line such as "Press Enter to run set 2" comes before the prints of set 1 may have ended. */
-const ANNOUNCES_SET = /\b(?:press|continue|next|proceed|enter)\b|\?/i;
 
-/**
- * Parses an assignment output. Every line is understood, is ignored because it cannot be a result, or is returned as
- * unread. Without `resharding`, triplets are not recognized.
- */
+/** Collects the facts of an output into transfers, prints and logs. Without `resharding`, triplets are not recognized. */
 export function parseClusterOutput(
-  text: string,
-  context: OutputContext,
+  sources: readonly TokenizedLine[],
+  context: OutputContext & RequestedPrints,
   resharding?: ReshardParserContext,
-): ParsedClusterOutput {
-  const written = text.replace(/^\uFEFF/, '').split(/\r\n|\n|\r/);
+): { lines: ClusterOutputLine[]; ignored: OutputFactOf<'other'>[] } {
   const lines: ClusterOutputLine[] = [];
-  const unread = new Map<number, UnreadLine>();
-  const emit = (line: ClusterOutputLine) => void lines.push(line);
-  const reportUnread = (line: number, why: string) => void unread.set(line, { line, why, text: written[line - 1] });
-  const balances = createBalanceReader(context, emit, reportUnread);
-  const transfers = createTransferReader(context, emit, reportUnread);
+  const ignored: OutputFactOf<'other'>[] = [];
+  const reader = createOutputReader(context);
+  const outcomes = createOutcomeMatcher();
   const moves =
     resharding &&
     createReshardParser(resharding, (print) => {
-      balances.close();
-      emit({ kind: 'reshard', print, line: print.line });
+      closePrint();
+      lines.push({ kind: 'reshard', print, line: print.line });
     });
-  /** The echoed command whose output is being read, if that is neither PrintBalance nor PrintDB. */
-  let section: 'log' | 'moves' | 'unchecked' | undefined;
+  let cells: BalanceCell[] = [];
+  /** The echoed command or title above the cells. */
+  let title: OutputFactOf<'section'> | undefined;
   /** In a log that has one entry per line, the node's log so far. */
   let openLog: PrintedLog | undefined;
-  let currentSet: number | undefined;
+  /** An echoed command that has no result yet. */
+  let unanswered: OutputFactOf<'section'> | undefined;
 
-  function startSection(next?: typeof section): void {
-    balances.close();
-    transfers.close();
-    [section, openLog] = [next, undefined];
+  function closePrint(): void {
+    for (const line of groupBalanceCells(cells, title?.section, context)) lines.push(line);
+    [cells, title, openLog] = [[], undefined, undefined];
+  }
+
+  function requireAnswer(): void {
+    if (unanswered !== undefined)
+      lines.push({ kind: 'unread', line: unanswered.line, why: 'asks for balances, but none were found below it' });
+    unanswered = undefined;
   }
 
   /** Reads the lines that have one fixed format. */
   function readFixedFormat({ text, line }: TokenizedLine): boolean {
     // `n1: (empty)` is a row of PrintDB if the output says so, or has just shown one.
-    const isInTable = balances.expectsBalances() || balances.lastLine() !== undefined;
-    const isRow =
-      !/\d.*\d/.test(text.replace(/^\D*\d+/, '0')) && section !== 'log' && (isInTable || !context.requestsLogs);
-    const log = isRow && /empty/i.test(text) ? undefined : parsePrintedLog(text.trim(), normalizeAccount);
+    const isInTable = reader.expectsBalances() || cells.length > 0 || !context.requestsLogs;
+    const isRow = /^\D*\d+\D*empty\D*$/i.test(text) && reader.section() !== 'log' && isInTable;
+    const log = isRow ? undefined : parsePrintedLog(text.trim());
     const [, done, failed] = SUMMARY.exec(text) ?? [];
     if (log === undefined && done === undefined && !NODE_COMMAND.test(text) && !LATE_COMMIT.test(text)) return false;
-    startSection(log && 'log');
-    if (log !== undefined) emit({ kind: 'log', ...log, line });
-    else if (done !== undefined) emit({ kind: 'count', done: Number(done), failed: Number(failed), line });
+    closePrint();
+    reader.startSection(log && 'log');
+    if (log !== undefined) {
+      lines.push({ kind: 'log', ...log, line });
+      unanswered = undefined;
+    } else if (done !== undefined) lines.push({ kind: 'count', done: Number(done), failed: Number(failed), line });
     if (log !== undefined || done !== undefined) moves?.close();
     return true;
   }
 
-  /** Acts on a set's heading or an echoed command. Results may follow on the same line. */
-  function readTitle({ text, tokens, line }: TokenizedLine): void {
-    const set = tokens.find(({ kind }) => kind === 'set');
-    if (set !== undefined && set.value !== currentSet && !ANNOUNCES_SET.test(text)) {
-      startSection();
-      moves?.close();
-      currentSet = set.value;
-      emit({ kind: 'set', name: String(set.value), line });
+  function addEntries({ node, entries, line }: OutputFactOf<'entries'>): void {
+    if (entries.length > 0) [cells, unanswered] = [cells.filter(({ value }) => value !== undefined), undefined];
+    if (node !== undefined && (node !== openLog?.node || entries.length === 0)) {
+      const log = { kind: 'log' as const, node, line, entries: [] };
+      lines.push(log);
+      openLog = log;
     }
-    const commands = tokens.filter(({ kind }) => kind === 'command');
-    // A line with several commands is a menu.
-    if (new Set(commands.map(({ text }) => text)).size !== 1) {
-      if (commands.length === 0 && /^\W*data ?store\b/i.test(text)) startSection('log');
-      return;
-    }
-    const name = commands[0].text;
-    if (name === 'balance' || name === 'db' || name === 'database') {
-      transfers.close();
-      moves?.close();
-      section = undefined;
-      balances.open(name === 'balance' ? 'balance' : 'db');
-    } else startSection(name === 'log' || name === 'datastore' ? 'log' : 'unchecked');
+    for (const entry of entries) openLog?.entries.push({ ...entry, isChosen: false });
   }
 
-  function readTransfers(source: TokenizedLine): boolean {
-    const { text, tokens, line, indent } = source;
-    const status = parseTransferStatus(text, text);
-    const found = findLineTransfers(tokens, status !== 'unclear' || section === 'log', context);
-    const node = tokens.find(({ kind }) => kind === 'node');
-    const hasSlot = tokens.some(({ kind }) => kind === 'slot');
-    if (found.transfers.length === 0) {
-      const isLogHeading = section === 'log' && node !== undefined && !tokens.some(({ kind }) => kind === 'number');
-      if (isLogHeading) openLog = addLog(node.value, [], line);
-      return false;
-    }
-    // A view repeats log entries.
-    if (section === 'unchecked' && hasSlot) return true;
-    const isEntry = section === 'log' && (hasSlot || indent > 0 || status === 'unclear');
-    if (isEntry && openLog !== undefined && !startsWithNode(tokens))
-      for (const transfer of found.transfers) openLog.entries.push({ ...transfer, isChosen: false });
-    else if (startsWithNode(tokens) && (section === 'log' || found.transfers.length > 1))
-      addLog(node!.value, found.transfers, line);
-    else if (found.hasOtherNumbers) reportUnread(line, 'shows a transfer and a number whose meaning is not known');
-    else if (found.transfers.length > 1 && status !== 'unclear') reportUnread(line, 'shows several transfers');
-    else {
-      balances.close();
-      [section, openLog] = [undefined, undefined];
+  function addBalance(fact: OutputFactOf<'balance'>): void {
+    const { node, account, value, line, isGuess } = fact;
+    if (node !== undefined) cells.push({ ...fact, node });
+    if (value === undefined || (node === undefined && typeof value !== 'number')) return;
+    unanswered = undefined;
+    if (typeof value !== 'number') return;
+    moves?.close();
+    outcomes.close();
+    if (node !== undefined) return;
+    closePrint();
+    if (account === undefined) ignored.push({ ...fact, kind: 'other', risk: 'numbers' });
+    else lines.push({ kind: 'read', account, balance: value, line, isGuess });
+  }
+
+  function addFact(fact: OutputFact, text: string): void {
+    if (fact.kind === 'balance') addBalance(fact);
+    else if (fact.kind === 'entries') addEntries(fact);
+    else if (fact.kind === 'other') {
+      const { line, risk } = fact;
+      ignored.push(fact);
+      if (risk === 'broken')
+        lines.push({ kind: 'unread', line, why: 'has no number for one of its nodes or accounts' });
+      if (risk === 'in-print')
+        lines.push({ kind: 'unread', line, why: 'may be part of a print, but cannot be read', mayPass: true });
+    } else if (fact.kind === 'mention') lines.push(fact);
+    else if (fact.kind === 'outcome') lines.push(...outcomes.match(fact));
+    else if (fact.kind === 'transfer') {
+      // A tuple that the input does not have may be a ballot, or a list of nodes.
+      const isRequested = context.countTransfers(fact.from, fact.to, fact.amount) > 0;
+      const isReordered = context.countTransfers(fact.from, String(fact.amount), Number(fact.to)) > 0;
+      if (!isRequested && (fact.result === 'unclear' || fact.isGuess || fact.isProvisional || isReordered))
+        return void ignored.push({ ...fact, kind: 'other' });
+      closePrint();
       moves?.close();
       moves?.noteTransfer(text);
-      for (const transfer of found.transfers) transfers.read(transfer, status, source);
+      lines.push(outcomes.add({ ...fact }));
+    } else {
+      const isSameCommand = fact.kind === 'section' && (!fact.isCommand || fact.account === unanswered?.account);
+      if (!isSameCommand && (fact.kind === 'section' || fact.name !== undefined)) requireAnswer();
+      closePrint();
+      outcomes.close();
+      if (fact.kind === 'set' || fact.section !== 'other') moves?.close();
+      if (fact.kind === 'set') lines.push(fact);
+      else title = fact;
+      if (fact.kind === 'section' && fact.isCommand && ['balance', 'db'].includes(fact.section)) unanswered = fact;
     }
-    return true;
   }
 
-  function addLog(node: number, entries: readonly TransferTuple[], line: number): PrintedLog {
-    balances.close();
-    const log = { kind: 'log' as const, node, line, entries: entries.map((entry) => ({ ...entry, isChosen: false })) };
-    emit(log);
-    return log;
-  }
-
-  function readBalances(source: TokenizedLine): boolean {
-    const hasNumber = source.tokens.some(({ kind }) => kind === 'number');
-    // Logs and statuses have node headings too.
-    const hasOwnRows = section === 'log' || section === 'unchecked';
-    if (hasOwnRows && !hasNumber && !mentionsBalance(source.tokens)) return false;
-    if (!balances.read(source)) return false;
-    if (hasNumber) {
-      section = undefined;
-      transfers.close();
-      moves?.close();
+  for (const source of sources) {
+    if (moves?.read(source.text, source.line) === true || /reshard/i.test(source.text)) {
+      closePrint();
+      outcomes.close();
+      reader.startSection('other');
+      if (!/balance\b/i.test(source.text)) continue;
     }
-    return true;
+    if (!readFixedFormat(source)) for (const fact of reader.read(source)) addFact(fact, source.text);
   }
-
-  function readLine(source: TokenizedLine): void {
-    const { text, tokens, line } = source;
-    if (moves?.read(text, line) === true || /reshard/i.test(text)) {
-      startSection('moves');
-      if (!mentionsBalance(tokens)) return;
-    }
-    if (readFixedFormat(source) || (MENU_ENTRY.test(text) && !balances.expectsBalances())) return;
-    readTitle(source);
-    if (readTransfers(source) || readBalances(source)) return;
-    const isAtBalances = balances.expectsBalances() || balances.lastLine() === line - 1;
-    if (section === undefined && !isAtBalances && transfers.readOutcome(source)) return;
-    const position = section === 'unchecked' || section === 'moves' ? 'unchecked' : isAtBalances ? 'balances' : 'other';
-    // A read may fail. The converter decides whether it had to succeed.
-    const isFailedRead = !/\d.*[:=].*\d/.test(text.replace(/account \d+/, '')) && isFailure(text);
-    if (looksLikeResult(tokens, position, context) && !(isFailedRead && isReadOfOneAccount(tokens)))
-      reportUnread(line, 'looks like a result, but cannot be read');
-  }
-
-  for (const [index, text] of toLogicalLines(written).entries()) {
-    const indent = text.search(/\S/);
-    if (indent >= 0) readLine({ text, line: index + 1, indent, tokens: tokenizeOutputLine(text, context) });
-  }
-  balances.close();
+  closePrint();
+  requireAnswer();
   moves?.close();
-  return { lines, unread: [...unread.values()].sort((a, b) => a.line - b.line) };
+  return { lines, ignored };
 }
 
-function startsWithNode(tokens: readonly OutputToken[]): boolean {
-  return tokens.find(({ kind }) => kind !== 'mark')?.kind === 'node';
-}
-
-function isFailure(text: string): boolean {
-  return ['failed', 'queued'].includes(parseTransferStatus(text, ''));
-}
-
-/** Whether the line's only number stands where an account does, as in `Balance(41): no quorum`. */
-function isReadOfOneAccount(tokens: readonly OutputToken[]): boolean {
-  return tokens.every(
-    ({ kind }, at) =>
-      kind !== 'number' || isMarkToken(tokens[at - 1], '(') || /^(?:of|for|read|account)$/.test(tokens[at - 1]?.text),
-  );
-}
-
-/** Splits lines into tables. A new table starts when a node's row repeats. */
-export function splitTables(printed: readonly ClusterOutputLine[]): ClusterOutputLine[][] {
-  const tables: ClusterOutputLine[][] = [[]];
-  let nodes = new Set<number>();
-  for (const parsed of printed) {
-    if (parsed.kind === 'table-row' && nodes.has(parsed.node)) {
-      tables.push([]);
-      nodes = new Set();
-    }
-    if (parsed.kind === 'table-row') nodes.add(parsed.node);
-    tables.at(-1)!.push(parsed);
-  }
-  return tables;
-}
-
-/** Converts a letter to an account number (A is 1) and removes leading zeros. */
-function normalizeAccount(text: string): string {
-  if (/^[a-z]$/i.test(text)) return String(text.toLowerCase().charCodeAt(0) - 96);
-  return /^\d+$/.test(text) ? String(Number(text)) : text;
+/** Finds the transfer of an outcome that stands on a line of its own. */
+function createOutcomeMatcher() {
+  /** The transfers that were printed without an outcome, since the last outcome or print. */
+  let waiting: TransferOutputLine[] = [];
+  let last: TransferOutputLine | undefined;
+  const byId = new Map<number, TransferOutputLine>();
+  return {
+    add(transfer: TransferOutputLine): TransferOutputLine {
+      if (transfer.id !== undefined) byId.set(transfer.id, transfer);
+      if (transfer.result === 'unclear') waiting.push(transfer);
+      else waiting = [];
+      last = transfer;
+      return transfer;
+    },
+    /** Returns the transfer with this outcome, or nothing if it is not clear which transfer is meant. */
+    match({ kind: _, namesTransfer, ...outcome }: OutputFactOf<'outcome'>): TransferOutputLine[] {
+      const isOneTransfer = waiting.every((other) => transferTupleKey(other) === transferTupleKey(waiting[0]));
+      const target = byId.get(outcome.id ?? -1) ?? (isOneTransfer ? last : undefined);
+      if (target === undefined || (outcome.isProvisional && outcome.result !== 'queued' && target.result !== 'unclear'))
+        return [];
+      // A second line with the same outcome must not count for a second request of that transfer.
+      const isSettled = target.result !== 'unclear' && !target.isProvisional;
+      if (isSettled && (!namesTransfer || (target.result === 'done') === (outcome.result === 'done'))) return [];
+      const { from, to, amount } = target;
+      last = { kind: 'transfer', from, to, amount, ...outcome };
+      if (outcome.id !== undefined) byId.set(outcome.id, last);
+      waiting = isOneTransfer ? [] : waiting.filter((other) => other !== target);
+      return [last];
+    },
+    close(): void {
+      [waiting, last] = [[], undefined];
+    },
+  };
 }

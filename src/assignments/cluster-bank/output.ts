@@ -3,29 +3,33 @@ import {
   type AssignmentFile,
   AssignmentInputError,
   type InputSettings,
+  type OutputReading,
   type OutputWarning,
 } from '../../system-api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
 import { rejectOverlappingOutputs } from '../overlapping-outputs.js';
-import { historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
+import { tokenizeOutput } from '../reader/logical-lines.js';
+import type { OutputContext } from '../reader/tokens.js';
+import { transferTupleKey } from '../reader/transfer-tuple.js';
+import { describeIgnoredLines, formatUnreadLines, historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
+import type { RequestedPrints } from './balance-prints.js';
 import { accountsOfCommand, type BankLayout } from './bank-layout.js';
-import type { OutputContext } from './grammar/tokens.js';
 import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
 import { type InputRules, planOutputCheck } from './input-plan.js';
 import { createOutputConverter } from './output-converter.js';
-import { type ClusterOutputLine, parseClusterOutput, splitTables } from './output-parser.js';
+import { type ClusterOutputLine, showsBalances } from './output-line.js';
+import { parseClusterOutput } from './output-parser.js';
+import { splitOutputBySet } from './output-sets.js';
 import { mergeRepeatedOutcomes } from './repeated-outcomes.js';
 import { matchReshardPrints } from './reshard-checks.js';
 import type { ReshardParserContext } from './reshard-parser.js';
-import { transferTupleKey } from './transfer-tuple.js';
-import { findUnmatchedLines } from './unmatched-lines.js';
+import { createSideBalanceFilter } from './side-balances.js';
 
 /** The limit of the history format. */
 const MAX_CLIENTS = 50_000;
 
-const UNREAD_REMEDY =
-  'No value was compared. To get a verdict, describe such lines in a file and pass it with --patterns';
+const UNREAD_REMEDY = 'To get a verdict, describe such lines in a file and pass it with --patterns';
 
 /**
  * Returns a function that converts an assignment output into a history of transfers and reads. Transfers between two
@@ -38,7 +42,7 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
     input: AssignmentFile,
     outputs: readonly AssignmentFile[],
     warn: OutputWarning = () => {},
-    onCompared: (values: number) => void = () => {},
+    onRead: (reading: OutputReading) => void = () => {},
     settings: InputSettings = {},
   ): string[] => {
     const { all, bank, selectPrinted } = planOutputCheck(input, rules, settings, warn);
@@ -48,48 +52,63 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
       requestsResharding: all.some(({ commands }) => commands.some(isReshardCommand)),
       hasTransfer: (from, to, amount) => context.countTransfers(from, to, amount) > 0,
     };
-    const parsed = outputs.map(({ text }) => parseClusterOutput(text, context, canReshard ? resharding : undefined));
-    const parts = parsed.map(({ lines }) => lines);
+    const parts = outputs.map((output) => {
+      const sources = tokenizeOutput(output.text, context);
+      return { ...output, sources, ...parseClusterOutput(sources, context, canReshard ? resharding : undefined) };
+    });
     rejectOverlappingOutputs(
       outputs,
-      parts.map((part) => part.flatMap(uniqueFactsOf)),
+      parts.map(({ lines }) => lines.flatMap(uniqueFactsOf)),
     );
-    const printed = parts.flat();
-    const unmatched = new Map<ClusterOutputLine, string>();
-    const { sets, printedBySet: split } = selectPrinted((some) => splitBySet(some, printed));
-    const printedBySet = mergeRepeatedOutcomes(sets, split, (entry, why) => unmatched.set(entry, why));
-    const hasSetHeadings = printed.some(({ kind }) => kind === 'set');
-    for (const [entry, why] of findUnmatchedLines(sets, printedBySet, hasSetHeadings, bank)) unmatched.set(entry, why);
-    // Line numbers order a commit and a print only within one file.
-    for (const entry of outputs.length > 1 ? printed : [])
-      if (entry.kind === 'transfer' && (entry.commitLine !== undefined || (entry.wasQueued && entry.result === 'done')))
-        unmatched.set(entry, 'shows a transfer that commits late, which cannot be ordered across several files');
-    const checked = new Set(split.flat());
-    const isLeftOut = (entry?: ClusterOutputLine) =>
-      entry?.kind === 'set'
-        ? !sets.some(({ name }) => name === entry.name)
-        : entry !== undefined && !checked.has(entry);
-    const unread = parsed.flatMap(({ lines, unread: everywhere }, i): UnreadLine[] => {
-      // An unread line belongs to the set of the entry before it.
-      const unread = everywhere.filter(
-        ({ line }) => sets.length === all.length || !isLeftOut(lines.findLast((entry) => entry.line < line)),
-      );
-      const written = unmatched.size === 0 ? [] : outputs[i].text.split('\n');
-      const others = lines
-        .filter((entry) => unmatched.has(entry))
-        .map((entry) => ({ line: entry.line, text: written[entry.line - 1], why: unmatched.get(entry)! }));
-      return [...unread, ...others].map((one) => (outputs.length > 1 ? { ...one, file: outputs[i].file } : one));
-    });
-    if (unread.length > 0) return historyOfUnreadLines(system, unread, printed.length > 0, UNREAD_REMEDY);
-    if (printed.length === 0) {
+    const printed = parts.flatMap(({ lines }) => lines);
+    const ignored = parts.flatMap((part) => part.ignored);
+    const hasResults = printed.some((entry) => !['set', 'mention', 'unread'].includes(entry.kind));
+    if (!hasResults && !ignored.some(({ risk }) => risk !== undefined)) {
       const why =
         'the output has no transfers or balances: expected lines such as "101→102: 4" or "Node 1: 101=6, 102=14"';
       throw new AssignmentInputError(outputs.map(({ file }) => file).join(', '), 1, why);
     }
+    const { hasLetters } = bank;
+    const resets = resetsBetweenSets && !hasLetters;
+    const split = selectPrinted((some) => splitOutputBySet(some, printed));
+    const { sets } = split;
+    const { printedBySet, unread, doubts } = reviewOutput(split, bank, resets, outputs.length > 1);
+    // An output that shows any balance must show one that can be read.
+    if (!printed.some(showsBalances))
+      for (const entry of ignored.filter(({ risk }) => risk !== undefined))
+        unread.set(entry, 'may show balances, but cannot be read');
+    const quote = (marked: ReadonlyMap<OutputEntry, string>): UnreadLine[] => {
+      const entries = new Map([...marked].map(([entry, why]) => [entry.line, { entry, why }]));
+      const written = parts.map(({ text }) => text.split('\n'));
+      return [...entries]
+        .sort(([a], [b]) => a - b)
+        .map(([line, { entry, why }]) => {
+          const at =
+            parts.length === 1
+              ? 0
+              : Math.max(
+                  0,
+                  parts.findIndex((part) => [...part.lines, ...part.ignored].some((own) => own === entry)),
+                );
+          return { line, why, text: written[at][line - 1] ?? '', ...(parts.length > 1 && { file: parts[at].file }) };
+        });
+    };
+    const draft = describeIgnoredLines(
+      parts,
+      context,
+      warn,
+      new Set([...unread.keys(), ...doubts.keys()].map(({ line }) => line)),
+    );
+    if (unread.size > 0) {
+      onRead({ valuesCompared: 0, draft });
+      return historyOfUnreadLines(system, quote(unread), hasResults, UNREAD_REMEDY);
+    }
+    if (doubts.size > 0) warn(formatUnreadLines(quote(doubts).slice(0, 1)), 'fail');
     const unchecked = new Set(sets.flatMap(({ commands }) => commands.flatMap(uncheckedPrintsOf)));
     if (unchecked.size > 0) warn(`the output of ${[...unchecked].join(' and ')} is not checked and may be absent`);
-    onCompared(printedBySet.flat().reduce((sum, entry) => sum + countValues(entry), 0));
-    const printsReads = printed.some(({ kind }) => kind === 'transfer' || kind === 'read');
+    onRead({ valuesCompared: printedBySet.flat().reduce((sum, entry) => sum + countValues(entry), 0), draft });
+    const printsReads = printed.some(({ kind }) => kind !== 'table-row');
+    const hasSetHeadings = printed.some((entry) => entry.kind === 'set' && entry.name !== undefined);
     // Without headings, a print at the start of a set cannot be told from one at the end of the previous set.
     const reshardPrints = hasSetHeadings
       ? undefined
@@ -97,9 +116,8 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
           sets.flatMap(({ commands }) => commands),
           printed.flatMap((entry) => (entry.kind === 'reshard' ? [entry.print] : [])),
         );
-    const { hasLetters } = bank;
     const converter = createOutputConverter(bank, sets, {
-      resetsBetweenSets: resetsBetweenSets && !hasLetters,
+      resetsBetweenSets: resets,
       hasLetters,
       printsReads,
       warn,
@@ -113,6 +131,39 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
     }
     return [formatHeader(system, sets, converter.clients(), bank), ...converter.lines()];
   };
+}
+
+type OutputEntry = { line: number };
+
+/**
+ * Assigns the lines to the sets, and leaves one outcome for each transfer. `unread` has the lines that make the verdict
+ * unknown, and `doubts` those that may have been misread. Their values complete the sentence "The line ...".
+ */
+function reviewOutput(
+  { sets, printedBySet: split }: { sets: readonly TransferSet[]; printedBySet: ClusterOutputLine[][] },
+  bank: BankLayout,
+  resetsBetweenSets: boolean,
+  hasSeveralFiles: boolean,
+) {
+  const [unread, doubts] = [new Map<OutputEntry, string>(), new Map<OutputEntry, string>()];
+  const merged = mergeRepeatedOutcomes(sets, split, (entry, why) => unread.set(entry, why));
+  const withoutSideBalances = createSideBalanceFilter(bank, resetsBetweenSets, unread, doubts);
+  const printedBySet = merged.map((lines, i) => withoutSideBalances(sets[i], lines));
+  // A set without any result suggests that a heading was missed.
+  const afterGap = printedBySet.find((lines, i) => lines.some(showsBalances) && printedBySet[i + 1]?.length === 0);
+  if (afterGap !== undefined && !afterGap.some(({ kind }) => kind === 'transfer'))
+    doubts.set(afterGap.findLast(showsBalances)!, 'may belong to a later set');
+  for (const entry of split.flat()) {
+    if (entry.kind === 'unread') (entry.mayPass ? doubts : unread).set(entry, entry.why);
+    // Line numbers order a commit and a print only within one file.
+    if (
+      hasSeveralFiles &&
+      entry.kind === 'transfer' &&
+      (entry.commitLine !== undefined || (entry.wasQueued && entry.result === 'done'))
+    )
+      unread.set(entry, 'shows a transfer that commits late, which cannot be ordered across several files');
+  }
+  return { printedBySet, unread, doubts };
 }
 
 /** Counts the balances, outcomes, log entries and moves on a line. */
@@ -155,35 +206,8 @@ function formatHeader(
   return JSON.stringify(createOutputHeader({ spec, accounts, nodes: [], clients, checks }));
 }
 
-/**
- * Assigns lines to sets by their headings and transfers. An output of tables alone has one per set, or only the last
- * set's.
- */
-function splitBySet(sets: readonly TransferSet[], printed: readonly ClusterOutputLine[]): ClusterOutputLine[][] {
-  const printedBySet = sets.map((): ClusterOutputLine[] => []);
-  if (!printed.some(({ kind }) => kind === 'set' || kind === 'transfer')) {
-    const tables = splitTables(printed);
-    if (tables.length === sets.length) return tables;
-    printedBySet[sets.length - 1] = [...printed];
-    return printedBySet;
-  }
-  const requested = sets.map(
-    ({ commands }) => new Set(commands.filter((command) => command.kind === 'transfer').map(transferTupleKey)),
-  );
-  const belongsTo = (entry: ClusterOutputLine, set: number) =>
-    entry.kind !== 'transfer' || requested[set].has(transferTupleKey(entry));
-  let current = 0;
-  for (const entry of printed) {
-    const next = entry.kind === 'set' ? sets.findIndex(({ name }) => name === entry.name) : current;
-    const later = belongsTo(entry, current) ? -1 : sets.findIndex((_, i) => i > current && belongsTo(entry, i));
-    current = Math.max(current, next, later);
-    if (entry.kind !== 'set') printedBySet[current]!.push(entry);
-  }
-  return printedBySet;
-}
-
 /** Collects what the parser of outputs needs to know about the input. */
-function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): OutputContext {
+function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): OutputContext & RequestedPrints {
   const commands = sets.flatMap((set) => set.commands);
   const prints = commands.flatMap((command) => (command.kind === 'print' ? [command.what] : []));
   const printedAccounts = prints.flatMap((what) => /^PrintBalance\((\d+)\)$/.exec(what)?.[1] ?? []);

@@ -1,9 +1,9 @@
 import { evaluateMoves } from '../../reshard/evaluate.js';
 import { DEFAULT_IMBALANCE, maxClusterSize, type ReshardPlan } from '../../reshard/problem.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
+import type { TransferTuple } from '../reader/transfer-tuple.js';
 import { type BankLayout, clusterIndexOf } from './bank-layout.js';
 import type { PrintedMove } from './reshard-parser.js';
-import type { TransferTuple } from './transfer-tuple.js';
 
 /** The assignment leaves open which transfers a plan is based on, and what earlier plans have changed. */
 export interface PlanCircumstances {

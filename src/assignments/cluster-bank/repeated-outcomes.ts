@@ -1,8 +1,7 @@
+import { transferTupleKey } from '../reader/transfer-tuple.js';
 import type { TransferSet } from './input-parser.js';
-import type { ClusterOutputLine } from './output-line.js';
-import { transferTupleKey } from './transfer-tuple.js';
+import { type ClusterOutputLine, showsBalances, type TransferOutputLine as TransferLine } from './output-line.js';
 
-type TransferLine = Extract<ClusterOutputLine, { kind: 'transfer' }>;
 type ReportUnread = (line: TransferLine, why: string) => void;
 
 /**
@@ -24,7 +23,7 @@ export function mergeRepeatedOutcomes(
     const balancesBefore = new Map<TransferLine, number>();
     let balances = 0;
     for (const entry of printed) {
-      if (['read', 'replicas', 'table-row'].includes(entry.kind)) balances++;
+      if (showsBalances(entry)) balances++;
       if (entry.kind !== 'transfer') continue;
       const key = transferTupleKey(entry);
       (linesByKey.get(key) ?? linesByKey.set(key, []).get(key)!).push(entry);

@@ -1,6 +1,6 @@
+import type { TransferTuple } from '../reader/transfer-tuple.js';
 import type { AllowedLag } from './availability.js';
 import type { OutputHistoryBuilder } from './history-builder.js';
-import type { TransferTuple } from './transfer-tuple.js';
 
 /** A transfer that was applied in its batch, may have been, or may be applied at any later time. */
 export interface BatchTransfer extends TransferTuple {

@@ -1,5 +1,6 @@
 import { DEFAULT_RESHARD_WINDOW } from '../../reshard/problem.js';
 import { pluralize } from '../../support/pluralize.js';
+import type { TransferTuple } from '../reader/transfer-tuple.js';
 import type { NodeAvailability } from './availability.js';
 import { accountExists } from './balance-recorder.js';
 import type { BankLayout } from './bank-layout.js';
@@ -8,7 +9,6 @@ import { type InputCommand, isReshardCommand } from './input-parser.js';
 import { assessPlan } from './plan-quality.js';
 import type { PossibleOwners } from './possible-owners.js';
 import type { PrintedMove, PrintedReshard } from './reshard-parser.js';
-import type { TransferTuple } from './transfer-tuple.js';
 
 /** The numbers of most recent transfers that programs plan from. */
 const WINDOW_SIZES = [100, 1000, 10_000, DEFAULT_RESHARD_WINDOW];

@@ -1,4 +1,4 @@
-import { parseTransferStatus } from './transfer-status.js';
+import { parseTransferStatus } from '../reader/transfer-status.js';
 
 /** A triplet in an assignment output. Clusters are indexes from 0, and may not exist. */
 export interface PrintedMove {

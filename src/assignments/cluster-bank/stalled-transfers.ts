@@ -1,7 +1,7 @@
+import type { PrintedTransferStatus } from '../reader/transfer-status.js';
+import { formatTransferTuple, type TransferTuple } from '../reader/transfer-tuple.js';
 import type { OutputHistoryBuilder } from './history-builder.js';
 import type { ReplicaProgress } from './replica-progress.js';
-import type { PrintedTransferStatus } from './transfer-status.js';
-import { formatTransferTuple, type TransferTuple } from './transfer-tuple.js';
 
 /** A transfer of the input, with what the output shows for it and the conditions under which it ran. */
 export interface AttemptedTransfer extends TransferTuple {

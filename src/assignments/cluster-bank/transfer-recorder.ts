@@ -1,14 +1,14 @@
+import type { PrintedTransferStatus } from '../reader/transfer-status.js';
+import { formatTransferTuple, type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import type { NodeAvailability } from './availability.js';
 import { accountExists, type BalanceRecorder } from './balance-recorder.js';
 import { accountsOfCommand, type BankLayout } from './bank-layout.js';
 import type { OutputHistoryBuilder } from './history-builder.js';
 import type { InputCommand } from './input-parser.js';
-import type { ClusterOutputLine } from './output-parser.js';
+import type { ClusterOutputLine, TransferOutputLine as TransferLine } from './output-line.js';
 import type { PossibleOwners } from './possible-owners.js';
 import type { BatchTransfer, ReplicaProgress } from './replica-progress.js';
 import { type AttemptedTransfer, createStallDetector } from './stalled-transfers.js';
-import type { PrintedTransferStatus } from './transfer-status.js';
-import { formatTransferTuple, type TransferTuple, transferTupleKey } from './transfer-tuple.js';
 
 export type InputTransfer = Extract<InputCommand, { kind: 'transfer' }>;
 
@@ -86,6 +86,7 @@ export function createTransferRecorder(
     checkProgress: () => stalls.finish(balances.showsOnlyInitialBalances()),
     startSet(given) {
       contacts = given ?? [];
+      balances.startSet();
       settling.clear();
       applied = [];
     },
@@ -170,14 +171,13 @@ export function createTransferRecorder(
         else lateCommits.add({ line: commitLine, accounts, client, span, request });
       }
       progress.addBatch(effects, from);
+      balances.noteChanges(effects.filter(({ effect }) => effect !== 'pending').flatMap(({ from, to }) => [from, to]));
       stalls.addBatch(attempts);
       for (const { from, to } of transfers.filter(mayCrossClusters)) settling.add(from).add(to);
       tick();
     },
   };
 }
-
-type TransferLine = Extract<ClusterOutputLine, { kind: 'transfer' }>;
 
 /** Removes and returns each transfer's line. If there are several, it prefers the first that states the outcome. */
 function takePrintedTransfers(

@@ -1,43 +1,43 @@
 import {
-  type AssignmentCommand,
   type AssignmentFile,
   AssignmentInputError,
   type InputSettings,
+  type OutputReading,
 } from '../../system-api/assignment.js';
 import { resolveLedgerConfig } from '../../systems/mutex-ledger/config.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
-import { historyOfUnreadLines } from '../unread-lines.js';
+import type { OutputFact } from '../reader/facts.js';
+import { tokenizeOutput } from '../reader/logical-lines.js';
+import { createOutputReader } from '../reader/output-reader.js';
+import type { OutputContext } from '../reader/tokens.js';
+import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import { describeIgnoredLines, formatUnreadLines } from '../unread-lines.js';
 import { readLedgerInput } from './input.js';
+import { findWrongResponse, matchLedgerResponses } from './output-matcher.js';
 import {
-  findUnreadLedgerLines,
-  type LedgerOutputEntry,
-  type PrintedTransfer,
-  parseLedgerOutput,
-} from './output-lines.js';
+  collectLedgerResponses,
+  type LedgerRequest,
+  type LedgerResponse,
+  listLedgerRequests,
+} from './output-responses.js';
 
-/** Scripts use dollars, and the minor unit is a cent. */
-const DECIMALS = 2;
-const DOLLAR = 10 ** DECIMALS;
+const CENTS = 100;
+const EXAMPLES = {
+  transfer: 'Transaction SUCCESS!',
+  balance: 'Balance: $6',
+  table: 'Client 1: $6, Client 2: $14, Client 3: $10',
+  chain: 'Client 1 pays Client 2 $4',
+};
 
-const clientName = (number: number) => `client-${number}`;
-const numberOf = (node: string) => Number(node.slice(1));
+const clientName = (account: string) => `client-${account}`;
 
-type ScriptRequest = { line: number } & (
-  | ({ kind: 'transfer' } & PrintedTransfer)
-  | { kind: 'balance'; client: number }
-  | { kind: 'table' | 'chain' }
-);
-
-/**
- * Converts a program's output for a script to a history. The commands run sequentially, so every result, balance and table
- * has exactly one correct value. Missing output becomes a `misprint` event.
- */
+/** Converts a program's output for a script to a history, up to the first response that is wrong or was not found. */
 export function readLedgerOutput(
   input: AssignmentFile,
   outputs: readonly AssignmentFile[],
   warn: (text: string) => void = () => {},
-  onCompared: (values: number) => void = () => {},
+  onRead: (reading: OutputReading) => void = () => {},
   settings: InputSettings = {},
 ): string[] {
   const { nodes, config, commands } = readLedgerInput(input.text, input.file, settings);
@@ -48,188 +48,158 @@ export function readLedgerOutput(
       1,
       'a script has exactly one output: pass one file after --output',
     );
-  const printed = parseLedgerOutput(output.text, DECIMALS);
-  const requests = commands.flatMap(toRequests);
-  const unread = findUnreadLedgerLines(output.text, printed, lacksResponses(requests, printed));
-  if (unread.length > 0) return historyOfUnreadLines('mutex-ledger', unread, printed.length > 0);
-  onCompared(printed.reduce((sum, entry) => sum + Math.max(1, amountsIn(entry).length), 0));
-  if (printed.length === 0) {
-    const why =
-      'the output has no balance and no transfer result: expected lines such as "Balance: $6.0" or "Transaction SUCCESS!"';
+  const initial = Object.values(resolveLedgerConfig(config, nodes).balances);
+  const { requests, final } = listLedgerRequests(commands, initial);
+  const transfers = new Set(requests.filter((request) => request.kind === 'transfer').map(transferTupleKey));
+  const context: OutputContext = {
+    nodes: 0,
+    clusters: 0,
+    initialBalance: Number.NaN,
+    usesLetters: true,
+    accounts: new Set(Object.keys(final)),
+    countTransfers: (from, to, amount) => Number(transfers.has(transferTupleKey({ from, to, amount }))),
+  };
+  const sources = tokenizeOutput(output.text, context);
+  const facts = sources.flatMap(createOutputReader(context).read);
+  const responses = collectLedgerResponses(facts, requests);
+  const used = new Set(responses.map(({ line }) => line));
+  const ignored = facts.filter((fact) => fact.kind === 'other').filter(({ line }) => !used.has(line));
+  if (responses.length === 0 && !ignored.some(({ risk }) => risk !== undefined)) {
+    const why = `the output has no balance and no transfer result: expected lines such as "${EXAMPLES.balance}" or "${EXAMPLES.transfer}"`;
     throw new AssignmentInputError(output.file, 1, why);
   }
-  const initial = Object.values(resolveLedgerConfig(config, nodes).balances);
-  // If all amounts are whole dollars, use dollars as the unit, so that messages show the same numbers as the output.
-  const amounts = [...initial, ...[...requests, ...printed].flatMap(amountsIn)];
-  const unit = amounts.every((amount) => Number.isNaN(amount) || amount % DOLLAR === 0) ? DOLLAR : 1;
-  if (unit === 1) warn('amounts in this report are in cents');
-  const events = buildEvents(requests, printed, nodes.length, unit);
+  const match = matchLedgerResponses(requests, responses, final);
+  const wrong = findWrongResponse(requests, responses, match);
+  const pairs = match.answers.map((answer, i): [LedgerRequest, LedgerResponse] => [requests[i], answer]);
+  if (wrong !== undefined) pairs.push(wrong);
+  const draft = describeIgnoredLines([{ ...output, sources, ignored }], context, warn);
+  const compared = responses.filter((response) => response.kind !== 'chain' || match.answers.includes(response));
+  onRead({
+    valuesCompared: compared.reduce((sum, response) => sum + Math.max(1, amountsIn(response).length), 0),
+    draft,
+  });
+
+  // If all amounts are whole dollars, messages show the same numbers as the output.
+  const amounts = [...initial.map((cents) => cents / CENTS), ...pairs.flat().flatMap(amountsIn)];
+  const scale = amounts.every(Number.isInteger) ? 1 : CENTS;
+  if (scale === CENTS) warn('amounts in this report are in cents');
+  const events = pairs.flatMap(([request, response]) =>
+    toEvents(request, response, (dollars) => Math.round(dollars * scale)),
+  );
+  const unread = explainUnknown(
+    requests[match.answers.length],
+    match.conflict,
+    facts,
+    responses,
+    requests,
+    output.text,
+  );
+  if (unread !== undefined)
+    events.push(
+      ...toOperation('1', { do: 'balance' }, { unread, ...(responses.length > 0 && { line: responses[0].line }) }),
+    );
   const spec = { ...readSystemSpec('mutex-ledger'), promises: [] };
-  const clients = nodes.map((_, i) => clientName(i + 1));
+  const clients = Object.keys(final).map(clientName);
   const checks = [
     { name: 'linearizability', options: { model: 'bank' }, named: true },
     { name: 'protocol', options: {}, named: false },
   ];
-  const accounts = Object.fromEntries(clients.map((client, i) => [client, initial[i] / unit]));
+  const accounts = Object.fromEntries(clients.map((client, i) => [client, (initial[i] * scale) / CENTS]));
   const header = createOutputHeader({ spec, accounts, nodes: [], clients, checks });
   return [header, ...events].map((line) => JSON.stringify(line));
 }
 
-/** Whether the output has fewer results, balances or tables than the script requests. */
-function lacksResponses(requests: readonly ScriptRequest[], printed: readonly LedgerOutputEntry[]): boolean {
-  const responses = printed.filter((entry) => entry.kind !== 'balance' || entry.when === 'now');
-  const count = (list: readonly { kind: string }[], kind: string) => list.filter((one) => one.kind === kind).length;
-  return Object.entries({ transfer: 'result', balance: 'balance', table: 'table' }).some(
-    ([request, response]) => count(responses, response) < count(requests, request),
+/** Returns why the output cannot pass, if a response is missing or an extra value is not right. */
+function explainUnknown(
+  missing: LedgerRequest | undefined,
+  conflict: LedgerResponse | undefined,
+  facts: readonly OutputFact[],
+  responses: readonly LedgerResponse[],
+  requests: readonly LedgerRequest[],
+  text: string,
+): string | undefined {
+  const quote = (line: number, why: string) => formatUnreadLines([{ line, why, text: text.split('\n')[line - 1] }]);
+  const contradiction = conflict && quote(conflict.line, 'does not fit the script at that point');
+  if (missing !== undefined) {
+    const name =
+      missing.kind === 'balance'
+        ? `balance of client ${missing.account}`
+        : { transfer: 'result of the transfer', table: 'balance table', chain: 'blockchain' }[missing.kind];
+    const absent =
+      conflict?.kind === 'table'
+        ? Object.keys(missing.balances).find((account) => !conflict.cells.some(([other]) => other === account))
+        : undefined;
+    const what = missing.kind === 'table' && absent !== undefined ? `balance of client ${absent} in the table` : name;
+    return `found no ${what} for line ${missing.line} of the input: expected a line such as "${EXAMPLES[missing.kind]}"${contradiction ? `. Instead, ${contradiction}` : ''}`;
+  }
+  if (contradiction !== undefined) return contradiction;
+  const results = facts.filter(({ kind }) => kind !== 'other');
+  const unanswered = results.find(
+    (fact, i) =>
+      fact.kind === 'section' &&
+      fact.section === 'balance' &&
+      fact.isCommand &&
+      !['balance', 'mention'].includes(results[i + 1]?.kind),
   );
+  if (unanswered !== undefined) return quote(unanswered.line, 'asks for a balance, but none was found below it');
+  // A program that prints the balance before or after a transfer does so for each one that succeeds.
+  const applied = requests.filter((request) => request.kind === 'transfer' && request.succeeds).length;
+  for (const when of ['before', 'after']) {
+    const count = responses.filter(
+      (response) => response.kind === 'balance' && response.when === when && response.wording.includes(when),
+    ).length;
+    if (count > 0 && count < applied)
+      return `found the balance ${when} only ${count} of the ${applied} successful transfers`;
+  }
+  return undefined;
 }
 
-function toRequests(command: AssignmentCommand): ScriptRequest[] {
-  const { line } = command;
-  if ('print' in command) {
-    if (command.print === 'message log') return [];
-    return [{ kind: command.print === 'blockchain' ? 'chain' : 'table', line }];
-  }
-  if (!('do' in command)) return [];
-  const { at, operation, arguments: args } = command.do;
-  if (operation === 'balance') return [{ kind: 'balance', client: numberOf(at), line }];
+function amountsIn(entry: LedgerRequest | LedgerResponse): number[] {
+  if ('amount' in entry) return [entry.amount];
+  if ('value' in entry) return [entry.value];
+  if ('entries' in entry) return entry.entries.map(({ amount }) => amount);
+  return 'cells' in entry ? entry.cells.map(([, value]) => value) : [];
+}
+
+function toOperation(account: string, request: object, reply: object): object[] {
+  const node = clientName(account);
   return [
-    { kind: 'transfer', from: numberOf(at), to: numberOf(args.to as string), amount: args.amount as number, line },
+    { v: 'client', k: 'invoke', node, body: request },
+    { v: 'client', k: 'ok', node, body: reply },
   ];
 }
 
-function amountsIn(entry: ScriptRequest | LedgerOutputEntry): number[] {
-  if ('amount' in entry) return [entry.amount];
-  if ('transfers' in entry) return entry.transfers.map(({ amount }) => amount);
-  return 'balances' in entry ? [...entry.balances.values()] : [];
-}
-
-type EntryOf<T extends LedgerOutputEntry['kind']> = Extract<LedgerOutputEntry, { kind: T }>;
-
-/** The output entries, grouped by kind and in order. A group is undefined if its size does not match the script. */
-interface Responses {
-  /** The balances that the assignment prints at startup, one per client. */
-  initialBalances: EntryOf<'balance'>[];
-  results: EntryOf<'result'>[] | undefined;
-  balances: EntryOf<'balance'>[] | undefined;
-  tables: EntryOf<'table'>[] | undefined;
-  chains: EntryOf<'chain'>[];
-}
-
-function groupResponses(
-  printed: readonly LedgerOutputEntry[],
-  requests: readonly ScriptRequest[],
-  clients: number,
-  reportFormatError: ReportFormatError,
-): Responses {
-  const entriesOf = <T extends LedgerOutputEntry['kind']>(kind: T) =>
-    printed.filter((entry): entry is EntryOf<T> => entry.kind === kind);
-  const count = (kind: ScriptRequest['kind']) => requests.filter((request) => request.kind === kind).length;
-  const requireCount = <T extends LedgerOutputEntry>(
-    found: T[],
-    kind: ScriptRequest['kind'],
-    label: string,
-  ): T[] | undefined => {
-    const expected = count(kind);
-    if (found.length === expected) return found;
-    return void reportFormatError(
-      `wrong number of ${label}: the output has ${found.length}, but the script requires ${expected}`,
-      found.at(-1)?.line,
+function toEvents(request: LedgerRequest, response: LedgerResponse, toUnits: (dollars: number) => number): object[] {
+  const { line } = response;
+  const misprint = (why: string) => [{ v: 'run', k: 'misprint', why, body: { line } }];
+  if (request.kind === 'transfer' && response.kind === 'transfer') {
+    const { from, to, amount, whyInvalid } = request;
+    if (whyInvalid !== undefined)
+      return response.succeeded
+        ? misprint(`a transfer from client ${from} to client ${to} is printed as successful, but ${whyInvalid}`)
+        : [];
+    const body = { do: 'transfer', from: clientName(from), to: clientName(to), amount: toUnits(amount), line };
+    return toOperation(from, body, { result: response.succeeded ? 'applied' : 'refused' });
+  }
+  if (request.kind === 'balance' && response.kind === 'balance') {
+    const account = clientName(request.account);
+    return toOperation(
+      request.account,
+      { do: 'balance', account },
+      { result: 'read', account, balance: toUnits(response.value), line },
     );
-  };
-  const now = entriesOf('balance').filter(({ when }) => when === 'now');
-  const initialBalances = now.length === count('balance') + clients ? now.splice(0, clients) : [];
-  const results = requireCount(entriesOf('result'), 'transfer', 'transfer results');
-  const balances = requireCount(now, 'balance', 'balances');
-  return {
-    initialBalances,
-    results,
-    balances,
-    tables: requireCount(entriesOf('table'), 'table', 'balance tables'),
-    chains: entriesOf('chain'),
-  };
-}
-
-type ReportFormatError = (why: string, line?: number) => void;
-
-/** Builds the history's events, with each command completing before the next starts. Amounts are divided by `unit`. */
-function buildEvents(
-  requests: readonly ScriptRequest[],
-  printed: readonly LedgerOutputEntry[],
-  clients: number,
-  unit: number,
-): object[] {
-  const events: object[] = [];
-  const acknowledged: PrintedTransfer[] = [];
-  const reportFormatError: ReportFormatError = (why, line) =>
-    void events.push({ v: 'run', k: 'misprint', why, ...(line !== undefined && { body: { line } }) });
-  const responses = groupResponses(printed, requests, clients, reportFormatError);
-
-  function emitOperation(client: number, body: object, reply: object): void {
-    events.push({ v: 'client', k: 'invoke', node: clientName(client), body });
-    events.push({ v: 'client', k: 'ok', node: clientName(client), body: reply });
   }
-
-  function emitRead(client: number, { amount: balance, line }: EntryOf<'balance'>): void {
-    const account = clientName(client);
-    emitOperation(client, { do: 'balance', account }, { result: 'read', account, balance: balance / unit, line });
+  if (response.kind === 'table') {
+    const balances = Object.fromEntries(
+      response.cells.map(([account, value]) => [clientName(account), toUnits(value)]),
+    );
+    return toOperation('1', { do: 'balance' }, { result: 'read', balances, line });
   }
-
-  function emitTransfer({ from, to, amount }: PrintedTransfer, { succeeded, line }: EntryOf<'result'>): void {
-    const why = whyInvalid(from, to, amount, clients);
-    if (why !== undefined) {
-      if (succeeded)
-        reportFormatError(`a transfer from client ${from} to client ${to} is printed as successful, but ${why}`, line);
-      return;
-    }
-    const at = printed.findIndex((entry) => entry.line === line);
-    const [before, after] = [printed[at - 1], printed[at + 1]];
-    if (before?.kind === 'balance' && before.when === 'before') emitRead(from, before);
-    const args = { from: clientName(from), to: clientName(to), amount: amount / unit };
-    emitOperation(from, { do: 'transfer', ...args, line }, { result: succeeded ? 'applied' : 'refused' });
-    if (succeeded) acknowledged.push({ from, to, amount });
-    if (after?.kind === 'balance' && after.when === 'after') emitRead(from, after);
-  }
-
-  function emitTable({ balances, line }: EntryOf<'table'>): void {
-    const known = [...balances].filter(([client]) => client >= 1 && client <= clients);
-    if (known.length !== clients)
-      reportFormatError(`the balance table lists ${known.length} of ${clients} clients`, line);
-    const observed = Object.fromEntries(known.map(([client, amount]) => [clientName(client), amount / unit]));
-    emitOperation(1, { do: 'balance' }, { result: 'read', balances: observed, line });
-  }
-
-  for (const [i, balance] of responses.initialBalances.entries()) emitRead(i + 1, balance);
-  // If transfer results are missing, the correct values of the remaining output are unknown.
-  for (const request of responses.results === undefined ? [] : requests) {
-    if (request.kind === 'transfer') emitTransfer(request, responses.results!.shift()!);
-    else if (request.kind === 'balance' && responses.balances !== undefined)
-      emitRead(request.client, responses.balances.shift()!);
-    else if (request.kind === 'table' && responses.tables !== undefined) emitTable(responses.tables.shift()!);
-    else if (request.kind === 'chain' && acknowledged.length > 0)
-      checkChain(responses.chains.shift(), acknowledged, reportFormatError);
-  }
-  return events;
-}
-
-function whyInvalid(from: number, to: number, amount: number, clients: number): string | undefined {
-  if (to < 1 || to > clients) return `there is no client ${to}`;
-  if (from === to) return 'a client cannot transfer money to itself';
-  return amount <= 0 ? 'its amount is not positive' : undefined;
-}
-
-/** The printed chain must consist of the successful transfers, in order. */
-function checkChain(
-  found: EntryOf<'chain'> | undefined,
-  acknowledged: readonly PrintedTransfer[],
-  reportFormatError: ReportFormatError,
-): void {
-  const format = (all: readonly PrintedTransfer[]) =>
-    all.map(({ from, to, amount }) => `${from} → ${to} ($${amount / DOLLAR})`).join(', ');
-  if (found === undefined) return reportFormatError('the output has fewer blockchains than the script prints');
-  if (format(found.transfers) === format(acknowledged)) return;
-  reportFormatError(
-    `the printed blockchain has ${format(found.transfers)}, but the successful transfers were ${format(acknowledged)}`,
-    found.line,
-  );
+  if (request.kind !== 'chain' || response.kind !== 'chain') return [];
+  const format = (all: readonly TransferTuple[]) =>
+    all.map(({ from, to, amount }) => `${from} → ${to} ($${amount})`).join(', ');
+  const [printed, expected] = [format(response.entries), format(request.entries)];
+  return [expected, format(request.entries.toReversed())].includes(printed)
+    ? []
+    : misprint(`the printed blockchain has ${printed}, but the successful transfers were ${expected}`);
 }

@@ -7,11 +7,16 @@ import {
 } from '../../assignments/output-patterns.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import type { History } from '../../history/history.js';
-import { setComparedValues, setImportWarnings, setRuledOutVerdicts } from '../../history/import/warnings.js';
+import {
+  setComparedValues,
+  setDraftPatterns,
+  setImportWarnings,
+  setRuledOutVerdicts,
+} from '../../history/import/warnings.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { parseHistory } from '../../history/io/read.js';
 import { stripLogPrefixes } from '../../support/plain-text.js';
-import { AssignmentInputError } from '../../system-api/assignment.js';
+import { AssignmentInputError, type OutputReading } from '../../system-api/assignment.js';
 import { formatInputSettings, type InputSettingFlags, parseInputSettings } from './input-settings.js';
 import { readTextArgument } from './read-text.js';
 
@@ -23,7 +28,7 @@ export interface AssignmentFlags extends InputSettingFlags {
 }
 
 /** The other assignments prescribe their output formats. */
-const SYSTEMS_WITH_PATTERNS = ['paxos-bank', 'shard-bank'];
+const SYSTEMS_WITH_PATTERNS = ['paxos-bank', 'shard-bank', 'mutex-ledger'];
 
 /** Whether the flags ask to check an assignment output. Throws UsageError if only some of the three flags are given. */
 export function wantsAssignmentOutput({ system, input, output }: AssignmentFlags): boolean {
@@ -65,7 +70,7 @@ export function readAssignmentOutput({
     if (stripped !== text) warnings.push(`ignored the timestamps and log levels at the start of the lines in ${file}`);
     return { ...written, text: stripped };
   });
-  let compared = 0;
+  let reading: OutputReading = { valuesCompared: 0 };
   const ruledOut: { pass?: string; fail?: string } = {};
   const lines = readOutput(
     inputText,
@@ -74,7 +79,7 @@ export function readAssignmentOutput({
       warnings.push(text);
       if (rulesOut !== undefined) ruledOut[rulesOut] ??= text;
     },
-    (count) => (compared = count),
+    (read) => (reading = read),
     settings,
   );
   const displayName = output!.join(', ');
@@ -82,7 +87,8 @@ export function readAssignmentOutput({
     const history = parseHistory(Buffer.from(`${lines.join('\n')}\n`), displayName);
     setImportWarnings(history, warnings);
     setRuledOutVerdicts(history, ruledOut);
-    setComparedValues(history, compared);
+    setComparedValues(history, reading.valuesCompared);
+    setDraftPatterns(history, reading.draft ?? []);
     return history;
   } catch (error) {
     // Touchstone generated these lines, so a parse error is an internal error, whatever the files contained.
@@ -95,7 +101,7 @@ export function readAssignmentOutput({
 function readPatterns(file: string, system: string): OutputPattern[] {
   if (!SYSTEMS_WITH_PATTERNS.includes(system))
     throw new UsageError(
-      `--patterns applies only to ${SYSTEMS_WITH_PATTERNS.join(' and ')}. The assignment of ${system} prescribes its output format.`,
+      `--patterns applies only to ${SYSTEMS_WITH_PATTERNS.slice(0, -1).join(', ')} and ${SYSTEMS_WITH_PATTERNS.at(-1)}. The assignment of ${system} prescribes its output format.`,
     );
   if (file === '-') throw new UsageError('--patterns needs a file, and cannot read standard input.');
   try {

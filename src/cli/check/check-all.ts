@@ -7,6 +7,8 @@ import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
 import type { History } from '../../history/history.js';
 import { AbortedRunError } from '../../history/import/store.js';
+import { draftPatternsOf, ruledOutVerdictsOf } from '../../history/import/warnings.js';
+import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
@@ -67,6 +69,16 @@ function formatTotal(reports: readonly Report[]): string {
   return `${reports.length} logs: ${count('pass')} passed, ${count('fail', 'missed')} failed${rest}`;
 }
 
+/** Prints a draft pattern file if the verdict is unknown because a result of an assignment output was not found. */
+function printDraftPatterns(history: History, { checks }: Report, { err }: CliConsole): void {
+  const draft = draftPatternsOf(history);
+  const isUnread = checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'unread-line'));
+  if (draft.length === 0 || (!isUnread && ruledOutVerdictsOf(history).fail === undefined)) return;
+  const title =
+    '# A draft pattern file for the ignored lines. Save it, correct its kinds and fields, and pass it with --patterns.';
+  err(`\n${[title, ...draft].map((line) => escapeTerminal(line)).join('\n')}\n\n`);
+}
+
 /**
  * Reads and checks one input, and prints the importer's warnings. A flag that does not apply to this kind of log is a
  * warning unless `rejectsMisappliedFlags` is set.
@@ -89,6 +101,7 @@ export function checkInput(
     const report = { ...buildHistoryReport(history, name, checks, selection, console.program), ...reportFields, again };
     progress.clear();
     printImportWarnings(history, name, console, options);
+    if (report.verdict === 'unknown') printDraftPatterns(history, report, console);
     return { report, history };
   } finally {
     progress.clear();

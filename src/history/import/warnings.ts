@@ -45,6 +45,17 @@ export function setComparedValues(history: History, count: number): void {
   comparedValues.set(history, count);
 }
 
+const draftPatterns = new WeakMap<History, readonly string[]>();
+
+/** Attaches a draft pattern file for the lines of an assignment output that were not understood. */
+export function setDraftPatterns(history: History, lines: readonly string[]): void {
+  draftPatterns.set(history, lines);
+}
+
+export function draftPatternsOf(history: History): readonly string[] {
+  return draftPatterns.get(history) ?? [];
+}
+
 export function comparedValuesOf(history: History): number | undefined {
   return comparedValues.get(history);
 }

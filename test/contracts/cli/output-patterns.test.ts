@@ -90,5 +90,8 @@ test('rejects patterns for a system whose format is prescribed', async () => {
     '--patterns',
     PATTERNS,
   ]);
-  expect([code, err]).toEqual([2, expect.stringContaining('--patterns applies only to paxos-bank and shard-bank')]);
+  expect([code, err]).toEqual([
+    2,
+    expect.stringContaining('--patterns applies only to paxos-bank, shard-bank and mutex-ledger'),
+  ]);
 });

@@ -33,15 +33,6 @@ test.each<[string, (output: string) => string]>([
   ['without the initial balances', (output) => output.replace('Balance: $10\n'.repeat(3), '')],
 ])('accepts an output %s', (_, change) => expect(checkOutput('original-example', change)).toBe('pass'));
 
-test.each([
-  ['Balance after: $6.0', 'Balance after: 4 dollars'],
-  ['Transaction SUCCESS!', 'Transaction went through'],
-])('quotes the line if "%s" is printed as "%s"', (usual, other) =>
-  expect(checkOutput('original-example', (output) => output.replace(usual, other))).toMatch(
-    new RegExp(`^line \\d of the output .*"${other}"`),
-  ),
-);
-
 test.each<[string, (output: string) => string, string]>([
   [
     'a wrong balance',
@@ -72,7 +63,7 @@ test.each<[string, (output: string) => string, string]>([
   [
     'a missing result',
     (output) => output.replace('Transaction SUCCESS!\n', ''),
-    'wrong number of transfer results: the output has 1, but the script requires 2',
+    'found no result of the transfer for line 3 of the input',
   ],
 ])('detects %s', (_, change, message) => expect(checkOutput('original-example', change)).toContain(message));
 

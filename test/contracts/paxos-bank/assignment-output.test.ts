@@ -154,7 +154,12 @@ test.each(['ok, no error', 'committed, errors=0', 'committed after timeout, retr
 );
 
 test.each([
-  ['balances without an account', READ_INPUT, '5->6: 4 ok\nn1 : 6, n2 : 6, n3 : 6\n', 'no account is named'],
+  [
+    'balances without an account',
+    READ_INPUT,
+    '5->6: 4 ok\nBalance(5) = 6\nn1 : 6, n2 : 6, n3 : 6\n',
+    'no account is named',
+  ],
   [
     'a program that crashed',
     PRINT_DB_INPUT,
@@ -172,7 +177,7 @@ test.each([
     'an unrecognized status',
     PRINT_DB_INPUT.split('\n')[0]!,
     '5->6: 4 blub\n',
-    'states an outcome in unknown or contradictory words',
+    'does not show whether transfer (5, 6, 4) was applied',
   ],
 ])('returns unknown for %s', (_, input, output, why) => {
   const { verdict, because } = checkAssignmentOutput('paxos-bank', input, output);

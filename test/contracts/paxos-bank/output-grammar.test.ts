@@ -25,7 +25,6 @@ test.each([
   'Account 41: n1=6, n2=six, n3=6',
   'Account 41: n1=6, n2=6.5, n3=6',
   'Account 41: n0=6, n1=6, n2=6',
-  'Account 41 before the transfer: n1=10, n2=10, n3=10',
   'Konto 41: Knoten 1 hält 9',
   'Balance(41) = 9',
   'Balance(41) = nine',
@@ -36,10 +35,9 @@ test.each([
   '[9, 9, 9]',
   '(41, 42, 4) success, new balance 9',
   'Transaction failed',
-])('quotes the unreadable line %j', (text) => {
+])('names the unreadable line %j', (text) => {
   const { verdict, because } = check(text);
   expect([verdict, because]).toEqual(['unknown', expect.stringMatching(/line 2 of the output/)]);
-  expect(because).toContain(`"${text}"`);
 });
 
 test.each([
@@ -54,7 +52,7 @@ test.each([
 ])('ignores %j', (text) => expect(check(text).verdict).toBe('pass'));
 
 test('does not fail a table because one of its lines is unread', () => {
-  const rows = ['n1:\n  41 = 6\n  42 ~ 14', 'n2: 41=6, 42=14', 'n3: 41=6, 42=14'];
+  const rows = ['n1:\n  41 = 6\n  42 is roughly 13 or 14', 'n2: 41=6, 42=14', 'n3: 41=6, 42=14'];
   expect(check(`PrintDB\n${rows.join('\n')}`)).toMatchObject({
     verdict: 'unknown',
     because: expect.stringContaining('line 5'),
@@ -63,7 +61,7 @@ test('does not fail a table because one of its lines is unread', () => {
 
 test('does not compare the balances of one account with the PrintBalance of another', () => {
   const { verdict, because } = check('Account 42: n1=14, n2=14, n3=14', `${INPUT},PrintBalance(41),\n`);
-  expect([verdict, because]).toEqual(['unknown', expect.stringContaining('the input has PrintBalance(41) there')]);
+  expect([verdict, because]).toEqual(['unknown', expect.stringContaining('found no output for PrintBalance(41)')]);
 });
 
 test('checks the entries of a datastore that has one per line', () => {

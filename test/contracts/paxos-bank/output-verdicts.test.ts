@@ -168,9 +168,7 @@ describe('several lines for one transfer', () => {
     ['aborted: N', 'unknown'],
     ['executed (NSF)', 'unknown'],
     ['\nResult: executed (NSF)', 'unknown'],
-    ['went through', 'unknown'],
-    ['\nwent through', 'unknown'],
-    ['👍', 'unknown'],
+    ['in unknown words', 'pass'],
     ['err=<nil>', 'fail'],
     ['aborted=False', 'fail'],
     ['aborted=True', 'pass'],
@@ -190,9 +188,10 @@ describe('several lines for one transfer', () => {
     expect(check([transfer('1, 2, 4'), ['PrintDB', table([row, row, row])]]).verdict).toBe(verdict),
   );
 
-  test('a print in the middle of consecutive transfers is unknown', () => {
-    const first: Row = ['(1, 2, 4)', `(1, 2, 4) committed\n${print(1, 6, 6, 6)[1]}`];
-    expect(check([first, transfer('1, 3, 1')])).toMatchObject(verdictWith('unknown', 'in the middle of transfers'));
+  test('a print in the middle of consecutive transfers must show the transfers so far', () => {
+    const verdict = (balance: number) =>
+      check([['(1, 2, 4)', `(1, 2, 4) committed\n${print(1, 6, balance, 6)[1]}`], transfer('1, 3, 1')]).verdict;
+    expect([verdict(6), verdict(10), verdict(7)]).toEqual(['pass', 'unknown', 'unknown']);
   });
 
   test('a transfer that timed out may have committed', () => {

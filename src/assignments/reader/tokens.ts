@@ -1,5 +1,6 @@
-/** What the input says about the bank. The grammar uses it to decide between readings of a line. */
+/** What the input says about the bank. The reader uses it to decide between readings of a line. */
 export interface OutputContext {
+  /** Zero in a ledger, whose nodes are its accounts. */
   nodes: number;
   clusters: number;
   initialBalance: number;
@@ -7,10 +8,6 @@ export interface OutputContext {
   usesLetters: boolean;
   /** The accounts that the input mentions. */
   accounts: ReadonlySet<string>;
-  /** The account of each PrintBalance in the input. */
-  printedAccounts: readonly string[];
-  requestsPrintDb: boolean;
-  requestsLogs: boolean;
   /** Returns how many times the input requests a transfer. */
   countTransfers(from: string, to: string, amount: number): number;
 }
@@ -54,24 +51,36 @@ const END = String.raw`(?![\p{L}\d])`;
 const ID = String.raw`(?: ?(?:id|number|num|no)\b\.?)?(?:-|\s*[#:=]?\s*)`;
 const UNIT = `(?:[mµμun]?s|secs?|(?:milli|micro)?seconds?|tps|[a-z]+ ?(?:/|per )s(?:ec(?:ond)?)?|%)${END}`;
 const THINGS =
-  'node|server|replica|cluster|shard|client|account|item|transaction|transfer|txn|set|row|record|message|ack|vote|request|operation';
+  'node|server|replica|cluster|shard|client|account|item|transaction|transfer|txn|set|row|record|message|block|entrie|peer|byte|move|ack|vote|request|operation';
 const MEASURES =
-  'port|pid|term|round|view|epoch|attempt|retry|retries|line|choice|option|selection|thread|latency|throughput|time|took|elapsed|timestamp|ts|phase|step|errors|code';
+  'port|pid|term|round|view|epoch|attempt|retry|retries|line|choice|option|selection|thread|latency|throughput|time|took|elapsed|timestamp|ts|phase|step|errors?|errno|code|clock|lamport|nonce|index|idx|length|len|size|depth|height|block';
 
 /** The first rule that matches wins. Group 1 is the token's number, or the command's name. */
 const RULES: readonly [OutputTokenKind, string][] = [
   ['note', String.raw`^\s*(?:\d+[.)]|\[\d+(?:/\d+)?\])(?=\s+\S)`],
   ['note', String.raw`\d{4}-\d\d-\d\d(?:[t ][\d:.]+z?)?|(?:(?:\d+\.){3}\d+|localhost|\[::\])(?::\d+)?`],
+  [
+    'note',
+    String.raw`(?:hash|prev|previous|digest)\s*[:=]?\s*[\da-f]*\d[\da-f]*${END}|(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{6,}${END}|0{4,}`,
+  ],
+  [
+    'note',
+    String.raw`(?:clock|lamport|ts|time|timestamp)\s*[-:=]?\s*(?:[(<]\d+, ?\d+[)>]|\d+(?: ?-> ?\d+)?(?![.\d]))|\d\d?:\d\d:\d\d(?:\.\d+)?`,
+  ],
   ['note', String.raw`0x[\da-f]+|[\da-f]{8}(?:-[\da-f]{4,12}){4}|(?:2 ?pc|p(?:50|9\d))${END}`],
+  [
+    'note',
+    String.raw`(?:items|accounts|clients|keys|ids|range)[: ]+[[(]?\d+(?:-|–| to | - |\.\.\.?)\d+(?! ?[,:=] ?\d)`,
+  ],
   ['note', String.raw`(?<=\()\d+ (?:modified|changed)(?=\))`],
   ['note', String.raw`(?:on|at) :\d{2,5}${END}`],
   ['note', String.raw`locks? (?:on|for|of) (?:(?:account|item)s? )?\d+(?: and \d+)?(?=\.?$|[)\]]| (?!to\b)\p{L})`],
   [
     'command',
-    String.raw`(?:print ?(balance|db|database|data ?store|log|view|status)s?|(?:print ?)?(performance))(?!\p{L})`,
+    String.raw`(?:print ?(balance ?table|balance|table|db|database|data ?store|(?:block ?)?chain|log|view|status)s?|(?:print ?)?(performance))(?!\p{L})`,
   ],
   ['set', String.raw`^set ?, ?(\d+)$`],
-  ['set', String.raw`(?:set|test ?case)${ID}(\d+)(?: ?(?:/|of) ?\d+)?`],
+  ['set', String.raw`(?:set|test ?case)${ID}(\d+)(?!\d| ?= ?\d)(?: ?(?:/|of) ?\d+)?`],
   [
     'id',
     String.raw`(?:txn?|transaction|transfer|request|req)(?: ?id\s*[:=]?\s*|\s*#|-|\s*(?=\d+(?:/\d+)?(?:\s*[:(\]]|\D*$)))(\d+)(?:/\d+)?`,
@@ -90,7 +99,10 @@ const RULES: readonly [OutputTokenKind, string][] = [
     'note',
     String.raw`(?:\d+ ?(?:/|of) ?)?\d+ (?:modified |live |data )?(?:${THINGS})s${END}(?!\s*[:=])|1 (?:${THINGS})(?=\)|$)`,
   ],
-  ['node', String.raw`(?:(?:node|server|replica|site|peer)${ID}[ns]?|(?:node|server)\(|[ns]-?)(\d+)(?!\.\d)`],
+  [
+    'node',
+    String.raw`(?:(?:node|server|replica|site|peer|process)${ID}[nsp]?|(?:node|server)\(|[ns]-?|p)(\d+)(?!\.\d)`,
+  ],
   ['cluster', String.raw`(?:(?:cluster|shard|group)${ID}[cdg]?|[cdg])(\d+)`],
   [
     'empty',
@@ -130,6 +142,8 @@ export function tokenizeOutputLine(line: string, context: OutputContext): Output
     .replace(/(?<=[a-z])(?=[A-Z])/g, ' ')
     .replace(/[│┃║]/g, '|')
     .replace(/\s+/g, ' ')
+    .replace(/(?<=[$€£]\d{1,3}(?:,\d{3}){0,4}),(?=\d{3}\b)/g, '')
+    .replace(/(?<=(?:[$€£]|: )\d{1,9}),(?=\d\d?(?:$| ?€|, ))/g, context.nodes === 0 ? '.' : ',')
     .replace(OLD_BALANCE, (change, old) => (Number(old) === context.initialBalance ? '' : change))
     .replace(OLD_BALANCE_IN_ROW, (change, old, was) =>
       isRow && Number(old ?? was) === context.initialBalance ? '' : change,
@@ -158,7 +172,7 @@ function createToken(
   kind: OutputTokenKind,
   [written, first, second]: RegExpExecArray,
   following: string,
-  { usesLetters, clusters }: OutputContext,
+  { usesLetters, clusters, nodes }: OutputContext,
 ): OutputToken {
   const text = written.toLowerCase();
   if (kind === 'command') return { kind, text: (first ?? second).toLowerCase().replace(' ', ''), value: Number.NaN };
@@ -169,16 +183,11 @@ function createToken(
     const isAccount = written === text ? /^ ?(?:[:=,)]|->|→|$)/.test(following) : !/^ ?\( ?[ns]/i.test(following);
     if (isAccount) return { kind: 'account', text, value: text.charCodeAt(0) - 96 };
   }
-  const isClient = kind === 'cluster' && /^c\d/.test(text) && Number(first) > clusters;
+  const isClient = kind === 'cluster' ? /^c\d/.test(text) && Number(first) > clusters : kind === 'node' && nodes === 0;
   return { kind: isClient ? 'account' : kind, text, value: Number(first) };
 }
 
 /** Whether a token is one of the characters in `marks`. */
 export function isMarkToken(token: OutputToken | undefined, marks: string): boolean {
   return token?.kind === 'mark' && marks.includes(token.text);
-}
-
-/** Returns a line's words, which identify the print statement that wrote it. */
-export function wordsOfTokens(tokens: readonly OutputToken[]): string {
-  return tokens.flatMap(({ kind, text }) => (kind === 'word' ? [text] : [])).join(' ');
 }

@@ -1,7 +1,7 @@
-import type { BalanceTerm } from './balance-terms.js';
-import type { OutputContext } from './tokens.js';
+import { type BalanceTerm, collectBalanceTerms, withoutNodeRemarks } from './balance-terms.js';
+import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 
-/** One statement about a balance. What the line does not name comes from the headings above it. */
+/** One statement about a balance. What the line does not name comes from the headings above it. Its keys are in the line's order. */
 export interface BalanceStatement {
   node?: number;
   account?: string;
@@ -29,12 +29,40 @@ const FORMS: readonly { head: string; entry: string; tail?: string }[] = [
 const ACCEPTED: Readonly<Record<string, string>> = { n: 'N', a: 'AX', A: 'A', v: 'BXDE0', B: 'B' };
 const WORD_VALUES = { D: 'down', E: 'empty', 0: 'none' } as const;
 
-/** Returns what a line's terms state, or undefined if they fit no form. */
-export function parseBalanceStatements(
-  terms: readonly BalanceTerm[],
+/** Returns what a line states about balances, or undefined if it fits no form. `heading` is the account above it. */
+export function parseBalanceLine(
+  tokens: readonly OutputToken[],
+  heading: string | undefined,
   context: OutputContext,
 ): BalanceStatement[] | undefined {
-  if (terms.some(({ role, value }) => 'NABX'.includes(role) && !Number.isSafeInteger(value))) return undefined;
+  if (tokens.some(({ text }) => /^[-−]{2}$/.test(text))) return undefined;
+  const written = collectBalanceTerms(tokens);
+  // `Node 5 (down):` is a heading with a remark.
+  const isRemark = written.length === 2 && written[1].role === 'D' && isMarkToken(tokens.at(-1), ':');
+  const terms = isRemark ? written.slice(0, 1) : withoutNodeRemarks(written);
+  // A line may start with the name of the process that prints it, and may name an account twice.
+  const isTag = terms.length > 2 && 'NA'.includes(terms[0].role) && terms[0].role === terms[1].role;
+  const isClientTag =
+    context.nodes > 0 &&
+    terms[0]?.role === 'A' &&
+    terms[0].at === 2 &&
+    isMarkToken(tokens[0], '[') &&
+    tokens[1].text === 'client' &&
+    (heading !== undefined || !context.accounts.has(String(terms[0].value)));
+  const readings = isClientTag ? [terms.slice(1)] : isTag ? [terms, terms.slice(1)] : [terms];
+  for (const reading of readings) {
+    const statements = parseTerms(withNumberedNodes(reading, heading, context), context);
+    if (statements !== undefined) return statements;
+  }
+  return undefined;
+}
+
+function parseTerms(terms: readonly BalanceTerm[], context: OutputContext): BalanceStatement[] | undefined {
+  const isValid = ({ role, value }: BalanceTerm) =>
+    'NA'.includes(role)
+      ? Number.isSafeInteger(value) && (value > 0 || role === 'A')
+      : context.nodes === 0 || !(value % 1);
+  if (terms.length === 0 || !terms.every(isValid)) return undefined;
   const single = ['n', 'A', 'nA', 'An', 'v'].find(
     (letters) => letters.length === terms.length && fits(terms, 0, letters),
   );
@@ -93,16 +121,16 @@ function toStatement(terms: readonly BalanceTerm[], letters: string): BalanceSta
 }
 
 /** In `account 41: {1: 6, 2: 6, 3: 6}`, the keys are nodes. Returns the terms with those roles, or unchanged. */
-export function withNumberedNodes(
+function withNumberedNodes(
   terms: readonly BalanceTerm[],
-  hasAccountHeading: boolean,
-  { nodes }: OutputContext,
+  heading: string | undefined,
+  { nodes, usesLetters }: OutputContext,
 ): readonly BalanceTerm[] {
   const start = terms.length % 2;
-  const keys = terms.filter((_, i) => i >= start && (i - start) % 2 === 0);
+  const keys = new Set(terms.filter((_, i) => i >= start && (i - start) % 2 === 0));
   const isMap =
-    (start === 1 ? terms[0].role === 'A' : hasAccountHeading) &&
-    keys.length > 1 &&
-    keys.every(({ role, value }) => role === 'A' && value <= nodes);
-  return isMap ? terms.map((term) => (keys.includes(term) ? { ...term, role: 'N' } : term)) : terms;
+    (start === 1 ? terms[0].role === 'A' : heading !== undefined) &&
+    (keys.size > 1 || (!usesLetters && Number(heading) > nodes)) &&
+    [...keys].every(({ role, value }) => role === 'A' && value <= nodes);
+  return isMap ? terms.map((term) => (keys.has(term) ? { ...term, role: 'N' } : term)) : terms;
 }

@@ -1,43 +1,39 @@
-import type { ClusterOutputLine } from '../output-line.js';
-import type { BalanceStatement } from './balance-line.js';
-import type { OutputContext } from './tokens.js';
+import type { OutputFactOf, OutputSection } from '../reader/facts.js';
+import type { OutputContext } from '../reader/tokens.js';
+import type { ClusterOutputLine, PrintEvidence } from './output-line.js';
 
 /** What one node shows for one account. Without a value, it is a node's heading. */
-export interface BalanceCell extends BalanceStatement {
-  node: number;
-  line: number;
-  /** Whether the output names the node before the account, as PrintDB usually does. */
-  isNodeFirst: boolean;
-  /** The labels on the line. Where they change, another print begins. */
-  labels?: string;
-}
+export type BalanceCell = OutputFactOf<'balance'> & { node: number };
 
-export type EchoedPrint = 'balance' | 'db';
-type ReportUnread = (line: number, why: string) => void;
+/** The print commands of the input. */
+export interface RequestedPrints {
+  /** The account of each PrintBalance. */
+  printedAccounts: readonly string[];
+  requestsPrintDb: boolean;
+  requestsLogs: boolean;
+}
 
 /**
  * Turns adjacent cells into the outputs of PrintBalance and PrintDB. The difference matters, because a PrintDB also
- * states that the accounts it omits are unchanged. `echo` is the command that the output shows before the cells.
+ * states that the accounts it omits are unchanged. `title` is what the output announces above the cells.
  */
 export function groupBalanceCells(
   cells: readonly BalanceCell[],
-  echo: EchoedPrint | undefined,
-  context: OutputContext,
-  reportUnread: ReportUnread,
+  title: OutputSection | undefined,
+  context: OutputContext & RequestedPrints,
 ): ClusterOutputLine[] {
-  const prints: { isTable: boolean; cells: BalanceCell[]; keys: Set<string>; mayContinue: boolean }[] = [];
+  const prints: {
+    isTable: boolean;
+    cells: BalanceCell[];
+    keys: Set<string>;
+    mayContinue: boolean;
+    isTitled: boolean;
+  }[] = [];
   for (const [i, pass] of splitIntoPasses(cells).entries()) {
-    const ownEcho = i === 0 ? echo : undefined;
-    if (ownEcho === 'db') {
-      const unnamed = pass.find(({ account, value }) => account === undefined && typeof value === 'number');
-      if (unnamed !== undefined) reportUnread(unnamed.line, 'is in the output of PrintDB, but names no account');
-    }
+    const echo = i === 0 && title !== 'other' ? title : undefined;
     // Lines such as "n3: down" report an event unless a print surrounds them.
-    if (
-      ownEcho === undefined &&
-      !pass.some(({ value }) => typeof value === 'number' || value === 'empty' || value === 'none')
-    )
-      continue;
+    const isStated = ({ value }: BalanceCell) => value !== undefined && value !== 'down';
+    if (!pass.some(isStated) && (echo === undefined || (echo !== 'db' && pass.every(({ value }) => !value)))) continue;
     const keys = pass.flatMap(({ node, account }) => (account === undefined ? [] : [`${node} ${account}`]));
     const mayContinue = hasOneAccountPerNode(pass);
     const last = prints.at(-1);
@@ -52,33 +48,42 @@ export function groupBalanceCells(
     if (continues) {
       for (const cell of pass) last.cells.push(cell);
       for (const key of keys) last.keys.add(key);
-    } else prints.push({ isTable: isTable(pass, ownEcho, context), cells: pass, keys: new Set(keys), mayContinue });
+    } else {
+      const isTitled =
+        echo !== undefined ||
+        (pass[0].isNodeFirst === false && pass.every(({ account }) => account) && title === 'balance');
+      prints.push({ isTable: isTable(pass, echo, context), cells: pass, keys: new Set(keys), mayContinue, isTitled });
+    }
   }
-  for (const [i, { isTable, cells: own }] of prints.entries()) {
+  return prints.flatMap(({ isTable, isTitled, cells: own }, i) => {
     // If two tables in a row have different nodes, rows of one may have been taken for rows of the other.
-    const previous = i > 1 || echo === undefined ? prints[i - 1] : undefined;
-    const first = own[0];
-    const isRepeat = previous?.isTable === true && previous.cells.some(({ node }) => node === first.node);
-    if (isTable) reportMissingValues(own, context, reportUnread);
-    if (isTable && isRepeat && nodesOfCells(previous.cells) !== nodesOfCells(own))
-      reportUnread(first.line, 'repeats a node, and it is not clear where its print begins');
-  }
-  return prints.flatMap((print) => (print.isTable ? toTableRows : toReplicas)(print.cells, reportUnread));
+    const previous = i > 1 || title === undefined ? prints[i - 1] : undefined;
+    const isRepeat = previous?.isTable === true && previous.cells.some(({ node }) => node === own[0].node);
+    const isGuess =
+      own.some((cell) => cell.isGuess && typeof cell.value === 'number') ||
+      (isTable && isRepeat && nodesOfCells(previous.cells) !== nodesOfCells(own));
+    const evidence = { isTitled, isGuess, isPartial: own.every(({ node }) => node === own[0].node) };
+    return isTable ? [...findMissingValues(own, context), ...toTableRows(own, evidence)] : toReplicas(own, evidence);
+  });
 }
+
+const LABEL = /\b(?:account|item|client|key|bal|balance|value|row)\b/g;
 
 /** Splits cells where the output returns to a node that it has left, repeats a balance, or changes its layout. */
 function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
   const passes: BalanceCell[][] = [];
   let seen = new Map<number, Set<string | undefined>>();
-  let layout: { isNodeFirst?: boolean; labels?: string } = {};
+  let layout: { isNodeFirst?: boolean; wording?: string } = {};
   for (const cell of cells) {
-    const { node, account, value, isNodeFirst, labels } = cell;
+    const { node, account, value, isNodeFirst } = cell;
+    // A role such as "leader" does not start another print, but another label does.
+    const wording = String([...new Set(cell.wording.match(LABEL))]);
     const previous = passes.at(-1)?.at(-1);
     const isNumber = typeof value === 'number';
     const hasOrder = isNumber || value === 'empty' || account !== undefined;
     const isRepeat = seen.has(node) && (previous?.node !== node || seen.get(node)!.has(account));
     const changesOrder = hasOrder && (layout.isNodeFirst ?? isNodeFirst) !== isNodeFirst;
-    const changesLabels = isNumber && !seen.get(node)?.size && (layout.labels ?? labels) !== labels;
+    const changesLabels = isNumber && !seen.get(node)?.size && (layout.wording ?? wording) !== wording;
     if (previous === undefined || isRepeat || changesOrder || changesLabels) {
       passes.push([]);
       [seen, layout] = [new Map(), {}];
@@ -87,26 +92,24 @@ function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
     if (!seen.has(node)) seen.set(node, new Set());
     if (value !== undefined) seen.get(node)!.add(account);
     if (hasOrder) layout.isNodeFirst = isNodeFirst;
-    if (isNumber) layout.labels ??= labels;
+    if (isNumber) layout.wording ??= wording;
   }
   return passes;
 }
 
 /** A row that has `42=None` beside its balances must not be read as if account 42 had its initial balance. */
-function reportMissingValues(
-  cells: readonly BalanceCell[],
-  { clusters, nodes }: OutputContext,
-  reportUnread: ReportUnread,
-): void {
+function findMissingValues(cells: readonly BalanceCell[], { clusters, nodes }: OutputContext): ClusterOutputLine[] {
   const clusterOf = (node: number) => Math.ceil((node * clusters) / nodes);
   const numbers = cells.filter(({ value }) => typeof value === 'number');
   const answering = new Set(numbers.map(({ node }) => node));
   const owners = new Map(numbers.map(({ account, node }) => [account, clusterOf(node)]));
-  for (const { node, account, value, line } of cells) {
-    if (account === undefined || (value !== 'down' && value !== 'none') || !answering.has(node)) continue;
-    if ((owners.get(account) ?? clusterOf(node)) === clusterOf(node))
-      reportUnread(line, 'has no number for one of its accounts');
-  }
+  return cells
+    .filter(
+      ({ node, account, value }) =>
+        account !== undefined && (value === 'down' || value === 'none') && answering.has(node),
+    )
+    .filter(({ node, account }) => (owners.get(account) ?? clusterOf(node)) === clusterOf(node))
+    .map(({ line }) => ({ kind: 'unread', line, why: 'has no number for one of its accounts' }));
 }
 
 function nodesOfCells(cells: readonly BalanceCell[]): string {
@@ -120,17 +123,17 @@ function hasOneAccountPerNode(cells: readonly BalanceCell[]): boolean {
   );
 }
 
-function isTable(cells: readonly BalanceCell[], echo: EchoedPrint | undefined, context: OutputContext): boolean {
+function isTable(cells: readonly BalanceCell[], echo: OutputSection | undefined, context: RequestedPrints): boolean {
   const numbers = cells.filter(({ value }) => typeof value === 'number');
   if (numbers.some(({ account }) => account === undefined)) return false;
-  if (echo !== undefined) return echo === 'db';
+  if (echo !== undefined) return echo !== 'balance';
   if (numbers.length === 0 || !hasOneAccountPerNode(cells)) return true;
   const accounts = new Set(numbers.map(({ account }) => account!));
   if ([...accounts].every((account) => context.printedAccounts.includes(account))) return false;
   return context.requestsPrintDb;
 }
 
-function toTableRows(cells: readonly BalanceCell[]): ClusterOutputLine[] {
+function toTableRows(cells: readonly BalanceCell[], evidence: PrintEvidence): ClusterOutputLine[] {
   const rows = new Map<number, { line: number; balances: [string, number][]; isDown: boolean; isStated: boolean }>();
   for (const { node, account, value, line } of cells) {
     if (!rows.has(node)) rows.set(node, { line, balances: [], isDown: false, isStated: false });
@@ -147,24 +150,24 @@ function toTableRows(cells: readonly BalanceCell[]): ClusterOutputLine[] {
       node,
       balances: isDown && balances.length === 0 ? undefined : balances,
       line,
+      ...evidence,
     }));
 }
 
-function toReplicas(cells: readonly BalanceCell[], reportUnread: ReportUnread): ClusterOutputLine[] {
+function toReplicas(cells: readonly BalanceCell[], evidence: PrintEvidence): ClusterOutputLine[] {
   const stated = cells.filter(({ value }) => value !== undefined);
   const lines: ClusterOutputLine[] = [];
   let account = stated.find((cell) => cell.account !== undefined)?.account;
   for (const [i, cell] of stated.entries()) {
     const { node, value, line } = cell;
-    if (value === 'empty') reportUnread(line, 'has no balance for a node');
+    if (value === 'empty') continue;
     const previous = account;
     if (cell.account !== undefined || typeof value === 'number') account = cell.account;
-    if (account !== undefined && (i === 0 || account !== previous))
-      lines.push({ kind: 'print-balance', account, line });
+    if (account !== undefined && (i === 0 || account !== previous)) lines.push({ kind: 'print-balance', line });
     const balance: [number, number | undefined] = [node, typeof value === 'number' ? value : undefined];
     const last = lines.at(-1);
     if (last?.kind === 'replicas' && last.line === line) last.balances.push(balance);
-    else lines.push({ kind: 'replicas', balances: [balance], line, ...(account !== undefined && { account }) });
+    else lines.push({ kind: 'replicas', balances: [balance], line, account, ...evidence });
   }
   return lines;
 }

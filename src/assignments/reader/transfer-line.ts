@@ -1,5 +1,5 @@
-import type { TransferTuple } from '../transfer-tuple.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
+import type { TransferTuple } from './transfer-tuple.js';
 import { OUTPUT_WORDS } from './vocabulary.js';
 
 type Role = keyof TransferTuple;
@@ -10,13 +10,12 @@ interface Operand {
   at: number;
   value: number;
   role: Role | undefined;
-  isAccount: boolean;
 }
 
 export interface LineTransfers {
   transfers: TransferTuple[];
-  /** Whether the line has a number that no transfer accounts for, such as a new balance. */
-  hasOtherNumbers: boolean;
+  /** The index of the token after the last transfer. */
+  end: number;
 }
 
 /**
@@ -30,42 +29,43 @@ export function findLineTransfers(
 ): LineTransfers {
   const operands = collectOperands(tokens);
   const transfers: TransferTuple[] = [];
-  const others: Operand[] = [];
+  let end = 0;
   const hasTransferWord = tokens.some(({ text }) => OUTPUT_WORDS.transfer.has(text));
   const isRequested = (transfer: TransferTuple | undefined) =>
     transfer !== undefined && context.countTransfers(transfer.from, transfer.to, transfer.amount) > 0;
   for (let i = 0; i < operands.length; i++) {
     const three = operands.slice(i, i + 3);
-    const transfer = three.length === 3 ? assignRoles(three) : undefined;
+    const [ordered, amountFirst] = three.length < 3 ? [] : [three, [three[1], three[2], three[0]]].map(assignRoles);
+    // "4 units: 41 -> 42" starts with the amount.
+    const transfer = !isRequested(ordered) && operands.length === 3 && isRequested(amountFirst) ? amountFirst : ordered;
     const isPlausible =
       isRequested(transfer) &&
-      (hasOutcome || hasTransferWord || (operands.length === 3 && three.some(({ role }) => role === 'to'))) &&
+      (hasOutcome ||
+        hasTransferWord ||
+        three.some(({ role }) => role === 'to' && (operands.length === 3 || three[2].role === 'amount'))) &&
       !tokens.slice(three[0].at, three[2].at).some(({ kind }) => kind === 'node') &&
       !hasTransferShape(operands.slice(i + 1, i + 4), tokens) &&
       // Of four numbers, the first may count the transfers.
       !(i === 0 && operands.length === 4 && isRequested(assignRoles(operands.slice(1))));
     if (transfer !== undefined && (isPlausible || hasTransferShape(three, tokens))) {
       transfers.push(transfer);
+      end = three[2].at + 1;
       i += 2;
-    } else others.push(operands[i]);
+    }
   }
-  // A number at the start of the line counts the transfers or names the set.
-  const isOrdinal = (operand: Operand) =>
-    operand === operands[0] && tokens.slice(0, operand.at).every(({ kind }) => kind === 'mark');
-  return { transfers, hasOtherNumbers: others.some((operand) => !operand.isAccount && !isOrdinal(operand)) };
+  return { transfers, end };
 }
 
 function collectOperands(tokens: readonly OutputToken[]): Operand[] {
   const operands: Operand[] = [];
   let role: Role | undefined;
-  let isAccount = false;
   for (const [at, { kind, text, value, isMoney }] of tokens.entries()) {
     if (kind === 'number' || kind === 'account') {
-      operands.push({ at, value, role: isMoney ? 'amount' : role, isAccount: isAccount || kind === 'account' });
-      [role, isAccount] = [undefined, false];
-    } else if (kind === 'arrow') role = operands.length > 0 && operands.at(-1)!.at >= at - 2 ? 'to' : undefined;
-    else if (OUTPUT_WORDS.account.has(text)) isAccount = true;
-    else if (kind === 'mark' ? '])},;|'.includes(text) : text !== 'id') [role, isAccount] = [roleOfWord(text), false];
+      operands.push({ at, value, role: isMoney ? 'amount' : role });
+      role = undefined;
+    } else if (kind === 'arrow') role = operands.length > 0 && operands.at(-1)!.at >= at - 3 ? 'to' : undefined;
+    else if (kind === 'mark' ? '])},;|'.includes(text) : text !== 'id' && !OUTPUT_WORDS.account.has(text))
+      role = roleOfWord(text);
   }
   return operands;
 }
@@ -81,14 +81,15 @@ function assignRoles(three: readonly Operand[]): TransferTuple | undefined {
   const free = ROLES.filter((role) => !three.some((operand) => operand.role === role));
   const values = new Map(three.map(({ role, value }) => [role ?? free.shift(), value]));
   const [from, to, amount] = ROLES.map((role) => values.get(role));
-  if (![from, to, amount].every(Number.isSafeInteger)) return undefined;
-  return { from: String(from), to: String(to), amount: amount! };
+  if (![from, to].every(Number.isSafeInteger) || amount === undefined) return undefined;
+  return { from: String(from), to: String(to), amount };
 }
 
 function hasTransferShape(three: readonly Operand[], tokens: readonly OutputToken[]): boolean {
   if (three.length < 3) return false;
   if (three.every(({ role }) => role !== undefined) && tokens[three[1].at - 1].kind !== 'arrow') return true;
   const { at } = three[0];
+  if (tokens.slice(at, three[1].at).some(({ text }) => text === 'pays')) return three[2].role === 'amount';
   if (three[1].at !== at + 2 || three[2].at !== at + 4) return false;
   const [before, first, second, after] = [-1, 1, 3, 5].map((offset): OutputToken | undefined => tokens[at + offset]);
   if (first?.kind !== 'arrow')

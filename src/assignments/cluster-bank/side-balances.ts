@@ -1,0 +1,167 @@
+import { getOrCreate } from '../../support/collections.js';
+import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import type { BankLayout } from './bank-layout.js';
+import type { InputCommand, TransferSet } from './input-parser.js';
+import { type ClusterOutputLine, showsBalances, type TransferOutputLine } from './output-line.js';
+
+type BalanceLine = Extract<ClusterOutputLine, { kind: 'read' | 'replicas' | 'table-row' }>;
+type Shown = { node?: number; account?: string; value: number };
+
+/**
+ * Returns a function that removes a set's side balances: those on debug lines, and those printed while transfers were
+ * running. The input does not ask for them and their moment is not known, so they cannot prove a violation. But one that
+ * a replay of the transfers does not give may be a second value for a result, and is added to `unread`.
+ */
+export function createSideBalanceFilter(
+  { initialBalance, nodes }: BankLayout,
+  resetsBetweenSets: boolean,
+  unread: Map<{ line: number }, string>,
+  doubts: Map<{ line: number }, string>,
+) {
+  const addDoubt = (entry: ClusterOutputLine) => void doubts.set(entry, 'cannot be read with certainty');
+  /** Every balance that each account has had, and the last of them. */
+  const past = new Map<string, Set<number>>();
+  const current = new Map<string, number>();
+  const mayLag = new Set<number | 'leader'>();
+  const balanceOf = (account: string) => current.get(account) ?? initialBalance;
+  const pastOf = (account: string) => getOrCreate(past, account, () => new Set([initialBalance]));
+
+  function apply({ from, to, amount }: TransferTuple): void {
+    pastOf(from).add(current.set(from, balanceOf(from) - amount).get(from)!);
+    pastOf(to).add(current.set(to, balanceOf(to) + amount).get(to)!);
+  }
+
+  return ({ commands, live }: TransferSet, printed: readonly ClusterOutputLine[]): ClusterOutputLine[] => {
+    if (resetsBetweenSets) for (const state of [past, current, mayLag]) state.clear();
+    for (let node = 1; node <= nodes.length; node++) if (live?.includes(node) === false) mayLag.add(node);
+    for (const command of commands) if (command.kind === 'fail') mayLag.add(command.node);
+    const decided = new Set(
+      printed
+        .filter(isOutcome)
+        .filter(({ result }) => result !== 'queued')
+        .map(transferTupleKey),
+    );
+    const open = commands
+      .filter((command) => command.kind === 'transfer')
+      .filter((one) => !decided.has(transferTupleKey(one)));
+    for (const transfer of open) if (balanceOf(transfer.from) >= transfer.amount) apply(transfer);
+    const side = findSideLines(commands, printed, initialBalance, addDoubt);
+    const kept = new Set(
+      printed
+        .filter((entry) => !side.has(entry))
+        .flatMap(listBalances)
+        .map(({ account, value }) => `${account} ${value}`),
+    );
+    const lastOutcome = printed.findLastIndex(isOutcome);
+    /** The balances that are not the current ones. They may belong to the next outcome, or to any moment. */
+    const others: (Shown & { entry: ClusterOutputLine; isPast: boolean })[] = [];
+    let early: typeof others = [];
+    for (const [i, entry] of printed.entries()) {
+      if (isOutcome(entry)) {
+        if (
+          entry.isGuess &&
+          entry.result !== 'queued' &&
+          (entry.result === 'done') !== balanceOf(entry.from) >= entry.amount
+        )
+          addDoubt(entry);
+        if (entry.result === 'done') apply(entry);
+        for (const one of early) if (one.value !== balanceOf(one.account!)) others.push(one);
+        early = [];
+      } else if (entry.kind === 'mention' || side.has(entry))
+        for (const shown of entry.kind === 'mention' ? [entry] : listBalances(entry)) {
+          if (shown.account !== undefined && shown.value === balanceOf(shown.account)) continue;
+          const isTimed = entry.kind === 'mention' ? entry.when === 'now' && i > lastOutcome : true;
+          const isPast =
+            !isTimed ||
+            mayLag.has(shown.node!) ||
+            mayLag.has('leader') ||
+            (open.length > 0 && (entry.kind !== 'replicas' || !entry.isTitled));
+          (i < lastOutcome ? early : others).push({ ...shown, entry, isPast });
+        }
+    }
+    const anyPast = new Set([initialBalance, ...[...past.values()].flatMap((values) => [...values])]);
+    const conflicts = others.filter(({ account, value, isPast }) => {
+      if (account === undefined) return !anyPast.has(value);
+      return !kept.has(`${account} ${value}`) && !(isPast && pastOf(account).has(value));
+    });
+    for (const { entry } of conflicts) unread.set(entry, 'may show a balance that the transfers do not give');
+    return printed.filter((entry) => entry.kind !== 'mention' && !side.has(entry));
+  };
+}
+
+function isOutcome(entry: ClusterOutputLine): entry is TransferOutputLine {
+  return entry.kind === 'transfer' && entry.result !== 'unclear';
+}
+
+function listBalances(entry: ClusterOutputLine): Shown[] {
+  if (entry.kind === 'read') return [{ account: entry.account, value: entry.balance }];
+  if (entry.kind === 'table-row')
+    return (entry.balances ?? []).map(([account, value]) => ({ node: entry.node, account, value }));
+  if (entry.kind !== 'replicas') return [];
+  return entry.balances.flatMap(([node, value]) =>
+    value === undefined ? [] : { node, account: entry.account, value },
+  );
+}
+
+/** Returns the lines of balances that answer no command of the input, and no command that was typed between them. */
+function findSideLines(
+  commands: readonly InputCommand[],
+  printed: readonly ClusterOutputLine[],
+  initialBalance: number,
+  addDoubt: (entry: ClusterOutputLine) => void,
+): Set<ClusterOutputLine> {
+  /** For each transfer, the batches of consecutive transfers that request it, last first. */
+  const batches = new Map<string, number[]>();
+  const reads = new Map<string, number>();
+  let batch = 0;
+  for (const command of commands.toReversed()) {
+    if (command.kind === 'transfer') getOrCreate(batches, transferTupleKey(command), () => []).push(batch);
+    else batch++;
+    if (command.kind === 'read') reads.set(command.account, (reads.get(command.account) ?? 0) + 1);
+  }
+  const requestsPrints = commands.some(
+    (command) => command.kind === 'print' && /^Print(?:Balance|DB)/.test(command.what),
+  );
+  const isWeak = (entry: BalanceLine) =>
+    entry.kind === 'read' || (!entry.isTitled && ((entry.isGuess && !requestsPrints) || entry.isPartial));
+  const lastPrint = printed.findLastIndex((entry) => showsBalances(entry) && !isWeak(entry));
+  const firstTitled = printed.findIndex((entry) => showsBalances(entry) && entry.isTitled);
+  const hasOutcomes = printed.some(isOutcome);
+  const side = new Set<ClusterOutputLine>();
+  const answers = new Map<string, ClusterOutputLine>();
+  /** The prints since the last outcome, and the batch of that outcome. */
+  let pending: BalanceLine[] = [];
+  let previous: number | undefined;
+  for (const [i, entry] of printed.entries()) {
+    if (entry.kind === 'read' && (reads.get(entry.account) ?? 0) > 0) {
+      reads.set(entry.account, reads.get(entry.account)! - 1);
+      answers.set(entry.account, entry);
+    } else if (showsBalances(entry)) {
+      // Of more reads than the input has, the wrong one may have been taken for the answer.
+      if (entry.kind === 'read' && listBalances(answers.get(entry.account) ?? entry)[0].value !== entry.balance)
+        addDoubt(entry);
+      if ((isWeak(entry) && lastPrint >= 0) || (i < firstTitled && !hasOutcomes && !requestsPrints)) side.add(entry);
+      else pending.push(entry);
+    }
+    const own = isOutcome(entry) ? batches.get(transferTupleKey(entry))?.pop() : undefined;
+    if (own === undefined || (entry as TransferOutputLine).wasQueued) continue;
+    const isInitial = pending.flatMap(listBalances).every(({ value }) => value === initialBalance);
+    const isBeforeAll = commands[0].kind === 'transfer' && (isInitial || lastPrint > i);
+    for (const print of pending)
+      if (
+        previous === undefined ? isBeforeAll : own === previous || isWeak(print) || !(print.isTitled || requestsPrints)
+      )
+        side.add(print);
+    [previous, pending] = [own, []];
+  }
+  // Without outcomes, nothing shows whether a balance was printed before the last transfer.
+  const last = new Map<string, number>();
+  for (const entry of pending) {
+    const shown = listBalances(entry).map(({ node, account, value }) => [`${node} ${account}`, value] as const);
+    const hasChanged = shown.some(([key, value]) => (last.get(key) ?? value) !== value);
+    if (entry.kind === 'read' || (hasChanged && !hasOutcomes && !requestsPrints)) addDoubt(entry);
+    for (const [key, value] of shown) last.set(key, value);
+  }
+  for (const entry of printed) if (showsBalances(entry) && entry.isGuess && !side.has(entry)) addDoubt(entry);
+  return side;
+}

@@ -1,0 +1,150 @@
+import { createBalanceReader, findMentions, styleOfLine } from './balance-reader.js';
+import type { OutputFact, OutputSection, TokenizedLine } from './facts.js';
+import { readOutcomeLine, readPrintedOutcome } from './outcome-reader.js';
+import type { OutputContext } from './tokens.js';
+import { findLineTransfers } from './transfer-line.js';
+import { OUTPUT_WORDS } from './vocabulary.js';
+
+const MENU_ENTRY =
+  /^\W*\d\s*[-.):\]]+\s*\p{L}[^\d:=]*$|<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options)\b/iu;
+const NEXT_SET =
+  /(?:\b|process|run)(?:next|new)[ _-]?(?:test ?)?(?:set|case)|(?:^|[>:])\s*(?:next|continue)\s*$|\bset (?:is )?(?:complete|done|finished|processed)|(?:processing|running|executing|end of) (?:the )?set\b/i;
+/** "Press Enter to run set 2" may come before the prints of set 1, and "Set 1 done" may come after them. */
+const BETWEEN_SETS =
+  /\b(?:press|continue|next|proceed|enter|done|complete\w*|finished|processed|end|totals?|loaded|parsed)\b|\?/i;
+const SECTIONS: Readonly<Record<string, OutputSection>> = {
+  balance: 'balance',
+  db: 'db',
+  database: 'db',
+  balancetable: 'db',
+  table: 'db',
+  log: 'log',
+  datastore: 'log',
+  blockchain: 'log',
+  chain: 'log',
+};
+
+/**
+ * Returns a function that reads the lines of an output in order. It knows no print format. It looks for the transfers,
+ * accounts and nodes of the input, and for the words that label them.
+ */
+export function createOutputReader(context: OutputContext) {
+  const balances = createBalanceReader(context);
+  let section: OutputSection | undefined;
+  /** The wording of the entries in the current log. */
+  let entryWording: string | undefined;
+
+  function startSection(next?: OutputSection): void {
+    [section, entryWording] = [next, undefined];
+    balances.startSection(next);
+  }
+
+  function readSet({ text, tokens, line, wording }: TokenizedLine): OutputFact[] {
+    const set = tokens.find(({ kind }) => kind === 'set');
+    if (set === undefined && !NEXT_SET.test(text)) return [];
+    startSection();
+    const isHeading = set !== undefined && !BETWEEN_SETS.test(text.replace(/^\s*enter [^:]*:/i, ''));
+    return [{ kind: 'set', ...(isHeading && { name: String(set.value) }), line, wording }];
+  }
+
+  /** Reads an echoed command or a title. Results may follow on the same line. */
+  function readSection({ text, tokens, line, wording, isTyped }: TokenizedLine): OutputFact[] {
+    const commands = new Set(tokens.flatMap(({ kind, text }) => (kind === 'command' ? [text] : [])));
+    const words = wording.split(' ');
+    const [command] = commands;
+    let next: OutputSection;
+    if (commands.size === 1) next = SECTIONS[command] ?? 'other';
+    else if (
+      commands.size > 1 ||
+      styleOfLine(tokens.filter(({ text }) => !/^(?:committed|after)$/.test(text))) === 'narration'
+    )
+      return [];
+    else if (
+      tokens.slice(0, 8).some(({ kind }) => kind === 'number') &&
+      !/^\W*(?:blockchain|balance table)/i.test(text)
+    )
+      return [];
+    else if (words.some((word) => /^(?:logs?|(?:block)?chain)$/.test(word)))
+      next = /message|event/.test(wording) ? 'other' : 'log';
+    else if (words.some((word) => OUTPUT_WORDS.table.has(word))) next = /data ?store/.test(wording) ? 'log' : 'db';
+    else return [];
+    startSection(next);
+    const account = next === 'balance' ? tokens.find(({ kind }) => kind === 'number' || kind === 'account') : undefined;
+    const isCommand = command !== undefined && (account !== undefined || isTyped);
+    return [{ kind: 'section', section: next, account: account && String(account.value), isCommand, line, wording }];
+  }
+
+  function readTransfers(source: TokenizedLine): OutputFact[] | undefined {
+    const { tokens, line, wording, indent, isTyped } = source;
+    const outcome = readPrintedOutcome(source);
+    const isLog = section === 'log' && !isTyped;
+    const { transfers, end } = findLineTransfers(tokens, outcome.result !== 'unclear' || isLog, context);
+    if (transfers.length === 0) return undefined;
+    const first = tokens.find(({ kind }) => kind !== 'mark')!;
+    const node = first.kind === 'node' ? first.value : undefined;
+    const hasSlot = tokens.some(({ kind }) => kind === 'slot');
+    // A view repeats log entries.
+    if (section === 'other' && hasSlot) return [];
+    const isNumbered = /^\W*(?:block\W*)?\d+(?!\d|\s*(?:,|->|→))/i.test(source.text);
+    const looksLikeEntry = hasSlot || indent > 0 || node !== undefined || isNumbered || outcome.result === 'unclear';
+    const isEntry =
+      entryWording === undefined || hasSlot || indent > 0
+        ? looksLikeEntry
+        : entryWording === wording || (context.nodes > 0 && node !== undefined && outcome.result === 'unclear');
+    if ((isLog && isEntry) || (transfers.length > 1 && node !== undefined)) {
+      entryWording = wording;
+      return [{ kind: 'entries', node, entries: transfers, line, wording }];
+    }
+    startSection();
+    // A list of transfers does not say which of them its outcome is about.
+    const own = transfers.length > 1 ? { result: 'unclear' as const } : outcome;
+    const mentions = findMentions({ ...source, tokens: tokens.slice(end) }, true, context);
+    return [
+      ...transfers.map((transfer) => ({ kind: 'transfer' as const, ...transfer, ...own, line, wording })),
+      ...mentions,
+    ];
+  }
+
+  function readResults(source: TokenizedLine, isTitle: boolean): OutputFact[] {
+    const { tokens, line, wording } = source;
+    const transfers = readTransfers(source);
+    if (transfers !== undefined) return transfers;
+    const hasNumber = tokens.some(({ kind }) => kind === 'number');
+    const outcome = balances.expectsBalances() && context.nodes > 0 ? undefined : readOutcomeLine(source);
+    // In a ledger, "SUCCESS, balance: $7" is a result. In a cluster, "OK: account 41 = 6" is a read.
+    const found =
+      outcome !== undefined && (context.nodes === 0 || !hasNumber) && !tokens.some(({ kind }) => kind === 'node')
+        ? undefined
+        : balances.read(source);
+    const heading = found?.find((fact) => fact.kind === 'balance' && typeof fact.value !== 'number');
+    if (section === 'log' && !hasNumber) {
+      // A datastore may list transfers or balances. The lines below show which.
+      const node = tokens.find(({ kind }) => kind === 'node');
+      if (node !== undefined && (heading !== undefined || isTitle || /:\s*$/.test(source.text)))
+        return [{ kind: 'entries', node: node.value, entries: [], line, wording }, ...(found ?? [])];
+    }
+    if (found !== undefined) return found;
+    if (outcome === undefined) return isTitle && !hasNumber ? [] : balances.readOther(source);
+    if (context.nodes === 0 && !outcome.isProvisional) startSection();
+    return [outcome, ...findMentions(source, true, context)];
+  }
+
+  return {
+    startSection,
+    section: () => section,
+    expectsBalances: balances.expectsBalances,
+    read(source: TokenizedLine): OutputFact[] {
+      const { text, line, wording } = source;
+      const isMenu = MENU_ENTRY.test(text) && !/[nspc]\d/i.test(text);
+      // A menu or a prompt follows the last entry of a log.
+      if ((isMenu || source.isTyped) && entryWording !== undefined) startSection();
+      if (isMenu) return [{ kind: 'other', line, wording }];
+      const titles = [...readSet(source), ...readSection(source)];
+      const results = readResults(source, titles.length > 0);
+      // The numbers in "Set 1: 3 of 4 succeeded" are no balances.
+      return titles[0]?.kind === 'set'
+        ? [...titles, ...results.filter(({ kind }) => kind !== 'other')]
+        : [...titles, ...results];
+    },
+  };
+}

@@ -1,0 +1,102 @@
+import type { BalanceStatement } from './balance-line.js';
+import { type OutputContext, type OutputToken, tokenizeOutputLine } from './tokens.js';
+import { OUTPUT_WORDS } from './vocabulary.js';
+
+/** What a column holds. A token is the node or account whose balances it has. */
+type Column = 'node' | 'account' | 'balance' | 'other' | OutputToken;
+
+export interface BalanceTable {
+  separator: RegExp;
+  columns: Column[];
+}
+
+const SEPARATORS = [/[|│┃║]/, /\t+| {2,}/, /,/, / +/];
+
+function splitCells(text: string, separator: RegExp, context: OutputContext): OutputToken[][] {
+  const cells = text
+    .trim()
+    .replace(/^\s*[|│┃║]?\s*|[|│┃║]$/g, '')
+    .split(separator);
+  return cells.map((cell) => tokenizeOutputLine(cell, context).filter(({ kind }) => kind !== 'mark'));
+}
+
+/** Parses a header such as `Node | Account | Balance`, `Account | n1 | n2 | n3` or `Node | 41 | 42`. */
+export function parseTableHeader(text: string, context: OutputContext): BalanceTable | undefined {
+  const separator = SEPARATORS.find((one) => one.test(text.trim()));
+  if (separator === undefined || /=|:(?!\s*\|)/.test(text)) return undefined;
+  const cells = splitCells(text, separator, context);
+  if (cells.some((cell) => cell.filter(({ value }) => !Number.isNaN(value)).length > 1)) return undefined;
+  const columns = cells.map(classifyColumn);
+  const named = columns.filter((column) => typeof column !== 'string');
+  const count = (role: Column) => columns.filter((column) => column === role).length;
+  // Words that only a space separates are more likely a sentence.
+  if (separator === SEPARATORS[3] && count('other') > 0) return undefined;
+  if (named.length === 0)
+    return count('balance') === 1 && count('node') + count('account') > 0 ? { separator, columns } : undefined;
+  const numbers = named.filter(({ kind, isMoney }) => kind === 'number' && !isMoney).map(({ value }) => value);
+  const areNames =
+    numbers.length === 0 ||
+    (count('node') + count('account') > 0 &&
+      (numbers.every((value) => context.accounts.has(String(value))) ||
+        (numbers.length > 2 && numbers.every((value, i) => i === 0 || value > numbers[i - 1]))));
+  const isUniform = named.length > 1 && named.every(({ kind, isMoney }) => kind === named[0].kind && !isMoney);
+  return areNames && isUniform && count('balance') === 0 && count('other') <= 2 ? { separator, columns } : undefined;
+}
+
+function classifyColumn(cell: readonly OutputToken[]): Column {
+  const has = (words: ReadonlySet<string>) => cell.some(({ text }) => words.has(text));
+  const name = cell.find(({ kind }) => kind === 'node' || kind === 'account' || kind === 'number');
+  if (name !== undefined) return has(OUTPUT_WORDS.account) ? { ...name, kind: 'account' } : name;
+  if (cell.some(({ text }) => /^(?:old|initial|before|previous|start\w*|total|contact)$/.test(text))) return 'other';
+  if (has(OUTPUT_WORDS.balance) || /^(?:new|current|final|after)$/.test(cell[0]?.text)) return 'balance';
+  if (has(OUTPUT_WORDS.node)) return 'node';
+  return has(OUTPUT_WORDS.account) || (cell.length === 1 && cell[0].text === 'id') ? 'account' : 'other';
+}
+
+/** Returns what a row states, or undefined if it does not fit the table. */
+export function parseTableRow(
+  text: string,
+  { separator, columns: header }: BalanceTable,
+  context: OutputContext,
+): BalanceStatement[] | undefined {
+  if (/\d ?[:=] ?\$?\d/.test(text.replace(/\d\d:\d\d:\d\d/g, ''))) return undefined;
+  // A wide value can leave a single space between two cells.
+  const cells = (separator === SEPARATORS[1] ? [separator, /\s+/] : [separator])
+    .map((one) => splitCells(text, one, context))
+    .find(({ length }) => length === header.length || (length === header.length + 1 && typeof header[0] !== 'string'));
+  if (cells === undefined) return undefined;
+  const columns = cells.length === header.length ? header : ['account' as const, ...header];
+  const isWide = !columns.includes('balance');
+  const shared: BalanceStatement = {};
+  const entries: [name: OutputToken | undefined, value: BalanceStatement['value']][] = [];
+  for (const [i, column] of columns.entries()) {
+    const names = cells[i].filter(({ kind }) => kind === 'node' || kind === 'account' || kind === 'number');
+    const name = names[0];
+    if (typeof column !== 'string' || column === 'balance') {
+      const value = readCell(cells[i]);
+      if (value === undefined) return undefined;
+      entries.push([column === 'balance' ? undefined : column, value]);
+    } else if (column === 'other' && !(isWide && i === 0)) continue;
+    else if (name === undefined) {
+      // The only row of a wide table may be labeled "Balance".
+      if (!isWide || !cells[i].some(({ text }) => OUTPUT_WORDS.balance.has(text))) return undefined;
+    } else if (names.length > 1) return undefined;
+    else {
+      const isAboveNodes = isWide && columns.some((other) => typeof other !== 'string' && other.kind === 'node');
+      const isNode = name.kind === 'node' || (column === 'node' && name.kind === 'number' && !isAboveNodes);
+      Object.assign(shared, isNode ? { node: name.value } : { account: String(name.value) });
+    }
+  }
+  return entries.map(([name, value]) => {
+    if (name === undefined) return { ...shared, value };
+    const isNode = name.kind === 'node' || (name.kind === 'number' && columns[0] === 'node' && !shared.node);
+    return { ...shared, ...(isNode ? { node: name.value } : { account: String(name.value) }), value };
+  });
+}
+
+function readCell(cell: readonly OutputToken[]): BalanceStatement['value'] {
+  const numbers = cell.filter(({ kind }) => kind === 'number');
+  if (numbers.length > 0) return numbers.length === 1 && cell[0] === numbers[0] ? numbers[0].value : undefined;
+  const kind = cell[0]?.kind ?? 'down';
+  return kind === 'down' || kind === 'none' || kind === 'empty' ? kind : undefined;
+}

@@ -1,0 +1,42 @@
+const words = (list: string): ReadonlySet<string> => new Set(list.split(/\s+/));
+
+/** The words of an assignment output that the reader knows, by their meaning. */
+export const OUTPUT_WORDS = {
+  node: words('node server replica site peer'),
+  cluster: words('cluster shard group'),
+  account: words('account acct acc item client customer user key'),
+  balance: words('balance balances bal value val amount funds'),
+  read: words('read get query'),
+  sender: words('from sender snd src source payer s'),
+  receiver: words('to receiver rcv recv recipient dst dest destination target payee r'),
+  amount: words('amount amt value'),
+  transfer: words('transfer transferred transaction txn tx payment pay pays paid send sends sent sending'),
+  outcome: words('result status outcome reply response'),
+  /** Words that name a list of all balances. */
+  table: words('db database datastore store table'),
+  /** Words that may stand in a line of results without changing what it says. */
+  filler:
+    words(`a of for on at in by is are has have holds with the and all each across id no number data current final your my
+    now currently got received responded replied report dump querying reading fetching checking getting shows reports
+    returned returns says results state type event op cmd command msg message level info map dict hash ordered some ok
+    success true enter select choose choice option please nodes servers replicas accounts items clients values entries
+    modified changed local kv leader follower backup primary contact up live alive active online connected stale contents
+    only linearizable eventual intra cross inter`),
+} as const;
+
+const KNOWN_WORDS = new Set(Object.values(OUTPUT_WORDS).flatMap((known) => [...known]));
+
+export function isKnownOutputWord(word: string): boolean {
+  return KNOWN_WORDS.has(word);
+}
+
+/** Words of a line that tells what a program is doing. A balance on such a line may date from any moment. */
+export const NARRATION_WORD =
+  /^(?:before|after|old|new|was|had|prev.*|init.*|start.*|expect.*|(?:un)?lock.*|prepar.*|promis.*|propos.*|accept.*|commit.*|abort.*|appl[yi].*|execut.*|debit.*|credit.*|deduct.*|add(?:ed|ing)?|updat.*|wr[io]t.*|wal|undo.*|roll.*|restor.*|recover.*|sen[dt].*|forward.*|acks?|vot.*|heartbeat.*|elect.*|sync.*|insufficient|needs?|needed|requir.*|total|sum|debug|transfer.*)$/;
+
+/** Marks a line about a connection, which is never the result of a transfer. */
+export const CONNECTION_WORDS =
+  /connect|socket|\blisten|\bdial|\bg?rpc|unreachable|unavailable|broken pipe|heartbeat|handshake|\bbind/i;
+
+/** Marks a line about a step of a protocol, which does not decide a transfer. */
+export const PROTOCOL_WORDS = /\b(?:prepared?|promise[ds]?|vote[ds]?|n?acks?|mutex|release[ds]?|acquired?|elect\w*)\b/i;
