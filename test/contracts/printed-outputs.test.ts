@@ -7,8 +7,13 @@ import { checkAssignmentOutput } from '../campaigns/outputs.js';
 const FOLDER = join(PACKAGE_ROOT, 'test/contracts/testdata/printed-outputs');
 const MARKED = /«([\d.]+)»/g;
 
-describe.each(readdirSync(FOLDER))('%s', (file) => {
+function readSample(file: string) {
   const [, system, input, output] = /^(.*?)\n(.*?)%%\n(.*)$/s.exec(readFileSync(join(FOLDER, file), 'utf8'))!;
+  return { system, input, output };
+}
+
+describe.each(readdirSync(FOLDER))('%s', (file) => {
+  const { system, input, output } = readSample(file);
   const check = (text: string) => checkAssignmentOutput(system, input, text.replace(MARKED, '$1'));
 
   /** Returns the output with one balance changed or removed, and the line that this gives. */
@@ -30,5 +35,46 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
     const altered = [...output.matchAll(MARKED)].flatMap(alter);
     expect(altered.length).toBeGreaterThan(0);
     expect(altered.filter(([text]) => check(text).verdict === 'pass').map(([, line]) => line)).toEqual([]);
+  });
+});
+
+describe('an output that is not right', () => {
+  const ONE_TRANSFER = '1,"(11, 12, 4)","[n1, n2, n3, n4, n5, n6, n7, n8, n9]"\n';
+
+  test.each([
+    ['Connected to client 2 successfully\nWaiting for replies'],
+    ['Balance: $10\nSUCCESS: socket connected to peer 3\nMutex released successfully'],
+  ])('has no result if it only reports connections: %j', (output) => {
+    expect(() => {
+      const { verdict, because } = checkAssignmentOutput('mutex-ledger', 'transfer 1 2 3', output);
+      throw new Error(`${verdict}: ${because}`);
+    }).toThrow(/no transfer result|^unknown: found no result of the transfer for line 1/);
+  });
+
+  test.each(['10=11, 11=6, 12=14', '11=6, 12=14, 13=9', '{10: 11, 11: 6, 12: 14}'])(
+    'fails if it changes an account that no transfer involves: %s',
+    (row) => {
+      const output = `(11, 12, 4) committed\nPrintDB\nn1: 11=6, 12=14\nn2: ${row}\nn3: 11=6, 12=14\n`;
+      expect(checkAssignmentOutput('paxos-bank', ONE_TRANSFER, output)).toMatchObject({
+        verdict: 'fail',
+        because: expect.stringContaining('no transfer involves that account'),
+      });
+    },
+  );
+
+  test.each(['ledger-extra-lines', 'ledger-other-forms', 'status-lines', 'node-blocks', 'unnumbered-sets'])(
+    'fails if the last balance of %s is wrong',
+    (name) => {
+      const { system, input, output } = readSample(`${name}.txt`);
+      const wrong = output.replace(/«\d+»(?!.*«)/s, '19').replace(MARKED, '$1');
+      expect(checkAssignmentOutput(system, input, wrong).verdict).toBe('fail');
+    },
+  );
+
+  test('is unknown if another line gives a second value for a result', () => {
+    const output = (last: number) =>
+      `(11, 12, 4) committed\nPrintBalance(11)\nn1: 6, n2: 6, n3: 6\nauditor sees account 11 with balance ${last}, roughly 2 ticks ago`;
+    const verdicts = [6, 7].map((last) => checkAssignmentOutput('paxos-bank', ONE_TRANSFER, output(last)).verdict);
+    expect(verdicts).toEqual(['pass', 'unknown']);
   });
 });

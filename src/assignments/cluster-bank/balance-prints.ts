@@ -59,7 +59,12 @@ export function groupBalanceCells(
     // If two tables in a row have different nodes, rows of one may have been taken for rows of the other.
     const previous = i > 1 || title === undefined ? prints[i - 1] : undefined;
     const isRepeat = previous?.isTable === true && previous.cells.some(({ node }) => node === own[0].node);
+    // One account on several nodes is more likely the output of PrintBalance, whatever its title.
+    const isOneAccount = own.every(
+      ({ account, isNodeFirst }) => account !== undefined && account === own[0].account && !isNodeFirst,
+    );
     const isGuess =
+      (isTable && isOneAccount) ||
       own.some((cell) => cell.isGuess && typeof cell.value === 'number') ||
       (isTable && isRepeat && nodesOfCells(previous.cells) !== nodesOfCells(own));
     const evidence = { isTitled, isGuess, isPartial: own.every(({ node }) => node === own[0].node) };

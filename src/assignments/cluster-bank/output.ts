@@ -14,7 +14,7 @@ import type { OutputContext } from '../reader/tokens.js';
 import { transferTupleKey } from '../reader/transfer-tuple.js';
 import { describeIgnoredLines, formatUnreadLines, historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
 import type { RequestedPrints } from './balance-prints.js';
-import { accountsOfCommand, type BankLayout } from './bank-layout.js';
+import { accountsOfCommand, type BankLayout, clusterIndexOf } from './bank-layout.js';
 import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
 import { type InputRules, planOutputCheck } from './input-plan.js';
 import { createOutputConverter } from './output-converter.js';
@@ -223,6 +223,10 @@ function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): Ou
     printedAccounts,
     requestsPrintDb: prints.includes('PrintDB'),
     requestsLogs: prints.includes('PrintLog') || prints.includes('PrintDatastore'),
+    holdersOf(account) {
+      const size = bank.nodes.length / bank.config.clusters;
+      return Array.from({ length: size }, (_, i) => clusterIndexOf(account, bank) * size + i + 1);
+    },
     countTransfers: (from, to, amount) => counts.get(transferTupleKey({ from, to, amount })) ?? 0,
   };
 }

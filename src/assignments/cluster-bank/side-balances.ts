@@ -22,9 +22,17 @@ export function createSideBalanceFilter(
   /** Every balance that each account has had, and the last of them. */
   const past = new Map<string, Set<number>>();
   const current = new Map<string, number>();
+  const amounts = new Map<string, Set<number>>();
   const mayLag = new Set<number | 'leader'>();
   const balanceOf = (account: string) => current.get(account) ?? initialBalance;
   const pastOf = (account: string) => getOrCreate(past, account, () => new Set([initialBalance]));
+
+  /** Whether the account had the balance, or would have had it with one transfer earlier or later. */
+  function isNearPast(account: string, value: number): boolean {
+    return [...(amounts.get(account) ?? [])].some(
+      (amount) => pastOf(account).has(value + amount) || pastOf(account).has(value - amount),
+    );
+  }
 
   function apply({ from, to, amount }: TransferTuple): void {
     pastOf(from).add(current.set(from, balanceOf(from) - amount).get(from)!);
@@ -32,9 +40,14 @@ export function createSideBalanceFilter(
   }
 
   return ({ commands, live }: TransferSet, printed: readonly ClusterOutputLine[]): ClusterOutputLine[] => {
-    if (resetsBetweenSets) for (const state of [past, current, mayLag]) state.clear();
+    if (resetsBetweenSets) for (const state of [past, current, amounts, mayLag]) state.clear();
     for (let node = 1; node <= nodes.length; node++) if (live?.includes(node) === false) mayLag.add(node);
-    for (const command of commands) if (command.kind === 'fail') mayLag.add(command.node);
+    for (const command of commands) {
+      if (command.kind === 'fail') mayLag.add(command.node);
+      if (command.kind === 'transfer')
+        for (const account of [command.from, command.to])
+          getOrCreate(amounts, account, () => new Set()).add(command.amount);
+    }
     const decided = new Set(
       printed
         .filter(isOutcome)
@@ -80,8 +93,9 @@ export function createSideBalanceFilter(
         }
     }
     const anyPast = new Set([initialBalance, ...[...past.values()].flatMap((values) => [...values])]);
-    const conflicts = others.filter(({ account, value, isPast }) => {
+    const conflicts = others.filter(({ account, value, isPast, entry }) => {
       if (account === undefined) return !anyPast.has(value);
+      if (isPast && entry.kind === 'mention' && kept.size > 0 && isNearPast(account, value)) return false;
       return !kept.has(`${account} ${value}`) && !(isPast && pastOf(account).has(value));
     });
     for (const { entry } of conflicts) unread.set(entry, 'may show a balance that the transfers do not give');

@@ -57,6 +57,7 @@ export function readLedgerOutput(
     initialBalance: Number.NaN,
     usesLetters: true,
     accounts: new Set(Object.keys(final)),
+    holdersOf: () => [],
     countTransfers: (from, to, amount) => Number(transfers.has(transferTupleKey({ from, to, amount }))),
   };
   const sources = tokenizeOutput(output.text, context);

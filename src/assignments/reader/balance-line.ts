@@ -7,6 +7,8 @@ export interface BalanceStatement {
   account?: string;
   /** Undefined in a heading. */
   value?: number | 'down' | 'empty' | 'none';
+  /** Whether the line does not say which node has the balance. */
+  isGuess?: boolean;
 }
 
 /**
@@ -50,11 +52,29 @@ export function parseBalanceLine(
     tokens[1].text === 'client' &&
     (heading !== undefined || !context.accounts.has(String(terms[0].value)));
   const readings = isClientTag ? [terms.slice(1)] : isTag ? [terms, terms.slice(1)] : [terms];
+  const list = parseReplicaList(terms, heading, context);
+  if (list !== undefined) return list;
   for (const reading of readings) {
     const statements = parseTerms(withNumberedNodes(reading, heading, context), context);
     if (statements !== undefined) return statements;
   }
   return undefined;
+}
+
+/** In `Balances of 41: [6, 6, 6]`, there is one balance for each node that holds the account. */
+function parseReplicaList(
+  terms: readonly BalanceTerm[],
+  heading: string | undefined,
+  context: OutputContext,
+): BalanceStatement[] | undefined {
+  const account = terms[0]?.role === 'A' ? String(terms[0].value) : heading;
+  const values = terms.slice(Number(terms[0]?.role === 'A'));
+  const nodes = account === undefined ? [] : context.holdersOf(account);
+  const isList = values.every(
+    ({ role, value, at }, i) => 'BXD0'.includes(role) && !(value % 1) && (i === 0 || at <= values[i - 1].at + 2),
+  );
+  if (nodes.length < 2 || values.length !== nodes.length || !isList) return undefined;
+  return nodes.map((node, i) => ({ account, node, ...toStatement([values[i]], 'v'), isGuess: true }));
 }
 
 function parseTerms(terms: readonly BalanceTerm[], context: OutputContext): BalanceStatement[] | undefined {

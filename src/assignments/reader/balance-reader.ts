@@ -5,6 +5,9 @@ import { type BalanceTable, parseTableHeader, parseTableRow } from './table.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 import { isKnownOutputWord, NARRATION_WORD, OUTPUT_WORDS } from './vocabulary.js';
 
+const ACCOUNT_PROMPT =
+  /^\W*(?:please )?(?:enter|which|what|type|input)\b\D{0,40}\b(?:id|account|client|item|key)\b[^:?>]{0,40}[:?>] *(\d+)\s*$/i;
+
 /** What the lines so far say about the lines that follow. */
 interface Headings {
   section?: OutputSection;
@@ -49,6 +52,11 @@ export function createBalanceReader(context: OutputContext) {
     if (table !== undefined) {
       headings.table = table;
       if (headings.account?.nodes.size !== 0) headings.account = undefined;
+      return [];
+    }
+    const [, typed] = ACCOUNT_PROMPT.exec(text) ?? [];
+    if (typed !== undefined && context.nodes > 0) {
+      headings = { section: headings.section, account: { name: typed, nodes: new Set() } };
       return [];
     }
     const style = row === undefined ? styleOfLine(tokens) : 'plain';
@@ -131,7 +139,7 @@ export function createBalanceReader(context: OutputContext) {
     if (value !== 'empty') account ??= headings.account?.name;
     if (node !== undefined && value !== undefined) headings.account?.nodes.add(node);
     if (node === undefined) headings.account = undefined;
-    return { node, account, value, isNodeFirst, isGuess: isRenumbered };
+    return { node, account, value, isNodeFirst, isGuess: isRenumbered || statement.isGuess === true };
   }
 
   /** Whether a line without a node belongs to the node above it. Otherwise it may be the result of a read. */
@@ -155,8 +163,11 @@ export function createBalanceReader(context: OutputContext) {
     const isCut = /\b(?:\d+ more|truncated|omitted)\b|^\s*(?:\.{3}|…)\s*$/i.test(text);
     const isRow = terms.some(({ role }, i) => role === 'N' && terms[i + 1] !== undefined && terms[i + 1].role !== 'N');
     let risk: Extract<OutputFact, { kind: 'other' }>['risk'];
-    if (style !== 'narration' && mentions.length > 0 && isRow && count('N') > (style === 'plain' ? 0 : 1))
-      risk = 'broken';
+    const isList =
+      style === 'plain'
+        ? isRow || (count('A') > 0 && mentionsBalance(tokens) && context.nodes > 0)
+        : style === 'wordy' && isRow && count('N') > 1;
+    if (isList && mentions.length > 0) risk = 'broken';
     else if (isInPrint && (isCut || (hasAccount && count('ABX') > 1))) risk = 'in-print';
     else if (
       style === 'narration' || headings.section === 'other' ? mentions.some(({ account }) => account) : count('BX') > 0
@@ -183,7 +194,7 @@ export function createBalanceReader(context: OutputContext) {
 export function findMentions(
   { tokens, line, wording }: TokenizedLine,
   isNarration: boolean,
-  { accounts, nodes }: OutputContext,
+  { accounts, usesLetters }: OutputContext,
 ): Extract<OutputFact, { kind: 'mention' }>[] {
   const terms = collectBalanceTerms(tokens);
   const isAboutBalances = mentionsBalance(tokens) || terms.some(({ role }) => role === 'N');
@@ -191,7 +202,7 @@ export function findMentions(
   let account: string | undefined;
   return terms.flatMap(({ role, value, at }, i) => {
     if (role === 'N') node = value;
-    const isKey = role === 'X' && !isNarration && isAboutBalances && account === undefined && nodes > 0;
+    const isKey = role === 'X' && !isNarration && isAboutBalances && account === undefined && !usesLetters;
     if (role === 'A' || (isKey && accounts.has(String(value)))) {
       account = String(value);
       return [];
@@ -208,7 +219,11 @@ export function findMentions(
       isTimed ||
       isDirect ||
       (isNamed(said) && (isChange || isResult || (terms[i - 1]?.role === 'A' && !label.includes('by')))) ||
-      (!isNarration && account !== undefined && isAboutBalances);
+      (!isNarration &&
+        account !== undefined &&
+        isAboutBalances &&
+        !'B'.includes(terms[i - 1].role) &&
+        (terms[i - 1].role !== 'X' || String(terms[i - 1].value) === account));
     if (!'BX'.includes(role) || !isBalance || Number.isNaN(value)) return [];
     const when = isChange ? 'before' : isResult ? 'after' : (timeOf(label) ?? timeOf(said));
     return [{ kind: 'mention', node, account, value, when: when ?? (isNarration ? 'any' : 'now'), line, wording }];

@@ -66,7 +66,8 @@ function roleOfNumber(tokens: readonly OutputToken[], at: number): BalanceTerm['
   const label = tokens[before]?.text;
   if (OUTPUT_WORDS.account.has(label) || tokens[before]?.kind === 'command') return 'A';
   const [previous, next] = [tokens[at - 1], tokens[at + 1]];
-  const isKey = isMarkToken(next, ':=') && !isMarkToken(previous, ':=');
+  const startsRow = tokens[at - 2]?.kind === 'node' && tokens[at + 2]?.kind === 'number';
+  const isKey = isMarkToken(next, ':=') && (startsRow || !isMarkToken(previous, ':='));
   const isPairStart = isMarkToken(previous, '(<') && isMarkToken(next, ',') && isMarkToken(tokens[at + 3], ')>');
   const isRead =
     isMarkToken(previous, '(') &&

@@ -52,6 +52,10 @@ export function createOutputReader(context: OutputContext) {
     const commands = new Set(tokens.flatMap(({ kind, text }) => (kind === 'command' ? [text] : [])));
     const words = wording.split(' ');
     const [command] = commands;
+    const isListHeader =
+      /\b(?:sender|from)\b.*\b(?:receiver|recipient|to)\b.*\bam(?:oun)?t\b/.test(wording) &&
+      !/status|result|outcome/.test(wording) &&
+      !/\d|[:<]/.test(text);
     let next: OutputSection;
     if (commands.size === 1) next = SECTIONS[command] ?? 'other';
     else if (
@@ -64,6 +68,8 @@ export function createOutputReader(context: OutputContext) {
       !/^\W*(?:blockchain|balance table)/i.test(text)
     )
       return [];
+    else if (text.includes('?')) return [];
+    else if (isListHeader) next = 'log';
     else if (words.some((word) => /^(?:logs?|(?:block)?chain)$/.test(word)))
       next = /message|event/.test(wording) ? 'other' : 'log';
     else if (words.some((word) => OUTPUT_WORDS.table.has(word))) next = /data ?store/.test(wording) ? 'log' : 'db';

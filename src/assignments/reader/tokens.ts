@@ -8,6 +8,8 @@ export interface OutputContext {
   usesLetters: boolean;
   /** The accounts that the input mentions. */
   accounts: ReadonlySet<string>;
+  /** Returns the nodes that hold an account at the start. */
+  holdersOf(account: string): number[];
   /** Returns how many times the input requests a transfer. */
   countTransfers(from: string, to: string, amount: number): number;
 }
@@ -72,6 +74,10 @@ const RULES: readonly [OutputTokenKind, string][] = [
     'note',
     String.raw`(?:items|accounts|clients|keys|ids|range)[: ]+[[(]?\d+(?:-|–| to | - |\.\.\.?)\d+(?! ?[,:=] ?\d)`,
   ],
+  [
+    'note',
+    String.raw`(?:(?:live|active|alive|up|down|contact) ?(?:nodes|servers)?|peers|contacts|queue) ?[:=]? ?[[{(][\dns, ()]{0,200}[\]})]`,
+  ],
   ['note', String.raw`(?<=\()\d+ (?:modified|changed)(?=\))`],
   ['note', String.raw`(?:on|at) :\d{2,5}${END}`],
   ['note', String.raw`locks? (?:on|for|of) (?:(?:account|item)s? )?\d+(?: and \d+)?(?=\.?$|[)\]]| (?!to\b)\p{L})`],
@@ -97,7 +103,7 @@ const RULES: readonly [OutputTokenKind, string][] = [
   ['note', `(?:${MEASURES})${ID}${NUMBER}(?: ?${UNIT})?|${NUMBER} ?${UNIT}`],
   [
     'note',
-    String.raw`(?:\d+ ?(?:/|of) ?)?\d+ (?:modified |live |data )?(?:${THINGS})s${END}(?!\s*[:=])|1 (?:${THINGS})(?=\)|$)`,
+    String.raw`(?:\d+ ?(?:/|of) ?)?\d+ (?:modified |live |data )?(?:${THINGS})(?:s|\(s\))${END}(?!\s*[:=])|1 (?:${THINGS})(?=\)|$)`,
   ],
   [
     'node',

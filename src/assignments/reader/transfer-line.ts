@@ -63,7 +63,11 @@ function collectOperands(tokens: readonly OutputToken[]): Operand[] {
     if (kind === 'number' || kind === 'account') {
       operands.push({ at, value, role: isMoney ? 'amount' : role });
       role = undefined;
-    } else if (kind === 'arrow') role = operands.length > 0 && operands.at(-1)!.at >= at - 3 ? 'to' : undefined;
+    } else if (kind === 'arrow')
+      role =
+        operands.length > 0 && operands.at(-1)!.at >= at - (isMarkToken(tokens[at - 1], '])|') ? 1 : 3)
+          ? 'to'
+          : undefined;
     else if (kind === 'mark' ? '])},;|'.includes(text) : text !== 'id' && !OUTPUT_WORDS.account.has(text))
       role = roleOfWord(text);
   }

@@ -7,7 +7,7 @@ import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
 import type { History } from '../../history/history.js';
 import { AbortedRunError } from '../../history/import/store.js';
-import { draftPatternsOf, ruledOutVerdictsOf } from '../../history/import/warnings.js';
+import { draftPatternsOf, whyVerdictIsRuledOut } from '../../history/import/warnings.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
@@ -73,7 +73,7 @@ function formatTotal(reports: readonly Report[]): string {
 function printDraftPatterns(history: History, { checks }: Report, { err }: CliConsole): void {
   const draft = draftPatternsOf(history);
   const isUnread = checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'unread-line'));
-  if (draft.length === 0 || (!isUnread && ruledOutVerdictsOf(history).fail === undefined)) return;
+  if (draft.length === 0 || (!isUnread && whyVerdictIsRuledOut(history, 'fail') === undefined)) return;
   const title =
     '# A draft pattern file for the ignored lines. Save it, correct its kinds and fields, and pass it with --patterns.';
   err(`\n${[title, ...draft].map((line) => escapeTerminal(line)).join('\n')}\n\n`);

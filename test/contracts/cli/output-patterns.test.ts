@@ -41,6 +41,36 @@ test('an output in other words is unknown without patterns, and passes with them
   expect([code, out]).toEqual([0, expect.stringMatching(/Compared 3 values.*rerun .*--patterns/s)]);
 });
 
+test('an output that is not understood gets a draft pattern file, which can be passed back', async () => {
+  const output = (balance: number) =>
+    write('draft.out', `Überweisung 41 an 42 über 4\nKonto 41\nKnoten 1 hält 6\nKnoten 2 hält ${balance}\n`);
+  const { code, err } = await check('--output', output(6));
+  const draft = err.slice(err.indexOf('# A draft'));
+  expect([code, draft]).toEqual([
+    3,
+    expect.stringContaining('# Knoten 1 hält 6\nbalance: Knoten {node} hält {balance}\n'),
+  ]);
+  const patterns = write('draft.txt', draft);
+  expect((await check('--output', output(6), '--patterns', patterns)).code).toBe(0);
+  expect((await check('--output', output(7), '--patterns', patterns)).code).toBe(1);
+});
+
+test('a pattern can say that the next set begins', async () => {
+  const input = write('sets.csv', '1,"(41, 42, 4)","[S1, S2, S3]"\n2,"(41, 42, 1)","[S1, S2, S3]"\n');
+  const output = write('sets.txt', [6, 5].map((b) => `weiter\nAccount 41: S1=${b}, S2=${b}, S3=${b}\n`).join(''));
+  const args = ['check', '--system', 'shard-bank', '--input', input, '--output', output];
+  expect((await runCli(args)).code).toBe(3);
+  expect((await runCli([...args, '--patterns', write('next.txt', 'nextset: weiter\n')])).code).toBe(0);
+});
+
+test('patterns apply to mutex-ledger', async () => {
+  const input = write('script.txt', 'transfer 1 2 3\nbalance 1\n');
+  const patterns = write('ledger.txt', 'done: gebucht\nbalance: Saldo {balance}\n');
+  const args = ['check', '--system', 'mutex-ledger', '--input', input, '--patterns', patterns, '--output'];
+  expect((await runCli([...args, write('ledger.out', 'gebucht\nSaldo 7\n')])).code).toBe(0);
+  expect((await runCli([...args, write('ledger.out', 'gebucht\nSaldo 8\n')])).code).toBe(1);
+});
+
 test('patterns apply to every submission of a folder', async () => {
   mkdirSync(join(folder, 'class'));
   write('class/ada.txt', german(6));
