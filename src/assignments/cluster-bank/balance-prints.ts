@@ -89,7 +89,15 @@ function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
     const isRepeat = seen.has(node) && (previous?.node !== node || seen.get(node)!.has(account));
     const changesOrder = hasOrder && (layout.isNodeFirst ?? isNodeFirst) !== isNodeFirst;
     const changesLabels = isNumber && !seen.get(node)?.size && (layout.wording ?? wording) !== wording;
-    if (previous === undefined || isRepeat || changesOrder || changesLabels) {
+    // In a list by account, the nodes may answer in any order, so the last of one account may be the first of the next.
+    const earlier = passes.at(-1)?.at(-2);
+    const isNextAccount =
+      previous?.node === node &&
+      previous.line !== cell.line &&
+      previous.account !== undefined &&
+      earlier?.account === previous.account &&
+      earlier.node !== node;
+    if (previous === undefined || isRepeat || isNextAccount || changesOrder || changesLabels) {
       passes.push([]);
       [seen, layout] = [new Map(), {}];
     }

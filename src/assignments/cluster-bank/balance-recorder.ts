@@ -60,6 +60,7 @@ export function createBalanceRecorder(
   let resetAt = 0;
   /** The accounts that may have changed since then, and in the current set. */
   const [changed, changedInSet] = [new Set<string>(), new Set<string>()];
+  let setIndex = -1;
   let readerCount = 0;
   let count = 0;
   /** The distinct balances since the last reset. */
@@ -109,6 +110,19 @@ export function createBalanceRecorder(
     };
   }
 
+  /**
+   * Unless the input asks for PrintDB, a table may list only the accounts of its own set. Returns those of earlier sets if it
+   * omits all of them. A single one may simply be missing.
+   */
+  function findLeftOutAccounts(table: readonly ClusterOutputLine[]): Set<string> {
+    const { commands } = sets[setIndex];
+    if (commands.some((command) => command.kind === 'print' && command.what === 'PrintDB')) return new Set();
+    const current = new Set(commands.flatMap(accountsOfCommand));
+    const earlier = new Set([...changed].filter((name) => !current.has(name)));
+    const isListed = table.some((row) => row.kind === 'table-row' && row.balances?.some(([name]) => earlier.has(name)));
+    return isListed || earlier.size < 2 ? new Set() : earlier;
+  }
+
   /** Returns the balances in a table row. An account of the input that the row omits has its initial balance. */
   function balancesOfRow(printed: TableRow, table: readonly ClusterOutputLine[]): Balances | undefined {
     const { node, balances } = printed;
@@ -118,7 +132,8 @@ export function createBalanceRecorder(
     // A node that is behind may or may not have taken part in a move, so its moved accounts are left out.
     const isComparable = (name: string) => !isStale || owners.ever(name).length === 1;
     const ownsAccount = createOwnerTest(cluster, table);
-    const own = used.filter((name) => isComparable(name) && ownsAccount(name));
+    const leftOut = findLeftOutAccounts(table);
+    const own = used.filter((name) => isComparable(name) && ownsAccount(name) && !leftOut.has(name));
     const foreign = balances.find(([name]) => !(isStale ? owners.ever : owners.now)(name).includes(cluster));
     if (foreign !== undefined)
       reportError(`n${node} lists account ${accountName(foreign[0])}, which belongs to another cluster`, printed.line);
@@ -206,7 +221,10 @@ export function createBalanceRecorder(
     noteChanges(accounts) {
       for (const account of accounts) for (const known of [changed, changedInSet]) known.add(account);
     },
-    startSet: () => changedInSet.clear(),
+    startSet() {
+      setIndex++;
+      changedInSet.clear();
+    },
     recordRead(account, balance, line) {
       count++;
       seen.add(balance);

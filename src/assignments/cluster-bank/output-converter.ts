@@ -12,6 +12,7 @@ import { createReplicaProgress } from './replica-progress.js';
 import { createReshardChecker, matchReshardPrints } from './reshard-checks.js';
 import type { PrintedReshard } from './reshard-parser.js';
 import { createTransferRecorder, type InputTransfer } from './transfer-recorder.js';
+import type { UnlistedAccount } from './unlisted-accounts.js';
 
 interface ConverterOptions {
   resetsBetweenSets: boolean;
@@ -245,7 +246,11 @@ export function createOutputConverter(
       convertUnrequested(remaining, arePrintsUnrequested);
     },
     /** Runs the checks that need the whole output. */
-    finish(): void {
+    finish(unlisted: UnlistedAccount | undefined): void {
+      if (unlisted !== undefined)
+        reportUnreadable(
+          `found no balance of account ${accountName(unlisted.account)} in set ${unlisted.set}, although the output lists most other accounts of its transfers`,
+        );
       balances.finish();
       finishRun(true);
     },

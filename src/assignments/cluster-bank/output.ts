@@ -25,6 +25,7 @@ import { mergeRepeatedOutcomes } from './repeated-outcomes.js';
 import { matchReshardPrints } from './reshard-checks.js';
 import type { ReshardParserContext } from './reshard-parser.js';
 import { createSideBalanceFilter } from './side-balances.js';
+import { findUnlistedAccount } from './unlisted-accounts.js';
 
 /** The limit of the history format. */
 const MAX_CLIENTS = 50_000;
@@ -124,7 +125,7 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
       reshardPrints,
     });
     for (const [i, set] of sets.entries()) converter.convertSet(set, printedBySet[i]!, i);
-    converter.finish();
+    converter.finish(findUnlistedAccount(sets, printedBySet, bank));
     if (converter.clients().length > MAX_CLIENTS) {
       const why = 'the output has too many queued transfers or stale balances to be checked: use a shorter input';
       throw new AssignmentInputError(outputs.map(({ file }) => file).join(', '), 1, why);
@@ -212,8 +213,12 @@ function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): Ou
   const prints = commands.flatMap((command) => (command.kind === 'print' ? [command.what] : []));
   const printedAccounts = prints.flatMap((what) => /^PrintBalance\((\d+)\)$/.exec(what)?.[1] ?? []);
   const counts = new Map<string, number>();
-  for (const key of commands.filter((command) => command.kind === 'transfer').map(transferTupleKey))
+  const amounts = new Map<string, number | undefined>();
+  for (const transfer of commands.filter((command) => command.kind === 'transfer')) {
+    const [key, pair] = [transferTupleKey(transfer), `${transfer.from} ${transfer.to}`];
     counts.set(key, (counts.get(key) ?? 0) + 1);
+    amounts.set(pair, amounts.has(pair) && amounts.get(pair) !== transfer.amount ? undefined : transfer.amount);
+  }
   return {
     nodes: bank.nodes.length,
     clusters: bank.config.clusters,
@@ -227,6 +232,7 @@ function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): Ou
       const size = bank.nodes.length / bank.config.clusters;
       return Array.from({ length: size }, (_, i) => clusterIndexOf(account, bank) * size + i + 1);
     },
+    findAmount: (from, to) => amounts.get(`${from} ${to}`),
     countTransfers: (from, to, amount) => counts.get(transferTupleKey({ from, to, amount })) ?? 0,
   };
 }

@@ -58,6 +58,7 @@ export function readLedgerOutput(
     usesLetters: true,
     accounts: new Set(Object.keys(final)),
     holdersOf: () => [],
+    findAmount: () => undefined,
     countTransfers: (from, to, amount) => Number(transfers.has(transferTupleKey({ from, to, amount }))),
   };
   const sources = tokenizeOutput(output.text, context);

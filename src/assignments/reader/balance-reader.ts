@@ -167,7 +167,7 @@ export function createBalanceReader(context: OutputContext) {
       style === 'plain'
         ? isRow || (count('A') > 0 && mentionsBalance(tokens) && context.nodes > 0)
         : style === 'wordy' && isRow && count('N') > 1;
-    if (isList && mentions.length > 0) risk = 'broken';
+    if (isList && (mentions.length > 0 || (hasAccount && count('N') > 1))) risk = 'broken';
     else if (isInPrint && (isCut || (hasAccount && count('ABX') > 1))) risk = 'in-print';
     else if (
       style === 'narration' || headings.section === 'other' ? mentions.some(({ account }) => account) : count('BX') > 0
@@ -194,7 +194,7 @@ export function createBalanceReader(context: OutputContext) {
 export function findMentions(
   { tokens, line, wording }: TokenizedLine,
   isNarration: boolean,
-  { accounts, usesLetters }: OutputContext,
+  { accounts, usesLetters, nodes }: OutputContext,
 ): Extract<OutputFact, { kind: 'mention' }>[] {
   const terms = collectBalanceTerms(tokens);
   const isAboutBalances = mentionsBalance(tokens) || terms.some(({ role }) => role === 'N');
@@ -204,7 +204,9 @@ export function findMentions(
     if (role === 'N') node = value;
     const isKey = role === 'X' && !isNarration && isAboutBalances && account === undefined && !usesLetters;
     if (role === 'A' || (isKey && accounts.has(String(value)))) {
-      account = String(value);
+      // In a ledger's "sent $7 to client 2, balance $3", the balance is the sender's.
+      const isReceiver = nodes === 0 && tokens.slice(Math.max(0, at - 2), at).some(({ text }) => text === 'to');
+      account = isReceiver ? undefined : String(value);
       return [];
     }
     const label = tokens.slice(Math.max((terms[i - 1]?.at ?? -1) + 1, at - 8), at).map(({ text }) => text);

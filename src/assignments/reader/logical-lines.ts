@@ -6,7 +6,8 @@ import { OUTPUT_WORDS } from './vocabulary.js';
 const MAX_RECORD_LINES = 12;
 /** A field whose key is a word, and whose value is not nested. */
 const FIELD = /^[\s*-]*["']?([a-z_]+)["']?\s*:[^{}[\]]*$/i;
-const PROMPT = /^\s*(?:[\w[\] -]{0,20}[^\s=-]|)>{1,3} *(?=\p{L})|^\s*(?:enter|command)[^:]{0,80}: *(?=\p{L})/iu;
+const PROMPT =
+  /^\s*(?:[\w[\] -]{0,20}[^\s=-]|)>{1,3} *(?=\p{L})|^\$ +(?=\p{L})|^\s*(?:enter|command)[^:]{0,80}: *(?=\p{L})/iu;
 /** After a prompt, these are commands and not results. */
 const TYPED_COMMAND = /^(?:balance \w+|db|table)\s*$/i;
 const TRACEBACK = /^\s*Traceback \(most|^\s+File ".*", line \d|^\s+at [\w$.<>/]+ ?\(.*\)\s*$|^goroutine \d+ \[/;

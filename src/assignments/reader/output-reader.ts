@@ -7,6 +7,9 @@ import { OUTPUT_WORDS } from './vocabulary.js';
 
 const MENU_ENTRY =
   /^\W*\d\s*[-.):\]]+\s*\p{L}[^\d:=]*$|<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options)\b/iu;
+/** A whole menu on one line, or a prompt at which several accounts were typed. */
+const MENU_LINE =
+  /(?<!\p{L} ?|\d)1 ?[-.)\]] ?\p{L}\D{1,60}2 ?[-.)\]] ?\p{L}\D{1,60}3 ?[-.)\]] ?\p{L}|^\W*(?:please )?enter\b[^:]{0,60}\b(?:ids|accounts|clients|items)\b[^:]{0,60}:[\d, ]*$/iu;
 const NEXT_SET =
   /(?:\b|process|run)(?:next|new)[ _-]?(?:test ?)?(?:set|case)|(?:^|[>:])\s*(?:next|continue)\s*$|\bset (?:is )?(?:complete|done|finished|processed)|(?:processing|running|executing|end of) (?:the )?set\b/i;
 /** "Press Enter to run set 2" may come before the prints of set 1, and "Set 1 done" may come after them. */
@@ -84,7 +87,8 @@ export function createOutputReader(context: OutputContext) {
     const { tokens, line, wording, indent, isTyped } = source;
     const outcome = readPrintedOutcome(source);
     const isLog = section === 'log' && !isTyped;
-    const { transfers, end } = findLineTransfers(tokens, outcome.result !== 'unclear' || isLog, context);
+    const isBlock = /^\W*block\b/i.test(source.text);
+    const { transfers, end } = findLineTransfers(tokens, outcome.result !== 'unclear' || isLog || isBlock, context);
     if (transfers.length === 0) return undefined;
     const first = tokens.find(({ kind }) => kind !== 'mark')!;
     const node = first.kind === 'node' ? first.value : undefined;
@@ -141,7 +145,7 @@ export function createOutputReader(context: OutputContext) {
     expectsBalances: balances.expectsBalances,
     read(source: TokenizedLine): OutputFact[] {
       const { text, line, wording } = source;
-      const isMenu = MENU_ENTRY.test(text) && !/[nspc]\d/i.test(text);
+      const isMenu = (MENU_ENTRY.test(text) || MENU_LINE.test(text)) && !/[nspc]\d/i.test(text);
       // A menu or a prompt follows the last entry of a log.
       if ((isMenu || source.isTyped) && entryWording !== undefined) startSection();
       if (isMenu) return [{ kind: 'other', line, wording }];

@@ -10,6 +10,8 @@ export interface OutputContext {
   accounts: ReadonlySet<string>;
   /** Returns the nodes that hold an account at the start. */
   holdersOf(account: string): number[];
+  /** Returns the amount of the input's transfers between two accounts, if it is always the same. */
+  findAmount(from: string, to: string): number | undefined;
   /** Returns how many times the input requests a transfer. */
   countTransfers(from: string, to: string, amount: number): number;
 }
@@ -69,6 +71,8 @@ const RULES: readonly [OutputTokenKind, string][] = [
     'note',
     String.raw`(?:clock|lamport|ts|time|timestamp)\s*[-:=]?\s*(?:[(<]\d+, ?\d+[)>]|\d+(?: ?-> ?\d+)?(?![.\d]))|\d\d?:\d\d:\d\d(?:\.\d+)?`,
   ],
+  // The timestamp of a message.
+  ['note', String.raw`(?:request|req|ack|release) ?[(<]\d+, ?\d+[)>]|(?:reply|block) ?<\d+, ?\d+>`],
   ['note', String.raw`0x[\da-f]+|[\da-f]{8}(?:-[\da-f]{4,12}){4}|(?:2 ?pc|p(?:50|9\d))${END}`],
   [
     'note',
@@ -144,6 +148,7 @@ export function tokenizeOutputLine(line: string, context: OutputContext): Output
   const isRow = NODE_ROW.test(line.trim());
   const text = line
     .replaceAll('NaN', 'nan')
+    .replace(/\b(?:Some|Ok|Optional)[([](-?\d+)[)\]]/g, '$1')
     .replace(/['’]s\b(?!['’])|\\?["'`“”‘’]|_/g, ' ')
     .replace(/(?<=[a-z])(?=[A-Z])/g, ' ')
     .replace(/[│┃║]/g, '|')

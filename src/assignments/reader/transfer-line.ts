@@ -33,6 +33,12 @@ export function findLineTransfers(
   const hasTransferWord = tokens.some(({ text }) => OUTPUT_WORDS.transfer.has(text));
   const isRequested = (transfer: TransferTuple | undefined) =>
     transfer !== undefined && context.countTransfers(transfer.from, transfer.to, transfer.amount) > 0;
+  // "txn 41->42 succeeded" leaves the amount to the input.
+  if (operands.length === 2 && operands[1].role === 'to' && hasOutcome && hasTransferWord) {
+    const [from, to] = operands.map(({ value }) => String(value));
+    const amount = context.findAmount(from, to);
+    if (amount !== undefined) return { transfers: [{ from, to, amount }], end: operands[1].at + 1 };
+  }
   for (let i = 0; i < operands.length; i++) {
     const three = operands.slice(i, i + 3);
     const [ordered, amountFirst] = three.length < 3 ? [] : [three, [three[1], three[2], three[0]]].map(assignRoles);

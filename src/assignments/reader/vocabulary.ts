@@ -39,4 +39,5 @@ export const CONNECTION_WORDS =
   /connect|socket|\blisten|\bdial|\bg?rpc|unreachable|unavailable|broken pipe|heartbeat|handshake|\bbind/i;
 
 /** Marks a line about a step of a protocol, which does not decide a transfer. */
-export const PROTOCOL_WORDS = /\b(?:prepared?|promise[ds]?|vote[ds]?|n?acks?|mutex|release[ds]?|acquired?|elect\w*)\b/i;
+export const PROTOCOL_WORDS =
+  /\b(?:prepared?|promise[ds]?|vote[ds]?|n?acks?|mutex|release[ds]?|acquired?|lock granted|elect\w*)\b/i;

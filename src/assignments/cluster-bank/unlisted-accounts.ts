@@ -1,0 +1,57 @@
+import { transferTupleKey } from '../reader/transfer-tuple.js';
+import { accountExists } from './balance-recorder.js';
+import type { BankLayout } from './bank-layout.js';
+import type { TransferSet } from './input-parser.js';
+import type { ClusterOutputLine } from './output-line.js';
+
+export interface UnlistedAccount {
+  set: string;
+  account: string;
+}
+
+/** An output that shows a smaller share of the accounts answers someone's choice of queries, and is no listing. */
+const LISTING_SHARE = 0.75;
+
+/**
+ * If the input has no print commands, many programs list the accounts of each set's transfers one by one. Returns an account
+ * that such a listing lacks. The accounts of transfers without effect count only if the output lists one of them.
+ */
+export function findUnlistedAccount(
+  sets: readonly TransferSet[],
+  printedBySet: readonly ClusterOutputLine[][],
+  bank: BankLayout,
+): UnlistedAccount | undefined {
+  const involved = sets.flatMap((set, i) => listInvolvedAccounts(set, printedBySet[i], bank));
+  const listsUnchanged = involved.some(({ isListed, isChanged }) => isListed && !isChanged);
+  const expected = involved.filter(({ isChanged }) => isChanged || listsUnchanged);
+  const unlisted = expected.filter(({ isListed }) => !isListed);
+  return expected.length - unlisted.length >= LISTING_SHARE * expected.length ? unlisted[0] : undefined;
+}
+
+function listInvolvedAccounts(
+  { name, commands }: TransferSet,
+  printed: readonly ClusterOutputLine[],
+  bank: BankLayout,
+) {
+  const prints = printed.filter((entry) => entry.kind === 'replicas');
+  const isRequested = commands.some((command) => command.kind === 'print' && /^Print(?:Balance|DB)/.test(command.what));
+  if (prints.length === 0 || isRequested || printed.some(({ kind }) => kind === 'table-row')) return [];
+  const listed = new Set(prints.map(({ account }) => account));
+  const differing = new Set(
+    prints
+      .filter(({ balances }) => balances.some(([, value]) => (value ?? bank.initialBalance) !== bank.initialBalance))
+      .map(({ account }) => account),
+  );
+  const outcomes = new Map(
+    printed.flatMap((entry) => (entry.kind === 'transfer' ? [[transferTupleKey(entry), entry.result] as const] : [])),
+  );
+  const transfers = commands.filter((command) => command.kind === 'transfer');
+  const applied = transfers.filter((transfer) => {
+    const outcome = outcomes.get(transferTupleKey(transfer)) ?? 'unclear';
+    return outcome === 'unclear' ? differing.has(transfer.from) || differing.has(transfer.to) : outcome === 'done';
+  });
+  const changed = new Set(applied.flatMap(({ from, to }) => [from, to]));
+  return [...new Set(transfers.flatMap(({ from, to }) => [from, to]))]
+    .filter((account) => accountExists(account, bank))
+    .map((account) => ({ set: name, account, isListed: listed.has(account), isChanged: changed.has(account) }));
+}
