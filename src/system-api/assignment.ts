@@ -118,11 +118,3 @@ export class AssignmentInputError extends UserError {
     this.name = 'InputError';
   }
 }
-
-/** How much of an assignment output was understood. */
-export interface OutputReading {
-  /** The number of printed values that were compared. */
-  valuesCompared: number;
-  /** The lines of a draft pattern file for the lines that were not understood. */
-  draft?: readonly string[];
-}

@@ -4,14 +4,7 @@ import type { Group, Header, SystemSpec } from '../history/header.js';
 import type { ClusterDefinition } from '../node-api/members.js';
 import type { NodeProgram } from '../node-api/program.js';
 import { UserError } from '../support/user-error.js';
-import type {
-  AssignmentFile,
-  AssignmentInput,
-  AssignmentPrinter,
-  InputSettings,
-  OutputReading,
-  OutputWarning,
-} from './assignment.js';
+import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings, OutputWarning } from './assignment.js';
 import type { Prompt } from './prompt.js';
 
 /** A system under test, built in or the user's. `defineSystem` creates one from the fields that have no default. */
@@ -83,14 +76,14 @@ export interface System<Config = Record<string, unknown>> {
   /**
    * Converts the output of a user's program for an assignment input to the lines of an unsealed history, header first. The
    * history contains only what is visible from outside. Deviations from the assignment's format become `misprint` events,
-   * `warn` is called for ignored content, and `onRead` with what was read. If a result that the input requires was not found,
-   * the history's verdict is unknown. Throws AssignmentInputError if the output cannot be parsed at all.
+   * `warn` is called for ignored content, and `onCompared` with the number of printed values that the history contains, and
+   * the lines of a draft pattern file. If a result that the input requires was not found, the verdict is unknown. Throws AssignmentInputError if the output cannot be parsed at all.
    */
   readOutput?(
     input: AssignmentFile,
     outputs: readonly AssignmentFile[],
     warn?: OutputWarning,
-    onRead?: (reading: OutputReading) => void,
+    onCompared?: (values: number, draft?: readonly string[]) => void,
     settings?: InputSettings,
   ): string[];
 }

@@ -71,6 +71,24 @@ describe('an output that is not right', () => {
     },
   );
 
+  test.each([
+    [[11, 12, 13, 14], 'pass'],
+    [[11, 12, 13], 'unknown'],
+    [[11, 13], 'pass'],
+  ])('must complete a listing, but may answer a few queries: %j', (accounts, verdict) => {
+    const prints = accounts.map((account) => {
+      const balance = account % 2 === 1 ? 6 : 14;
+      return `account ${account}: n1=${balance}, n2=${balance}, n3=${balance}`;
+    });
+    const output = ['(11, 12, 4) committed', '(13, 14, 4) committed', ...prints].join('\n');
+    expect(checkAssignmentOutput('paxos-bank', `${ONE_TRANSFER},"(13, 14, 4)",`, output).verdict).toBe(verdict);
+  });
+
+  test('does not pass if a wrong balance follows a menu on its line', () => {
+    const output = '(11, 12, 4) committed\n1) Balance 2) Datastore 3) Next > Balance of client 12 is 99\n';
+    expect(checkAssignmentOutput('paxos-bank', ONE_TRANSFER, output).verdict).not.toBe('pass');
+  });
+
   test('is unknown if another line gives a second value for a result', () => {
     const output = (last: number) =>
       `(11, 12, 4) committed\nPrintBalance(11)\nn1: 6, n2: 6, n3: 6\nauditor sees account 11 with balance ${last}, roughly 2 ticks ago`;

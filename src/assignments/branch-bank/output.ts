@@ -1,4 +1,4 @@
-import { type AssignmentFile, AssignmentInputError, type OutputReading } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
 import { rejectOverlappingOutputs } from '../overlapping-outputs.js';
 import { historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
 import { readBankFile } from './bank-file.js';
@@ -18,7 +18,7 @@ export function readBranchOutput(
   input: AssignmentFile,
   outputs: readonly AssignmentFile[],
   warn: (text: string) => void = () => {},
-  onRead: (reading: OutputReading) => void = () => {},
+  onCompared: (values: number) => void = () => {},
 ): string[] {
   const bank = readBankFile(input);
   const unread: UnreadLine[] = [];
@@ -40,7 +40,7 @@ export function readBranchOutput(
   const values = parts.flat();
   const name = outputs.map(({ file }) => file).join(', ');
   if (unread.length > 0) return historyOfUnreadLines('branch-bank', unread, values.length > 0);
-  onRead({ valuesCompared: values.reduce((sum, value) => sum + countResults(value), 0) });
+  onCompared(values.reduce((sum, value) => sum + countResults(value), 0));
   if (values.length === 0)
     throw new AssignmentInputError(
       name,

@@ -94,7 +94,9 @@ function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
     const isNextAccount =
       previous?.node === node &&
       previous.line !== cell.line &&
+      previous.value !== undefined &&
       previous.account !== undefined &&
+      previous.account !== account &&
       earlier?.account === previous.account &&
       earlier.node !== node;
     if (previous === undefined || isRepeat || isNextAccount || changesOrder || changesLabels) {

@@ -3,7 +3,6 @@ import {
   type AssignmentFile,
   AssignmentInputError,
   type InputSettings,
-  type OutputReading,
   type OutputWarning,
 } from '../../system-api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
@@ -43,7 +42,7 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
     input: AssignmentFile,
     outputs: readonly AssignmentFile[],
     warn: OutputWarning = () => {},
-    onRead: (reading: OutputReading) => void = () => {},
+    onCompared: (values: number, draft?: readonly string[]) => void = () => {},
     settings: InputSettings = {},
   ): string[] => {
     const { all, bank, selectPrinted } = planOutputCheck(input, rules, settings, warn);
@@ -101,13 +100,16 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
       new Set([...unread.keys(), ...doubts.keys()].map(({ line }) => line)),
     );
     if (unread.size > 0) {
-      onRead({ valuesCompared: 0, draft });
+      onCompared(0, draft);
       return historyOfUnreadLines(system, quote(unread), hasResults, UNREAD_REMEDY);
     }
     if (doubts.size > 0) warn(formatUnreadLines(quote(doubts).slice(0, 1)), 'fail');
     const unchecked = new Set(sets.flatMap(({ commands }) => commands.flatMap(uncheckedPrintsOf)));
     if (unchecked.size > 0) warn(`the output of ${[...unchecked].join(' and ')} is not checked and may be absent`);
-    onRead({ valuesCompared: printedBySet.flat().reduce((sum, entry) => sum + countValues(entry), 0), draft });
+    onCompared(
+      printedBySet.flat().reduce((sum, entry) => sum + countValues(entry), 0),
+      draft,
+    );
     const printsReads = printed.some(({ kind }) => kind !== 'table-row');
     const hasSetHeadings = printed.some((entry) => entry.kind === 'set' && entry.name !== undefined);
     // Without headings, a print at the start of a set cannot be told from one at the end of the previous set.

@@ -42,14 +42,15 @@ function listInvolvedAccounts(
       .filter(({ balances }) => balances.some(([, value]) => (value ?? bank.initialBalance) !== bank.initialBalance))
       .map(({ account }) => account),
   );
-  const outcomes = new Map(
-    printed.flatMap((entry) => (entry.kind === 'transfer' ? [[transferTupleKey(entry), entry.result] as const] : [])),
-  );
+  const outcomes = printed.filter((entry) => entry.kind === 'transfer').filter(({ result }) => result !== 'unclear');
+  const decided = new Set(outcomes.map(transferTupleKey));
+  const done = new Set(outcomes.filter(({ result }) => result === 'done').map(transferTupleKey));
   const transfers = commands.filter((command) => command.kind === 'transfer');
-  const applied = transfers.filter((transfer) => {
-    const outcome = outcomes.get(transferTupleKey(transfer)) ?? 'unclear';
-    return outcome === 'unclear' ? differing.has(transfer.from) || differing.has(transfer.to) : outcome === 'done';
-  });
+  const applied = transfers.filter((transfer) =>
+    decided.has(transferTupleKey(transfer))
+      ? done.has(transferTupleKey(transfer))
+      : differing.has(transfer.from) || differing.has(transfer.to),
+  );
   const changed = new Set(applied.flatMap(({ from, to }) => [from, to]));
   return [...new Set(transfers.flatMap(({ from, to }) => [from, to]))]
     .filter((account) => accountExists(account, bank))

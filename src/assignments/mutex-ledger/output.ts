@@ -1,9 +1,4 @@
-import {
-  type AssignmentFile,
-  AssignmentInputError,
-  type InputSettings,
-  type OutputReading,
-} from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../system-api/assignment.js';
 import { resolveLedgerConfig } from '../../systems/mutex-ledger/config.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
@@ -37,7 +32,7 @@ export function readLedgerOutput(
   input: AssignmentFile,
   outputs: readonly AssignmentFile[],
   warn: (text: string) => void = () => {},
-  onRead: (reading: OutputReading) => void = () => {},
+  onCompared: (values: number, draft?: readonly string[]) => void = () => {},
   settings: InputSettings = {},
 ): string[] {
   const { nodes, config, commands } = readLedgerInput(input.text, input.file, settings);
@@ -76,10 +71,10 @@ export function readLedgerOutput(
   if (wrong !== undefined) pairs.push(wrong);
   const draft = describeIgnoredLines([{ ...output, sources, ignored }], context, warn);
   const compared = responses.filter((response) => response.kind !== 'chain' || match.answers.includes(response));
-  onRead({
-    valuesCompared: compared.reduce((sum, response) => sum + Math.max(1, amountsIn(response).length), 0),
+  onCompared(
+    compared.reduce((sum, response) => sum + Math.max(1, amountsIn(response).length), 0),
     draft,
-  });
+  );
 
   // If all amounts are whole dollars, messages show the same numbers as the output.
   const amounts = [...initial.map((cents) => cents / CENTS), ...pairs.flat().flatMap(amountsIn)];

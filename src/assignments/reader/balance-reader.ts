@@ -159,7 +159,9 @@ export function createBalanceReader(context: OutputContext) {
     const terms = collectBalanceTerms(tokens);
     const count = (roles: string) => terms.filter(({ role }) => roles.includes(role)).length;
     const hasAccount = terms.some(({ role, value }) => 'AX'.includes(role) && context.accounts.has(String(value)));
-    const isInPrint = headings.node !== undefined || headings.table !== undefined;
+    // A table of performance figures also has a column for each node.
+    const isInTable = headings.table !== undefined && (headings.section !== 'other' || headings.wording !== undefined);
+    const isInPrint = headings.node !== undefined || isInTable;
     const isCut = /\b(?:\d+ more|truncated|omitted)\b|^\s*(?:\.{3}|…)\s*$/i.test(text);
     const isRow = terms.some(({ role }, i) => role === 'N' && terms[i + 1] !== undefined && terms[i + 1].role !== 'N');
     let risk: Extract<OutputFact, { kind: 'other' }>['risk'];
@@ -167,7 +169,8 @@ export function createBalanceReader(context: OutputContext) {
       style === 'plain'
         ? isRow || (count('A') > 0 && mentionsBalance(tokens) && context.nodes > 0)
         : style === 'wordy' && isRow && count('N') > 1;
-    if (isList && (mentions.length > 0 || (hasAccount && count('N') > 1))) risk = 'broken';
+    if (isList && (mentions.length > 0 || (hasAccount && count('N') > 1 && headings.section !== 'other')))
+      risk = 'broken';
     else if (isInPrint && (isCut || (hasAccount && count('ABX') > 1))) risk = 'in-print';
     else if (
       style === 'narration' || headings.section === 'other' ? mentions.some(({ account }) => account) : count('BX') > 0

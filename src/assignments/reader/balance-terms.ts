@@ -30,7 +30,7 @@ export function collectBalanceTerms(tokens: readonly OutputToken[]): BalanceTerm
     } else if (kind in ROLE_OF_KIND) {
       const role = ROLE_OF_KIND[kind as keyof typeof ROLE_OF_KIND];
       if (role !== 'D' || terms.at(-1)?.role !== 'D') terms.push({ role, value, at, isBracketed });
-    } else if (isPlaceholderDash(tokens, at)) terms.push({ role: 'D', value, at });
+    } else if (isPlaceholderDash(tokens, at)) terms.push({ role: '0', value, at });
   }
   return terms;
 }

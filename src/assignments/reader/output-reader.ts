@@ -9,7 +9,7 @@ const MENU_ENTRY =
   /^\W*\d\s*[-.):\]]+\s*\p{L}[^\d:=]*$|<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options)\b/iu;
 /** A whole menu on one line, or a prompt at which several accounts were typed. */
 const MENU_LINE =
-  /(?<!\p{L} ?|\d)1 ?[-.)\]] ?\p{L}\D{1,60}2 ?[-.)\]] ?\p{L}\D{1,60}3 ?[-.)\]] ?\p{L}|^\W*(?:please )?enter\b[^:]{0,60}\b(?:ids|accounts|clients|items)\b[^:]{0,60}:[\d, ]*$/iu;
+  /(?<!\p{L} ?|\d)1 ?[-.)\]] ?\p{L}\D{1,60}2 ?[-.)\]] ?\p{L}\D{1,60}3 ?[-.)\]] ?\p{L}(?:\D|\d ?[-.)\]] ?\p{L}){0,300}(?:[:>] ?\d)?\s*$|^\W*(?:please )?enter\b[^:]{0,60}\b(?:ids|accounts|clients|items)\b[^:]{0,60}:[\d, ]*$/iu;
 const NEXT_SET =
   /(?:\b|process|run)(?:next|new)[ _-]?(?:test ?)?(?:set|case)|(?:^|[>:])\s*(?:next|continue)\s*$|\bset (?:is )?(?:complete|done|finished|processed)|(?:processing|running|executing|end of) (?:the )?set\b/i;
 /** "Press Enter to run set 2" may come before the prints of set 1, and "Set 1 done" may come after them. */

@@ -1,5 +1,5 @@
 import type { Header, SystemSpec } from '../../history/header.js';
-import { type AssignmentFile, AssignmentInputError, type OutputReading } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
 import { historyOfUnreadLines } from '../unread-lines.js';
@@ -31,7 +31,7 @@ export function readSnapshotOutput(
   input: AssignmentFile,
   outputs: readonly AssignmentFile[],
   warn: (text: string) => void = () => {},
-  onRead: (reading: OutputReading) => void = () => {},
+  onCompared: (values: number) => void = () => {},
 ): string[] {
   const commands = parseSnapshotScript(input.text, input.file);
   const [output, ...extraOutputs] = outputs;
@@ -47,7 +47,7 @@ export function readSnapshotOutput(
   const results = lines.filter((line) => !isUnrecognizedLine(line) && !line.text.startsWith('-'));
   const unread = findUnreadSnapshotLines(written);
   if (unread.length > 0) return historyOfUnreadLines('snapshot-bank', unread, results.length > 0);
-  onRead({ valuesCompared: results.length });
+  onCompared(results.length);
   const mustPrint = commands.some(({ command }) => command === 'BeginSnapshot' || command === 'PrintSnapshot');
   if (lines.length === 0 && mustPrint)
     throw new AssignmentInputError(

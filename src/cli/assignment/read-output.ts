@@ -16,7 +16,7 @@ import {
 import { HistoryError } from '../../history/io/errors.js';
 import { parseHistory } from '../../history/io/read.js';
 import { stripLogPrefixes } from '../../support/plain-text.js';
-import { AssignmentInputError, type OutputReading } from '../../system-api/assignment.js';
+import { AssignmentInputError } from '../../system-api/assignment.js';
 import { formatInputSettings, type InputSettingFlags, parseInputSettings } from './input-settings.js';
 import { readTextArgument } from './read-text.js';
 
@@ -70,7 +70,8 @@ export function readAssignmentOutput({
     if (stripped !== text) warnings.push(`ignored the timestamps and log levels at the start of the lines in ${file}`);
     return { ...written, text: stripped };
   });
-  let reading: OutputReading = { valuesCompared: 0 };
+  let compared = 0;
+  let draft: readonly string[] = [];
   const ruledOut: { pass?: string; fail?: string } = {};
   const lines = readOutput(
     inputText,
@@ -79,7 +80,7 @@ export function readAssignmentOutput({
       warnings.push(text);
       if (rulesOut !== undefined) ruledOut[rulesOut] ??= text;
     },
-    (read) => (reading = read),
+    (count, lines = []) => ([compared, draft] = [count, lines]),
     settings,
   );
   const displayName = output!.join(', ');
@@ -87,8 +88,8 @@ export function readAssignmentOutput({
     const history = parseHistory(Buffer.from(`${lines.join('\n')}\n`), displayName);
     setImportWarnings(history, warnings);
     setRuledOutVerdicts(history, ruledOut);
-    setComparedValues(history, reading.valuesCompared);
-    setDraftPatterns(history, reading.draft ?? []);
+    setComparedValues(history, compared);
+    setDraftPatterns(history, draft);
     return history;
   } catch (error) {
     // Touchstone generated these lines, so a parse error is an internal error, whatever the files contained.
