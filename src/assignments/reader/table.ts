@@ -97,6 +97,6 @@ export function parseTableRow(
 function readCell(cell: readonly OutputToken[]): BalanceStatement['value'] {
   const numbers = cell.filter(({ kind }) => kind === 'number');
   if (numbers.length > 0) return numbers.length === 1 && cell[0] === numbers[0] ? numbers[0].value : undefined;
-  const kind = cell[0]?.kind ?? 'down';
+  const kind = cell[0]?.kind ?? 'none';
   return kind === 'down' || kind === 'none' || kind === 'empty' ? kind : undefined;
 }
