@@ -42,7 +42,7 @@ export function groupBalanceCells(
       last?.isTable === true &&
       last.mayContinue &&
       mayContinue &&
-      last.cells[0].isNodeFirst === pass[0].isNodeFirst &&
+      last.cells.find(isStated)?.isNodeFirst === pass.find(isStated)?.isNodeFirst &&
       keys.length > 0 &&
       !keys.some((key) => last.keys.has(key));
     if (continues) {
@@ -99,7 +99,16 @@ function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
       previous.account !== account &&
       earlier?.account === previous.account &&
       earlier.node !== node;
-    if (previous === undefined || isRepeat || isNextAccount || changesOrder || changesLabels) {
+    // "n1 disconnected" reports an event, even if a print that begins with n1 follows.
+    const followsEvent = previous?.node === node && previous.value === 'down' && previous.account === undefined;
+    if (
+      previous === undefined ||
+      isRepeat ||
+      (followsEvent && value === 'down') ||
+      isNextAccount ||
+      changesOrder ||
+      changesLabels
+    ) {
       passes.push([]);
       [seen, layout] = [new Map(), {}];
     }
