@@ -51,16 +51,24 @@ export function maskPasswords(text: string): string {
   });
 }
 
+/** Returns the secrets as they are, and encoded for a URL or JSON. The longest is first, because it may contain another. */
+function listSecretForms(secrets: readonly string[]): string[] {
+  return secrets
+    .flatMap((secret) => [encodeURIComponent(secret), JSON.stringify(secret).slice(1, -1), secret])
+    .sort((a, b) => b.length - a.length);
+}
+
+export function redactSecrets(text: string, secrets: readonly string[]): string {
+  return listSecretForms(secrets).reduce((rest, form) => rest.replaceAll(form, MASK), text);
+}
+
 /**
- * Returns a function that masks secrets, as they are or encoded for a URL or JSON, in consecutive chunks of a stream. The
- * function holds back bytes that may begin a secret until the next chunk. Call it without a chunk at the end.
+ * Returns a function that masks secrets in consecutive chunks of a stream. The function holds back bytes that may begin a
+ * secret until the next chunk. Call it without a chunk at the end.
  */
 export function createStreamRedactor(...secrets: string[]): (chunk?: Buffer) => Buffer {
   // Latin-1 maps bytes to characters one to one, so binary output passes through unchanged.
-  const forms = secrets
-    .flatMap((secret) => [encodeURIComponent(secret), JSON.stringify(secret).slice(1, -1), secret])
-    .map((form) => Buffer.from(form).toString('latin1'))
-    .sort((a, b) => b.length - a.length);
+  const forms = listSecretForms(secrets).map((form) => Buffer.from(form).toString('latin1'));
   const longest = Math.max(...forms.map(({ length }) => length));
   let held = '';
   return (chunk) => {

@@ -1,4 +1,4 @@
-import { type Adapter, createRequestHandler } from './adapter.js';
+import { type Adapter, createRequestHandler, describeAdapterError } from './adapter.js';
 
 const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' };
 const cluster = { members: [member], groups: {}, config: {}, password: 'hunter22' };
@@ -67,4 +67,9 @@ test('each client keeps its own connection until a request throws', async () => 
   }
   expect(used).toEqual([1, 2, 1, undefined, 3]);
   expect(closed).toEqual([1]);
+});
+
+test('masks a secret that contains another, or is encoded for a URL', () => {
+  const error = new Error('denied hunter22-admin at db://u:a%40b@host');
+  expect(describeAdapterError(error, ['hunter22', 'hunter22-admin', 'a@b'])).toBe('denied *** at db://u:***@host');
 });

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { Cluster, Member } from '../../node-api/members.js';
+import { redactSecrets } from '../../support/redact.js';
 
 type Awaitable<Value> = Value | Promise<Value>;
 type Fields = Record<string, unknown>;
@@ -84,7 +85,7 @@ export function createRequestHandler(
       isSent = true;
       const result = attempt(() => adapter.invoke(connection, request, cluster));
       const reply = toReply(request.type, await withDeadline(result, deadline, 'invoke'), replyFields);
-      if (typeof reply.text === 'string') reply.text = mask(reply.text, secrets);
+      if (typeof reply.text === 'string') reply.text = redactSecrets(reply.text, secrets);
       if (connections.has(client)) close(opening);
       else connections.set(client, opening);
       return reply;
@@ -147,11 +148,7 @@ export function describeAdapterError(error: unknown, secrets: readonly string[] 
   const inner = cause ?? errors?.find?.((one: unknown) => one !== undefined);
   const text = [message, inner && (inner.message ?? inner)].filter(Boolean).join(': ');
   // An error with a cause comes from a library, such as the TypeError of a failed `fetch`.
-  return mask(text, secrets).replace(/\s+/g, ' ').slice(0, 500) + (cause === undefined ? locate(error) : '');
-}
-
-function mask(text: string, secrets: readonly string[]): string {
-  return secrets.reduce((masked, secret) => masked.replaceAll(secret, '***'), text);
+  return redactSecrets(text, secrets).replace(/\s+/g, ' ').slice(0, 500) + (cause === undefined ? locate(error) : '');
 }
 
 /** Returns the file and line of what may be a programming error, such as " (etcd.mjs:12)", or else nothing. */
