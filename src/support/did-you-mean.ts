@@ -34,7 +34,7 @@ function withoutDigits(word: string): string {
 }
 
 /** The optimal string alignment distance: insertions, deletions, substitutions and swaps of adjacent characters. */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

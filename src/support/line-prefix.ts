@@ -21,7 +21,7 @@ const FIELD = new RegExp(
 );
 /** A logger's name, such as `com.bank.Client -`, or the level ERROR. They count only after another field. */
 const LOGGER_NAME =
-  /\s*(?:[a-z_]+(?:(?:\.|::)[a-z_]+)+\s*[:-]|(?:root|main|__main__)\s*[:-]|[a-z_]+ - (?=[A-Z]{4,7} - )|\[?ERROR\]?(?::| -)?(?= +\S))\s?/iy;
+  /\s*(?:[\w.]+:\w+:\d+ -|\d+ --- \[[^\]]{1,30}\]|[a-z_]+(?:(?:\.|::)[a-z_]+)+\s*[:-]|(?:root|main|__main__)\s*[:-]|[a-z_]+ - (?=[A-Z]{4,7} - )|\[?ERROR\]?(?::| -)?(?= +\S))\s?/iy;
 
 /** Removes timestamps, log levels, logger names, source positions and prompts from the start of one line. */
 export function stripLinePrefix(text: string): string {

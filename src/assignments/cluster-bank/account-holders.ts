@@ -56,7 +56,7 @@ export function selectHolderBalances(
     reportUnreadable(
       `cannot find the balance of account ${accountName(account)} on its owner (${names}) in the output for PrintBalance on line ${printed[0].line}`,
     );
-  const answering = possible.length === 1 && candidates.length > 0 ? possible : holders;
+  const answering = possible.length === 1 && !mayBeRenumbered ? possible : holders;
   const missing = findMissingNode(answering, new Set(entries.map(({ node }) => node)));
   if (missing !== undefined)
     reportUnreadable(

@@ -93,19 +93,16 @@ export function createNodeAvailability({ nodes, config: { clusters } }: BankLayo
     startSet(live, now, resetsBetweenSets) {
       if (resetsBetweenSets) lastBatchStart = now;
       recoverLeaders(failedLeaders);
-      // A node that saw a commit after it reconnected catches up in the pause between the sets.
+      // A node that saw a commit after it reconnected catches up in the pause between the sets. A reset leaves no node behind.
       for (const node of numbers) {
         if (!resetsBetweenSets && !commitsSinceRecovery.get(node)) continue;
-        for (const state of [spans, suspects, commitsSinceRecovery]) state.delete(node);
+        for (const state of [spans, suspects, commitsSinceRecovery, downSince]) state.delete(node);
       }
       if (suspects.size === 0) suspectedLeaders = 0;
       for (const node of numbers) {
         const isUp = live === undefined || live.includes(node);
         if (isUp && downSince.has(node)) availability.recover(node, now);
-        else if (!isUp) {
-          if (resetsBetweenSets) downSince.delete(node);
-          availability.fail(node, now);
-        }
+        else if (!isUp) availability.fail(node, now);
       }
     },
     fail(node, now) {

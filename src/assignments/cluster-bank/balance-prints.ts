@@ -5,10 +5,12 @@ import type { ClusterOutputLine, PrintEvidence } from './output-line.js';
 /** What one node shows for one account. Without a value, it is a node's heading. */
 export type BalanceCell = OutputFactOf<'balance'> & { node: number };
 
-/** The print commands of the input. */
+/** The print commands and reads of the input. */
 export interface RequestedPrints {
   /** The account of each PrintBalance. */
   printedAccounts: readonly string[];
+  /** The account of each read. */
+  readAccounts: readonly string[];
   requestsPrintDb: boolean;
   requestsLogs: boolean;
 }
@@ -29,11 +31,15 @@ export function groupBalanceCells(
     mayContinue: boolean;
     isTitled: boolean;
   }[] = [];
-  for (const [i, pass] of splitIntoPasses(cells).entries()) {
+  for (const [i, pass] of splitIntoPasses(cells, title).entries()) {
     const echo = i === 0 && title !== 'other' ? title : undefined;
     // Lines such as "n3: down" report an event unless a print surrounds them.
     const isStated = ({ value }: BalanceCell) => value !== undefined && value !== 'down';
-    if (!pass.some(isStated) && (echo === undefined || (echo !== 'db' && pass.every(({ value }) => !value)))) continue;
+    const isList = pass.length > 1 && pass[0].line === pass[1].line && pass[0].account !== undefined;
+    if (!isList && !pass.some(isStated) && (echo === undefined || (echo !== 'db' && pass.every(({ value }) => !value))))
+      continue;
+    // An empty log is no table.
+    if (title === 'log' && !cells.some(({ value }) => typeof value === 'number')) continue;
     const keys = pass.flatMap(({ node, account }) => (account === undefined ? [] : [`${node} ${account}`]));
     const mayContinue = hasOneAccountPerNode(pass);
     const last = prints.at(-1);
@@ -67,7 +73,12 @@ export function groupBalanceCells(
       (isTable && isOneAccount) ||
       own.some((cell) => cell.isGuess && typeof cell.value === 'number') ||
       (isTable && isRepeat && nodesOfCells(previous.cells) !== nodesOfCells(own));
-    const evidence = { isTitled, isGuess, isPartial: own.every(({ node }) => node === own[0].node) };
+    const evidence = {
+      isTitled,
+      isPrintDb: title === 'db' && prints.length === 1,
+      isGuess,
+      isPartial: own.every(({ node }) => node === own[0].node),
+    };
     return isTable ? [...findMissingValues(own, context), ...toTableRows(own, evidence)] : toReplicas(own, evidence);
   });
 }
@@ -75,7 +86,7 @@ export function groupBalanceCells(
 const LABEL = /\b(?:account|item|client|key|bal|balance|value|row)\b/g;
 
 /** Splits cells where the output returns to a node that it has left, repeats a balance, or changes its layout. */
-function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
+function splitIntoPasses(cells: readonly BalanceCell[], title: OutputSection | undefined): BalanceCell[][] {
   const passes: BalanceCell[][] = [];
   let seen = new Map<number, Set<string | undefined>>();
   let layout: { isNodeFirst?: boolean; wording?: string } = {};
@@ -86,7 +97,13 @@ function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
     const previous = passes.at(-1)?.at(-1);
     const isNumber = typeof value === 'number';
     const hasOrder = isNumber || value === 'empty' || account !== undefined;
-    const isRepeat = seen.has(node) && (previous?.node !== node || seen.get(node)!.has(account));
+    // The nodes of a PrintDB may print at the same time.
+    const mayReturn = previous?.node === node || (title === 'db' && passes.length === 1 && isNodeFirst && isNumber);
+    const isRepeat =
+      seen.has(node) &&
+      (!mayReturn || (seen.get(node)!.has(account) && !(value === 'empty' && previous?.value === 'down')));
+    // The line of a node that is down often has other words.
+    const isSameAccount = title === 'balance' && (account ?? previous?.account) === (previous?.account ?? account);
     const changesOrder = hasOrder && (layout.isNodeFirst ?? isNodeFirst) !== isNodeFirst;
     const changesLabels = isNumber && !seen.get(node)?.size && (layout.wording ?? wording) !== wording;
     // In a list by account, the nodes may answer in any order, so the last of one account may be the first of the next.
@@ -105,9 +122,8 @@ function splitIntoPasses(cells: readonly BalanceCell[]): BalanceCell[][] {
       previous === undefined ||
       isRepeat ||
       (followsEvent && value === 'down') ||
-      isNextAccount ||
-      changesOrder ||
-      changesLabels
+      (isNextAccount && title !== 'db') ||
+      (!isSameAccount && (changesOrder || changesLabels))
     ) {
       passes.push([]);
       [seen, layout] = [new Map(), {}];
@@ -167,6 +183,7 @@ function toTableRows(cells: readonly BalanceCell[], evidence: PrintEvidence): Cl
     row.isStated ||= typeof value === 'number' || account === undefined;
     row.isDown ||= value === 'down' && account === undefined;
   }
+  const hasValue = new Set(cells.filter(({ value }) => value !== undefined).map(({ node }) => node));
   return [...rows]
     .filter(([, { isStated }]) => isStated)
     .map(([node, { line, balances, isDown }]) => ({
@@ -175,6 +192,8 @@ function toTableRows(cells: readonly BalanceCell[], evidence: PrintEvidence): Cl
       balances: isDown && balances.length === 0 ? undefined : balances,
       line,
       ...evidence,
+      // A heading without lines does not say that the node has no changes.
+      ...(!hasValue.has(node) && { isPrintDb: false }),
     }));
 }
 

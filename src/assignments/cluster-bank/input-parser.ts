@@ -1,5 +1,6 @@
 import { didYouMean } from '../../support/did-you-mean.js';
 import { AssignmentInputError } from '../../system-api/assignment.js';
+import { transferTupleKey } from '../reader/transfer-tuple.js';
 import { type InputCell, type InputRow, parseInputRows } from './input-rows.js';
 
 /** The most rows that are run or checked: 100,000 transfers, and room for the other commands. */
@@ -246,4 +247,16 @@ function inputError({ file, line }: InputPosition, reason: string): AssignmentIn
 /** Whether a command is PrintReshard or ExecuteReshard. */
 export function isReshardCommand(command: InputCommand): boolean {
   return command.kind === 'reshard' || (command.kind === 'print' && command.what === 'PrintReshard');
+}
+
+export function isBalancePrintCommand(command: InputCommand): boolean {
+  return command.kind === 'print' && /^Print(?:Balance|DB)/.test(command.what);
+}
+
+/** Returns how often each transfer is requested, by its key. */
+export function countRequestedTransfers(commands: readonly InputCommand[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const key of commands.filter((command) => command.kind === 'transfer').map(transferTupleKey))
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+  return counts;
 }

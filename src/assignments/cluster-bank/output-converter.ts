@@ -4,7 +4,7 @@ import { createNodeAvailability } from './availability.js';
 import { accountExists, createBalanceRecorder } from './balance-recorder.js';
 import type { BankLayout } from './bank-layout.js';
 import { createOutputHistoryBuilder } from './history-builder.js';
-import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
+import { type InputCommand, isBalancePrintCommand, isReshardCommand, type TransferSet } from './input-parser.js';
 import { checkPrintedLogs, checkPrintedSet } from './output-checks.js';
 import { type ClusterOutputLine, showsBalances, splitTables } from './output-line.js';
 import { createPossibleOwners } from './possible-owners.js';
@@ -195,10 +195,9 @@ export function createOutputConverter(
         balances.reset();
       }
       availability.startSet(live, tick(), resetsBetweenSets);
+      transfers.resumeBlocked();
       taken.clear();
-      const lastPrint = commands.findLastIndex(
-        (command) => isPrintBalance(command) || (command.kind === 'print' && command.what === 'PrintDB'),
-      );
+      const lastPrint = commands.findLastIndex(isBalancePrintCommand);
       const outcomes = printed.filter((entry) => entry.kind === 'transfer' && entry.result !== 'unclear');
       // Prints that precede every transfer may come from another file, so their position says nothing.
       const hasMenuPrints = printed.findIndex(isBalancePrint) > printed.findIndex(({ kind }) => kind === 'transfer');
@@ -221,8 +220,10 @@ export function createOutputConverter(
         transfers.settle();
         if (command.kind === 'reshard' || isReshardCommand(command))
           resharding.checkCommand(command, commands[i + 1], matches);
-        else if (command.kind !== 'print') availability[command.kind](command.node, tick());
-        else if (command.what === 'PrintLog' || command.what === 'PrintDatastore')
+        else if (command.kind !== 'print') {
+          availability[command.kind](command.node, tick());
+          transfers.resumeBlocked();
+        } else if (command.what === 'PrintLog' || command.what === 'PrintDatastore')
           checkPrintedLogs(
             { ...command, what: command.what },
             logs,

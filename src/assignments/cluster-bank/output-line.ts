@@ -16,6 +16,8 @@ export interface TransferOutputLine extends TransferTuple, PrintedOutcome {
 export interface PrintEvidence {
   /** Whether an echoed command or a title stands above it. */
   isTitled?: boolean;
+  /** Whether the output calls it PrintDB. Only then does it state that the accounts it omits are unchanged. */
+  isPrintDb?: boolean;
   /** Whether the print has unknown words, or an unclear extent. */
   isGuess?: boolean;
   /** Whether the print shows only one node. */

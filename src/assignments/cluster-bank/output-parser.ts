@@ -1,10 +1,11 @@
 import type { OutputFact, OutputFactOf, TokenizedLine } from '../reader/facts.js';
 import { createOutputReader } from '../reader/output-reader.js';
 import type { OutputContext } from '../reader/tokens.js';
-import { transferTupleKey } from '../reader/transfer-tuple.js';
+import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import { type BalanceCell, groupBalanceCells, type RequestedPrints } from './balance-prints.js';
 import { type PrintedLog, parsePrintedLog } from './log-parser.js';
 import type { ClusterOutputLine, TransferOutputLine } from './output-line.js';
+import { findReadLines } from './read-lines.js';
 import { createReshardParser, type ReshardParserContext } from './reshard-parser.js';
 
 const SUMMARY = /^\W*(\d+) done, (\d+) failed\b/i;
@@ -72,7 +73,10 @@ export function parseClusterOutput(
       lines.push(log);
       openLog = log;
     }
-    for (const entry of entries) openLog?.entries.push({ ...entry, isChosen: false });
+    // Other numbers of an entry may look like a transfer. Unless the input asks for logs, only a wrong amount is certain.
+    const isChecked = ({ from, to, amount }: TransferTuple) =>
+      context.requestsLogs || (context.findAmount(from, to) ?? amount) !== amount;
+    for (const entry of entries.filter(isChecked)) openLog?.entries.push({ ...entry, isChosen: false });
   }
 
   function addBalance(fact: OutputFactOf<'balance'>): void {
@@ -112,8 +116,15 @@ export function parseClusterOutput(
       moves?.noteTransfer(text);
       lines.push(outcomes.add({ ...fact }));
     } else {
-      const isSameCommand = fact.kind === 'section' && (!fact.isCommand || fact.account === unanswered?.account);
-      if (!isSameCommand && (fact.kind === 'section' || fact.name !== undefined)) requireAnswer();
+      const isSameCommand =
+        fact.kind === 'section' &&
+        (!fact.isCommand ||
+          (fact.account === (unanswered?.account ?? fact.account) && fact.section === unanswered?.section));
+      if (
+        (!isSameCommand || (fact.isCommand && fact.wording === unanswered?.wording && fact.wording !== '')) &&
+        (fact.kind === 'section' || fact.name !== undefined)
+      )
+        requireAnswer();
       closePrint();
       outcomes.close();
       if (fact.kind === 'set' || fact.section !== 'other') moves?.close();
@@ -123,8 +134,17 @@ export function parseClusterOutput(
     }
   }
 
+  const reads = findReadLines(sources, context);
   for (const source of sources) {
-    if (moves?.read(source.text, source.line) === true || /reshard/i.test(source.text)) {
+    const read = reads.get(source);
+    if (read === 'request') continue;
+    if (read !== undefined) {
+      const { line, wording } = source;
+      reader.startSection();
+      addBalance({ kind: 'balance', ...read, isNodeFirst: false, line, wording });
+      continue;
+    }
+    if (source.role !== 'menu' && (moves?.read(source.text, source.line) === true || /reshard/i.test(source.text))) {
       closePrint();
       outcomes.close();
       reader.startSection('other');
@@ -153,9 +173,11 @@ function createOutcomeMatcher() {
       return transfer;
     },
     /** Returns the transfer with this outcome, or nothing if it is not clear which transfer is meant. */
-    match({ kind: _, namesTransfer, ...outcome }: OutputFactOf<'outcome'>): TransferOutputLine[] {
+    match({ kind: _, namesTransfer, isIncidental: __, ...outcome }: OutputFactOf<'outcome'>): TransferOutputLine[] {
       const isOneTransfer = waiting.every((other) => transferTupleKey(other) === transferTupleKey(waiting[0]));
-      const target = byId.get(outcome.id ?? -1) ?? (isOneTransfer ? last : undefined);
+      const target =
+        byId.get(outcome.id ?? -1) ??
+        (isOneTransfer && (outcome.id === undefined || last?.id === undefined) ? last : undefined);
       if (target === undefined || (outcome.isProvisional && outcome.result !== 'queued' && target.result !== 'unclear'))
         return [];
       // A second line with the same outcome must not count for a second request of that transfer.

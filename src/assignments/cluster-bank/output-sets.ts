@@ -1,5 +1,5 @@
 import { transferTupleKey } from '../reader/transfer-tuple.js';
-import type { TransferSet } from './input-parser.js';
+import { countRequestedTransfers, type TransferSet } from './input-parser.js';
 import { type ClusterOutputLine, showsBalances, splitTables } from './output-line.js';
 
 type Lines = ClusterOutputLine[];
@@ -9,12 +9,7 @@ type Lines = ClusterOutputLine[];
  * sets, else by the transfers that the lines show.
  */
 export function splitOutputBySet(sets: readonly TransferSet[], printed: Lines): Lines[] {
-  const requests = sets.map(({ commands }) => {
-    const counts = new Map<string, number>();
-    for (const key of commands.filter((command) => command.kind === 'transfer').map(transferTupleKey))
-      counts.set(key, (counts.get(key) ?? 0) + 1);
-    return counts;
-  });
+  const requests = sets.map(({ commands }) => countRequestedTransfers(commands));
   const names = [...new Set(printed.flatMap((entry) => (entry.kind === 'set' ? (entry.name ?? []) : [])))];
   // A program may count its sets from 0, or from 1 whatever the input calls them.
   const isRenumbered = names.length === sets.length && !sets.every(({ name }) => names.includes(name));

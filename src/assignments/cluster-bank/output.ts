@@ -14,7 +14,7 @@ import { transferTupleKey } from '../reader/transfer-tuple.js';
 import { describeIgnoredLines, formatUnreadLines, historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
 import type { RequestedPrints } from './balance-prints.js';
 import { accountsOfCommand, type BankLayout, clusterIndexOf } from './bank-layout.js';
-import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
+import { countRequestedTransfers, type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
 import { type InputRules, planOutputCheck } from './input-plan.js';
 import { createOutputConverter } from './output-converter.js';
 import { type ClusterOutputLine, showsBalances } from './output-line.js';
@@ -72,7 +72,7 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
     const resets = resetsBetweenSets && !hasLetters;
     const split = selectPrinted((some) => splitOutputBySet(some, printed));
     const { sets } = split;
-    const { printedBySet, unread, doubts } = reviewOutput(split, bank, resets, outputs.length > 1);
+    const { printedBySet, unread, doubts } = reviewOutput(split, context, resets, outputs.length > 1);
     // An output that shows any balance must show one that can be read.
     if (!printed.some(showsBalances))
       for (const entry of ignored.filter(({ risk }) => risk !== undefined))
@@ -127,7 +127,14 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
       reshardPrints,
     });
     for (const [i, set] of sets.entries()) converter.convertSet(set, printedBySet[i]!, i);
-    converter.finish(findUnlistedAccount(sets, printedBySet, bank));
+    converter.finish(
+      findUnlistedAccount(
+        sets,
+        printedBySet,
+        bank,
+        parts.flatMap(({ sources }) => sources),
+      ),
+    );
     if (converter.clients().length > MAX_CLIENTS) {
       const why = 'the output has too many queued transfers or stale balances to be checked: use a shorter input';
       throw new AssignmentInputError(outputs.map(({ file }) => file).join(', '), 1, why);
@@ -144,13 +151,13 @@ type OutputEntry = { line: number };
  */
 function reviewOutput(
   { sets, printedBySet: split }: { sets: readonly TransferSet[]; printedBySet: ClusterOutputLine[][] },
-  bank: BankLayout,
+  context: OutputContext,
   resetsBetweenSets: boolean,
   hasSeveralFiles: boolean,
 ) {
   const [unread, doubts] = [new Map<OutputEntry, string>(), new Map<OutputEntry, string>()];
   const merged = mergeRepeatedOutcomes(sets, split, (entry, why) => unread.set(entry, why));
-  const withoutSideBalances = createSideBalanceFilter(bank, resetsBetweenSets, unread, doubts);
+  const withoutSideBalances = createSideBalanceFilter(context, resetsBetweenSets, unread, doubts);
   const printedBySet = merged.map((lines, i) => withoutSideBalances(sets[i], lines));
   // A set without any result suggests that a heading was missed.
   const afterGap = printedBySet.find((lines, i) => lines.some(showsBalances) && printedBySet[i + 1]?.length === 0);
@@ -214,11 +221,10 @@ function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): Ou
   const commands = sets.flatMap((set) => set.commands);
   const prints = commands.flatMap((command) => (command.kind === 'print' ? [command.what] : []));
   const printedAccounts = prints.flatMap((what) => /^PrintBalance\((\d+)\)$/.exec(what)?.[1] ?? []);
-  const counts = new Map<string, number>();
+  const counts = countRequestedTransfers(commands);
   const amounts = new Map<string, number | undefined>();
   for (const transfer of commands.filter((command) => command.kind === 'transfer')) {
-    const [key, pair] = [transferTupleKey(transfer), `${transfer.from} ${transfer.to}`];
-    counts.set(key, (counts.get(key) ?? 0) + 1);
+    const pair = `${transfer.from} ${transfer.to}`;
     amounts.set(pair, amounts.has(pair) && amounts.get(pair) !== transfer.amount ? undefined : transfer.amount);
   }
   return {
@@ -228,6 +234,7 @@ function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): Ou
     usesLetters: bank.hasLetters,
     accounts: new Set([...commands.flatMap(accountsOfCommand), ...printedAccounts]),
     printedAccounts,
+    readAccounts: commands.flatMap((command) => (command.kind === 'read' ? [command.account] : [])),
     requestsPrintDb: prints.includes('PrintDB'),
     requestsLogs: prints.includes('PrintLog') || prints.includes('PrintDatastore'),
     holdersOf(account) {

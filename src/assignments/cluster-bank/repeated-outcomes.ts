@@ -1,5 +1,5 @@
 import { transferTupleKey } from '../reader/transfer-tuple.js';
-import type { TransferSet } from './input-parser.js';
+import { countRequestedTransfers, type TransferSet } from './input-parser.js';
 import { type ClusterOutputLine, showsBalances, type TransferOutputLine as TransferLine } from './output-line.js';
 
 type ReportUnread = (line: TransferLine, why: string) => void;
@@ -16,9 +16,7 @@ export function mergeRepeatedOutcomes(
   /** The transfers of earlier sets whose outcome was left open. */
   const open = new Map<string, TransferLine>();
   return printedBySet.map((printed, i) => {
-    const requests = new Map<string, number>();
-    for (const key of sets[i].commands.filter((command) => command.kind === 'transfer').map(transferTupleKey))
-      requests.set(key, (requests.get(key) ?? 0) + 1);
+    const requests = countRequestedTransfers(sets[i].commands);
     const linesByKey = new Map<string, TransferLine[]>();
     const balancesBefore = new Map<TransferLine, number>();
     let balances = 0;

@@ -1,7 +1,8 @@
+import { displayNameOfAccount } from '../../history/account-names.js';
 import { getOrCreate } from '../../support/collections.js';
+import type { OutputContext } from '../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
-import type { BankLayout } from './bank-layout.js';
-import type { InputCommand, TransferSet } from './input-parser.js';
+import { type InputCommand, isBalancePrintCommand, type TransferSet } from './input-parser.js';
 import { type ClusterOutputLine, showsBalances, type TransferOutputLine } from './output-line.js';
 
 type BalanceLine = Extract<ClusterOutputLine, { kind: 'read' | 'replicas' | 'table-row' }>;
@@ -13,7 +14,7 @@ type Shown = { node?: number; account?: string; value: number };
  * a replay of the transfers does not give may be a second value for a result, and is added to `unread`.
  */
 export function createSideBalanceFilter(
-  { initialBalance, nodes }: BankLayout,
+  { initialBalance, nodes, usesLetters, holdersOf }: OutputContext,
   resetsBetweenSets: boolean,
   unread: Map<{ line: number }, string>,
   doubts: Map<{ line: number }, string>,
@@ -24,6 +25,8 @@ export function createSideBalanceFilter(
   const current = new Map<string, number>();
   const amounts = new Map<string, Set<number>>();
   const mayLag = new Set<number | 'leader'>();
+  /** The accounts of transfers that may have found no majority. */
+  const undecided = new Set<string>();
   const balanceOf = (account: string) => current.get(account) ?? initialBalance;
   const pastOf = (account: string) => getOrCreate(past, account, () => new Set([initialBalance]));
 
@@ -40,14 +43,16 @@ export function createSideBalanceFilter(
   }
 
   return ({ commands, live }: TransferSet, printed: readonly ClusterOutputLine[]): ClusterOutputLine[] => {
-    if (resetsBetweenSets) for (const state of [past, current, amounts, mayLag]) state.clear();
-    for (let node = 1; node <= nodes.length; node++) if (live?.includes(node) === false) mayLag.add(node);
+    if (resetsBetweenSets) for (const state of [past, current, amounts, mayLag, undecided]) state.clear();
+    const down = new Set(commands.flatMap((command) => (command.kind === 'fail' ? command.node : [])));
+    for (let node = 1; node <= nodes; node++) if (live?.includes(node) === false) down.add(node);
+    for (const node of down) mayLag.add(node);
     for (const command of commands) {
-      if (command.kind === 'fail') mayLag.add(command.node);
       if (command.kind === 'transfer')
         for (const account of [command.from, command.to])
           getOrCreate(amounts, account, () => new Set()).add(command.amount);
     }
+    const sequential = listSequentialReads(commands, balanceOf);
     const decided = new Set(
       printed
         .filter(isOutcome)
@@ -99,8 +104,52 @@ export function createSideBalanceFilter(
       return !kept.has(`${account} ${value}`) && !(isPast && pastOf(account).has(value));
     });
     for (const { entry } of conflicts) unread.set(entry, 'may show a balance that the transfers do not give');
-    return printed.filter((entry) => entry.kind !== 'mention' && !side.has(entry));
+    const results = printed.filter((entry) => entry.kind !== 'mention' && !side.has(entry));
+    const isRequested = commands.some(isBalancePrintCommand);
+    const lacksMajority = (account: string) =>
+      2 * holdersOf(account).filter((node) => down.has(node)).length >= holdersOf(account).length;
+    for (const { from, to } of open) if (lacksMajority(from) || lacksMajority(to)) undecided.add(from).add(to);
+    const changed = [...current.keys()].filter(
+      (account) => balanceOf(account) !== initialBalance && !undecided.has(account),
+    );
+    for (const entry of results.filter(showsBalances)) {
+      const shown = listBalances(entry);
+      // A guess that the replay confirms is not the cause of a failure.
+      const isConfirmed = () =>
+        entry.kind === 'read'
+          ? sequential.has(`${entry.account} ${entry.balance}`)
+          : !isRequested && shown.every(({ account, value }) => account !== undefined && value === balanceOf(account));
+      if (entry.isGuess && !isConfirmed()) addDoubt(entry);
+      if (
+        entry.kind !== 'table-row' ||
+        entry.balances === undefined ||
+        (!entry.isGuess && (isRequested || entry.isPrintDb))
+      )
+        continue;
+      const listed = new Set(shown.map(({ account }) => account));
+      const omitted = changed.find((account) => !listed.has(account) && holdersOf(account).includes(entry.node));
+      if (omitted !== undefined && !mayLag.has(entry.node))
+        doubts.set(
+          entry,
+          `has no balance of account ${displayNameOfAccount({ accountLetters: usesLetters }, omitted)}`,
+        );
+    }
+    return results;
   };
+}
+
+/** Returns the account and balance of each read if the commands run one after the other. */
+function listSequentialReads(commands: readonly InputCommand[], initial: (account: string) => number): Set<string> {
+  const balances = new Map<string, number>();
+  const balanceOf = (account: string) => balances.get(account) ?? initial(account);
+  const reads = new Set<string>();
+  for (const command of commands) {
+    if (command.kind === 'read') reads.add(`${command.account} ${balanceOf(command.account)}`);
+    if (command.kind !== 'transfer' || balanceOf(command.from) < command.amount) continue;
+    balances.set(command.from, balanceOf(command.from) - command.amount);
+    balances.set(command.to, balanceOf(command.to) + command.amount);
+  }
+  return reads;
 }
 
 function isOutcome(entry: ClusterOutputLine): entry is TransferOutputLine {
@@ -133,9 +182,7 @@ function findSideLines(
     else batch++;
     if (command.kind === 'read') reads.set(command.account, (reads.get(command.account) ?? 0) + 1);
   }
-  const requestsPrints = commands.some(
-    (command) => command.kind === 'print' && /^Print(?:Balance|DB)/.test(command.what),
-  );
+  const requestsPrints = commands.some(isBalancePrintCommand);
   const isWeak = (entry: BalanceLine) =>
     entry.kind === 'read' || (!entry.isTitled && ((entry.isGuess && !requestsPrints) || entry.isPartial));
   const lastPrint = printed.findLastIndex((entry) => showsBalances(entry) && !isWeak(entry));
@@ -176,6 +223,6 @@ function findSideLines(
     if (entry.kind === 'read' || (hasChanged && !hasOutcomes && !requestsPrints)) addDoubt(entry);
     for (const [key, value] of shown) last.set(key, value);
   }
-  for (const entry of printed) if (showsBalances(entry) && entry.isGuess && !side.has(entry)) addDoubt(entry);
+
   return side;
 }

@@ -35,6 +35,8 @@ export interface TransferRecorder {
   completeLateCommits(line: number): void;
   /** Leaves the other such transfers open, because no balance follows them. Call it before each reset and at the end. */
   abandonLateCommits(): void;
+  /** Lets the transfers that lacked a majority take effect from now on. Call it when nodes have reconnected. */
+  resumeBlocked(): void;
   /** Records a pause in which all messages in flight arrive. */
   settle(): void;
   /** Starts a set with these contact servers, if the input names any. */
@@ -64,6 +66,8 @@ export function createTransferRecorder(
   let unclear: { transfer: TransferTuple; balancesBefore: number } | undefined;
   let contacts: readonly number[] = [];
   let clients = 0;
+  /** Transfers within a cluster that has no majority. They cannot take effect until it has one. */
+  const blocked = new Set<{ cluster: number; client: string; request: object }>();
   const lateCommits = new Set<LateCommit>();
   const mayCrossClusters = ({ from, to }: TransferTuple) => new Set([from, to].flatMap(owners.now)).size > 1;
   const firstUnclear = () => (unclear?.balancesBefore === balances.count() ? unclear.transfer : undefined);
@@ -71,6 +75,13 @@ export function createTransferRecorder(
 
   return {
     settle: () => settling.clear(),
+    resumeBlocked() {
+      for (const transfer of blocked) {
+        if (!availability.hasMajority(transfer.cluster)) continue;
+        addOperation(transfer.client, [tick(), tick()], transfer.request, 'info');
+        blocked.delete(transfer);
+      }
+    },
     completeLateCommits(line) {
       for (const commit of lateCommits) {
         // Without a quorum, these balances were taken before the commit, wherever the program prints them.
@@ -82,6 +93,7 @@ export function createTransferRecorder(
     abandonLateCommits() {
       for (const { client, span, request } of lateCommits) addOperation(client, span, request, 'info');
       lateCommits.clear();
+      blocked.clear();
     },
     checkProgress: () => stalls.finish(balances.showsOnlyInitialBalances()),
     startSet(given) {
@@ -167,7 +179,9 @@ export function createTransferRecorder(
           successor < transfers.length ? from + (successor - 0.5) / transfers.length : to + i / transfers.length;
         const span = [from + i / transfers.length, end] as const;
         const commitLine = hasWaited && !printedLine.isProvisional ? printedLine.line : printedLine?.commitLine;
-        if (commitLine === undefined) addOperation(client, span, request, completion);
+        if (commitLine === undefined && !mayHaveQuorum && clusters.length === 1 && completion === 'info')
+          blocked.add({ cluster: clusters[0], client, request });
+        else if (commitLine === undefined) addOperation(client, span, request, completion);
         else lateCommits.add({ line: commitLine, accounts, client, span, request });
       }
       progress.addBatch(effects, from);

@@ -1,7 +1,8 @@
+import type { TokenizedLine } from '../reader/facts.js';
 import { transferTupleKey } from '../reader/transfer-tuple.js';
 import { accountExists } from './balance-recorder.js';
 import type { BankLayout } from './bank-layout.js';
-import type { TransferSet } from './input-parser.js';
+import { isBalancePrintCommand, type TransferSet } from './input-parser.js';
 import type { ClusterOutputLine } from './output-line.js';
 
 export interface UnlistedAccount {
@@ -20,7 +21,11 @@ export function findUnlistedAccount(
   sets: readonly TransferSet[],
   printedBySet: readonly ClusterOutputLine[][],
   bank: BankLayout,
+  sources: readonly TokenizedLine[],
 ): UnlistedAccount | undefined {
+  // With a prompt for each print, someone chose the accounts.
+  const prompts = new Set(sources.filter(({ role }) => role !== 'printed').map(({ line }) => line));
+  if (prompts.size >= printedBySet.flat().filter(({ kind }) => kind === 'print-balance').length) return undefined;
   const involved = sets.flatMap((set, i) => listInvolvedAccounts(set, printedBySet[i], bank));
   const listsUnchanged = involved.some(({ isListed, isChanged }) => isListed && !isChanged);
   const expected = involved.filter(({ isChanged }) => isChanged || listsUnchanged);
@@ -34,7 +39,7 @@ function listInvolvedAccounts(
   bank: BankLayout,
 ) {
   const prints = printed.filter((entry) => entry.kind === 'replicas');
-  const isRequested = commands.some((command) => command.kind === 'print' && /^Print(?:Balance|DB)/.test(command.what));
+  const isRequested = commands.some(isBalancePrintCommand);
   if (prints.length === 0 || isRequested || printed.some(({ kind }) => kind === 'table-row')) return [];
   const listed = new Set(prints.map(({ account }) => account));
   const differing = new Set(

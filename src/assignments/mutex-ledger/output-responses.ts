@@ -1,7 +1,7 @@
-import { getOrCreate } from '../../support/collections.js';
+import { groupByKey } from '../../support/collections.js';
 import type { AssignmentCommand } from '../../system-api/assignment.js';
-import type { OutputFact, OutputFactOf } from '../reader/facts.js';
-import { isSameTransferTuple, type TransferTuple } from '../reader/transfer-tuple.js';
+import type { MentionTime, OutputFact, TokenizedLine } from '../reader/facts.js';
+import type { TransferTuple } from '../reader/transfer-tuple.js';
 
 /** A command of a script that prints a result. `balances` are the right ones when it starts. All amounts are dollars. */
 export type LedgerRequest = { line: number; balances: Readonly<Record<string, number>> } & (
@@ -11,13 +11,29 @@ export type LedgerRequest = { line: number; balances: Readonly<Record<string, nu
   | { kind: 'chain'; entries: TransferTuple[] }
 );
 
-/** Something in an output that may answer a request. */
-export type LedgerResponse = { line: number; wording: string; isGuess?: boolean } & (
-  | { kind: 'transfer'; succeeded: boolean; isVague: boolean; tuple?: TransferTuple }
-  | { kind: 'balance'; account?: string; value: number; when: OutputFactOf<'mention'>['when'] }
+/** The answer to a request. */
+export type LedgerResponse = { line: number } & (
+  | { kind: 'transfer'; succeeded: boolean }
+  | { kind: 'balance'; value: number }
   | { kind: 'table'; cells: [account: string, value: number][] }
   | { kind: 'chain'; entries: TransferTuple[] }
 );
+
+/** Something that may be part of an answer. `at` is its index, and `statement` identifies the code that printed it. */
+export type LedgerValue = {
+  at: number;
+  line: number;
+  statement: string;
+  isGuess: boolean;
+} /** `isVague`: its words may be about any step of the protocol. */ & (
+  | { kind: 'transfer'; succeeded: boolean; isVague: boolean; tuple?: TransferTuple }
+  /** `isAlone`: its line has no other balance. `isStated`: its line calls it a balance, so it must be right. */
+  | { kind: 'balance'; account?: string; value: number; when: MentionTime; isAlone: boolean; isStated: boolean }
+  /** `chain` has all blocks that were printed together. */
+  | ({ kind: 'block'; chain: LedgerBlock[]; isTitled: boolean } & TransferTuple)
+);
+
+export type LedgerBlock = Extract<LedgerValue, { kind: 'block' }>;
 
 /** Runs a script from the `initial` balances in cents. Returns its requests, and the balances at its end. */
 export function listLedgerRequests(commands: readonly AssignmentCommand[], initial: readonly number[]) {
@@ -51,98 +67,79 @@ function explainInvalidTransfer({ from, to, amount }: TransferTuple, hasReceiver
   return amount <= 0 ? 'its amount is not positive' : undefined;
 }
 
-/** Collects an output's facts into results, balances, tables and chains. */
-export function collectLedgerResponses(
-  facts: readonly OutputFact[],
-  requests: readonly LedgerRequest[],
-): LedgerResponse[] {
-  const responses: LedgerResponse[] = [];
-  /** Whether nothing but ignored lines has followed the last response. */
-  let isOpen = false;
-  for (const fact of facts) {
-    const { line, wording } = fact;
-    const last: LedgerResponse | undefined = isOpen ? responses.at(-1) : undefined;
-    isOpen = fact.kind === 'other' ? isOpen : fact.kind !== 'section';
-    if (fact.kind === 'entries' || (fact.kind === 'transfer' && fact.result === 'unclear')) {
+/** Words that may report a success, but may also describe an attempt. */
+const LIKELY_SUCCESS =
+  /\b(?:sent|moved|gave) \$?\d|\b(?:block|transaction)\b.{0,60}\b(?:added|appended|valid)\b|\b(?:added|appended) (?:\w+ )?block/i;
+
+/** Lists the results, balances and blocks that an output may show. A line may be both a result and a block. */
+export function collectLedgerValues(facts: readonly OutputFact[], sources: readonly TokenizedLine[]): LedgerValue[] {
+  const values: LedgerValue[] = [];
+  const sourceOf = new Map(sources.map((source) => [source.line, source]));
+  /** The blocks since the last title, prompt or other value. */
+  let chain: LedgerBlock[] = [];
+  for (const [line, own] of groupByKey(facts, (fact) => fact.line)) {
+    const source = sourceOf.get(line)!;
+    const { text, role, wording } = source;
+    // Without words, `{1: 7}` and `[(1, 3)]` differ only in their punctuation.
+    const place = () => ({ at: values.length, line, statement: wording || (/^\s*([{[(]*)/.exec(text)?.[1] ?? '') });
+    const result = readResult(own, source);
+    const balances = readBalances(own, source);
+    const isTitled = own.some(({ kind }) => kind === 'entries');
+    const isEcho = role === 'typed' && /^t\w* [\d. ]+$/i.test(text);
+    const blocks = own
+      .flatMap((fact) => (fact.kind === 'entries' ? fact.entries : fact.kind === 'transfer' && !isEcho ? fact : []))
       // The first block of a chain may be a placeholder.
-      const entries = (fact.kind === 'entries' ? fact.entries : [fact]).filter(({ amount }) => amount !== 0);
-      const isSameChain = last?.kind === 'chain' && last.wording === wording;
-      if (isSameChain) last.entries.push(...entries);
-      else responses.push({ kind: 'chain', entries, line, wording });
-    } else if ((fact.kind === 'transfer' || fact.kind === 'outcome') && !['unclear', 'queued'].includes(fact.result)) {
-      const [succeeded, tuple] = [fact.result === 'done', fact.kind === 'transfer' ? fact : undefined];
-      const isVague = fact.kind === 'outcome' && fact.isProvisional === true;
-      if (!(isVague && succeeded))
-        responses.push({ kind: 'transfer', succeeded, isVague, tuple, isGuess: isVague, line, wording });
-    } else if (fact.kind === 'mention')
-      responses.push({ ...fact, kind: 'balance', isGuess: fact.when === 'now' || fact.when === 'any' });
-    else if (fact.kind === 'balance' && typeof fact.value === 'number') {
-      const { account, value, isGuess } = fact;
-      const cells =
-        last?.kind === 'table'
-          ? last.cells
-          : last?.kind === 'balance' && last.account
-            ? [[last.account, last.value] as [string, number]]
-            : [];
-      const continues =
-        account !== undefined &&
-        cells.length > 0 &&
-        last!.wording === wording &&
-        !cells.some(([other]) => other === account);
-      if (continues)
-        responses[responses.length - 1] = {
-          kind: 'table',
-          cells: [...cells, [account, value]],
-          isGuess,
-          line: last!.line,
-          wording,
-        };
-      else responses.push({ kind: 'balance', account, value, when: 'now', isGuess, line, wording });
+      .filter(({ amount }) => amount !== 0);
+    const isOtherText =
+      blocks.length > 0
+        ? !isTitled && !isSimilar(chain.at(-1)?.statement ?? '', place().statement)
+        : result?.isGuess === false || balances.some(({ isStated }) => isStated);
+    if (isOtherText || role === 'typed' || own.some(({ kind }) => kind === 'section')) chain = [];
+    if (result !== undefined) values.push({ kind: 'transfer', ...result, ...place() });
+    for (const { from, to, amount } of blocks) {
+      // A line with a transfer may be something else than a block, unless it is in the assignment's words.
+      const block = {
+        kind: 'block' as const,
+        from,
+        to,
+        amount,
+        chain,
+        isTitled,
+        isGuess: !wording.includes('pays'),
+        ...place(),
+      };
+      chain.push(block);
+      values.push(block);
     }
+    for (const balance of balances)
+      values.push({ kind: 'balance', ...balance, isAlone: balances.length === 1, ...place() });
   }
-  const count = (list: readonly { kind: string }[], kind: string) => list.filter((one) => one.kind === kind).length;
-  const transfers = count(requests, 'transfer');
-  const definite = responses.filter((response) => response.kind !== 'transfer' || !response.isVague);
-  const results = count(definite, 'transfer') === transfers ? definite : responses;
-  const distinct = count(results, 'transfer') > transfers ? withoutRepeatedResults(results) : results;
-  if (transfers !== count(requests, 'balance')) markTransferBalances(distinct, transfers);
-  return distinct;
+  return values;
 }
 
-/** A print statement that shows a balance next to every transfer's result, and nowhere else, answers no query. */
-function markTransferBalances(responses: readonly LedgerResponse[], transfers: number): void {
-  const all = responses.filter(({ kind }) => kind !== 'chain');
-  const balances = all.flatMap((response, at) =>
-    response.kind === 'balance' && response.when === 'now' ? { response, at } : [],
-  );
-  const groups = new Map<string, typeof balances>();
-  for (const one of balances) getOrCreate(groups, one.response.wording, () => []).push(one);
-  for (const group of groups.values()) {
-    const side = [1, -1].find((step) => group.every(({ at }) => all[at + step]?.kind === 'transfer'));
-    if (side !== undefined && group.length === transfers && transfers > 1)
-      for (const { response } of group) response.when = 'any';
-  }
+function readResult(facts: readonly OutputFact[], { text }: TokenizedLine) {
+  const fact = facts.find((one) => one.kind === 'transfer' || one.kind === 'outcome');
+  const tuple = fact?.kind === 'transfer' ? fact : undefined;
+  if (fact === undefined || fact.result === 'unclear')
+    return LIKELY_SUCCESS.test(text) ? { succeeded: true, tuple, isGuess: true, isVague: false } : undefined;
+  if (fact.result === 'queued') return undefined;
+  const isGuess = fact.kind === 'outcome' && (fact.isProvisional === true || fact.isIncidental);
+  return { succeeded: fact.result === 'done', tuple, isGuess, isVague: isGuess && !LIKELY_SUCCESS.test(text) };
 }
 
-/** A result may take several lines, such as a reason and "FAILED". The next result starts where a wording repeats. */
-function withoutRepeatedResults(responses: readonly LedgerResponse[]): LedgerResponse[] {
-  let group: Extract<LedgerResponse, { kind: 'transfer' }>[] = [];
-  return responses.filter((response) => {
-    if (response.kind !== 'transfer') {
-      if (response.kind !== 'balance' || response.when === 'before') group = [];
-      return true;
-    }
-    const { succeeded, wording, tuple } = response;
-    const isRepeat =
-      group.length > 0 &&
-      group.every(
-        (other) =>
-          other.succeeded === succeeded &&
-          other.wording !== wording &&
-          !(tuple && other.tuple && !isSameTransferTuple(other.tuple, tuple)),
-      );
-    if (isRepeat) Object.assign(group[0], { isVague: group[0].isVague && response.isVague });
-    group = isRepeat ? [...group, response] : [response];
-    return !isRepeat;
+function readBalances(facts: readonly OutputFact[], { text, wording }: TokenizedLine) {
+  const isLabeled = /\b(?:bal|balances?|table|before|after)\b/.test(wording);
+  return facts.flatMap((fact) => {
+    if ((fact.kind !== 'mention' && fact.kind !== 'balance') || typeof fact.value !== 'number') return [];
+    const { account, value } = fact;
+    const isGuess = fact.kind === 'mention' || fact.isGuess;
+    const isStated = isLabeled || (!isGuess && account !== undefined && text.includes('$'));
+    return { account, value, when: fact.kind === 'mention' ? fact.when : ('now' as const), isGuess, isStated };
   });
+}
+
+/** The first block of a chain may have one more word, such as a title or "genesis". */
+function isSimilar(first: string, next: string): boolean {
+  const [words, nextWords] = [first, next].map((statement): string[] => statement.match(/\p{L}+/gu) ?? []);
+  return words.length <= nextWords.length + 1 && nextWords.every((word) => words.includes(word));
 }

@@ -9,11 +9,12 @@ import type { OutputContext } from '../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import { describeIgnoredLines, formatUnreadLines } from '../unread-lines.js';
 import { readLedgerInput } from './input.js';
-import { findWrongResponse, matchLedgerResponses } from './output-matcher.js';
+import { matchLedgerOutput } from './output-matcher.js';
 import {
-  collectLedgerResponses,
+  collectLedgerValues,
   type LedgerRequest,
   type LedgerResponse,
+  type LedgerValue,
   listLedgerRequests,
 } from './output-responses.js';
 
@@ -58,21 +59,24 @@ export function readLedgerOutput(
   };
   const sources = tokenizeOutput(output.text, context);
   const facts = sources.flatMap(createOutputReader(context).read);
-  const responses = collectLedgerResponses(facts, requests);
-  const used = new Set(responses.map(({ line }) => line));
-  const ignored = facts.filter((fact) => fact.kind === 'other').filter(({ line }) => !used.has(line));
-  if (responses.length === 0 && !ignored.some(({ risk }) => risk !== undefined)) {
+  const responses = collectLedgerValues(facts, sources);
+  const match = matchLedgerOutput(requests, responses, final);
+  const { wrong } = match;
+  const used = new Set([...match.answers, ...responses.filter(({ isGuess }) => !isGuess)].map(({ line }) => line));
+  const ignored = [
+    ...facts.filter((fact) => fact.kind === 'other'),
+    ...responses.filter(({ kind }) => kind !== 'block'),
+  ].filter(({ line }) => !used.has(line));
+  if (responses.length === 0 && !facts.some((fact) => fact.kind === 'other' && fact.risk !== undefined)) {
     const why = `the output has no balance and no transfer result: expected lines such as "${EXAMPLES.balance}" or "${EXAMPLES.transfer}"`;
     throw new AssignmentInputError(output.file, 1, why);
   }
-  const match = matchLedgerResponses(requests, responses, final);
-  const wrong = findWrongResponse(requests, responses, match);
+
   const pairs = match.answers.map((answer, i): [LedgerRequest, LedgerResponse] => [requests[i], answer]);
   if (wrong !== undefined) pairs.push(wrong);
   const draft = describeIgnoredLines([{ ...output, sources, ignored }], context, warn);
-  const compared = responses.filter((response) => response.kind !== 'chain' || match.answers.includes(response));
   onCompared(
-    compared.reduce((sum, response) => sum + Math.max(1, amountsIn(response).length), 0),
+    pairs.reduce((sum, [, response]) => sum + Math.max(1, amountsIn(response).length), 0),
     draft,
   );
 
@@ -109,9 +113,9 @@ export function readLedgerOutput(
 /** Returns why the output cannot pass, if a response is missing or an extra value is not right. */
 function explainUnknown(
   missing: LedgerRequest | undefined,
-  conflict: LedgerResponse | undefined,
+  conflict: LedgerValue | undefined,
   facts: readonly OutputFact[],
-  responses: readonly LedgerResponse[],
+  responses: readonly LedgerValue[],
   requests: readonly LedgerRequest[],
   text: string,
 ): string | undefined {
@@ -121,16 +125,13 @@ function explainUnknown(
     const name =
       missing.kind === 'balance'
         ? `balance of client ${missing.account}`
-        : { transfer: 'result of the transfer', table: 'balance table', chain: 'blockchain' }[missing.kind];
-    const absent =
-      conflict?.kind === 'table'
-        ? Object.keys(missing.balances).find((account) => !conflict.cells.some(([other]) => other === account))
-        : undefined;
-    const what = missing.kind === 'table' && absent !== undefined ? `balance of client ${absent} in the table` : name;
-    return `found no ${what} for line ${missing.line} of the input: expected a line such as "${EXAMPLES[missing.kind]}"${contradiction ? `. Instead, ${contradiction}` : ''}`;
+        : { transfer: 'result of the transfer', table: 'balance table with every client', chain: 'blockchain' }[
+            missing.kind
+          ];
+    return `found no ${name} for line ${missing.line} of the input: expected a line such as "${EXAMPLES[missing.kind]}"${contradiction ? `. Instead, ${contradiction}` : ''}`;
   }
   if (contradiction !== undefined) return contradiction;
-  const results = facts.filter(({ kind }) => kind !== 'other');
+  const results = facts.filter(({ kind }) => kind !== 'other' && kind !== 'outcome');
   const unanswered = results.find(
     (fact, i) =>
       fact.kind === 'section' &&
@@ -143,7 +144,7 @@ function explainUnknown(
   const applied = requests.filter((request) => request.kind === 'transfer' && request.succeeds).length;
   for (const when of ['before', 'after']) {
     const count = responses.filter(
-      (response) => response.kind === 'balance' && response.when === when && response.wording.includes(when),
+      (response) => response.kind === 'balance' && response.when === when && response.statement.includes(when),
     ).length;
     if (count > 0 && count < applied)
       return `found the balance ${when} only ${count} of the ${applied} successful transfers`;

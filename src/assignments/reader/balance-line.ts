@@ -1,5 +1,6 @@
 import { type BalanceTerm, collectBalanceTerms, withoutNodeRemarks } from './balance-terms.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
+import { OUTPUT_WORDS } from './vocabulary.js';
 
 /** One statement about a balance. What the line does not name comes from the headings above it. Its keys are in the line's order. */
 export interface BalanceStatement {
@@ -54,14 +55,49 @@ export function parseBalanceLine(
   const readings = isClientTag ? [terms.slice(1)] : isTag ? [terms, terms.slice(1)] : [terms];
   const list = parseReplicaList(terms, heading, context);
   if (list !== undefined) return list;
+  readings.push(withPairedLists(terms));
+  const essential = withoutAsides(terms, tokens);
+  if (essential.length < terms.length) readings.push(essential);
   for (const reading of readings) {
     const statements = parseTerms(withNumberedNodes(reading, heading, context), context);
-    if (statements !== undefined) return statements;
+    // Of two accounts, the wrong one may have been taken for a process.
+    const isGuess =
+      isTag &&
+      context.nodes > 0 &&
+      reading[0] !== terms[0] &&
+      terms[0].value !== terms[1].value &&
+      !isClientTag &&
+      terms[0].role === 'A';
+    if (statements !== undefined) return isGuess ? statements.map((one) => ({ ...one, isGuess })) : statements;
   }
   return undefined;
 }
 
-/** In `Balances of 41: [6, 6, 6]`, there is one balance for each node that holds the account. */
+/** Reorders `nodes [n1, n2] have [6, 6]` to pairs. */
+function withPairedLists(terms: readonly BalanceTerm[]): BalanceTerm[] {
+  const [, head = '', nodes = '', values] = /^(A?)(NN+)([BXD0]+)$/.exec(terms.map(({ role }) => role).join('')) ?? [];
+  if (nodes.length !== values?.length) return [];
+  const pairs = [...nodes].flatMap((_, i) => [terms[head.length + i], terms[head.length + nodes.length + i]]);
+  return [...terms.slice(0, head.length), ...pairs];
+}
+
+/** Removes the nodes of a list that show no number, and the numbers with another label, as in `n2: ???` and `leader=1`. */
+function withoutAsides(terms: readonly BalanceTerm[], tokens: readonly OutputToken[]): BalanceTerm[] {
+  const isNodeList = terms.filter(({ role }) => role === 'N').length > 1;
+  const hasBalance = terms.some(({ role }) => role === 'B');
+  return terms.filter(({ role, at }, i) => {
+    if (role === 'N') return !(isNodeList && (terms[i + 1]?.role ?? 'N') === 'N' && isMarkToken(tokens[at + 1], ':='));
+    return !(
+      role === 'X' &&
+      hasBalance &&
+      isMarkToken(tokens[at - 1], ':=') &&
+      tokens[at - 2]?.kind === 'word' &&
+      !OUTPUT_WORDS.amount.has(tokens[at - 2].text)
+    );
+  });
+}
+
+/** In `Balances of 41: [6, 6, 6]`, there is one balance for each node that holds the account. A ledger has one for each client. */
 function parseReplicaList(
   terms: readonly BalanceTerm[],
   heading: string | undefined,
@@ -71,8 +107,12 @@ function parseReplicaList(
   const values = terms.slice(Number(terms[0]?.role === 'A'));
   const nodes = account === undefined ? [] : context.holdersOf(account);
   const isList = values.every(
-    ({ role, value, at }, i) => 'BXD0'.includes(role) && !(value % 1) && (i === 0 || at <= values[i - 1].at + 2),
+    ({ role, value, at }, i) =>
+      (context.nodes === 0 ? 'BX'.includes(role) : 'BXD0'.includes(role) && !(value % 1)) &&
+      (i === 0 || at <= values[i - 1].at + 2),
   );
+  if (context.nodes === 0 && isList && values.length === context.accounts.size && values.length > 2)
+    return values.map(({ value }, i) => ({ account: String(i + 1), value, isGuess: true }));
   if (nodes.length < 2 || values.length !== nodes.length || !isList) return undefined;
   return nodes.map((node, i) => ({ account, node, ...toStatement([values[i]], 'v'), isGuess: true }));
 }

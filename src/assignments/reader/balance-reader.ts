@@ -5,9 +5,6 @@ import { type BalanceTable, parseTableHeader, parseTableRow } from './table.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 import { isKnownOutputWord, NARRATION_WORD, OUTPUT_WORDS } from './vocabulary.js';
 
-const ACCOUNT_PROMPT =
-  /^\W*(?:please )?(?:enter|which|what|type|input)\b\D{0,40}\b(?:id|account|client|item|key)\b[^:?>]{0,40}[:?>] *(\d+)\s*$/i;
-
 /** What the lines so far say about the lines that follow. */
 interface Headings {
   section?: OutputSection;
@@ -21,7 +18,7 @@ interface Headings {
   wording?: string;
 }
 
-/** How much of a line is understood. `narration` tells what the program is doing, and `wordy` has other unknown words. */
+/** How much of a line is understood. `narration` describes what the program is doing, and `wordy` has other unknown words. */
 export function styleOfLine(tokens: readonly OutputToken[]): 'plain' | 'wordy' | 'narration' {
   // The words after "error" give its reason, and a word in brackets at the start is a logger's name.
   const end = tokens.findLastIndex(({ kind }) => kind === 'down');
@@ -54,17 +51,13 @@ export function createBalanceReader(context: OutputContext) {
       if (headings.account?.nodes.size !== 0) headings.account = undefined;
       return [];
     }
-    const [, typed] = ACCOUNT_PROMPT.exec(text) ?? [];
-    if (typed !== undefined && context.nodes > 0) {
-      headings = { section: headings.section, account: { name: typed, nodes: new Set() } };
-      return [];
-    }
     const style = row === undefined ? styleOfLine(tokens) : 'plain';
     const cluster = tokens.find(({ kind }) => kind === 'cluster');
     if (cluster !== undefined && style === 'plain') [headings.cluster, headings.node] = [cluster.value, undefined];
     const statements = row ?? parseBalanceLine(tokens, headings.account?.name, context);
     if (statements === undefined || !isPrint(statements, style, source)) return undefined;
-    const isSure = style === 'plain' || (style === 'wordy' && mentionsBalance(tokens) && isAwaited());
+    const isSure =
+      style === 'plain' || (style === 'wordy' && isAwaited() && (mentionsBalance(tokens) || statements.length > 1));
     const facts = statements.flatMap((statement): OutputFact[] => {
       const balance = applyHeadings(statement, source);
       return balance === undefined
@@ -87,9 +80,15 @@ export function createBalanceReader(context: OutputContext) {
     const [{ node, account, value }] = statements;
     const isLabeled = mentionsBalance(tokens);
     // A ledger's prompts ask for a receiver and an amount.
-    if (context.nodes === 0 && /\b(?:enter|amount|receiver|sender|to)\b/.test(wording) && !wording.includes('bal'))
+    if (
+      context.nodes === 0 &&
+      /\b(?:enter|amount|receiver|sender|to)\b/.test(wording) &&
+      !wording.includes('bal') &&
+      headings.section !== 'balance'
+    )
       return false;
     if (value === undefined) {
+      if (style === 'plain' && node !== undefined && account !== undefined) return true;
       const isTitle = /^\s*[-=*#]{2}|:\s*[{[]?\s*$/.test(text) || isLabeled;
       // "Balance(41) = six" is not a heading.
       const hasValue = /\d\W*[:=]\s*[\p{L}?]+\s*$/u.test(text) && style !== 'plain';
@@ -104,13 +103,20 @@ export function createBalanceReader(context: OutputContext) {
         );
       return !hasValue && isTitle && (style === 'wordy' || isAwaited() || isLabeled);
     }
+    // In "14: failed to connect", the number is an error code.
+    if (value === 'down' && node === undefined && style !== 'plain') return false;
     if (typeof value !== 'number' && statements.length === 1)
       return style === 'plain' || (style === 'wordy' && (isAwaited() || headings.wording !== undefined));
     const isBare = node === undefined && account === undefined;
+    // The order of a ledger's script shows which of these lines are answers.
+    if (context.nodes === 0)
+      return style === 'narration'
+        ? timeOf(wording.split(' ')) === undefined && statements.length > 1
+        : !isBare || isLabeled || wording === '' || isAwaited();
     if (style === 'plain') return !isBare || isLabeled || isAwaited() || headings.node !== undefined;
     const continues = isAwaited() && (headings.wording ?? wording) === wording;
     const isList = statements.length > 1 && account !== undefined;
-    if (style === 'narration') return (continues && !isBare) || (isList && context.nodes === 0);
+    if (style === 'narration') return continues && !isBare;
     return (continues && !isBare) || isLabeled || isList || (node !== undefined && account !== undefined);
   }
 
@@ -164,12 +170,18 @@ export function createBalanceReader(context: OutputContext) {
     const isInPrint = headings.node !== undefined || isInTable;
     const isCut = /\b(?:\d+ more|truncated|omitted)\b|^\s*(?:\.{3}|…)\s*$/i.test(text);
     const isRow = terms.some(({ role }, i) => role === 'N' && terms[i + 1] !== undefined && terms[i + 1].role !== 'N');
+    // In "id? 41" and "lookup 41", the account may be the heading of the lines below.
+    if (terms.length === 1 && hasAccount && context.nodes > 0 && style !== 'narration' && headings.section !== 'db')
+      headings.account = { name: String(terms[0].value), nodes: new Set() };
     let risk: Extract<OutputFact, { kind: 'other' }>['risk'];
     const isList =
       style === 'plain'
         ? isRow || (count('A') > 0 && mentionsBalance(tokens) && context.nodes > 0)
         : style === 'wordy' && isRow && count('N') > 1;
-    if (isList && (mentions.length > 0 || (hasAccount && count('N') > 1 && headings.section !== 'other')))
+    if (
+      isList &&
+      ((mentions.length > 0 && count('N') !== 1) || (hasAccount && count('N') > 1 && headings.section !== 'other'))
+    )
       risk = 'broken';
     else if (isInPrint && (isCut || (hasAccount && count('ABX') > 1))) risk = 'in-print';
     else if (
@@ -183,6 +195,12 @@ export function createBalanceReader(context: OutputContext) {
   return {
     read,
     readOther,
+    /** The numbers in a row may happen to be those of a transfer. */
+    isTableRow: ({ text, wording }: TokenizedLine) =>
+      headings.table !== undefined &&
+      !/[(>→]/.test(text) &&
+      wording.length < 12 &&
+      parseTableRow(text, headings.table, context) !== undefined,
     /** Forgets the headings. The echo of a command may be followed by the program's own title. */
     startSection(section?: OutputSection): void {
       const isRepeat = section === 'balance' && headings.account?.nodes.size === 0;

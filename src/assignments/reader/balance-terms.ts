@@ -59,15 +59,19 @@ function roleOfNumber(tokens: readonly OutputToken[], at: number): BalanceTerm['
   if (tokens[at].isMoney) return 'B';
   if (isMarkToken(tokens[at - 1], '<') && OUTPUT_WORDS.account.has(tokens[at - 2]?.text)) return 'A';
   // `balance[41] = 6`
-  if (isMarkToken(tokens[at - 1], '[') && isMarkToken(tokens[at + 1], ']') && isMarkToken(tokens[at + 2], ':='))
+  if (
+    isMarkToken(tokens[at - 1], '[') &&
+    isMarkToken(tokens[at + 1], ']') &&
+    (isMarkToken(tokens[at + 2], ':=') || tokens[at - 2]?.text.startsWith('bal'))
+  )
     return 'A';
   let before = at - 1;
   while (isMarkToken(tokens[before], ':=#(') || ['id', 'no', 'number', 'is'].includes(tokens[before]?.text)) before--;
   const label = tokens[before]?.text;
   if (OUTPUT_WORDS.account.has(label) || tokens[before]?.kind === 'command') return 'A';
+  if (tokens[at - 2]?.text === 'id' && tokens[at - 3]?.kind !== 'word') return 'A';
   const [previous, next] = [tokens[at - 1], tokens[at + 1]];
-  const startsRow = tokens[at - 2]?.kind === 'node' && tokens[at + 2]?.kind === 'number';
-  const isKey = isMarkToken(next, ':=') && (startsRow || !isMarkToken(previous, ':='));
+  const isKey = isMarkToken(next, ':=') && (tokens[at + 2]?.kind === 'number' || !isMarkToken(previous, ':='));
   const isPairStart = isMarkToken(previous, '(<') && isMarkToken(next, ',') && isMarkToken(tokens[at + 3], ')>');
   const isRead =
     isMarkToken(previous, '(') &&
@@ -75,12 +79,13 @@ function roleOfNumber(tokens: readonly OutputToken[], at: number): BalanceTerm['
     !tokens.slice(Math.max(0, at - 2), at).some(({ value }) => value > 0);
   if (isKey || isPairStart || isRead || OUTPUT_WORDS.read.has(label)) return 'A';
   if (OUTPUT_WORDS.balance.has(label)) {
-    if (isMarkToken(previous, '(')) return 'A';
+    if (isMarkToken(previous, '(') && !isMarkToken(next, '<>')) return 'A';
     return next?.kind === 'arrow' || next?.text === 'is' ? 'X' : 'B';
   }
   const isObject = (label === 'of' || label === 'for') && OUTPUT_WORDS.balance.has(tokens[before - 1]?.text);
   // "Balance of 41: 6" names an account, but "n1 has a balance of 6" does not.
-  return isObject && next !== undefined ? 'A' : 'X';
+  if (!isObject || next === undefined) return 'X';
+  return /^(?:a|has|with)$/.test(tokens[before - 2]?.text) && label === 'of' ? 'B' : 'A';
 }
 
 function isPlaceholderDash(tokens: readonly OutputToken[], at: number): boolean {

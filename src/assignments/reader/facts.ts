@@ -8,11 +8,13 @@ export interface TokenizedLine {
   text: string;
   tokens: OutputToken[];
   indent: number;
-  /** The line's words, which identify the print statement that wrote it. */
+  /** The line's distinct words, which identify the print statement that wrote it. */
   wording: string;
-  /** Whether it follows a prompt. */
-  isTyped: boolean;
+  role: LineRole;
 }
+
+/** `typed` text follows a prompt. It is a command, or with piped input the first line of the response. */
+export type LineRole = 'printed' | 'typed' | 'prompt' | 'menu';
 
 /** What an echoed command or a title announces: one account, all accounts, a log or chain, or something else. */
 export type OutputSection = 'balance' | 'db' | 'log' | 'other';
@@ -23,8 +25,8 @@ export type OutputFact = { line: number; wording: string } /** Without a name, i
   /** `isCommand`: the line is an echoed command, and not a title or an entry of a menu. */
   | { kind: 'section'; section: OutputSection; account?: string; isCommand: boolean }
   | ({ kind: 'transfer' } & TransferTuple & PrintedOutcome)
-  /** An outcome on a line that does not repeat its transfer. */
-  | ({ kind: 'outcome'; namesTransfer: boolean } & PrintedOutcome)
+  /** An outcome on a line that does not repeat its transfer. `isIncidental`: the line may be about something else. */
+  | ({ kind: 'outcome'; namesTransfer: boolean; isIncidental: boolean } & PrintedOutcome)
   /** Entries of a log or a chain. Without entries, it is the heading of a node's log. */
   | { kind: 'entries'; node?: number; entries: TransferTuple[] }
   | ({ kind: 'balance' } & PrintedBalance)

@@ -10,7 +10,8 @@ const SUMMARY_WORD = /^(?:all|sets?|transactions|transfers|txns|total|totals|sum
 export function readPrintedOutcome({ text, tokens }: TokenizedLine): PrintedOutcome {
   const status = parseTransferStatus(text, text);
   const isAside =
-    (CONNECTION_WORDS.test(text) || PROTOCOL_WORDS.test(text)) && !/commit|abort|insufficient/i.test(text);
+    (CONNECTION_WORDS.test(text) || PROTOCOL_WORDS.test(text)) &&
+    !/(?<!sending |sent )(?:commit|abort)|insufficient/i.test(text);
   const id = tokens.find(({ kind }) => kind === 'id')?.value;
   if (isAside && status !== 'queued') return { result: 'unclear', id };
   if (ENDS_WITH_FLAG.test(text)) return { result: 'unclear', id, isDoubtful: true };
@@ -47,17 +48,19 @@ export function readOutcomeLine(source: TokenizedLine): OutputFactOf<'outcome'> 
     words.slice(0, 3).some((word) => SUMMARY_WORD.test(word)) || /^\W*\p{L}+\W+\d+\s*(?:[,/|(]|$)/u.test(text);
   const isAboutOther =
     CONNECTION_WORDS.test(text) ||
+    /^\W*fail(?:ing|ed)?[ (]+(?:node|server|[ns]?\d)/i.test(text) ||
     (outcome.result === 'done' && !namesTransfer && /\b(?:started|loaded|initiali[sz]ed|ready)\b/i.test(text)) ||
     tokens.some(({ kind }) => kind === 'set' || kind === 'command');
   if (isSummary || isAboutOther || (outcome.result === 'unclear' && !(outcome.isDoubtful && namesTransfer)))
     return undefined;
   const isStatus = /\b(?:SUCCESS|FAILED|FAILURE|INCORRECT|ABORTED)\b|\b(?:[rR]esult|[sS]tatus)\W*[:=]/.test(text);
-  if (!namesTransfer && !startsWithOutcome && !isStatus && outcome.result !== 'refused') return undefined;
+  const isMarked = /^\P{L}/u.test(first) && words.length > 0 && parseTransferStatus(words.join(' '), '') === 'unclear';
+  const isIncidental = !namesTransfer && (!startsWithOutcome || isMarked) && !isStatus && outcome.result !== 'refused';
   // "Error: ..." and "Done" are printed for many reasons.
   const isVague = isSuccessWord(first)
     ? /^(?:done|complete|yes|true)/i.test(first)
     : /^(?:err|no|time|un|invalid)/i.test(first);
   const isProvisional =
     outcome.isProvisional || /^cannot/i.test(first) || (isVague && !namesTransfer && outcome.result !== 'refused');
-  return { kind: 'outcome', ...outcome, isProvisional, namesTransfer, line, wording };
+  return { kind: 'outcome', ...outcome, isProvisional, namesTransfer, isIncidental, line, wording };
 }

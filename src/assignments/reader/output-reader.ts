@@ -1,20 +1,16 @@
 import { createBalanceReader, findMentions, styleOfLine } from './balance-reader.js';
 import type { OutputFact, OutputSection, TokenizedLine } from './facts.js';
 import { readOutcomeLine, readPrintedOutcome } from './outcome-reader.js';
+import { asksForAccount } from './prompts.js';
 import type { OutputContext } from './tokens.js';
 import { findLineTransfers } from './transfer-line.js';
 import { OUTPUT_WORDS } from './vocabulary.js';
 
-const MENU_ENTRY =
-  /^\W*\d\s*[-.):\]]+\s*\p{L}[^\d:=]*$|<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options)\b/iu;
-/** A whole menu on one line, or a prompt at which several accounts were typed. */
-const MENU_LINE =
-  /(?<!\p{L} ?|\d)1 ?[-.)\]] ?\p{L}\D{1,60}2 ?[-.)\]] ?\p{L}\D{1,60}3 ?[-.)\]] ?\p{L}(?:\D|\d ?[-.)\]] ?\p{L}){0,300}(?:[:>] ?\d)?\s*$|^\W*(?:please )?enter\b[^:]{0,60}\b(?:ids|accounts|clients|items)\b[^:]{0,60}:[\d, ]*$/iu;
 const NEXT_SET =
-  /(?:\b|process|run)(?:next|new)[ _-]?(?:test ?)?(?:set|case)|(?:^|[>:])\s*(?:next|continue)\s*$|\bset (?:is )?(?:complete|done|finished|processed)|(?:processing|running|executing|end of) (?:the )?set\b/i;
+  /(?:\b|process|run)(?:next|new)[ _-]?(?:test ?)?(?:set|case)|press (?:enter|return|any key)|(?:^|[>:])\s*(?:next|continue)\s*$|\bset (?:is )?(?:complete|done|finished|processed)|(?:processing|running|executing|end of) (?:the )?set\b/i;
 /** "Press Enter to run set 2" may come before the prints of set 1, and "Set 1 done" may come after them. */
 const BETWEEN_SETS =
-  /\b(?:press|continue|next|proceed|enter|done|complete\w*|finished|processed|end|totals?|loaded|parsed)\b|\?/i;
+  /\b(?:press|continue|next|proceed|enter|done|complete\w*|finished|processed|end|over|totals?|loaded|parsed)\b|\?/i;
 const SECTIONS: Readonly<Record<string, OutputSection>> = {
   balance: 'balance',
   db: 'db',
@@ -37,8 +33,10 @@ export function createOutputReader(context: OutputContext) {
   /** The wording of the entries in the current log. */
   let entryWording: string | undefined;
 
+  let isTypedSection = false;
+
   function startSection(next?: OutputSection): void {
-    [section, entryWording] = [next, undefined];
+    [section, entryWording, isTypedSection] = [next, undefined, false];
     balances.startSection(next);
   }
 
@@ -46,15 +44,23 @@ export function createOutputReader(context: OutputContext) {
     const set = tokens.find(({ kind }) => kind === 'set');
     if (set === undefined && !NEXT_SET.test(text)) return [];
     startSection();
-    const isHeading = set !== undefined && !BETWEEN_SETS.test(text.replace(/^\s*enter [^:]*:/i, ''));
+    const isHeading = set !== undefined && !BETWEEN_SETS.test(text);
     return [{ kind: 'set', ...(isHeading && { name: String(set.value) }), line, wording }];
   }
 
   /** Reads an echoed command or a title. Results may follow on the same line. */
-  function readSection({ text, tokens, line, wording, isTyped }: TokenizedLine): OutputFact[] {
+  function readSection({ text, tokens, line, wording, role }: TokenizedLine): OutputFact[] {
     const commands = new Set(tokens.flatMap(({ kind, text }) => (kind === 'command' ? [text] : [])));
     const words = wording.split(' ');
     const [command] = commands;
+    // "PrintDB n2: unavailable" is a row of that print, and "n2.db" may name a log.
+    const nodes = new Set(tokens.flatMap(({ kind, value }) => (kind === 'node' ? value : [])));
+    const isRow =
+      role !== 'typed' &&
+      SECTIONS[command] === section &&
+      (section === 'db' ? nodes.size > 0 : section === 'balance' && nodes.size === 1);
+    if (isRow) return [];
+    if (nodes.size > 0 && section === 'log' && /\.db\b/.test(text)) return [];
     const isListHeader =
       /\b(?:sender|from)\b.*\b(?:receiver|recipient|to)\b.*\bam(?:oun)?t\b/.test(wording) &&
       !/status|result|outcome/.test(wording) &&
@@ -78,15 +84,16 @@ export function createOutputReader(context: OutputContext) {
     else if (words.some((word) => OUTPUT_WORDS.table.has(word))) next = /data ?store/.test(wording) ? 'log' : 'db';
     else return [];
     startSection(next);
+    isTypedSection = role === 'typed' && command !== undefined;
     const account = next === 'balance' ? tokens.find(({ kind }) => kind === 'number' || kind === 'account') : undefined;
-    const isCommand = command !== undefined && (account !== undefined || isTyped);
+    const isCommand = command !== undefined && (account !== undefined || role === 'typed');
     return [{ kind: 'section', section: next, account: account && String(account.value), isCommand, line, wording }];
   }
 
   function readTransfers(source: TokenizedLine): OutputFact[] | undefined {
-    const { tokens, line, wording, indent, isTyped } = source;
+    const { tokens, line, wording, indent, role } = source;
     const outcome = readPrintedOutcome(source);
-    const isLog = section === 'log' && !isTyped;
+    const isLog = section === 'log' && role !== 'typed';
     const isBlock = /^\W*block\b/i.test(source.text);
     const { transfers, end } = findLineTransfers(tokens, outcome.result !== 'unclear' || isLog || isBlock, context);
     if (transfers.length === 0) return undefined;
@@ -96,7 +103,13 @@ export function createOutputReader(context: OutputContext) {
     // A view repeats log entries.
     if (section === 'other' && hasSlot) return [];
     const isNumbered = /^\W*(?:block\W*)?\d+(?!\d|\s*(?:,|->|→))/i.test(source.text);
-    const looksLikeEntry = hasSlot || indent > 0 || node !== undefined || isNumbered || outcome.result === 'unclear';
+    const looksLikeEntry =
+      (isTypedSection && context.nodes > 0) ||
+      hasSlot ||
+      indent > 0 ||
+      node !== undefined ||
+      isNumbered ||
+      outcome.result === 'unclear';
     const isEntry =
       entryWording === undefined || hasSlot || indent > 0
         ? looksLikeEntry
@@ -117,10 +130,11 @@ export function createOutputReader(context: OutputContext) {
 
   function readResults(source: TokenizedLine, isTitle: boolean): OutputFact[] {
     const { tokens, line, wording } = source;
-    const transfers = readTransfers(source);
+    const transfers = balances.isTableRow(source) ? undefined : readTransfers(source);
     if (transfers !== undefined) return transfers;
     const hasNumber = tokens.some(({ kind }) => kind === 'number');
-    const outcome = balances.expectsBalances() && context.nodes > 0 ? undefined : readOutcomeLine(source);
+    const stated = balances.expectsBalances() && context.nodes > 0 ? undefined : readOutcomeLine(source);
+    const outcome = stated?.isIncidental ? undefined : stated;
     // In a ledger, "SUCCESS, balance: $7" is a result. In a cluster, "OK: account 41 = 6" is a read.
     const found =
       outcome !== undefined && (context.nodes === 0 || !hasNumber) && !tokens.some(({ kind }) => kind === 'node')
@@ -133,8 +147,9 @@ export function createOutputReader(context: OutputContext) {
       if (node !== undefined && (heading !== undefined || isTitle || /:\s*$/.test(source.text)))
         return [{ kind: 'entries', node: node.value, entries: [], line, wording }, ...(found ?? [])];
     }
-    if (found !== undefined) return found;
-    if (outcome === undefined) return isTitle && !hasNumber ? [] : balances.readOther(source);
+    const incidental = stated?.isIncidental && context.nodes === 0 ? [stated] : [];
+    if (found !== undefined) return found.length > 0 ? found : incidental;
+    if (outcome === undefined) return isTitle && !hasNumber ? [] : [...incidental, ...balances.readOther(source)];
     if (context.nodes === 0 && !outcome.isProvisional) startSection();
     return [outcome, ...findMentions(source, true, context)];
   }
@@ -144,11 +159,18 @@ export function createOutputReader(context: OutputContext) {
     section: () => section,
     expectsBalances: balances.expectsBalances,
     read(source: TokenizedLine): OutputFact[] {
-      const { text, line, wording } = source;
-      const isMenu = (MENU_ENTRY.test(text) || MENU_LINE.test(text)) && !/[nspc]\d/i.test(text);
+      const { role, line, wording } = source;
       // A menu or a prompt follows the last entry of a log.
-      if ((isMenu || source.isTyped) && entryWording !== undefined) startSection();
-      if (isMenu) return [{ kind: 'other', line, wording }];
+      if (role !== 'printed' && section === 'log' && (entryWording !== undefined || !/node|server/i.test(source.text)))
+        startSection();
+      if (role === 'menu' || role === 'prompt') {
+        if (role === 'prompt' && context.nodes > 0 && asksForAccount(source.text)) {
+          startSection('balance');
+          return [{ kind: 'section', section: 'balance', isCommand: true, line, wording }];
+        }
+        if (!balances.expectsBalances() && section !== 'log') startSection();
+        return [...(role === 'prompt' ? readSet(source) : []), { kind: 'other', line, wording }];
+      }
       const titles = [...readSet(source), ...readSection(source)];
       const results = readResults(source, titles.length > 0);
       // The numbers in "Set 1: 3 of 4 succeeded" are no balances.

@@ -31,6 +31,7 @@ export function parseTableHeader(text: string, context: OutputContext): BalanceT
   const count = (role: Column) => columns.filter((column) => column === role).length;
   // Words that only a space separates are more likely a sentence.
   if (separator === SEPARATORS[3] && count('other') > 0) return undefined;
+  if (/sender|receiver|recipient|\bfrom\b/i.test(text)) return undefined;
   if (named.length === 0)
     return count('balance') === 1 && count('node') + count('account') > 0 ? { separator, columns } : undefined;
   const numbers = named.filter(({ kind, isMoney }) => kind === 'number' && !isMoney).map(({ value }) => value);
@@ -50,7 +51,9 @@ function classifyColumn(cell: readonly OutputToken[]): Column {
   if (cell.some(({ text }) => /^(?:old|initial|before|previous|start\w*|total|contact)$/.test(text))) return 'other';
   if (has(OUTPUT_WORDS.balance) || /^(?:new|current|final|after)$/.test(cell[0]?.text)) return 'balance';
   if (has(OUTPUT_WORDS.node)) return 'node';
-  return has(OUTPUT_WORDS.account) || (cell.length === 1 && cell[0].text === 'id') ? 'account' : 'other';
+  return has(OUTPUT_WORDS.account) || (cell.length === 1 && /^(?:p?id|process)$/.test(cell[0].text))
+    ? 'account'
+    : 'other';
 }
 
 /** Returns what a row states, or undefined if it does not fit the table. */

@@ -55,17 +55,17 @@ const END = String.raw`(?![\p{L}\d])`;
 const ID = String.raw`(?: ?(?:id|number|num|no)\b\.?)?(?:-|\s*[#:=]?\s*)`;
 const UNIT = `(?:[mµμun]?s|secs?|(?:milli|micro)?seconds?|tps|[a-z]+ ?(?:/|per )s(?:ec(?:ond)?)?|%)${END}`;
 const THINGS =
-  'node|server|replica|cluster|shard|client|account|item|transaction|transfer|txn|set|row|record|message|block|entrie|peer|byte|move|ack|vote|request|operation';
+  'node|server|replica|cluster|shard|client|account|item|transaction|transfer|txn|set|row|record|message|block|entrie|peer|byte|move|ack|vote|request|operation|key|replie|command';
 const MEASURES =
-  'port|pid|term|round|view|epoch|attempt|retry|retries|line|choice|option|selection|thread|latency|throughput|time|took|elapsed|timestamp|ts|phase|step|errors?|errno|code|clock|lamport|nonce|index|idx|length|len|size|depth|height|block';
+  'port|level|sha|pid|term|round|view|epoch|attempt|retry|retries|line|choice|option|selection|thread|latency|throughput|time|took|elapsed|timestamp|ts|phase|step|errors?|errno|code|clock|clk|lc|lamport|nonce|index|idx|length|len|size|depth|height|block';
 
 /** The first rule that matches wins. Group 1 is the token's number, or the command's name. */
 const RULES: readonly [OutputTokenKind, string][] = [
   ['note', String.raw`^\s*(?:\d+[.)]|\[\d+(?:/\d+)?\])(?=\s+\S)`],
-  ['note', String.raw`\d{4}-\d\d-\d\d(?:[t ][\d:.]+z?)?|(?:(?:\d+\.){3}\d+|localhost|\[::\])(?::\d+)?`],
+  ['note', String.raw`\d{4}-\d\d-\d\d(?:[t ][\d:.]+z?)?|(?:(?:\d+\.){3}\d+|localhost|\[::1?\])(?::\d+| , \d{4,5})?`],
   [
     'note',
-    String.raw`(?:hash|prev|previous|digest)\s*[:=]?\s*[\da-f]*\d[\da-f]*${END}|(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{6,}${END}|0{4,}`,
+    String.raw`(?:hash|prev|previous|digest)\s*[:=]?\s*[\da-f]*\d[\da-f]*${END}|(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{6,}${END}|0{4,}(?!\d)`,
   ],
   [
     'note',
@@ -82,22 +82,25 @@ const RULES: readonly [OutputTokenKind, string][] = [
     'note',
     String.raw`(?:(?:live|active|alive|up|down|contact) ?(?:nodes|servers)?|peers|contacts|queue) ?[:=]? ?[[{(][\dns, ()]{0,200}[\]})]`,
   ],
-  ['note', String.raw`(?<=\()\d+ (?:modified|changed)(?=\))`],
+  ['note', String.raw`\d+ (?:modified|changed)(?=\)|$| (?:${THINGS}))|map\(\d+\)(?= ?\{)|t=[\d.]+`],
+  // A request in a web server's log.
+  ['note', String.raw`(?:get|post) /\S* http.*`],
+  ['note', String.raw`(?:cross|intra|inter)[ -]?(?:shard|cluster) ?[:=] ?\d+(?= ?(?:$|[(|]|, ?\p{L}))`],
   ['note', String.raw`(?:on|at) :\d{2,5}${END}`],
   ['note', String.raw`locks? (?:on|for|of) (?:(?:account|item)s? )?\d+(?: and \d+)?(?=\.?$|[)\]]| (?!to\b)\p{L})`],
   [
     'command',
-    String.raw`(?:print ?(balance ?table|balance|table|db|database|data ?store|(?:block ?)?chain|log|view|status)s?|(?:print ?)?(performance))(?!\p{L})`,
+    String.raw`(?:print[ -]?(balance ?table|balance|table|db|database|data ?store|(?:block ?)?chain|log|view|status)s?|(?:print ?)?(performance))(?!\p{L})`,
   ],
   ['set', String.raw`^set ?, ?(\d+)$`],
-  ['set', String.raw`(?:set|test ?case)${ID}(\d+)(?!\d| ?= ?\d)(?: ?(?:/|of) ?\d+)?`],
+  ['set', String.raw`(?:set|test ?case|scenario)${ID}(\d+)(?!\d| ?= ?\d)(?: ?(?:/|of) ?\d+)?`],
   [
     'id',
-    String.raw`(?:txn?|transaction|transfer|request|req)(?: ?id\s*[:=]?\s*|\s*#|-|\s*(?=\d+(?:/\d+)?(?:\s*[:(\]]|\D*$)))(\d+)(?:/\d+)?`,
+    String.raw`(?:txn?|transaction|transfer|request|req|task|op)(?: ?id\s*[:=]?\s*|\s*#|-|\s*(?=\d+(?:/\d+)?(?:\s*[:(\]]|\D*$)))(\d+)(?:/\d+)?`,
   ],
   [
     'id',
-    String.raw`(?:#(?!\d+ ?(?:[:=]|[-=]>) ?\$?-?[\d.]+(?: \p{L}+)?(?:$|[,;|] ?#| #))|t(?:xn?)?|req(?:uest)? (?=\d+ (?:to|for|sent|is)\b))(\d+)`,
+    String.raw`(?:(?<!(?:account|client|item) ?)#(?!\d+ ?(?:[:=]|[-=]>) *\$?-?[\d.]+(?: \p{L}+)?(?:$|[,;|] ?#| #))|t(?:xn?)?|op|req(?:uest)? (?=\d+ to\b)|(?:req|request|txn?|transaction) (?=\d+ (?:for|sent|is|was|has|done|\p{L}+ed)\b))(\d+)`,
   ],
   [
     'slot',
@@ -113,19 +116,19 @@ const RULES: readonly [OutputTokenKind, string][] = [
     'node',
     String.raw`(?:(?:node|server|replica|site|peer|process)${ID}[nsp]?|(?:node|server)\(|[ns]-?|p)(\d+)(?!\.\d)`,
   ],
-  ['cluster', String.raw`(?:(?:cluster|shard|group)${ID}[cdg]?|[cdg])(\d+)`],
+  ['cluster', String.raw`(?:(?<!\b(?:cross|intra|inter)[ -]?)(?:cluster|shard|group)${ID}[cdg]?|[cdg])(\d+)`],
   [
     'empty',
     String.raw`(?:no (?:modified |changed |updated )?(?:items?|accounts?|balances|data|entries|changes|modifications|updates)(?: modified| changed)?(?! \d)|nothing(?: modified| changed)?|empty|unchanged)${END}|\{\s*\}|\[\s*\]`,
   ],
-  ['none', `(?:none|null|nil)${END}`],
+  ['none', `(?:none|null|nil|nan|undefined)${END}`],
   [
     'down',
     `(?:error|err|n/?a|down|offline|unavailable|unreachable|disconnected|inactive|dead|crashed|failed|time(?:d )?out|no (?:answer|response|reply)|not (?:available|reachable|responding|live|alive|active|connected))${END}`,
   ],
   // In `41--6`, the second dash may be a sign or a part of the separator.
   ['word', String.raw`[-−]{2}(?=\d)`],
-  ['arrow', '[-=─]{1,8}>|[→⇒➜➔⟶]'],
+  ['arrow', String.raw`[-=─]{1,8}>|[→⇒➜➔⟶➡]|(?<=\d)>(?=\d)`],
   [
     'number',
     String.raw`[$€£]?((?:(?<![\p{L}\d-])[-−])?[$€£]?${NUMBER})(?: ?(?:units?|dollars?|usd|coins?|credits?)${END}| ?[$€£](?!-?\d))?`,
@@ -135,10 +138,13 @@ const RULES: readonly [OutputTokenKind, string][] = [
 ];
 const PATTERNS = RULES.map(([kind, source]) => [kind, new RegExp(source, 'iuy')] as const);
 /** In `Item 41: 10 -> 6`, the initial balance and the arrow add nothing. */
-const OLD_BALANCE = /(?<=(?:item|account) \d+ ?: ?)(\d+) ?(?:->|→)(?= ?-?\d+ ?$)/i;
+const OLD_BALANCE = /(?<=(?:item |account |#)\d+ ?: ?)(\d+) ?(?:->|→)(?= ?-?\d+ ?$)/i;
 /** The same in a node's row, as in `n1: 41: 10 -> 6, 42: 10 -> 14`, and in `41=6 (was 10)`. */
 const OLD_BALANCE_IN_ROW =
   /(?<=[:,{] ?\d+ ?[:=] ?)(\d+) ?(?:->|→)(?= ?-?\d+(?:\}?$|, ?\d+ ?[:=]))|(?<=\d) \(was (\d+)\)/g;
+/** The remarks in `14 (+4)` and `Node 1 (executed up to 3): 41=6`. */
+const REMARK =
+  /(?<=\d) ?\((?:[-+]\$?[\d.]+\)|(?!account|client|item|node|server|cluster|shard|bal|am|id\b|set)(?:\p{L}{2,} ?[ :=] ?){1,4}\d+(?: \p{L}+)?\)(?= ?[:|]))/giu;
 const NODE_ROW = /^ ?(?:[ns]|node |server )\d+ ?:/i;
 /** Most characters are punctuation that starts no other token. */
 const PLAIN_MARK = /[:,;()|\]}+*]/;
@@ -152,9 +158,12 @@ export function tokenizeOutputLine(line: string, context: OutputContext): Output
     .replace(/['’]s\b(?!['’])|\\?["'`“”‘’]|_/g, ' ')
     .replace(/(?<=[a-z])(?=[A-Z])/g, ' ')
     .replace(/[│┃║]/g, '|')
+    .replace(/⟨/g, '<')
+    .replace(/⟩/g, '>')
     .replace(/\s+/g, ' ')
     .replace(/(?<=[$€£]\d{1,3}(?:,\d{3}){0,4}),(?=\d{3}\b)/g, '')
     .replace(/(?<=(?:[$€£]|: )\d{1,9}),(?=\d\d?(?:$| ?€|, ))/g, context.nodes === 0 ? '.' : ',')
+    .replace(REMARK, '')
     .replace(OLD_BALANCE, (change, old) => (Number(old) === context.initialBalance ? '' : change))
     .replace(OLD_BALANCE_IN_ROW, (change, old, was) =>
       isRow && Number(old ?? was) === context.initialBalance ? '' : change,
@@ -183,7 +192,7 @@ function createToken(
   kind: OutputTokenKind,
   [written, first, second]: RegExpExecArray,
   following: string,
-  { usesLetters, clusters, nodes }: OutputContext,
+  { usesLetters, clusters, nodes, accounts }: OutputContext,
 ): OutputToken {
   const text = written.toLowerCase();
   if (kind === 'command') return { kind, text: (first ?? second).toLowerCase().replace(' ', ''), value: Number.NaN };
@@ -192,7 +201,8 @@ function createToken(
   if (kind === 'word' && usesLetters && /^[a-z]$/.test(text)) {
     // "a" may be an article, and `F(n3)` is a command.
     const isAccount = written === text ? /^ ?(?:[:=,)]|->|→|$)/.test(following) : !/^ ?\( ?[ns]/i.test(following);
-    if (isAccount) return { kind: 'account', text, value: text.charCodeAt(0) - 96 };
+    const value = text.charCodeAt(0) - 96;
+    if (isAccount && (nodes > 0 || accounts.has(String(value)))) return { kind: 'account', text, value };
   }
   const isClient = kind === 'cluster' ? /^c\d/.test(text) && Number(first) > clusters : kind === 'node' && nodes === 0;
   return { kind: isClient ? 'account' : kind, text, value: Number(first) };

@@ -48,8 +48,15 @@ export function findLineTransfers(
       isRequested(transfer) &&
       (hasOutcome ||
         hasTransferWord ||
-        three.some(({ role }) => role === 'to' && (operands.length === 3 || three[2].role === 'amount'))) &&
-      !tokens.slice(three[0].at, three[2].at).some(({ kind }) => kind === 'node') &&
+        isList(three, tokens) ||
+        (tokens[three[2].at].isMoney === true && three[2].at - three[0].at <= 4) ||
+        three.some(
+          ({ role }) =>
+            role === 'to' &&
+            (operands.length === 3 || three[2].role === 'amount' || tokens[three[1].at - 1].kind === 'arrow'),
+        )) &&
+      three.some(({ at }) => tokens[at].kind === 'number') &&
+      !tokens.slice(three[0].at, three[2].at).some((token) => token.kind === 'node' || isMarkToken(token, '}')) &&
       !hasTransferShape(operands.slice(i + 1, i + 4), tokens) &&
       // Of four numbers, the first may count the transfers.
       !(i === 0 && operands.length === 4 && isRequested(assignRoles(operands.slice(1))));
@@ -60,6 +67,19 @@ export function findLineTransfers(
     }
   }
   return { transfers, end };
+}
+
+/** Whether only spaces, commas or bars separate the operands, as in `{41 42 4}` and in a row of a table. */
+function isList(three: readonly Operand[], tokens: readonly OutputToken[]): boolean {
+  return tokens
+    .slice(three[0].at, three[2].at)
+    .every(
+      (token) =>
+        token.kind === 'number' ||
+        token.kind === 'account' ||
+        OUTPUT_WORDS.account.has(token.text) ||
+        isMarkToken(token, ',|'),
+    );
 }
 
 function collectOperands(tokens: readonly OutputToken[]): Operand[] {
@@ -97,7 +117,8 @@ function assignRoles(three: readonly Operand[]): TransferTuple | undefined {
 
 function hasTransferShape(three: readonly Operand[], tokens: readonly OutputToken[]): boolean {
   if (three.length < 3) return false;
-  if (three.every(({ role }) => role !== undefined) && tokens[three[1].at - 1].kind !== 'arrow') return true;
+  if (ROLES.every((one) => three.some(({ role }) => role === one)) && tokens[three[1].at - 1].kind !== 'arrow')
+    return true;
   const { at } = three[0];
   if (tokens.slice(at, three[1].at).some(({ text }) => text === 'pays')) return three[2].role === 'amount';
   if (three[1].at !== at + 2 || three[2].at !== at + 4) return false;
@@ -105,5 +126,9 @@ function hasTransferShape(three: readonly Operand[], tokens: readonly OutputToke
   if (first?.kind !== 'arrow')
     return isMarkToken(before, '(') && isMarkToken(first, ',') && isMarkToken(second, ',') && isMarkToken(after, ')');
   // `41 -> 6, 42 -> 14` is a list of balances.
-  return isMarkToken(second, ':,') && !(after?.kind === 'arrow' && tokens[at + 6]?.kind === 'number');
+  return (
+    isMarkToken(second, ':,') &&
+    tokens[three[2].at].kind === 'number' &&
+    !(after?.kind === 'arrow' && tokens[at + 6]?.kind === 'number')
+  );
 }

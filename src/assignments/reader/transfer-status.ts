@@ -5,9 +5,9 @@ export type PrintedTransferStatus = 'done' | 'refused' | 'failed' | 'queued' | '
 const NEGATED_FAILURE =
   /\bafter (?:a )?timeout|\b(?:no|without|0|zero)\s+(?:error|fail|abort|conflict|timeout)\w*|\b(?:err(?:ors?)?|fail\w*|abort\w*|reject\w*|reason)(?: nodes?)?\s*[=:]\s*(?:0|false|no|none|null|<?nil>?|\[\]|(?=[,}]|$))(?!\w)/giu;
 const FAILURE_WORDS =
-  /fail|abort|reject|refus|declin|\bden(?:y|ied)|cancel|roll(?:ed)?[ -]?back|skip|ignored|dropped|discarded|revert|\berr\b|\bnack\b|error|\block(?:ed)?\b|conflict|time[d -]*out|overdraft|\b(?:not|never|unable|unsuccess\w*|invalid|incorrect|cannot)\b|n't\b|\bno\b|\bfalse\b|✗|✘|❌|×|🚫|⛔|\[x\]/iu;
+  /fail|abort|reject|refus|declin|\bden(?:y|ied)|cancel|roll(?:ed)?[ -]?back|skip|ignored|dropped|discarded|revert|\berr\b|\bnack\b|error|\block(?:ed)?\b|conflict|time[d -]*out|overdraft|\b(?:not|never|unable|unsuccess\w*|invalid|incorrect|cannot)\b|n't\b|\bno\b|\bfalse\b|✗|✘|✖|❌|×|🚫|⛔|\[x\]/iu;
 const SUCCESS_WORDS =
-  /✓|✔|✅|☑|\bok(?:ay)?\b|\bsuccess|\bsucceeded|\bapproved|\bconfirmed|\bsettled|\bcommitted|\bcommit\b|\bdone\b|\bapplied|\bcompleted?\b|\bexecuted|\baccepted|\btransferred|\bprocessed|\bpaid\b|\btrue\b|\byes\b/iu;
+  /✓|✔|✅|☑|\bok(?:ay)?\b|\bsuccess|\bsucceeded|\bapproved|\bconfirmed|\bsettled|\bcommitted|\bcommit\b|\bdone\b|\bapplied|\bcompleted?\b|\bexecuted|\baccepted|\btransferred|\bprocessed|went through|\bpaid\b|\btrue\b|\byes\b/iu;
 /** Success words that are negated: `not committed`, `success=false`. */
 const NEGATED_SUCCESS = /(?:\b(?:not|never|cannot)\b|n't\b)[^,;.]*|\w+\s*[=:]\s*(?:false|no)\b/giu;
 
@@ -16,10 +16,13 @@ const NO_FAILURE = /\berr(?:or)?\s*[=:]\s*<?(?:nil|null|none)\b|\b(?:aborted|fai
 /** In `aborted=true`, the value is not a word of success. */
 const RAISED_FAILURE = /\b(aborted|failed|rejected)\s*[=:]\s*true\b/gi;
 
+/** A flag that is not about the outcome, such as `cross=false`. */
+const OTHER_FLAG = /\b(?:cross|intra|shard|leader|retry|retried|only|alive|live|active)\s*[=:]\s*(?:true|false)\b/gi;
+
 const NO_QUORUM =
   /\b(?:no|insufficient|not enough|lack of|lost) (?:live |active )?(?:quorum|majority|nodes|servers|replicas|votes)|(?:quorum|majority) (?:not|unavailable|lost)/i;
 const NO_FUNDS =
-  /insufficient|not enough|low (?:balance|funds)|balance (?:is )?too low|overdraft|no funds|(?:higher|more|greater) than (?:the |your )?balance|exceeds (?:the |your )?balance/i;
+  /insufficient|not (?:have )?enough|low (?:balance|funds)|balance (?:is )?too low|overdraft|no funds|(?:higher|more|greater) than (?:the |your )?balance|exceeds (?:the |your )?balance/i;
 
 const STILL_OPEN = /queued|pending|⏳|^\W*…/iu;
 /** A transfer that timed out or is being retried may still commit. */
@@ -65,5 +68,9 @@ function findOutcomeWords(text: string): { isFailure: boolean; isSuccess: boolea
 
 /** Removes the quotes of `"ok": false`, and splits `NO_QUORUM` and `NoQuorum` into words. */
 function toPlainWords(text: string): string {
-  return text.replace(/"|'(?!t\b)/g, '').replace(/_|(?<=[a-z])(?=[A-Z])/g, ' ');
+  return text
+    .replace(/"|'(?!t\b)/g, '')
+    .replace(/_|(?<=[a-z])(?=[A-Z])/g, ' ')
+    .replace(OTHER_FLAG, '')
+    .replace(/\? ?(?=true|false|yes|no\b)/gi, ': ');
 }

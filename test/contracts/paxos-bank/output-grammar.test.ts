@@ -22,7 +22,7 @@ test.each([
 test.each([
   'n1 : 9, n2 : 9, n3 : 9',
   'PrintBalance(41): 9 9 9',
-  'Account 41: n1=6, n2=six, n3=6',
+  
   'Account 41: n1=6, n2=6.5, n3=6',
   'Account 41: n0=6, n1=6, n2=6',
   'Konto 41: Knoten 1 hält 9',
@@ -50,6 +50,13 @@ test.each([
   'Press Enter to run set 2',
   '[n2] committed (41, 42, 4)',
 ])('ignores %j', (text) => expect(check(text).verdict).toBe('pass'));
+
+test('names a connected node that shows no number', () => {
+  expect(check('Account 41: n1=6, n2=six, n3=6')).toMatchObject({
+    verdict: 'unknown',
+    because: expect.stringMatching(/balance of n2 is missing .* line 2/),
+  });
+});
 
 test('does not fail a table because one of its lines is unread', () => {
   const rows = ['n1:\n  41 = 6\n  42 is roughly 13 or 14', 'n2: 41=6, 42=14', 'n3: 41=6, 42=14'];
