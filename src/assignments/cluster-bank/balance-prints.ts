@@ -61,6 +61,7 @@ export function groupBalanceCells(
       prints.push({ isTable: isTable(pass, echo, context), cells: pass, keys: new Set(keys), mayContinue, isTitled });
     }
   }
+  const namesAccounts = cells.some(({ account, isNodeFirst }) => account !== undefined && !isNodeFirst);
   return prints.flatMap(({ isTable, isTitled, cells: own }, i) => {
     // If two tables in a row have different nodes, rows of one may have been taken for rows of the other.
     const previous = i > 1 || title === undefined ? prints[i - 1] : undefined;
@@ -69,15 +70,22 @@ export function groupBalanceCells(
     const isOneAccount = own.every(
       ({ account, isNodeFirst }) => account !== undefined && account === own[0].account && !isNodeFirst,
     );
+    // A number for every node and no account may be a port or a count.
+    const isPerNode =
+      !isTable &&
+      (context.printedAccounts.length === 0 || namesAccounts) &&
+      own.every(({ account }) => account === undefined) &&
+      new Set(own.map(({ node }) => Math.ceil((node * context.clusters) / context.nodes))).size > 1;
     const isGuess =
+      isPerNode ||
       (isTable && isOneAccount) ||
       own.some((cell) => cell.isGuess && typeof cell.value === 'number') ||
       (isTable && isRepeat && nodesOfCells(previous.cells) !== nodesOfCells(own));
     const evidence = {
-      isTitled,
+      isTitled: isTitled && !isPerNode,
       isPrintDb: title === 'db' && prints.length === 1,
       isGuess,
-      isPartial: own.every(({ node }) => node === own[0].node),
+      isPartial: isPerNode || own.every(({ node }) => node === own[0].node),
     };
     return isTable ? [...findMissingValues(own, context), ...toTableRows(own, evidence)] : toReplicas(own, evidence);
   });
@@ -121,6 +129,7 @@ function splitIntoPasses(cells: readonly BalanceCell[], title: OutputSection | u
     if (
       previous === undefined ||
       isRepeat ||
+      (isNumber && account === undefined && previous.account !== undefined) ||
       (followsEvent && value === 'down') ||
       (isNextAccount && title !== 'db') ||
       (!isSameAccount && (changesOrder || changesLabels))

@@ -137,7 +137,8 @@ export function createBalanceRecorder(
     const foreign = balances.find(([name]) => !(isStale ? owners.ever : owners.now)(name).includes(cluster));
     if (foreign !== undefined)
       reportError(`n${node} lists account ${accountName(foreign[0])}, which belongs to another cluster`, printed.line);
-    if (!isStale) compareWithPeers(printed, table, own);
+    // A row with an account that no transfer involves lists all accounts, even if its node is behind.
+    if (!isStale || balances.some(([name]) => !isUsed.has(name))) compareWithPeers(printed, table, own);
     const valid = balances.filter((balance) => balance !== foreign && isComparable(balance[0]));
     return {
       ...Object.fromEntries(own.map((name) => [name, bank.initialBalance])),
@@ -162,10 +163,7 @@ export function createBalanceRecorder(
       .map((row) => new Map(row.balances));
     const listed = new Map(balances);
     const lacking = [...(peers[0]?.keys() ?? [])].find(
-      (name) =>
-        !listed.has(name) &&
-        (peers.length > 1 || !isUsed.has(name)) &&
-        peers.every((peer) => peer.get(name) === bank.initialBalance),
+      (name) => !listed.has(name) && peers.every((peer) => peer.get(name) === bank.initialBalance),
     );
     if (lacking !== undefined && listed.size > 0)
       reportUnreadable(

@@ -129,11 +129,11 @@ export function createOutputConverter(
     if (entry.kind === 'table-row') balances.recordTableRow(entry, table);
     else if (entry.kind === 'read' && accountExists(entry.account, bank))
       balances.recordRead(entry.account, entry.balance, entry.line);
-    else if (entry.kind === 'transfer' && entry.result !== 'unclear')
-      reportError(
-        `the output shows ${formatTransferTuple(entry, accountName)}, but the input has no such transfer at that point`,
-        entry.line,
-      );
+    else if (entry.kind === 'transfer' && entry.result !== 'unclear') {
+      const why = `the output shows ${formatTransferTuple(entry, accountName)}, but the input has no such transfer at that point`;
+      if (entry.isGuess || entry.isProvisional) reportDoubt(why);
+      reportError(why, entry.line);
+    }
   }
 
   /** Converts the prints that the input does not request. */

@@ -28,7 +28,7 @@ export interface PrintEvidence {
 export type ClusterOutputLine = { line: number } & (
   | OutputFactOf<'set' | 'mention'>
   | TransferOutputLine
-  | ({ kind: 'read'; account: string; balance: number } & PrintEvidence)
+  | ({ kind: 'read'; account: string; balance: number; isLabeled: boolean } & PrintEvidence)
   /** One account's balance on several nodes. A balance is undefined if the node did not respond. */
   | ({ kind: 'replicas'; account?: string; balances: [node: number, balance: number | undefined][] } & PrintEvidence)
   /** A row of a PrintDB table: one node's accounts that differ from their initial balance. */

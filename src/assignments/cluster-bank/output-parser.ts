@@ -60,14 +60,16 @@ export function parseClusterOutput(
     reader.startSection(log && 'log');
     if (log !== undefined) {
       lines.push({ kind: 'log', ...log, line });
-      unanswered = undefined;
+      if (unanswered?.section === 'db') unanswered = undefined;
     } else if (done !== undefined) lines.push({ kind: 'count', done: Number(done), failed: Number(failed), line });
     if (log !== undefined || done !== undefined) moves?.close();
     return true;
   }
 
   function addEntries({ node, entries, line }: OutputFactOf<'entries'>): void {
-    if (entries.length > 0) [cells, unanswered] = [cells.filter(({ value }) => value !== undefined), undefined];
+    if (entries.length > 0) cells = cells.filter(({ value }) => value !== undefined);
+    // Some programs call their log a database.
+    if (entries.length > 0 && unanswered?.section === 'db') unanswered = undefined;
     if (node !== undefined && (node !== openLog?.node || entries.length === 0)) {
       const log = { kind: 'log' as const, node, line, entries: [] };
       lines.push(log);
@@ -83,14 +85,17 @@ export function parseClusterOutput(
     const { node, account, value, line, isGuess } = fact;
     if (node !== undefined) cells.push({ ...fact, node });
     if (value === undefined || (node === undefined && typeof value !== 'number')) return;
-    unanswered = undefined;
+    if (node !== undefined || account !== undefined) unanswered = undefined;
     if (typeof value !== 'number') return;
     moves?.close();
     outcomes.close();
     if (node !== undefined) return;
+    const isLabeled =
+      /\b(?:bal|read)/.test(fact.wording) ||
+      (!isGuess && reader.section() !== 'other' && !/reply|request/.test(fact.wording));
+    if (account === undefined) return void ignored.push({ ...fact, kind: 'other', risk: 'numbers' });
     closePrint();
-    if (account === undefined) ignored.push({ ...fact, kind: 'other', risk: 'numbers' });
-    else lines.push({ kind: 'read', account, balance: value, line, isGuess });
+    lines.push({ kind: 'read', account, balance: value, line, isGuess, isLabeled });
   }
 
   function addFact(fact: OutputFact, text: string): void {
@@ -128,6 +133,7 @@ export function parseClusterOutput(
       closePrint();
       outcomes.close();
       if (fact.kind === 'set' || fact.section !== 'other') moves?.close();
+      if (fact.kind === 'set' && fact.name !== undefined) outcomes.startSet(fact.name);
       if (fact.kind === 'set') lines.push(fact);
       else title = fact;
       if (fact.kind === 'section' && fact.isCommand && ['balance', 'db'].includes(fact.section)) unanswered = fact;
@@ -139,9 +145,8 @@ export function parseClusterOutput(
     const read = reads.get(source);
     if (read === 'request') continue;
     if (read !== undefined) {
-      const { line, wording } = source;
       reader.startSection();
-      addBalance({ kind: 'balance', ...read, isNodeFirst: false, line, wording });
+      addBalance({ kind: 'balance', ...read, isNodeFirst: false, line: source.line, wording: 'read' });
       continue;
     }
     if (source.role !== 'menu' && (moves?.read(source.text, source.line) === true || /reshard/i.test(source.text))) {
@@ -163,6 +168,7 @@ function createOutcomeMatcher() {
   /** The transfers that were printed without an outcome, since the last outcome or print. */
   let waiting: TransferOutputLine[] = [];
   let last: TransferOutputLine | undefined;
+  let set: string | undefined;
   const byId = new Map<number, TransferOutputLine>();
   return {
     add(transfer: TransferOutputLine): TransferOutputLine {
@@ -178,7 +184,10 @@ function createOutcomeMatcher() {
       const target =
         byId.get(outcome.id ?? -1) ??
         (isOneTransfer && (outcome.id === undefined || last?.id === undefined) ? last : undefined);
-      if (target === undefined || (outcome.isProvisional && outcome.result !== 'queued' && target.result !== 'unclear'))
+      if (
+        target === undefined ||
+        (outcome.isProvisional && (outcome.result !== 'queued' || !namesTransfer) && target.result !== 'unclear')
+      )
         return [];
       // A second line with the same outcome must not count for a second request of that transfer.
       const isSettled = target.result !== 'unclear' && !target.isProvisional;
@@ -188,6 +197,11 @@ function createOutcomeMatcher() {
       if (outcome.id !== undefined) byId.set(outcome.id, last);
       waiting = isOneTransfer ? [] : waiting.filter((other) => other !== target);
       return [last];
+    },
+    /** A program may number the transfers of each set from 1. */
+    startSet(name: string): void {
+      if (name !== set) byId.clear();
+      set = name;
     },
     close(): void {
       [waiting, last] = [[], undefined];

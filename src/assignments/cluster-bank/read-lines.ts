@@ -100,7 +100,9 @@ function parseRead({ tokens, wording }: TokenizedLine, context: OutputContext): 
   if (balance === undefined || !Number.isInteger(balance.value)) return undefined;
   const isNarration = styleOfLine(tokens) === 'narration';
   if (isNarration && !READ_WORD.test(wording) && !isTuple) return undefined;
+  const label = isMarkToken(tokens[balance.at - 1], ':=') ? tokens[balance.at - 2] : undefined;
+  const hasOtherLabel = label?.kind === 'word' && !REPLY_WORD.test(label.text);
   const isGuess =
-    (!isNamed && styleOfLine(tokens) !== 'plain') || (labeled === undefined && (later.length > 1 || isNarration));
+    (!isNamed && styleOfLine(tokens) !== 'plain') || (labeled === undefined && (later.length > 1 || isNarration || hasOtherLabel));
   return { account: String(account.value), value: balance.value, isGuess };
 }

@@ -15,6 +15,7 @@ export function mergeRepeatedOutcomes(
 ): ClusterOutputLine[][] {
   /** The transfers of earlier sets whose outcome was left open. */
   const open = new Map<string, TransferLine>();
+  const earlier = new Set<string>();
   return printedBySet.map((printed, i) => {
     const requests = countRequestedTransfers(sets[i].commands);
     const linesByKey = new Map<string, TransferLine[]>();
@@ -35,6 +36,8 @@ export function mergeRepeatedOutcomes(
         if (last?.result === 'done') open.get(key)!.commitLine ??= last.line;
         continue;
       }
+      // A node that catches up, a log and a summary all repeat the transfers of earlier sets.
+      if (count === 0 && earlier.has(key)) continue;
       const clear = lines.filter(({ result }) => result !== 'unclear');
       const outcomes =
         count === 0 ? clear : dropRepeats(dropProvisional(clear, count, balancesBefore), count, reportUnread);
@@ -45,6 +48,7 @@ export function mergeRepeatedOutcomes(
       const queued = outcomes.find(({ result }) => result === 'queued');
       if (queued !== undefined) open.set(key, queued);
     }
+    for (const key of requests.keys()) earlier.add(key);
     return printed.filter((entry) => entry.kind !== 'transfer' || entry.result === 'unclear' || kept.has(entry));
   });
 }

@@ -14,7 +14,7 @@ type Shown = { node?: number; account?: string; value: number };
  * a replay of the transfers does not give may be a second value for a result, and is added to `unread`.
  */
 export function createSideBalanceFilter(
-  { initialBalance, nodes, usesLetters, holdersOf }: OutputContext,
+  { initialBalance, nodes, usesLetters, accounts, holdersOf }: OutputContext,
   resetsBetweenSets: boolean,
   unread: Map<{ line: number }, string>,
   doubts: Map<{ line: number }, string>,
@@ -99,6 +99,7 @@ export function createSideBalanceFilter(
     }
     const anyPast = new Set([initialBalance, ...[...past.values()].flatMap((values) => [...values])]);
     const conflicts = others.filter(({ account, value, isPast, entry }) => {
+      if (kept.size > 0 && !claimsBalance(entry, account !== undefined && accounts.has(account))) return false;
       if (account === undefined) return !anyPast.has(value);
       if (isPast && entry.kind === 'mention' && kept.size > 0 && isNearPast(account, value)) return false;
       return !kept.has(`${account} ${value}`) && !(isPast && pastOf(account).has(value));
@@ -152,6 +153,12 @@ function listSequentialReads(commands: readonly InputCommand[], initial: (accoun
   return reads;
 }
 
+/** Whether a line calls its number a balance. Beside real prints, other numbers are ports, counts and the like. */
+function claimsBalance(entry: ClusterOutputLine, hasInputAccount: boolean): boolean {
+  if (entry.kind === 'mention' || entry.kind === 'read') return entry.isLabeled && hasInputAccount;
+  return hasInputAccount || (showsBalances(entry) && !entry.isGuess && !entry.isPartial);
+}
+
 function isOutcome(entry: ClusterOutputLine): entry is TransferOutputLine {
   return entry.kind === 'transfer' && entry.result !== 'unclear';
 }
@@ -187,6 +194,7 @@ function findSideLines(
     entry.kind === 'read' || (!entry.isTitled && ((entry.isGuess && !requestsPrints) || entry.isPartial));
   const lastPrint = printed.findLastIndex((entry) => showsBalances(entry) && !isWeak(entry));
   const firstTitled = printed.findIndex((entry) => showsBalances(entry) && entry.isTitled);
+  const hasLabeledReads = printed.some((entry) => entry.kind === 'read' && entry.isLabeled);
   const hasOutcomes = printed.some(isOutcome);
   const side = new Set<ClusterOutputLine>();
   const answers = new Map<string, ClusterOutputLine>();
@@ -194,12 +202,16 @@ function findSideLines(
   let pending: BalanceLine[] = [];
   let previous: number | undefined;
   for (const [i, entry] of printed.entries()) {
-    if (entry.kind === 'read' && (reads.get(entry.account) ?? 0) > 0) {
+    if (entry.kind === 'read' && (entry.isLabeled || !hasLabeledReads) && (reads.get(entry.account) ?? 0) > 0) {
       reads.set(entry.account, reads.get(entry.account)! - 1);
       answers.set(entry.account, entry);
     } else if (showsBalances(entry)) {
       // Of more reads than the input has, the wrong one may have been taken for the answer.
-      if (entry.kind === 'read' && listBalances(answers.get(entry.account) ?? entry)[0].value !== entry.balance)
+      if (
+        entry.kind === 'read' &&
+        entry.isLabeled &&
+        listBalances(answers.get(entry.account) ?? entry)[0].value !== entry.balance
+      )
         addDoubt(entry);
       if ((isWeak(entry) && lastPrint >= 0) || (i < firstTitled && !hasOutcomes && !requestsPrints)) side.add(entry);
       else pending.push(entry);

@@ -30,10 +30,11 @@ export type LedgerValue = {
   /** `isAlone`: its line has no other balance. `isStated`: its line calls it a balance, so it must be right. */
   | { kind: 'balance'; account?: string; value: number; when: MentionTime; isAlone: boolean; isStated: boolean }
   /** `chain` has all blocks that were printed together. */
-  | ({ kind: 'block'; chain: LedgerBlock[]; isTitled: boolean } & TransferTuple)
+  | ({ kind: 'block'; chain: LedgerValueOf<'block'>[]; isTitled: boolean } & TransferTuple)
 );
 
-export type LedgerBlock = Extract<LedgerValue, { kind: 'block' }>;
+export type LedgerValueOf<Kind> = Extract<LedgerValue, { kind: Kind }>;
+export type LedgerRequestOf<Kind> = Extract<LedgerRequest, { kind: Kind }>;
 
 /** Runs a script from the `initial` balances in cents. Returns its requests, and the balances at its end. */
 export function listLedgerRequests(commands: readonly AssignmentCommand[], initial: readonly number[]) {
@@ -76,12 +77,13 @@ export function collectLedgerValues(facts: readonly OutputFact[], sources: reado
   const values: LedgerValue[] = [];
   const sourceOf = new Map(sources.map((source) => [source.line, source]));
   /** The blocks since the last title, prompt or other value. */
-  let chain: LedgerBlock[] = [];
+  let chain: LedgerValueOf<'block'>[] = [];
   for (const [line, own] of groupByKey(facts, (fact) => fact.line)) {
     const source = sourceOf.get(line)!;
     const { text, role, wording } = source;
     // Without words, `{1: 7}` and `[(1, 3)]` differ only in their punctuation.
-    const place = () => ({ at: values.length, line, statement: wording || (/^\s*([{[(]*)/.exec(text)?.[1] ?? '') });
+    const statement = (wording || /^\s*([{[(]*)/.exec(text)![1]) + (text.includes('$') ? '$' : '');
+    const place = () => ({ at: values.length, line, statement });
     const result = readResult(own, source);
     const balances = readBalances(own, source);
     const isTitled = own.some(({ kind }) => kind === 'entries');
@@ -92,7 +94,7 @@ export function collectLedgerValues(facts: readonly OutputFact[], sources: reado
       .filter(({ amount }) => amount !== 0);
     const isOtherText =
       blocks.length > 0
-        ? !isTitled && !isSimilar(chain.at(-1)?.statement ?? '', place().statement)
+        ? !isTitled && !isSimilar(chain.at(-1)?.statement ?? '', statement)
         : result?.isGuess === false || balances.some(({ isStated }) => isStated);
     if (isOtherText || role === 'typed' || own.some(({ kind }) => kind === 'section')) chain = [];
     if (result !== undefined) values.push({ kind: 'transfer', ...result, ...place() });
@@ -121,19 +123,22 @@ function readResult(facts: readonly OutputFact[], { text }: TokenizedLine) {
   const fact = facts.find((one) => one.kind === 'transfer' || one.kind === 'outcome');
   const tuple = fact?.kind === 'transfer' ? fact : undefined;
   if (fact === undefined || fact.result === 'unclear')
-    return LIKELY_SUCCESS.test(text) ? { succeeded: true, tuple, isGuess: true, isVague: false } : undefined;
+    return LIKELY_SUCCESS.test(text) && !facts.some(({ kind }) => kind === 'balance')
+      ? { succeeded: true, tuple, isGuess: true, isVague: false }
+      : undefined;
   if (fact.result === 'queued') return undefined;
   const isGuess = fact.kind === 'outcome' && (fact.isProvisional === true || fact.isIncidental);
   return { succeeded: fact.result === 'done', tuple, isGuess, isVague: isGuess && !LIKELY_SUCCESS.test(text) };
 }
 
-function readBalances(facts: readonly OutputFact[], { text, wording }: TokenizedLine) {
-  const isLabeled = /\b(?:bal|balances?|table|before|after)\b/.test(wording);
+function readBalances(facts: readonly OutputFact[], { text, tokens }: TokenizedLine) {
+  const label = tokens.findIndex((token) => /^(?:bal|balances?|table|before|after)$/.test(token.text));
+  const labeled = new Set(label < 0 ? [] : tokens.slice(label).map(({ value }) => value));
   return facts.flatMap((fact) => {
     if ((fact.kind !== 'mention' && fact.kind !== 'balance') || typeof fact.value !== 'number') return [];
     const { account, value } = fact;
     const isGuess = fact.kind === 'mention' || fact.isGuess;
-    const isStated = isLabeled || (!isGuess && account !== undefined && text.includes('$'));
+    const isStated = labeled.has(value) || (!isGuess && account !== undefined && text.includes('$'));
     return { account, value, when: fact.kind === 'mention' ? fact.when : ('now' as const), isGuess, isStated };
   });
 }

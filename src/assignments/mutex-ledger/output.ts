@@ -72,7 +72,9 @@ export function readLedgerOutput(
     throw new AssignmentInputError(output.file, 1, why);
   }
 
-  const pairs = match.answers.map((answer, i): [LedgerRequest, LedgerResponse] => [requests[i], answer]);
+  const pairs = match.answers
+    .filter(({ line }) => wrong === undefined || line <= wrong[1].line)
+    .map((answer, i): [LedgerRequest, LedgerResponse] => [requests[i], answer]);
   if (wrong !== undefined) pairs.push(wrong);
   const draft = describeIgnoredLines([{ ...output, sources, ignored }], context, warn);
   onCompared(

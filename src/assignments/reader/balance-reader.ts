@@ -1,19 +1,20 @@
 import { type BalanceStatement, parseBalanceLine } from './balance-line.js';
+import { findMentions, findMentionTime, mentionsBalance } from './balance-mentions.js';
 import { collectBalanceTerms } from './balance-terms.js';
-import type { MentionTime, OutputFact, OutputSection, PrintedBalance, TokenizedLine } from './facts.js';
+import type { OutputFact, OutputSection, PrintedBalance, TokenizedLine } from './facts.js';
 import { type BalanceTable, parseTableHeader, parseTableRow } from './table.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 import { isKnownOutputWord, NARRATION_WORD, OUTPUT_WORDS } from './vocabulary.js';
 
-/** What the lines so far say about the lines that follow. */
+/** What the lines so far say about the lines that follow. A heading is interrupted by a line that may be another heading. */
 interface Headings {
   section?: OutputSection;
   cluster?: number;
   table?: BalanceTable;
   /** `nodes` are those that have shown a balance under the heading. */
-  account?: { name: string; nodes: Set<number> };
+  account?: { name: string; nodes: Set<number>; isInterrupted?: boolean };
   /** `layout` is that of the lines under the heading. `isComplete`: its own line has the node's balances. */
-  node?: { number: number; indent: number; isComplete: boolean; layout?: string };
+  node?: { number: number; indent: number; isComplete: boolean; layout?: string; isInterrupted?: boolean };
   /** The wording of the last line with a balance. */
   wording?: string;
 }
@@ -31,33 +32,52 @@ export function styleOfLine(tokens: readonly OutputToken[]): 'plain' | 'wordy' |
   return !hasSlot && words.every(({ text }) => isKnownOutputWord(text)) ? 'plain' : 'wordy';
 }
 
-export function mentionsBalance(tokens: readonly OutputToken[]): boolean {
-  return tokens.some(({ text, isMoney }) => isMoney === true || OUTPUT_WORDS.balance.has(text));
-}
-
 /** Reads the lines that show balances. A heading applies to the lines below it. */
 export function createBalanceReader(context: OutputContext) {
   let headings: Headings = {};
   const isAwaited = () => headings.section === 'balance' || headings.section === 'db' || headings.account !== undefined;
 
+  /** Whether a heading or an echoed command still waits for its balances. */
+  const expectsBalances = () => isAwaited() && headings.wording === undefined;
+
   /** Returns undefined if the line is neither a line of balances nor a heading. */
   function read(source: TokenizedLine): OutputFact[] | undefined {
     const { tokens, text, line } = source;
     const row = headings.table && parseTableRow(text, headings.table, context);
+    if (row?.length === 0) return [{ kind: 'other', risk: 'numbers', line, wording: source.wording }];
     const wording = row === undefined ? source.wording : 'row';
     const table = row === undefined ? parseTableHeader(text, context) : undefined;
-    if (table !== undefined) {
+    // Below a print command, a column with an unknown name may have the balances.
+    if (table !== undefined && (table.hasBalances || !expectsBalances())) {
       headings.table = table;
       if (headings.account?.nodes.size !== 0) headings.account = undefined;
       return [];
     }
+    if (row === undefined && headings.table?.hasBalances === false) headings.table = undefined;
     const style = row === undefined ? styleOfLine(tokens) : 'plain';
     const cluster = tokens.find(({ kind }) => kind === 'cluster');
     if (cluster !== undefined && style === 'plain') [headings.cluster, headings.node] = [cluster.value, undefined];
     const statements = row ?? parseBalanceLine(tokens, headings.account?.name, context);
     if (statements === undefined || !isPrint(statements, style, source)) return undefined;
+    const holders = statements.filter(
+      ({ node, account }) => account !== undefined && context.holdersOf(account).includes(node!),
+    );
     const isSure =
-      style === 'plain' || (style === 'wordy' && isAwaited() && (mentionsBalance(tokens) || statements.length > 1));
+      style === 'plain' ||
+      (style === 'wordy' &&
+        (isAwaited()
+          ? mentionsBalance(tokens) || statements.length > 1
+          : new Set(holders.map(({ node }) => node)).size > 1));
+    // In a node's list, "41:" is an entry without its balance, and not a heading.
+    const [{ account, node, value }] = statements;
+    if (
+      value === undefined &&
+      node === undefined &&
+      headings.section === 'db' &&
+      headings.node?.isComplete === false &&
+      /(?:=|->|→)\s*$/.test(text)
+    )
+      return [{ kind: 'other', risk: 'broken', line, wording }];
     const facts = statements.flatMap((statement): OutputFact[] => {
       const balance = applyHeadings(statement, source);
       return balance === undefined
@@ -66,7 +86,6 @@ export function createBalanceReader(context: OutputContext) {
     });
     if (statements.some(({ value }) => typeof value === 'number')) headings.wording = wording;
     // "Balance of the account: 9" has the form of a heading.
-    const [{ account, node, value }] = statements;
     const mayBeValue =
       value === undefined &&
       /bal.*[:=(] ?\d+\W*$/i.test(text) &&
@@ -89,7 +108,10 @@ export function createBalanceReader(context: OutputContext) {
       return false;
     if (value === undefined) {
       if (style === 'plain' && node !== undefined && account !== undefined) return true;
-      const isTitle = /^\s*[-=*#]{2}|:\s*[{[]?\s*$/.test(text) || isLabeled;
+      const isTitle =
+        /^\s*[-=*#]{2}|[:{[]\s*$/.test(text) ||
+        isLabeled ||
+        (headings.section === 'db' && tokens[0].kind === 'node' && isMarkToken(tokens[1], '(['));
       // "Balance(41) = six" is not a heading.
       const hasValue = /\d\W*[:=]\s*[\p{L}?]+\s*$/u.test(text) && style !== 'plain';
       // Nor is "Received a reply from n2".
@@ -111,8 +133,14 @@ export function createBalanceReader(context: OutputContext) {
     // The order of a ledger's script shows which of these lines are answers.
     if (context.nodes === 0)
       return style === 'narration'
-        ? timeOf(wording.split(' ')) === undefined && statements.length > 1
+        ? findMentionTime(wording.split(' ')) === undefined && statements.length > 1
         : !isBare || isLabeled || wording === '' || isAwaited();
+    // In "Replicas: 3" and "Account ... 41", the number is no balance.
+    if (
+      isBare &&
+      (headings.table !== undefined || (!isLabeled && /replica|server|node|account|client|item/.test(wording)))
+    )
+      return false;
     if (style === 'plain') return !isBare || isLabeled || isAwaited() || headings.node !== undefined;
     const continues = isAwaited() && (headings.wording ?? wording) === wording;
     const isList = statements.length > 1 && account !== undefined;
@@ -135,7 +163,14 @@ export function createBalanceReader(context: OutputContext) {
       if (!source.tokens.some(({ kind }) => kind === 'cluster')) headings.cluster = undefined;
     } else if (account !== undefined && account !== headings.account?.name) headings.account = undefined;
     if (node !== undefined) {
-      if (headings.account?.nodes.has(node) && account === undefined) headings.account = undefined;
+      const above = headings.account;
+      const isPast =
+        above?.nodes.has(node) ||
+        (above !== undefined &&
+          above.nodes.size > 0 &&
+          (above.isInterrupted || value === undefined || source.role === 'typed') &&
+          !context.holdersOf(above.name).includes(node));
+      if (isPast && account === undefined) headings.account = undefined;
       const isComplete = value !== undefined && !/[,{[]\s*$/.test(source.text);
       headings.node = { number: node, indent: source.indent, isComplete };
     } else if (continuesNode(value, source)) node = headings.node!.number;
@@ -145,7 +180,13 @@ export function createBalanceReader(context: OutputContext) {
     if (value !== 'empty') account ??= headings.account?.name;
     if (node !== undefined && value !== undefined) headings.account?.nodes.add(node);
     if (node === undefined) headings.account = undefined;
-    return { node, account, value, isNodeFirst, isGuess: isRenumbered || statement.isGuess === true };
+    return {
+      node,
+      account,
+      value,
+      isNodeFirst,
+      isGuess: isRenumbered || statement.isGuess === true || headings.node?.isInterrupted === true,
+    };
   }
 
   /** Whether a line without a node belongs to the node above it. Otherwise it may be the result of a read. */
@@ -166,12 +207,25 @@ export function createBalanceReader(context: OutputContext) {
     const count = (roles: string) => terms.filter(({ role }) => roles.includes(role)).length;
     const hasAccount = terms.some(({ role, value }) => 'AX'.includes(role) && context.accounts.has(String(value)));
     // A table of performance figures also has a column for each node.
-    const isInTable = headings.table !== undefined && (headings.section !== 'other' || headings.wording !== undefined);
-    const isInPrint = headings.node !== undefined || isInTable;
+    const isInTable =
+      headings.table?.hasBalances === true && (headings.section !== 'other' || headings.wording !== undefined);
+    const isInPrint =
+      isInTable || (headings.node !== undefined && headings.section !== 'balance' && !wording.includes('need'));
     const isCut = /\b(?:\d+ more|truncated|omitted)\b|^\s*(?:\.{3}|…)\s*$/i.test(text);
     const isRow = terms.some(({ role }, i) => role === 'N' && terms[i + 1] !== undefined && terms[i + 1].role !== 'N');
+    if (headings.account !== undefined && headings.account.nodes.size > 0 && terms.length === 0)
+      headings.account.isInterrupted = true;
+    if (headings.node !== undefined && terms[0]?.role === 'N' && terms[0].value !== headings.node.number)
+      headings.node.isInterrupted = true;
     // In "id? 41" and "lookup 41", the account may be the heading of the lines below.
-    if (terms.length === 1 && hasAccount && context.nodes > 0 && style !== 'narration' && headings.section !== 'db')
+    if (
+      terms.length === 1 &&
+      hasAccount &&
+      context.nodes > 0 &&
+      style !== 'narration' &&
+      headings.section !== 'db' &&
+      !(headings.section === 'balance' && headings.account?.nodes.size === 0)
+    )
       headings.account = { name: String(terms[0].value), nodes: new Set() };
     let risk: Extract<OutputFact, { kind: 'other' }>['risk'];
     const isList =
@@ -180,6 +234,7 @@ export function createBalanceReader(context: OutputContext) {
         : style === 'wordy' && isRow && count('N') > 1;
     if (
       isList &&
+      (count('A') > 0 || count('N') < context.nodes) &&
       ((mentions.length > 0 && count('N') !== 1) || (hasAccount && count('N') > 1 && headings.section !== 'other'))
     )
       risk = 'broken';
@@ -197,7 +252,7 @@ export function createBalanceReader(context: OutputContext) {
     readOther,
     /** The numbers in a row may happen to be those of a transfer. */
     isTableRow: ({ text, wording }: TokenizedLine) =>
-      headings.table !== undefined &&
+      headings.table?.hasBalances === true &&
       !/[(>→]/.test(text) &&
       wording.length < 12 &&
       parseTableRow(text, headings.table, context) !== undefined,
@@ -206,54 +261,7 @@ export function createBalanceReader(context: OutputContext) {
       const isRepeat = section === 'balance' && headings.account?.nodes.size === 0;
       headings = { section, account: isRepeat ? headings.account : undefined };
     },
-    /** Whether a heading or an echoed command still waits for its balances. */
-    expectsBalances: () => isAwaited() && headings.wording === undefined,
+
+    expectsBalances,
   };
-}
-
-/** Finds the balances on a line that is not a print. */
-export function findMentions(
-  { tokens, line, wording }: TokenizedLine,
-  isNarration: boolean,
-  { accounts, usesLetters, nodes }: OutputContext,
-): Extract<OutputFact, { kind: 'mention' }>[] {
-  const terms = collectBalanceTerms(tokens);
-  const isAboutBalances = mentionsBalance(tokens) || terms.some(({ role }) => role === 'N');
-  let node: number | undefined;
-  let account: string | undefined;
-  return terms.flatMap(({ role, value, at }, i) => {
-    if (role === 'N') node = value;
-    const isKey = role === 'X' && !isNarration && isAboutBalances && account === undefined && !usesLetters;
-    if (role === 'A' || (isKey && accounts.has(String(value)))) {
-      // In a ledger's "sent $7 to client 2, balance $3", the balance is the sender's.
-      const isReceiver = nodes === 0 && tokens.slice(Math.max(0, at - 2), at).some(({ text }) => text === 'to');
-      account = isReceiver ? undefined : String(value);
-      return [];
-    }
-    const label = tokens.slice(Math.max((terms[i - 1]?.at ?? -1) + 1, at - 8), at).map(({ text }) => text);
-    const said = tokens.slice(Math.max(0, at - 30), at).map(({ text }) => text);
-    const isNamed = (words: readonly string[]) => words.some((word) => /^bal(?:ance)?s?$/.test(word));
-    const isChange = tokens[at + 1]?.kind === 'arrow' && terms[i + 1]?.at === at + 2;
-    const isResult = tokens[at - 1]?.kind === 'arrow' && terms[i - 1]?.at === at - 2 && terms[i - 1].role !== 'A';
-    const isDirect = terms[i - 1]?.role === 'A' && label.every((word) => /^[:=]$/.test(word));
-    const isTimed = label.some((word) => /^(?:before|after)$/.test(word));
-    const isBalance =
-      isNamed(label) ||
-      isTimed ||
-      isDirect ||
-      (isNamed(said) && (isChange || isResult || (terms[i - 1]?.role === 'A' && !label.includes('by')))) ||
-      (!isNarration &&
-        account !== undefined &&
-        isAboutBalances &&
-        !'B'.includes(terms[i - 1].role) &&
-        (terms[i - 1].role !== 'X' || String(terms[i - 1].value) === account));
-    if (!'BX'.includes(role) || !isBalance || Number.isNaN(value)) return [];
-    const when = isChange ? 'before' : isResult ? 'after' : (timeOf(label) ?? timeOf(said));
-    return [{ kind: 'mention', node, account, value, when: when ?? (isNarration ? 'any' : 'now'), line, wording }];
-  });
-}
-
-function timeOf(words: readonly string[]): MentionTime | undefined {
-  const last = words.findLast((word) => /^(?:before|old|prev\w*|was|after|new|updated|remaining)$/.test(word));
-  return last === undefined ? undefined : /^(?:before|old|prev|was)/.test(last) ? 'before' : 'after';
 }

@@ -1,4 +1,4 @@
-import { isMarkToken, type OutputToken } from './tokens.js';
+import { isFraction, isMarkToken, type OutputToken } from './tokens.js';
 import { OUTPUT_WORDS } from './vocabulary.js';
 
 /**
@@ -14,7 +14,7 @@ export interface BalanceTerm {
 }
 
 const COUNTED =
-  /^(?:total|count|sum|committed|commits|aborted|aborts|succeeded|successful|failed|skipped|pending|queued|executed|applied|processed|transactions|locks|avg|average|min|max|version)$/;
+  /^(?:total|count|sum|committed|commits|aborted|aborts|succeeded|successful|failed|skipped|pending|queued|executed|applied|processed|transactions|locks|avg|average|min|max|version|modified|entries|lag)$/;
 const ROLE_OF_KIND = { node: 'N', account: 'A', down: 'D', empty: 'E', none: '0' } as const;
 
 /** Returns the terms of a line. A number with an unknown label, as in `pending=3`, or in a fraction is not a term. */
@@ -23,10 +23,8 @@ export function collectBalanceTerms(tokens: readonly OutputToken[]): BalanceTerm
   for (const [at, { kind, value }] of tokens.entries()) {
     const isBracketed = isMarkToken(tokens[at - 1], '([');
     if (kind === 'number') {
-      const isFraction = [-1, 1].some(
-        (side) => isMarkToken(tokens[at + side], '/') && tokens[at + 2 * side]?.kind === 'number',
-      );
-      if (!isFraction && !isCounter(tokens, at)) terms.push({ role: roleOfNumber(tokens, at), value, at, isBracketed });
+      if (!isFraction(tokens, at) && !isCounter(tokens, at))
+        terms.push({ role: roleOfNumber(tokens, at), value, at, isBracketed });
     } else if (kind in ROLE_OF_KIND) {
       const role = ROLE_OF_KIND[kind as keyof typeof ROLE_OF_KIND];
       if (role !== 'D' || terms.at(-1)?.role !== 'D') terms.push({ role, value, at, isBracketed });
@@ -39,12 +37,17 @@ function isCounter(tokens: readonly OutputToken[], at: number): boolean {
   const isCounted = (token: OutputToken | undefined) => COUNTED.test(token?.text ?? '');
   if (
     tokens[at].isMoney ||
+    ((isMarkToken(tokens[at + 1], ':=') || tokens[at + 1]?.kind === 'arrow') && tokens[at + 2]?.kind === 'number') ||
     (tokens.slice(Math.max(0, at - 4), at).some(({ text }) => text.startsWith('bal')) &&
       !isMarkToken(tokens[at - 3], ',('))
   )
     return false;
   const label = tokens[isMarkToken(tokens[at - 1], ':=') ? at - 2 : at - 1];
+  // `Node 1 [leader, 3 dirty]`
+  const isRemark =
+    isMarkToken(tokens[at - 1], '([,') && tokens[at + 1]?.kind === 'word' && isMarkToken(tokens[at + 2], ')],');
   return (
+    isRemark ||
     isCounted(label) ||
     (isCounted(tokens[at + 1]) && !isMarkToken(tokens[at + 2], ':=') && !isMarkToken(tokens[at - 1], ':='))
   );
@@ -66,7 +69,11 @@ function roleOfNumber(tokens: readonly OutputToken[], at: number): BalanceTerm['
   )
     return 'A';
   let before = at - 1;
-  while (isMarkToken(tokens[before], ':=#(') || ['id', 'no', 'number', 'is'].includes(tokens[before]?.text)) before--;
+  while (
+    isMarkToken(tokens[before], tokens[before - 1]?.text === 'no' ? '.:#' : ':=#(') ||
+    ['id', 'no', 'number', 'is'].includes(tokens[before]?.text)
+  )
+    before--;
   const label = tokens[before]?.text;
   if (OUTPUT_WORDS.account.has(label) || tokens[before]?.kind === 'command') return 'A';
   if (tokens[at - 2]?.text === 'id' && tokens[at - 3]?.kind !== 'word') return 'A';

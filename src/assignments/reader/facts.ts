@@ -30,8 +30,8 @@ export type OutputFact = { line: number; wording: string } /** Without a name, i
   /** Entries of a log or a chain. Without entries, it is the heading of a node's log. */
   | { kind: 'entries'; node?: number; entries: TransferTuple[] }
   | ({ kind: 'balance' } & PrintedBalance)
-  /** A balance on a line that is not a print, such as a debug line. `when` relates it to a transfer. */
-  | { kind: 'mention'; node?: number; account?: string; value: number; when: MentionTime }
+  /** A balance on a line that is not a print, such as a debug line. `when` relates it to a transfer. Without `isLabeled`, it may be any number. */
+  | { kind: 'mention'; node?: number; account?: string; value: number; when: MentionTime; isLabeled: boolean }
   /** Any other line. `risk` says whether it may hold balances, belongs to a print, or is a print with a gap. */
   | { kind: 'other'; risk?: 'numbers' | 'in-print' | 'broken' }
 );

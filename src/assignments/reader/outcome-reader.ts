@@ -45,9 +45,14 @@ export function readOutcomeLine(source: TokenizedLine): OutputFactOf<'outcome'> 
   const startsWithOutcome =
     parseTransferStatus(first, first) !== 'unclear' || OUTPUT_WORDS.outcome.has(first.toLowerCase());
   const isSummary =
-    words.slice(0, 3).some((word) => SUMMARY_WORD.test(word)) || /^\W*\p{L}+\W+\d+\s*(?:[,/|(]|$)/u.test(text);
+    words.slice(0, 3).some((word) => SUMMARY_WORD.test(word)) ||
+    // A help text names both outcomes, or a condition.
+    /\bif\b|success\w* or\b/i.test(text) ||
+    /^\W*\p{L}+\W+\d+\s*(?:[,/|(]|$)/u.test(text);
   const isAboutOther =
     CONNECTION_WORDS.test(text) ||
+    /<\s*(?:accept|commit)/i.test(text) ||
+    (/^lock(?:ed)?$/i.test(first) && !/conflict|held|busy|skip|abort|fail/i.test(text) && /\d/.test(text)) ||
     /^\W*fail(?:ing|ed)?[ (]+(?:node|server|[ns]?\d)/i.test(text) ||
     (outcome.result === 'done' && !namesTransfer && /\b(?:started|loaded|initiali[sz]ed|ready)\b/i.test(text)) ||
     tokens.some(({ kind }) => kind === 'set' || kind === 'command');

@@ -1,4 +1,5 @@
-import { createBalanceReader, findMentions, styleOfLine } from './balance-reader.js';
+import { findMentions } from './balance-mentions.js';
+import { createBalanceReader, styleOfLine } from './balance-reader.js';
 import type { OutputFact, OutputSection, TokenizedLine } from './facts.js';
 import { readOutcomeLine, readPrintedOutcome } from './outcome-reader.js';
 import { asksForAccount } from './prompts.js';
@@ -91,9 +92,9 @@ export function createOutputReader(context: OutputContext) {
   }
 
   function readTransfers(source: TokenizedLine): OutputFact[] | undefined {
-    const { tokens, line, wording, indent, role } = source;
+    const { tokens, line, wording, indent } = source;
     const outcome = readPrintedOutcome(source);
-    const isLog = section === 'log' && role !== 'typed';
+    const isLog = section === 'log';
     const isBlock = /^\W*block\b/i.test(source.text);
     const { transfers, end } = findLineTransfers(tokens, outcome.result !== 'unclear' || isLog || isBlock, context);
     if (transfers.length === 0) return undefined;

@@ -10,19 +10,23 @@ export interface LinePart {
 
 /** `>`, `bank>`, `$` and `(bank)`. */
 const SHELL_PROMPT =
-  /^[^\p{L}\d<>]{0,4}[\w[\]():@~ -]{0,24}(?<![-=])(?:>{1,3}|[»❯〉›]) ?|^\$ (?!\d)|^\([a-z][\w-]{1,12}\) (?=\S)/iu;
+  /^[^\p{L}\d<>]{0,4}[\w[\]():@~ -]{0,24}(?<![-=])(?:>{1,3}|[»❯〉›]) ?|^\$ (?!\d)|^\([\w-]{1,12}[a-z]\) {2}(?=\S)/iu;
 const QUESTION = new RegExp(
   String.raw`^[^\p{L}\d{"']{0,8}(?:${[
     String.raw`(?:please )?(?:enter|choose|select|press|hit|which|what|do you|type(?= \p{L}))\b(?:\([^()]{0,120}\)|[^:?>(]){0,120}?(?:[:?>]+|\.{3}|$)`,
-    String.raw`(?:\p{L}+ )?(?:choice|option|selection|command|cmd|input)(?: ?[([][^()[\]]{0,120}[)\]])? ?[:?>]+`,
+    String.raw`(?:\p{L}+ )?(?:choice|option|selection|command|cmd|input|function)(?: ?[([][^()[\]]{0,120}[)\]])? ?[:?>]+`,
     String.raw`(?:\p{L}+ ){0,3}(?:id|client|account|item|key|number|continue|proceed|next|set) ?\?`,
-    String.raw`(?:client|account|item) ?id ?:(?! ?\w\b| ?\d)`,
-  ].join('|')})(?: ?[([](?:y(?:es)?/no?|\S{1,8} to \p{L}+)[)\]] ?:?)? ?`,
+    String.raw`[\p{L} ]{1,40}\(\S{1,8} to [\p{L} ]{1,20}\) ?[:?>]`,
+    // A menu of letters, such as `[b]alance [d]b [n]ext:`.
+    String.raw`(?:[[(]?\p{L}[\])=] ?\p{L}[\p{L} ]{0,20}[,|/ ]{1,3}){2,8}[[(]?\p{L}{1,5}[\])=][\p{L} ]{1,20}[:>]`,
+    String.raw`(?:(?:client|account|item) ?id|(?<=^ ?)id) ?:(?! ?\w\b| ?\d)`,
+  ].join('|')})(?: ?[([](?:y(?:es)?/no?|\S{1,8} to [\p{L} ]{1,20})[)\]] ?:?)? ?`,
   'iu',
 );
 const MENU_ENTRY = /[[(]?(?<![\p{L}\d=]|\p{L}:)(\d) ?[-.):=\] ]+(\p{L}[^\d:=>[|,]{1,40})[|, ]*/gu;
 const MENU_WORD = /bal|exit|quit|next|perf|print|transfer|store|chain|db|continue|set\b|log|view/i;
-const HELP = /<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options)\b/iu;
+const HELP = /<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options|help)\b/iu;
+const EXAMPLE = /\be\.g\.|\b(?:example|format):|\btry ["'`]|^\s*--[a-z][\w=-]* {2,}[a-z]/i;
 /** The last words of a line that repeats a command of a ledger's script. */
 const SCRIPT_COMMAND = /\b(?:transfer \d+ \d+ [\d.]+|(print balance table|print blockchain|balance \d+))\W*$/;
 
@@ -46,7 +50,9 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
 
   /** Returns the length of the menu at the start of a text, or 0. */
   function readMenu(text: string): number {
-    const entries = [...text.matchAll(MENU_ENTRY)];
+    const found = [...text.matchAll(MENU_ENTRY)];
+    const gap = found.findIndex(({ index }, i) => i > 0 && index > found[i - 1].index + found[i - 1][0].length + 2);
+    const entries = gap < 0 ? found : found.slice(0, gap);
     if (entries.length === 0 || /\d/.test(text.slice(0, entries[0].index))) return 0;
     const length = entries.at(-1)!.index + entries.at(-1)![0].length;
     const isOneEntry = /^\W*\d ?[-.):\]]/.test(text) && length === text.length;
@@ -54,7 +60,7 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     // The keys of a menu count up, except for the last.
     if (entries.slice(1, -1).some(([, key], i) => Number(key) !== Number(entries[i][1]) + 1)) return 0;
     if (commands < (isOneEntry ? 1 : 2) || (!isOneEntry && entries.length < 3)) return 0;
-    if (/\d/.test(text.slice(0, length).replace(MENU_ENTRY, '')) || /\d/.test(text[length] ?? '')) return 0;
+    if (/\d/.test(text[length] ?? '')) return 0;
     for (const [, key, label] of entries) menu.set(key, label.trim());
     return length + Number(text[length] === ':');
   }
@@ -78,7 +84,7 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
       const [shell = ''] = SHELL_PROMPT.exec(text) ?? [];
       if (shell !== '' && !QUESTION.test(text)) [text, role] = [text.slice(shell.length), 'typed'];
       text = stripLinePrefix(text);
-      const menuLength = readMenu(text) || (HELP.test(text) && !/\d/.test(text) ? text.length : 0);
+      const menuLength = readMenu(text) || (isHelp(text) ? text.length : 0);
       const length = menuLength || (QUESTION.exec(text)?.[0].length ?? 0);
       if (length === 0) continue;
       question = menuLength > 0 ? '' : text.slice(0, length);
@@ -112,12 +118,16 @@ function findEcho(line: string, mayBeQuery: boolean): { prefix: string; command:
   if (match === null || (match[1] !== undefined && !mayBeQuery)) return undefined;
   const prefix = line.slice(0, match.index).replace(/[\d\s]+/g, '');
   // "OK: transfer 1 2 3" is a result.
-  if (parseTransferStatus(line, line) !== 'unclear') return undefined;
+  if (EXAMPLE.test(line) || parseTransferStatus(line, line) !== 'unclear') return undefined;
   return { prefix, command: match[0].replace(/\W+$/, '') };
 }
 
+function isHelp(text: string): boolean {
+  return EXAMPLE.test(text) ? !QUESTION.test(text) : HELP.test(text) && !/\d/.test(text);
+}
+
 function toUsualName(typed: string): string {
-  const [command, account = '', list, performance] = COMMAND.exec(typed.trim()) ?? [];
-  if (command === undefined) return typed;
-  return performance === undefined ? `print ${list ?? `balance ${account}`}` : 'performance';
+  const [command, account = '', list, figures] = COMMAND.exec(typed.trim()) ?? [];
+  if (command === undefined) return /^(?:print ?)?balances? \d+(?:, ?\d+)+$/i.test(typed) ? '' : typed;
+  return figures === undefined ? `print ${list ?? `balance ${account}`}` : 'performance';
 }

@@ -8,9 +8,14 @@ type Column = 'node' | 'account' | 'balance' | 'other' | OutputToken;
 export interface BalanceTable {
   separator: RegExp;
   columns: Column[];
+  /** False for a table of other figures about nodes or accounts, such as their status. */
+  hasBalances: boolean;
 }
 
 const SEPARATORS = [/[|│┃║]/, /\t+| {2,}/, /,/, / +/];
+
+/** As in `Server |  S1  S2  S3`. */
+const BAR_THEN_SPACES = /[\s|]+/;
 
 function splitCells(text: string, separator: RegExp, context: OutputContext): OutputToken[][] {
   const cells = text
@@ -22,7 +27,9 @@ function splitCells(text: string, separator: RegExp, context: OutputContext): Ou
 
 /** Parses a header such as `Node | Account | Balance`, `Account | n1 | n2 | n3` or `Node | 41 | 42`. */
 export function parseTableHeader(text: string, context: OutputContext): BalanceTable | undefined {
-  const separator = SEPARATORS.find((one) => one.test(text.trim()));
+  const separator = /^\s*\p{L}+\s*\|[^|]*\d {2}[^|]*\d[^|]*$/u.test(text)
+    ? BAR_THEN_SPACES
+    : SEPARATORS.find((one) => one.test(text.trim()));
   if (separator === undefined || /=|:(?!\s*\|)/.test(text)) return undefined;
   const cells = splitCells(text, separator, context);
   if (cells.some((cell) => cell.filter(({ value }) => !Number.isNaN(value)).length > 1)) return undefined;
@@ -32,8 +39,15 @@ export function parseTableHeader(text: string, context: OutputContext): BalanceT
   // Words that only a space separates are more likely a sentence.
   if (separator === SEPARATORS[3] && count('other') > 0) return undefined;
   if (/sender|receiver|recipient|\bfrom\b/i.test(text)) return undefined;
-  if (named.length === 0)
-    return count('balance') === 1 && count('node') + count('account') > 0 ? { separator, columns } : undefined;
+  if (named.length === 0) {
+    const isOther =
+      count('balance') === 0 &&
+      columns.length > 2 &&
+      separator !== SEPARATORS[2] &&
+      !(count('node') && count('account'));
+    const isTable = count('node') + count('account') > 0 && (count('balance') === 1 || isOther);
+    return isTable ? { separator, columns, hasBalances: !isOther } : undefined;
+  }
   const numbers = named.filter(({ kind, isMoney }) => kind === 'number' && !isMoney).map(({ value }) => value);
   const areNames =
     numbers.length === 0 ||
@@ -41,7 +55,9 @@ export function parseTableHeader(text: string, context: OutputContext): BalanceT
       (numbers.every((value) => context.accounts.has(String(value))) ||
         (numbers.length > 2 && numbers.every((value, i) => i === 0 || value > numbers[i - 1]))));
   const isUniform = named.length > 1 && named.every(({ kind, isMoney }) => kind === named[0].kind && !isMoney);
-  return areNames && isUniform && count('balance') === 0 && count('other') <= 2 ? { separator, columns } : undefined;
+  return areNames && isUniform && count('balance') === 0 && count('other') <= 2
+    ? { separator, columns, hasBalances: true }
+    : undefined;
 }
 
 function classifyColumn(cell: readonly OutputToken[]): Column {
@@ -59,7 +75,7 @@ function classifyColumn(cell: readonly OutputToken[]): Column {
 /** Returns what a row states, or undefined if it does not fit the table. */
 export function parseTableRow(
   text: string,
-  { separator, columns: header }: BalanceTable,
+  { separator, columns: header, hasBalances }: BalanceTable,
   context: OutputContext,
 ): BalanceStatement[] | undefined {
   if (/\d ?[:=] ?\$?\d/.test(text.replace(/\d\d:\d\d:\d\d/g, ''))) return undefined;
@@ -68,6 +84,7 @@ export function parseTableRow(
     .map((one) => splitCells(text, one, context))
     .find(({ length }) => length === header.length || (length === header.length + 1 && typeof header[0] !== 'string'));
   if (cells === undefined) return undefined;
+  if (!hasBalances) return /\d/.test(text) && parseTableHeader(text, context) === undefined ? [] : undefined;
   const columns = cells.length === header.length ? header : ['account' as const, ...header];
   const isWide = !columns.includes('balance');
   const shared: BalanceStatement = {};

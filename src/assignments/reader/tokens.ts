@@ -82,7 +82,10 @@ const RULES: readonly [OutputTokenKind, string][] = [
     'note',
     String.raw`(?:(?:live|active|alive|up|down|contact) ?(?:nodes|servers)?|peers|contacts|queue) ?[:=]? ?[[{(][\dns, ()]{0,200}[\]})]`,
   ],
-  ['note', String.raw`\d+ (?:modified|changed)(?=\)|$| (?:${THINGS}))|map\(\d+\)(?= ?\{)|t=[\d.]+`],
+  [
+    'note',
+    String.raw`\d+ (?:modified|changed)(?=\)|$| (?:${THINGS}))|(?:map|dirty|modified|items|accounts) ?\(\d+\)(?= ?[{:])|t=[\d.]+`,
+  ],
   // A request in a web server's log.
   ['note', String.raw`(?:get|post) /\S* http.*`],
   ['note', String.raw`(?:cross|intra|inter)[ -]?(?:shard|cluster) ?[:=] ?\d+(?= ?(?:$|[(|]|, ?\p{L}))`],
@@ -100,7 +103,7 @@ const RULES: readonly [OutputTokenKind, string][] = [
   ],
   [
     'id',
-    String.raw`(?:(?<!(?:account|client|item) ?)#(?!\d+ ?(?:[:=]|[-=]>) *\$?-?[\d.]+(?: \p{L}+)?(?:$|[,;|] ?#| #))|t(?:xn?)?|op|req(?:uest)? (?=\d+ to\b)|(?:req|request|txn?|transaction) (?=\d+ (?:for|sent|is|was|has|done|\p{L}+ed)\b))(\d+)`,
+    String.raw`(?:(?<!(?:account|client|item) ?)#(?!\d+ has\b|\d+ ?(?:[:=]|[-=]>) *\$?-?[\d.]+(?: \p{L}+)?(?:$|[,;|] ?#| #))|t(?:xn?)?|op|req(?:uest)? (?=\d+ to\b)|(?:req|request|txn?|transaction) (?=\d+ (?:for|sent|is|was|has|done|\p{L}+ed)\b))(\d+)`,
   ],
   [
     'slot',
@@ -145,6 +148,9 @@ const OLD_BALANCE_IN_ROW =
 /** The remarks in `14 (+4)` and `Node 1 (executed up to 3): 41=6`. */
 const REMARK =
   /(?<=\d) ?\((?:[-+]\$?[\d.]+\)|(?!account|client|item|node|server|cluster|shard|bal|am|id\b|set)(?:\p{L}{2,} ?[ :=] ?){1,4}\d+(?: \p{L}+)?\)(?= ?[:|]))/giu;
+/** The remark in `Client 1: $6 (sent $4)`. */
+const LAST_REMARK =
+  /(?<=\d ?[:=] ?\$?[\d.]{1,9}) ?\((?:sent|received|last|version|as of|initial\w*|started)\b[^()]*\)(?= ?$)/i;
 const NODE_ROW = /^ ?(?:[ns]|node |server )\d+ ?:/i;
 /** Most characters are punctuation that starts no other token. */
 const PLAIN_MARK = /[:,;()|\]}+*]/;
@@ -164,6 +170,7 @@ export function tokenizeOutputLine(line: string, context: OutputContext): Output
     .replace(/(?<=[$€£]\d{1,3}(?:,\d{3}){0,4}),(?=\d{3}\b)/g, '')
     .replace(/(?<=(?:[$€£]|: )\d{1,9}),(?=\d\d?(?:$| ?€|, ))/g, context.nodes === 0 ? '.' : ',')
     .replace(REMARK, '')
+    .replace(LAST_REMARK, '')
     .replace(OLD_BALANCE, (change, old) => (Number(old) === context.initialBalance ? '' : change))
     .replace(OLD_BALANCE_IN_ROW, (change, old, was) =>
       isRow && Number(old ?? was) === context.initialBalance ? '' : change,
@@ -211,4 +218,9 @@ function createToken(
 /** Whether a token is one of the characters in `marks`. */
 export function isMarkToken(token: OutputToken | undefined, marks: string): boolean {
   return token?.kind === 'mark' && marks.includes(token.text);
+}
+
+/** Whether a token is one side of a fraction such as `2/3`. */
+export function isFraction(tokens: readonly OutputToken[], at: number): boolean {
+  return [-1, 1].some((side) => isMarkToken(tokens[at + side], '/') && tokens[at + 2 * side]?.kind === 'number');
 }

@@ -1,4 +1,4 @@
-import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
+import { isFraction, isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 import type { TransferTuple } from './transfer-tuple.js';
 import { OUTPUT_WORDS } from './vocabulary.js';
 
@@ -86,6 +86,8 @@ function collectOperands(tokens: readonly OutputToken[]): Operand[] {
   const operands: Operand[] = [];
   let role: Role | undefined;
   for (const [at, { kind, text, value, isMoney }] of tokens.entries()) {
+    // `5/6` counts the transfers.
+    if (isFraction(tokens, at) && operands.length === 0 && !isMarkToken(tokens[at + 3], '/')) continue;
     if (kind === 'number' || kind === 'account') {
       operands.push({ at, value, role: isMoney ? 'amount' : role });
       role = undefined;

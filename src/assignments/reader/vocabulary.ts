@@ -50,7 +50,7 @@ export function correctKeywords(text: string): string {
 
 /** Words of a line that describes what a program is doing. A balance on such a line may date from any moment. */
 export const NARRATION_WORD =
-  /^(?:before|after|old|new|was|had|prev.*|init.*|start.*|expect.*|(?:un)?lock.*|prepar.*|promis.*|propos.*|accept.*|commit.*|abort.*|appl[yi].*|execut.*|debit.*|credit.*|deduct.*|add(?:ed|ing)?|updat.*|wr[io]t.*|wal|undo.*|roll.*|restor.*|recover.*|sen[dt]s?|sending|forward.*|acks?|vot.*|heartbeat.*|elect.*|sync.*|insufficient|needs?|needed|requir.*|total|sum|debug|transfer.*)$/;
+  /^(?:before|after|old|new|was|had|prev.*|init.*|start.*|expect.*|(?:un)?lock.*|prepar.*|promis.*|propos.*|accept.*|commit.*|abort.*|appl[yi].*|execut.*|debit.*|credit.*|deduct.*|add(?:ed|ing)?|updat.*|wr[io]t.*|wal|undo.*|roll.*|restor.*|recover.*|sen[dt]s?|sending|forward.*|acks?|vot.*|heartbeat.*|elect.*|sync.*|insufficient|needs?|needed|requir.*|total|sum|debug|could|cannot|unable|transfer.*)$/;
 
 /** Marks a line about a connection, which is never the result of a transfer. */
 export const CONNECTION_WORDS =

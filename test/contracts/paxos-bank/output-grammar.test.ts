@@ -14,6 +14,13 @@ test.each([
   'Node   41   42\nn1   6   14\nn2   #   14\nn3   6   14',
   'PrintBalance(41)\nNode 1\n  balance: 6\nNode 2\n  balance: #\nNode 3\n  balance: 6',
   'Performance\nThroughput: 41.5 tx/s\nAccount 41: n1=6, n2=6, n3=#',
+  '1) Balance 2) Datastore 3) Next\n1\nWhich client?\n41\nS1 6\nS2 #\nS3 6',
+  '[b]alance [d]b [n]ext: id? Node 1 client 41 balnce #\nNode 2 client 41 balnce 6\nNode 3 client 41 balnce 6',
+  '(2pc) pb 41\nservers [S1, S2, S3] balances [6, #, 6]',
+  '> balance 41\nServer |  S1  S2  S3\nBalance |  6  #  6\nLocked |  0  0  0',
+  'On n1, item 41 has a balance of 6.\nOn n2, item 41 has a balance of #.\nOn n3, item 41 has a balance of 6.',
+  'PrintDB\nn1 (applied 1): 41=6, 42=14\nn2 (applied 1): 41=#, 42=14\nn3 (applied 1): 41=6, 42=14',
+  'PrintDB\nnode1-1 | 41=6\nnode2-1 | 41=#\nnode2-1 | 42=14\nnode1-1 | 42=14\nnode3-1 | 41=6\nnode3-1 | 42=14',
 ])('compares the balances in %j', (text) => {
   const verdicts = ['6', '9'].map((balance) => check(text.replaceAll('#', balance)).verdict);
   expect(verdicts).toEqual(['pass', 'fail']);
@@ -22,7 +29,7 @@ test.each([
 test.each([
   'n1 : 9, n2 : 9, n3 : 9',
   'PrintBalance(41): 9 9 9',
-  
+
   'Account 41: n1=6, n2=6.5, n3=6',
   'Account 41: n0=6, n1=6, n2=6',
   'Konto 41: Knoten 1 hält 9',
@@ -74,4 +81,34 @@ test('does not compare the balances of one account with the PrintBalance of anot
 test('checks the entries of a datastore that has one per line', () => {
   const datastore = (amount: number) => `PrintDatastore\nServer S1:\n  1. (41, 42, ${amount}) committed`;
   expect([check(datastore(4)).verdict, check(datastore(5)).verdict]).toEqual(['pass', 'fail']);
+});
+
+test.each([
+  'Requests per leader\n  n1: 3\n  n4: 0\n  n7: 2',
+  'ports = {n1: 5001, n2: 5002, n3: 5003, n4: 5004}',
+  'Node | Role | Applied\nn1 | leader | 41\nn2 | follower | 3',
+  'PrintBalance <id>   e.g. PrintBalance 4005',
+  'Cross-shard before: 4, after: 1',
+  'n1 [{{1 1} P {41 42 4}} {{1 1} C {41 42 4}}]',
+  '127.0.0.1 - - "GET /balance/41 HTTP/1.1" 200 -',
+])('decides by the print, although %j follows it', (text) => {
+  const verdicts = [6, 9].map((balance) => check(`Account 41\nn1: 6\nn2: ${balance}\nn3: 6\n${text}`).verdict);
+  expect(verdicts).toEqual(['pass', 'fail']);
+});
+
+test.each([
+  ['read 41 served by n2: balance=#', 'fail'],
+  ['read reply &{Item:41 Bal:# Leader:1}', 'fail'],
+  ['| 2 | (41) | read | # |', 'fail'],
+  ['Balance query for account 41\n  Response: #', 'fail'],
+  ['peeked at 41 and saw #', 'unknown'],
+])('finds the answer to a read in %j', (text, ifWrong) => {
+  const verdicts = ['6', '9', ''].map((balance) => check(text.replace('#', balance), `${INPUT},(41),\n`).verdict);
+  expect(verdicts).toEqual(['pass', ifWrong, 'unknown']);
+});
+
+test('fails an omitted account only in a print that is certainly a PrintDB', () => {
+  const rows = 'n1: 41=6, 42=14\nn2: 41=6\nn3: 41=6, 42=14';
+  expect(check(`PrintDB\n${rows}`).verdict).toBe('fail');
+  expect(check(rows)).toEqual({ verdict: 'unknown', because: expect.stringContaining('no balance of account 42') });
 });

@@ -286,3 +286,25 @@ describe('the edition with letters', () => {
     expect(verdictOf(output('failed', 'A=10, B=10, C=10'))).toMatchObject(verdictWith('fail', 'account B → C'));
   });
 });
+
+describe('a later set', () => {
+  const input = (live: string) => `1,"(1, 2, 4)","[${live}]"\n2,"(3, 4, 1)","[n1, n2, n3]"\n`;
+
+  test('must be up to date on a node that was down before the reset', () => {
+    const output = (last: number) => `Set 1\n(1, 2, 4) ok\nSet 2\n(3, 4, 1) ok\n${print(3, 9, 9, last)[1]}`;
+    const verdicts = [9, 10].map((last) => checkAssignmentOutput('paxos-bank', input('n1, n2'), output(last)).verdict);
+    expect(verdicts).toEqual(['pass', 'fail']);
+  });
+
+  test('may repeat an earlier transfer', () => {
+    const output = 'Set 1\n(1, 2, 4) ok\nSet 2\n[n3] executed (1, 2, 4)\n(3, 4, 1) ok';
+    expect(checkAssignmentOutput('shard-bank', input('n1, n2'), output).verdict).toBe('pass');
+  });
+
+  test('may apply a transfer that lacked a majority, but its own set may not', () => {
+    const output = (early: number) =>
+      `Set 1\n(1, 2, 4) timed out\n${print(1, early)[1]}\nSet 2\n(3, 4, 1) ok\n${print(1, 6, 6, 6)[1]}`;
+    const verdicts = [10, 6].map((early) => checkAssignmentOutput('shard-bank', input('n1'), output(early)).verdict);
+    expect(verdicts).toEqual(['pass', 'fail']);
+  });
+});

@@ -1,0 +1,73 @@
+import { groupByKey } from '../../support/collections.js';
+import { isSameTransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import type { LedgerRequest, LedgerRequestOf, LedgerValue, LedgerValueOf } from './output-responses.js';
+
+// An extra is a value that no command asks for, such as the balance after a transfer. Gap n is the part of an output that
+// follows the results of n transfers.
+
+type Transfer = LedgerRequestOf<'transfer'>;
+
+/** The gaps whose balances a line may show. A program may print the new balances before a result, and the old ones after it. */
+const GAP_OFFSETS = { before: [-1, 0], after: [0, 1], now: [0, 1], any: [-1, 0, 1] };
+
+export function isRightResult({ succeeded, tuple }: LedgerValueOf<'transfer'>, transfer: Transfer): boolean {
+  return succeeded === transfer.succeeds && isSameTransferTuple(tuple ?? transfer, transfer);
+}
+
+/** Returns a test for whether an extra is true in a gap. `final` has the balances at the end. */
+export function createExtraTest(transfers: readonly Transfer[], final: LedgerRequest['balances']) {
+  const outcomes = groupByKey(transfers, (transfer) => `${transferTupleKey(transfer)} ${transfer.succeeds}`);
+  return (value: LedgerValue, gap: number): boolean => {
+    const around = transfers.slice(Math.max(0, gap - 1), gap + 1);
+    if (value.kind === 'block') return true;
+    if (value.kind === 'transfer')
+      return value.tuple === undefined
+        ? around.some((transfer) => isRightResult(value, transfer))
+        : outcomes.has(`${transferTupleKey(value.tuple)} ${value.succeeded}`);
+    // The number is a client in "get_balance 3", and an amount in "insufficient balance for $20".
+    if (/\b(?:get|query|request|check)/.test(value.statement) && value.value in final) return true;
+    if (value.when === 'any' && around.some(({ amount, succeeds }) => !succeeds && amount === value.value)) return true;
+    const parties = gap === 0 ? Object.keys(final) : around.flatMap(({ from, to }) => [from, to]);
+    // The client that a debug line names need not be the one whose balance it shows.
+    const accounts = value.account === undefined ? parties : [value.account, ...(value.isGuess ? parties : [])];
+    return GAP_OFFSETS[value.when].some((offset) => {
+      const balances = transfers[Math.max(0, gap + offset)]?.balances ?? final;
+      return accounts.some((account) => balances[account] === value.value);
+    });
+  };
+}
+
+/**
+ * Whether the extras of a print statement follow a pattern: they appear at the start, at the end, at every transfer, or as
+ * each client's copy of an answer. Otherwise one of them may have taken the place of a missing answer. `answers` and `extras`
+ * count the statement's values in each gap.
+ */
+export function areExtrasRegular(
+  answers: readonly number[],
+  extras: readonly number[],
+  transfers: readonly Transfer[],
+  clients: number,
+): boolean {
+  if (extras.every((count) => count === 0)) return true;
+  const last = transfers.length;
+  // A statement that runs once before or after every transfer, and nowhere else, answers no query.
+  const totals = extras.map((count, gap) => count + answers[gap]);
+  if (last > 1 && [0, last].some((empty) => totals.every((count, gap) => count === (gap === empty ? 0 : totals[1]))))
+    return false;
+  /** How many values a statement may print on one side of a transfer that fails, and of one that succeeds. */
+  const habits = [
+    [0, 0],
+    ...[1, 2, clients, clients * clients].flatMap((count) => [
+      [0, count],
+      [count, count],
+      [count, 0],
+    ]),
+  ];
+  const countAt = (habit: number[], at: number) => (at < 0 || at >= last ? 0 : habit[Number(transfers[at].succeeds)]);
+  const fits = (before: number[], after: number[], copies: number) =>
+    extras.every((count, gap) => {
+      const rest = count - countAt(before, gap) - countAt(after, gap - 1) - copies * answers[gap];
+      return rest === 0 || (gap === 0 && rest === 1) || ((gap === 0 || gap === last) && rest === clients);
+    });
+  return habits.some((before) => habits.some((after) => fits(before, after, 0) || fits(before, after, clients - 1)));
+}
