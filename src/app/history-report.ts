@@ -30,6 +30,8 @@ export function runSelectedChecks(
 ): Verdict[] {
   const checks = runCheckers(history, selectChecks(history, selection), onProgress, budget);
   const skippedWrite = skippedWriteOf(history);
+  // A failure that may stem from a misreading is no pass either, even if the other checks pass.
+  const doubt = checks.some(({ verdict }) => verdict === 'fail') ? whyVerdictIsRuledOut(history, 'fail') : undefined;
   const supported = checks.map((check) => {
     // A write that the checker did not see can explain an apparent violation, and can hide a real one.
     if (skippedWrite !== undefined)
@@ -37,7 +39,7 @@ export function runSelectedChecks(
         why: `the operation ${skippedWrite} was skipped, and it may have written`,
         remedy: 'remove such operations from the log if they do not affect the checked data',
       });
-    const why = whyVerdictIsRuledOut(history, check.verdict);
+    const why = doubt ?? whyVerdictIsRuledOut(history, check.verdict);
     return why === undefined ? check : withoutVerdict(check, { why });
   });
   return withImportWarnings(supported, importWarningsOf(history));

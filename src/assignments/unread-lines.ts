@@ -46,7 +46,10 @@ export function describeIgnoredLines(
   const lines = parts.flatMap(({ file, sources, ignored }) => {
     const risks = new Map(ignored.map(({ line, risk }) => [line, risk]));
     const listed =
-      [...risks.keys()].slice(0, MAX_LISTED_LINES).join(', ') + (risks.size > MAX_LISTED_LINES ? ', ...' : '');
+      [...risks.keys()]
+        .sort((a, b) => a - b)
+        .slice(0, MAX_LISTED_LINES)
+        .join(', ') + (risks.size > MAX_LISTED_LINES ? ', ...' : '');
     if (risks.size > 0)
       warn(
         `ignored ${pluralize(risks.size, 'line')}${parts.length > 1 ? ` of ${file}` : ''} without a result (${listed})`,

@@ -1,9 +1,10 @@
-import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
+import { runSelectedChecks } from '../../src/app/history-report.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../src/app/live/input-scenario.js';
 import { parseSnapshotScript } from '../../src/assignments/snapshot-bank/script.js';
 import { SYSTEMS } from '../../src/catalog/registry.js';
 import { createSeedTally, type SeedTally } from '../../src/explore/tally.js';
+import { setRuledOutVerdicts } from '../../src/history/import/warnings.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../src/run/simulate.js';
@@ -38,12 +39,12 @@ export function checkAssignmentOutput(
   input: string,
   output: string,
 ): { verdict: string; because: string } {
-  let doubt: string | undefined;
-  const warn = (text: string, rulesOut?: string) => void (doubt ??= rulesOut === 'fail' ? text : undefined);
+  const ruledOut: { pass?: string; fail?: string } = {};
+  const warn = (text: string, rulesOut?: 'pass' | 'fail') => void (rulesOut && (ruledOut[rulesOut] ??= text));
   const lines = SYSTEMS[system]!.readOutput!({ file: 'input', text: input }, [{ file: 'output', text: output }], warn);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output');
-  const result = computeRunVerdict(runCheckers(history, history.header.checks), history.header.checks, history);
-  return result.verdict === 'fail' && doubt !== undefined ? { verdict: 'unknown', because: doubt } : result;
+  setRuledOutVerdicts(history, ruledOut);
+  return computeRunVerdict(runSelectedChecks(history, {}), history.header.checks, history);
 }
 
 /**

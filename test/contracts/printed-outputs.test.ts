@@ -41,14 +41,13 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
 describe('an output that is not right', () => {
   const ONE_TRANSFER = '1,"(11, 12, 4)","[n1, n2, n3, n4, n5, n6, n7, n8, n9]"\n';
 
-  test.each([
-    ['Connected to client 2 successfully\nWaiting for replies'],
-    ['Balance: $10\nSUCCESS: socket connected to peer 3\nMutex released successfully'],
-  ])('has no result if it only reports connections: %j', (output) => {
-    expect(() => {
-      const { verdict, because } = checkAssignmentOutput('mutex-ledger', 'transfer 1 2 3', output);
-      throw new Error(`${verdict}: ${because}`);
-    }).toThrow(/no transfer result|^unknown: found no result of the transfer for line 1/);
+  test('has no result if it only reports connections', () => {
+    const check = (output: string) => checkAssignmentOutput('mutex-ledger', 'transfer 1 2 3', output);
+    expect(() => check('Connected to client 2 successfully\nWaiting for replies')).toThrow('no transfer result');
+    expect(check('Balance: $10\nSUCCESS: socket connected to peer 3\nMutex released successfully')).toMatchObject({
+      verdict: 'unknown',
+      because: expect.stringContaining('found no result of the transfer for line 1'),
+    });
   });
 
   test.each(['10=11, 11=6, 12=14', '11=6, 12=14, 13=9', '{10: 11, 11: 6, 12: 14}'])(

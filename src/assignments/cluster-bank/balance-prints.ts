@@ -111,9 +111,13 @@ function splitIntoPasses(cells: readonly BalanceCell[], title: OutputSection | u
       seen.has(node) &&
       (!mayReturn || (seen.get(node)!.has(account) && !(value === 'empty' && previous?.value === 'down')));
     // The line of a node that is down often has other words.
-    const isSameAccount = title === 'balance' && (account ?? previous?.account) === (previous?.account ?? account);
+    const isSameAccount =
+      title === 'balance' && value !== 'empty' && (account ?? previous?.account) === (previous?.account ?? account);
     const changesOrder = hasOrder && (layout.isNodeFirst ?? isNodeFirst) !== isNodeFirst;
-    const changesLabels = isNumber && !seen.get(node)?.size && (layout.wording ?? wording) !== wording;
+    const changesLabels =
+      (isNumber || (value === 'empty' && layout.wording === 'row' && title !== 'db')) &&
+      !seen.get(node)?.size &&
+      (layout.wording ?? wording) !== wording;
     // In a list by account, the nodes may answer in any order, so the last of one account may be the first of the next.
     const earlier = passes.at(-1)?.at(-2);
     const isNextAccount =
@@ -124,13 +128,18 @@ function splitIntoPasses(cells: readonly BalanceCell[], title: OutputSection | u
       previous.account !== account &&
       earlier?.account === previous.account &&
       earlier.node !== node;
-    // "n1 disconnected" reports an event, even if a print that begins with n1 follows.
-    const followsEvent = previous?.node === node && previous.value === 'down' && previous.account === undefined;
+    // "n1 disconnected" reports an event, even if a print follows it.
+    const followsEvent =
+      previous?.value === 'down' &&
+      previous.account === undefined &&
+      (previous.node === node
+        ? value === 'down'
+        : layout.isNodeFirst === undefined && account !== undefined && !isNodeFirst);
     if (
       previous === undefined ||
       isRepeat ||
       (isNumber && account === undefined && previous.account !== undefined) ||
-      (followsEvent && value === 'down') ||
+      followsEvent ||
       (isNextAccount && title !== 'db') ||
       (!isSameAccount && (changesOrder || changesLabels))
     ) {
@@ -201,8 +210,7 @@ function toTableRows(cells: readonly BalanceCell[], evidence: PrintEvidence): Cl
       balances: isDown && balances.length === 0 ? undefined : balances,
       line,
       ...evidence,
-      // A heading without lines does not say that the node has no changes.
-      ...(!hasValue.has(node) && { isPrintDb: false }),
+      isHeadingOnly: !hasValue.has(node),
     }));
 }
 

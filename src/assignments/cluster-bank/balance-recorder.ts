@@ -60,6 +60,8 @@ export function createBalanceRecorder(
   let resetAt = 0;
   /** The accounts that may have changed since then, and in the current set. */
   const [changed, changedInSet] = [new Set<string>(), new Set<string>()];
+  /** Each account's balance on a current node, if no transfer has followed it. */
+  const lastShown = new Map<string, number>();
   let setIndex = -1;
   let readerCount = 0;
   let count = 0;
@@ -170,7 +172,11 @@ export function createBalanceRecorder(
         `the balance of account ${accountName(lacking)} on n${node} is missing from the table on line ${line}`,
       );
     const earlier = own.find(
-      (name) => changed.has(name) && !changedInSet.has(name) && ![listed, ...peers].some((row) => row.has(name)),
+      (name) =>
+        changed.has(name) &&
+        !changedInSet.has(name) &&
+        lastShown.get(name) !== bank.initialBalance &&
+        ![listed, ...peers].some((row) => row.has(name)),
     );
     if (earlier !== undefined)
       history.reportDoubt(
@@ -190,6 +196,7 @@ export function createBalanceRecorder(
     }
     for (const [account, balance] of Object.entries(balances)) {
       seen.add(balance);
+      if (span === undefined) lastShown.set(account, balance);
       if (owners.ever(account).length === 1)
         progress.addBalance({ node, account, balance, line, lag: availability.lagOf(node), downSince: span?.[1] });
       if (!isUsed.has(account) && balance !== bank.initialBalance)
@@ -217,6 +224,7 @@ export function createBalanceRecorder(
       changed.clear();
     },
     noteChanges(accounts) {
+      for (const account of accounts) lastShown.delete(account);
       for (const account of accounts) for (const known of [changed, changedInSet]) known.add(account);
     },
     startSet() {

@@ -18,6 +18,8 @@ export interface PrintEvidence {
   isTitled?: boolean;
   /** Whether the output calls it PrintDB. Only then does it state that the accounts it omits are unchanged. */
   isPrintDb?: boolean;
+  /** Whether nothing follows a node's name. The rest may have been cut off, or not understood. */
+  isHeadingOnly?: boolean;
   /** Whether the print has unknown words, or an unclear extent. */
   isGuess?: boolean;
   /** Whether the print shows only one node. */
@@ -28,6 +30,7 @@ export interface PrintEvidence {
 export type ClusterOutputLine = { line: number } & (
   | OutputFactOf<'set' | 'mention'>
   | TransferOutputLine
+  /** `isLabeled`: the line's words show that the number is a balance. */
   | ({ kind: 'read'; account: string; balance: number; isLabeled: boolean } & PrintEvidence)
   /** One account's balance on several nodes. A balance is undefined if the node did not respond. */
   | ({ kind: 'replicas'; account?: string; balances: [node: number, balance: number | undefined][] } & PrintEvidence)

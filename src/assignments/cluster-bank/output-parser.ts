@@ -75,9 +75,9 @@ export function parseClusterOutput(
       lines.push(log);
       openLog = log;
     }
-    // Other numbers of an entry may look like a transfer. Unless the input asks for logs, only a wrong amount is certain.
+    // The numbers of an entry may spell a transfer of a later set by chance.
     const isChecked = ({ from, to, amount }: TransferTuple) =>
-      context.requestsLogs || (context.findAmount(from, to) ?? amount) !== amount;
+      context.requestsLogs || context.countTransfers(from, to, amount) === 0;
     for (const entry of entries.filter(isChecked)) openLog?.entries.push({ ...entry, isChosen: false });
   }
 

@@ -1,6 +1,6 @@
 import { groupByKey } from '../../support/collections.js';
 import { styleOfLine } from '../reader/balance-reader.js';
-import { collectBalanceTerms } from '../reader/balance-terms.js';
+import { type BalanceTerm, collectBalanceTerms } from '../reader/balance-terms.js';
 import type { TokenizedLine } from '../reader/facts.js';
 import { isMarkToken, type OutputContext } from '../reader/tokens.js';
 import { findLineTransfers } from '../reader/transfer-line.js';
@@ -14,11 +14,12 @@ interface PrintedRead {
 
 const READ_WORD = /\b(?:read\w*|query|inquiry|ro|get)\b/;
 const REPLY_WORD = /\b(?:bal|balance|value|reply|result|response)\b/;
+const REPLY_VERB = /^(?:is|was|has|holds|got|gave|saw|returned|returns|replied|answered|read|ok|success)$/;
 const MAX_REPLY_LINES = 8;
 const BALANCE_WORD = /\bbal(?:ance)?\b/;
 
 /**
- * Finds the answers to the input's reads, whatever their words. They come from the one print statement that shows a number for
+ * Finds the answers to the input's reads, in any layout. They come from the one print statement that shows a number for
  * the accounts that are read, and for no others. The balances play no part in this choice, so a wrong one is found too.
  */
 export function findReadLines(
@@ -94,15 +95,28 @@ function parseRead({ tokens, wording }: TokenizedLine, context: OutputContext): 
   const isNamed = READ_WORD.test(wording) || BALANCE_WORD.test(wording);
   const isTuple = isMarkToken(tokens[account.at - 1], '(') && tokens[account.at + 2]?.kind !== 'number';
   if (!isTuple && wording.trim() === '') return undefined;
-  const later = numbers.filter(({ at }) => at > account.at);
+  // A line that starts with a node shows that node's own state.
+  if (
+    tokens.find(({ kind }) => kind !== 'mark')!.kind === 'node' &&
+    !READ_WORD.test(wording) &&
+    !/repl|respon/.test(wording)
+  )
+    return undefined;
+  // In "read 41 from client 3, timeout: 500", the other numbers have their own labels.
+  const mayBeBalance = ({ role, at }: BalanceTerm) => {
+    const label = tokens[at - (isMarkToken(tokens[at - 1], ':=') ? 2 : 1)];
+    return (
+      role === 'X' &&
+      (!['word', 'down'].includes(label.kind) || REPLY_WORD.test(label.text) || REPLY_VERB.test(label.text))
+    );
+  };
+  const later = numbers.filter((term) => term.at > account.at && mayBeBalance(term));
   const labeled = numbers.findLast(({ role }) => role === 'B');
   const balance = labeled ?? later[0];
   if (balance === undefined || !Number.isInteger(balance.value)) return undefined;
   const isNarration = styleOfLine(tokens) === 'narration';
   if (isNarration && !READ_WORD.test(wording) && !isTuple) return undefined;
-  const label = isMarkToken(tokens[balance.at - 1], ':=') ? tokens[balance.at - 2] : undefined;
-  const hasOtherLabel = label?.kind === 'word' && !REPLY_WORD.test(label.text);
   const isGuess =
-    (!isNamed && styleOfLine(tokens) !== 'plain') || (labeled === undefined && (later.length > 1 || isNarration || hasOtherLabel));
+    (!isNamed && styleOfLine(tokens) !== 'plain') || (labeled === undefined && (later.length > 1 || isNarration));
   return { account: String(account.value), value: balance.value, isGuess };
 }

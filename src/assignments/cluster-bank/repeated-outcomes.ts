@@ -15,9 +15,11 @@ export function mergeRepeatedOutcomes(
 ): ClusterOutputLine[][] {
   /** The transfers of earlier sets whose outcome was left open. */
   const open = new Map<string, TransferLine>();
-  const earlier = new Set<string>();
+  /** For each transfer of an earlier set, whether its outcomes were successes. */
+  const earlier = new Map<string, Set<boolean>>();
   return printedBySet.map((printed, i) => {
     const requests = countRequestedTransfers(sets[i].commands);
+    for (const key of requests.keys()) if (!earlier.has(key)) earlier.set(key, new Set());
     const linesByKey = new Map<string, TransferLine[]>();
     const balancesBefore = new Map<TransferLine, number>();
     let balances = 0;
@@ -37,18 +39,24 @@ export function mergeRepeatedOutcomes(
         continue;
       }
       // A node that catches up, a log and a summary all repeat the transfers of earlier sets.
-      if (count === 0 && earlier.has(key)) continue;
+      const known = count === 0 ? earlier.get(key) : undefined;
+      const agrees = ({ result, isProvisional }: TransferLine) =>
+        result === 'unclear' || isProvisional || known!.size === 0 || known!.has(result === 'done');
+      if (known !== undefined && lines.every(agrees)) continue;
       const clear = lines.filter(({ result }) => result !== 'unclear');
       const outcomes =
         count === 0 ? clear : dropRepeats(dropProvisional(clear, count, balancesBefore), count, reportUnread);
       const doubtful = lines.find(({ result, isDoubtful }) => result === 'unclear' && isDoubtful);
       if (doubtful !== undefined && outcomes.filter(({ isProvisional }) => !isProvisional).length < count)
         reportUnread(doubtful, 'states an outcome in unknown or contradictory words');
-      for (const entry of outcomes) kept.add(entry);
+      for (const entry of outcomes) {
+        kept.add(entry);
+        earlier.get(key)?.add(entry.result === 'done');
+      }
       const queued = outcomes.find(({ result }) => result === 'queued');
       if (queued !== undefined) open.set(key, queued);
     }
-    for (const key of requests.keys()) earlier.add(key);
+
     return printed.filter((entry) => entry.kind !== 'transfer' || entry.result === 'unclear' || kept.has(entry));
   });
 }

@@ -124,12 +124,12 @@ export function createSideBalanceFilter(
       if (
         entry.kind !== 'table-row' ||
         entry.balances === undefined ||
-        (!entry.isGuess && (isRequested || entry.isPrintDb))
+        (!entry.isGuess && !entry.isHeadingOnly && (isRequested || entry.isPrintDb))
       )
         continue;
       const listed = new Set(shown.map(({ account }) => account));
       const omitted = changed.find((account) => !listed.has(account) && holdersOf(account).includes(entry.node));
-      if (omitted !== undefined && !mayLag.has(entry.node))
+      if (omitted !== undefined && !down.has(entry.node))
         doubts.set(
           entry,
           `has no balance of account ${displayNameOfAccount({ accountLetters: usesLetters }, omitted)}`,

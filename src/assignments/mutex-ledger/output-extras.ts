@@ -27,7 +27,9 @@ export function createExtraTest(transfers: readonly Transfer[], final: LedgerReq
     // The number is a client in "get_balance 3", and an amount in "insufficient balance for $20".
     if (/\b(?:get|query|request|check)/.test(value.statement) && value.value in final) return true;
     if (value.when === 'any' && around.some(({ amount, succeeds }) => !succeeds && amount === value.value)) return true;
-    const parties = gap === 0 ? Object.keys(final) : around.flatMap(({ from, to }) => [from, to]);
+    const isOwn = value.account === undefined && !value.isGuess;
+    const parties =
+      gap === 0 ? Object.keys(final) : around.flatMap(({ from, to }, i) => (isOwn && i > 0 ? [from] : [from, to]));
     // The client that a debug line names need not be the one whose balance it shows.
     const accounts = value.account === undefined ? parties : [value.account, ...(value.isGuess ? parties : [])];
     return GAP_OFFSETS[value.when].some((offset) => {
@@ -35,6 +37,24 @@ export function createExtraTest(transfers: readonly Transfer[], final: LedgerReq
       return accounts.some((account) => balances[account] === value.value);
     });
   };
+}
+
+/**
+ * Returns a wrong one of the lines of a statement such as "Balance after". They must all stand on the same side of their results.
+ */
+export function findWrongTransferBalance(
+  lines: readonly { value: LedgerValueOf<'balance'>; gap: number }[],
+  transfers: readonly Transfer[],
+  final: LedgerRequest['balances'],
+): LedgerValue | undefined {
+  const party = /receiv|recipient|credit|dest/.test(lines[0].value.statement) ? 'to' : 'from';
+  const mismatches = (lines[0].gap === 0 ? [0] : [-1, 0]).map((side) =>
+    lines.filter(({ value, gap }) => {
+      const balances = transfers[gap + side + Number(value.when === 'after')]?.balances ?? final;
+      return balances[transfers[gap + side]?.[party]] !== value.value;
+    }),
+  );
+  return mismatches.sort((a, b) => a.length - b.length)[0][0]?.value;
 }
 
 /**
@@ -55,7 +75,7 @@ export function areExtrasRegular(
   if (last > 1 && [0, last].some((empty) => totals.every((count, gap) => count === (gap === empty ? 0 : totals[1]))))
     return false;
   /** How many values a statement may print on one side of a transfer that fails, and of one that succeeds. */
-  const habits = [
+  const lineCounts = [
     [0, 0],
     ...[1, 2, clients, clients * clients].flatMap((count) => [
       [0, count],
@@ -63,11 +83,31 @@ export function areExtrasRegular(
       [count, 0],
     ]),
   ];
-  const countAt = (habit: number[], at: number) => (at < 0 || at >= last ? 0 : habit[Number(transfers[at].succeeds)]);
+  const countAt = (counts: number[], at: number) => (at < 0 || at >= last ? 0 : counts[Number(transfers[at].succeeds)]);
   const fits = (before: number[], after: number[], copies: number) =>
     extras.every((count, gap) => {
       const rest = count - countAt(before, gap) - countAt(after, gap - 1) - copies * answers[gap];
       return rest === 0 || (gap === 0 && rest === 1) || ((gap === 0 || gap === last) && rest === clients);
     });
-  return habits.some((before) => habits.some((after) => fits(before, after, 0) || fits(before, after, clients - 1)));
+  return lineCounts.some((before) =>
+    lineCounts.some((after) => fits(before, after, 0) || fits(before, after, clients - 1)),
+  );
+}
+
+/** Returns a block that repeats an answer without being each client's copy, or that a titled chain must not have. */
+export function findWrongBlock(
+  values: readonly LedgerValue[],
+  used: ReadonlySet<LedgerValue>,
+  transfers: readonly Transfer[],
+  clients: number,
+): LedgerValue | undefined {
+  const applied = new Set(transfers.filter(({ succeeds }) => succeeds).map(transferTupleKey));
+  const chains = new Set(values.flatMap((value) => (value.kind === 'block' ? [value.chain] : [])));
+  return [...chains].flatMap((chain) => {
+    const start = chain.findIndex((block) => used.has(block));
+    if (start < 0)
+      return chain.length > 1 ? chain.filter((block) => block.isTitled && !applied.has(transferTupleKey(block))) : [];
+    const extras = chain.slice(start).filter((block) => !used.has(block));
+    return extras.length * clients === (chain.length - start) * (clients - 1) ? [] : extras;
+  })[0];
 }

@@ -19,16 +19,19 @@ export type LedgerResponse = { line: number } & (
   | { kind: 'chain'; entries: TransferTuple[] }
 );
 
-/** Something that may be part of an answer. `at` is its index, and `statement` identifies the code that printed it. */
+/**
+ * Something that may be part of an answer. `at` is its index, and `statement` identifies the code that printed it. The words of
+ * a vague result may be about any step of the protocol.
+ */
 export type LedgerValue = {
   at: number;
   line: number;
   statement: string;
   isGuess: boolean;
-} /** `isVague`: its words may be about any step of the protocol. */ & (
+} & (
   | { kind: 'transfer'; succeeded: boolean; isVague: boolean; tuple?: TransferTuple }
-  /** `isAlone`: its line has no other balance. `isStated`: its line calls it a balance, so it must be right. */
-  | { kind: 'balance'; account?: string; value: number; when: MentionTime; isAlone: boolean; isStated: boolean }
+  /** `isAlone`: its line has no other balance. `isLabeled`: its line calls it a balance, so it must be right. */
+  | { kind: 'balance'; account?: string; value: number; when: MentionTime; isAlone: boolean; isLabeled: boolean }
   /** `chain` has all blocks that were printed together. */
   | ({ kind: 'block'; chain: LedgerValueOf<'block'>[]; isTitled: boolean } & TransferTuple)
 );
@@ -95,7 +98,7 @@ export function collectLedgerValues(facts: readonly OutputFact[], sources: reado
     const isOtherText =
       blocks.length > 0
         ? !isTitled && !isSimilar(chain.at(-1)?.statement ?? '', statement)
-        : result?.isGuess === false || balances.some(({ isStated }) => isStated);
+        : result?.isGuess === false || balances.some(({ isLabeled }) => isLabeled);
     if (isOtherText || role === 'typed' || own.some(({ kind }) => kind === 'section')) chain = [];
     if (result !== undefined) values.push({ kind: 'transfer', ...result, ...place() });
     for (const { from, to, amount } of blocks) {
@@ -124,11 +127,11 @@ function readResult(facts: readonly OutputFact[], { text }: TokenizedLine) {
   const tuple = fact?.kind === 'transfer' ? fact : undefined;
   if (fact === undefined || fact.result === 'unclear')
     return LIKELY_SUCCESS.test(text) && !facts.some(({ kind }) => kind === 'balance')
-      ? { succeeded: true, tuple, isGuess: true, isVague: false }
+      ? { succeeded: true, tuple, isGuess: true, isVague: tuple === undefined && !text.includes('$') }
       : undefined;
   if (fact.result === 'queued') return undefined;
   const isGuess = fact.kind === 'outcome' && (fact.isProvisional === true || fact.isIncidental);
-  return { succeeded: fact.result === 'done', tuple, isGuess, isVague: isGuess && !LIKELY_SUCCESS.test(text) };
+  return { succeeded: fact.result === 'done', tuple, isGuess, isVague: isGuess };
 }
 
 function readBalances(facts: readonly OutputFact[], { text, tokens }: TokenizedLine) {
@@ -138,8 +141,8 @@ function readBalances(facts: readonly OutputFact[], { text, tokens }: TokenizedL
     if ((fact.kind !== 'mention' && fact.kind !== 'balance') || typeof fact.value !== 'number') return [];
     const { account, value } = fact;
     const isGuess = fact.kind === 'mention' || fact.isGuess;
-    const isStated = labeled.has(value) || (!isGuess && account !== undefined && text.includes('$'));
-    return { account, value, when: fact.kind === 'mention' ? fact.when : ('now' as const), isGuess, isStated };
+    const isLabeled = labeled.has(value) || (!isGuess && account !== undefined && text.includes('$'));
+    return { account, value, when: fact.kind === 'mention' ? fact.when : ('now' as const), isGuess, isLabeled };
   });
 }
 

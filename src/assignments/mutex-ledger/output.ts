@@ -9,7 +9,6 @@ import type { OutputContext } from '../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import { describeIgnoredLines, formatUnreadLines } from '../unread-lines.js';
 import { readLedgerInput } from './input.js';
-import { matchLedgerOutput } from './output-matcher.js';
 import {
   collectLedgerValues,
   type LedgerRequest,
@@ -17,6 +16,7 @@ import {
   type LedgerValue,
   listLedgerRequests,
 } from './output-responses.js';
+import { matchLedgerOutput } from './output-statements.js';
 
 const CENTS = 100;
 const EXAMPLES = {
@@ -59,15 +59,20 @@ export function readLedgerOutput(
   };
   const sources = tokenizeOutput(output.text, context);
   const facts = sources.flatMap(createOutputReader(context).read);
-  const responses = collectLedgerValues(facts, sources);
-  const match = matchLedgerOutput(requests, responses, final);
+  const values = collectLedgerValues(facts, sources);
+  const match = matchLedgerOutput(requests, values, final, findEchoes(requests, facts));
   const { wrong } = match;
-  const used = new Set([...match.answers, ...responses.filter(({ isGuess }) => !isGuess)].map(({ line }) => line));
+  const used = new Set(
+    [
+      ...match.answers,
+      ...values.filter((value) => !value.isGuess || (value.kind === 'balance' && value.isLabeled)),
+    ].map(({ line }) => line),
+  );
   const ignored = [
     ...facts.filter((fact) => fact.kind === 'other'),
-    ...responses.filter(({ kind }) => kind !== 'block'),
+    ...values.filter(({ kind }) => kind !== 'block'),
   ].filter(({ line }) => !used.has(line));
-  if (responses.length === 0 && !facts.some((fact) => fact.kind === 'other' && fact.risk !== undefined)) {
+  if (values.length === 0 && !facts.some((fact) => fact.kind === 'other' && fact.risk !== undefined)) {
     const why = `the output has no balance and no transfer result: expected lines such as "${EXAMPLES.balance}" or "${EXAMPLES.transfer}"`;
     throw new AssignmentInputError(output.file, 1, why);
   }
@@ -89,18 +94,9 @@ export function readLedgerOutput(
   const events = pairs.flatMap(([request, response]) =>
     toEvents(request, response, (dollars) => Math.round(dollars * scale)),
   );
-  const unread = explainUnknown(
-    requests[match.answers.length],
-    match.conflict,
-    facts,
-    responses,
-    requests,
-    output.text,
-  );
+  const unread = explainUnknown(requests[match.answers.length], match.conflict, facts, values, requests, output.text);
   if (unread !== undefined)
-    events.push(
-      ...toOperation('1', { do: 'balance' }, { unread, ...(responses.length > 0 && { line: responses[0].line }) }),
-    );
+    events.push(...toOperation('1', { do: 'balance' }, { unread, ...(values.length > 0 && { line: values[0].line }) }));
   const spec = { ...readSystemSpec('mutex-ledger'), promises: [] };
   const clients = Object.keys(final).map(clientName);
   const checks = [
@@ -112,17 +108,33 @@ export function readLedgerOutput(
   return [header, ...events].map((line) => JSON.stringify(line));
 }
 
+/** Returns the line that repeats each balance or table command, if the output repeats all of that kind. */
+function findEchoes(requests: readonly LedgerRequest[], facts: readonly OutputFact[]): Map<LedgerRequest, number> {
+  return new Map(
+    Object.entries({ balance: 'balance', table: 'db' }).flatMap(([kind, section]) => {
+      const own = requests.filter((request) => request.kind === kind);
+      const echoes = facts.filter((fact) => fact.kind === 'section' && fact.isCommand && fact.section === section);
+      return own.length === echoes.length ? own.map((request, i) => [request, echoes[i].line] as const) : [];
+    }),
+  );
+}
+
 /** Returns why the output cannot pass, if a response is missing or an extra value is not right. */
 function explainUnknown(
   missing: LedgerRequest | undefined,
   conflict: LedgerValue | undefined,
   facts: readonly OutputFact[],
-  responses: readonly LedgerValue[],
+  values: readonly LedgerValue[],
   requests: readonly LedgerRequest[],
   text: string,
 ): string | undefined {
   const quote = (line: number, why: string) => formatUnreadLines([{ line, why, text: text.split('\n')[line - 1] }]);
   const contradiction = conflict && quote(conflict.line, 'does not fit the script at that point');
+  if (missing?.kind === 'chain' && conflict !== undefined)
+    return quote(
+      conflict.line,
+      `may start the blockchain for line ${missing.line} of the input, but its blocks are not the successful transfers`,
+    );
   if (missing !== undefined) {
     const name =
       missing.kind === 'balance'
@@ -145,7 +157,7 @@ function explainUnknown(
   // A program that prints the balance before or after a transfer does so for each one that succeeds.
   const applied = requests.filter((request) => request.kind === 'transfer' && request.succeeds).length;
   for (const when of ['before', 'after']) {
-    const count = responses.filter(
+    const count = values.filter(
       (response) => response.kind === 'balance' && response.when === when && response.statement.includes(when),
     ).length;
     if (count > 0 && count < applied)

@@ -55,9 +55,7 @@ export function parseBalanceLine(
   const readings = isClientTag ? [terms.slice(1)] : isTag ? [terms, terms.slice(1)] : [terms];
   const list = parseReplicaList(terms, heading, context);
   if (list !== undefined) return list;
-  readings.push(withPairedLists(terms));
-  const essential = withoutAsides(terms, tokens);
-  if (essential.length < terms.length) readings.push(essential);
+  readings.push(withPairedLists(terms), withoutUnrelatedTerms(terms, tokens));
   for (const reading of readings) {
     const statements = parseTerms(withNumberedNodes(reading, heading, context), context);
     // Of two accounts, the wrong one may have been taken for a process.
@@ -73,7 +71,7 @@ export function parseBalanceLine(
   return undefined;
 }
 
-/** Reorders `nodes [n1, n2] have [6, 6]` to pairs. */
+/** Reorders `nodes [n1, n2] have [6, 6]` to pairs. Returns no terms for any other line. */
 function withPairedLists(terms: readonly BalanceTerm[]): BalanceTerm[] {
   const [, head = '', nodes = '', values] = /^(A?)(NN+)([BXD0]+)$/.exec(terms.map(({ role }) => role).join('')) ?? [];
   if (nodes.length !== values?.length) return [];
@@ -82,7 +80,7 @@ function withPairedLists(terms: readonly BalanceTerm[]): BalanceTerm[] {
 }
 
 /** Removes the nodes of a list that show no number, and the numbers with another label, as in `n2: ???` and `leader=1`. */
-function withoutAsides(terms: readonly BalanceTerm[], tokens: readonly OutputToken[]): BalanceTerm[] {
+function withoutUnrelatedTerms(terms: readonly BalanceTerm[], tokens: readonly OutputToken[]): BalanceTerm[] {
   const isNodeList = terms.filter(({ role }) => role === 'N').length > 1;
   const hasBalance = terms.some(({ role }) => role === 'B');
   return terms.filter(({ role, at }, i) => {

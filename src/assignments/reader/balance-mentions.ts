@@ -29,7 +29,7 @@ export function findMentions(
       return [];
     }
     const label = tokens.slice(Math.max((terms[i - 1]?.at ?? -1) + 1, at - 8), at).map(({ text }) => text);
-    const said = tokens.slice(Math.max(0, at - 30), at).map(({ text }) => text);
+    const preceding = tokens.slice(Math.max(0, at - 30), at).map(({ text }) => text);
     const isNamed = (words: readonly string[]) => words.some((word) => /^bal(?:ance)?s?$/.test(word));
     const isChange = tokens[at + 1]?.kind === 'arrow' && terms[i + 1]?.at === at + 2;
     const isResult = tokens[at - 1]?.kind === 'arrow' && terms[i - 1]?.at === at - 2 && terms[i - 1].role !== 'A';
@@ -39,16 +39,16 @@ export function findMentions(
       isNamed(label) ||
       isTimed ||
       isDirect ||
-      (isNamed(said) && (isChange || isResult || (terms[i - 1]?.role === 'A' && !label.includes('by')))) ||
+      (isNamed(preceding) && (isChange || isResult || (terms[i - 1]?.role === 'A' && !label.includes('by')))) ||
       (!isNarration &&
         account !== undefined &&
         isAboutBalances &&
-        !'B'.includes(terms[i - 1].role) &&
+        terms[i - 1].role !== 'B' &&
         (terms[i - 1].role !== 'X' || String(terms[i - 1].value) === account));
     if (!'BX'.includes(role) || !isBalance || Number.isNaN(value)) return [];
-    const when = isChange ? 'before' : isResult ? 'after' : (findMentionTime(label) ?? findMentionTime(said));
+    const when = isChange ? 'before' : isResult ? 'after' : (findMentionTime(label) ?? findMentionTime(preceding));
     const isLabeled =
-      isNamedAccount && (isNamed(said) || tokens[at].isMoney === true || (node !== undefined && !isNarration));
+      isNamedAccount && (isNamed(preceding) || tokens[at].isMoney === true || (node !== undefined && !isNarration));
     return [
       { kind: 'mention', isLabeled, node, account, value, when: when ?? (isNarration ? 'any' : 'now'), line, wording },
     ];

@@ -6,13 +6,15 @@ import { type BalanceTable, parseTableHeader, parseTableRow } from './table.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 import { isKnownOutputWord, NARRATION_WORD, OUTPUT_WORDS } from './vocabulary.js';
 
+const CUT_OFF = /\b(?:\d+ more|truncated|omitted)\b|(?:^|,)\s*(?:\.{3}|…)[\s\]}]*$/i;
+
 /** What the lines so far say about the lines that follow. A heading is interrupted by a line that may be another heading. */
 interface Headings {
   section?: OutputSection;
   cluster?: number;
   table?: BalanceTable;
   /** `nodes` are those that have shown a balance under the heading. */
-  account?: { name: string; nodes: Set<number>; isInterrupted?: boolean };
+  account?: { name: string; nodes: Set<number>; isInterrupted?: boolean; isGuess?: boolean };
   /** `layout` is that of the lines under the heading. `isComplete`: its own line has the node's balances. */
   node?: { number: number; indent: number; isComplete: boolean; layout?: string; isInterrupted?: boolean };
   /** The wording of the last line with a balance. */
@@ -59,15 +61,8 @@ export function createBalanceReader(context: OutputContext) {
     if (cluster !== undefined && style === 'plain') [headings.cluster, headings.node] = [cluster.value, undefined];
     const statements = row ?? parseBalanceLine(tokens, headings.account?.name, context);
     if (statements === undefined || !isPrint(statements, style, source)) return undefined;
-    const holders = statements.filter(
-      ({ node, account }) => account !== undefined && context.holdersOf(account).includes(node!),
-    );
     const isSure =
-      style === 'plain' ||
-      (style === 'wordy' &&
-        (isAwaited()
-          ? mentionsBalance(tokens) || statements.length > 1
-          : new Set(holders.map(({ node }) => node)).size > 1));
+      !CUT_OFF.test(text) && (style === 'plain' || (style === 'wordy' && isClearlyPrint(statements, tokens)));
     // In a node's list, "41:" is an entry without its balance, and not a heading.
     const [{ account, node, value }] = statements;
     if (
@@ -91,6 +86,17 @@ export function createBalanceReader(context: OutputContext) {
       /bal.*[:=(] ?\d+\W*$/i.test(text) &&
       (node !== undefined || !context.accounts.has(account!));
     return mayBeValue ? [...facts, { kind: 'other', risk: 'numbers', line, wording }] : facts;
+  }
+
+  /** Whether a line shows balances, whatever its unknown words mean. */
+  function isClearlyPrint(statements: readonly BalanceStatement[], tokens: readonly OutputToken[]): boolean {
+    const isList = statements.length > 1 && statements[0].account !== undefined;
+    if (mentionsBalance(tokens)) return isAwaited() || (isList && statements[0].node !== undefined);
+    // The words after the last balance are a remark, such as "consistent".
+    const end = tokens.findLastIndex(({ kind }) => kind === 'number');
+    return (
+      statements.length > 1 && ((isList && headings.section === 'db') || styleOfLine(tokens.slice(0, end)) === 'plain')
+    );
   }
 
   /** A line with unknown words counts only if its place or its content shows that it is about balances. */
@@ -129,6 +135,14 @@ export function createBalanceReader(context: OutputContext) {
     if (value === 'down' && node === undefined && style !== 'plain') return false;
     if (typeof value !== 'number' && statements.length === 1)
       return style === 'plain' || (style === 'wordy' && (isAwaited() || headings.wording !== undefined));
+    // The last number has its own label.
+    if (
+      node === undefined &&
+      value === tokens.findLast(({ kind }) => kind === 'number')?.value &&
+      !/\bbal\w*\W*\d/i.test(text) &&
+      /\b(?:timeout|error|leader|via|from)[ :=]+\d+\W*$/i.test(text)
+    )
+      return false;
     const isBare = node === undefined && account === undefined;
     // The order of a ledger's script shows which of these lines are answers.
     if (context.nodes === 0)
@@ -185,7 +199,11 @@ export function createBalanceReader(context: OutputContext) {
       account,
       value,
       isNodeFirst,
-      isGuess: isRenumbered || statement.isGuess === true || headings.node?.isInterrupted === true,
+      isGuess:
+        isRenumbered ||
+        statement.isGuess === true ||
+        (statement.account === undefined && headings.account?.isGuess === true) ||
+        headings.node?.isInterrupted === true,
     };
   }
 
@@ -211,12 +229,17 @@ export function createBalanceReader(context: OutputContext) {
       headings.table?.hasBalances === true && (headings.section !== 'other' || headings.wording !== undefined);
     const isInPrint =
       isInTable || (headings.node !== undefined && headings.section !== 'balance' && !wording.includes('need'));
-    const isCut = /\b(?:\d+ more|truncated|omitted)\b|^\s*(?:\.{3}|…)\s*$/i.test(text);
+
     const isRow = terms.some(({ role }, i) => role === 'N' && terms[i + 1] !== undefined && terms[i + 1].role !== 'N');
     if (headings.account !== undefined && headings.account.nodes.size > 0 && terms.length === 0)
       headings.account.isInterrupted = true;
     if (headings.node !== undefined && terms[0]?.role === 'N' && terms[0].value !== headings.node.number)
       headings.node.isInterrupted = true;
+    const shown = headings.account?.nodes.size;
+    const isUnfinished =
+      shown === 0
+        ? !headings.account!.isGuess && (headings.section === 'balance' || terms[0]?.role !== 'A')
+        : shown === 1 && terms[0]?.role !== 'A' && source.role !== 'typed';
     // In "id? 41" and "lookup 41", the account may be the heading of the lines below.
     if (
       terms.length === 1 &&
@@ -224,9 +247,13 @@ export function createBalanceReader(context: OutputContext) {
       context.nodes > 0 &&
       style !== 'narration' &&
       headings.section !== 'db' &&
-      !(headings.section === 'balance' && headings.account?.nodes.size === 0)
+      !isUnfinished
     )
-      headings.account = { name: String(terms[0].value), nodes: new Set() };
+      headings.account = {
+        name: String(terms[0].value),
+        nodes: new Set(),
+        isGuess: terms[0].role !== 'A' && !expectsBalances() && source.role !== 'typed',
+      };
     let risk: Extract<OutputFact, { kind: 'other' }>['risk'];
     const isList =
       style === 'plain'
@@ -238,7 +265,7 @@ export function createBalanceReader(context: OutputContext) {
       ((mentions.length > 0 && count('N') !== 1) || (hasAccount && count('N') > 1 && headings.section !== 'other'))
     )
       risk = 'broken';
-    else if (isInPrint && (isCut || (hasAccount && count('ABX') > 1))) risk = 'in-print';
+    else if (isInPrint && (CUT_OFF.test(text) || (hasAccount && count('ABX') > 1))) risk = 'in-print';
     else if (
       style === 'narration' || headings.section === 'other' ? mentions.some(({ account }) => account) : count('BX') > 0
     )
@@ -261,7 +288,9 @@ export function createBalanceReader(context: OutputContext) {
       const isRepeat = section === 'balance' && headings.account?.nodes.size === 0;
       headings = { section, account: isRepeat ? headings.account : undefined };
     },
-
     expectsBalances,
+    /** Whether the last line was a node's heading in a table. */
+    expectsRow: () =>
+      headings.section === 'db' && headings.node?.isComplete === false && headings.node.layout === undefined,
   };
 }

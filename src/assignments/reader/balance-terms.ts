@@ -80,6 +80,14 @@ function roleOfNumber(tokens: readonly OutputToken[], at: number): BalanceTerm['
   const [previous, next] = [tokens[at - 1], tokens[at + 1]];
   const isKey = isMarkToken(next, ':=') && (tokens[at + 2]?.kind === 'number' || !isMarkToken(previous, ':='));
   const isPairStart = isMarkToken(previous, '(<') && isMarkToken(next, ',') && isMarkToken(tokens[at + 3], ')>');
+  // `Read(41) => Balance(6)`
+  if (
+    OUTPUT_WORDS.balance.has(label) &&
+    (tokens[before - 1]?.kind === 'arrow' || isMarkToken(tokens[before - 1], '(')) &&
+    tokens.length <= at + 3 &&
+    tokens.slice(0, before).some(({ kind }) => kind === 'number')
+  )
+    return 'B';
   const isRead =
     isMarkToken(previous, '(') &&
     isMarkToken(next, ')') &&

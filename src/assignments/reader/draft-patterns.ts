@@ -4,6 +4,7 @@ import { parseTransferStatus } from './transfer-status.js';
 
 const MAX_PATTERNS = 12;
 const MAX_LINE_LENGTH = 300;
+const HASH = /\b[\da-f]{8,}\b/g;
 const OPERAND = /(?<![\p{L}\d])(?:[ns](?=\d))?-?\d+(?:\.\d+)?|(?<![\p{L}\d])[A-Z](?![\p{L}\d])/giu;
 
 /**
@@ -24,11 +25,11 @@ export function draftOutputPatterns(lines: readonly TokenizedLine[], context: Ou
 
 function draftPattern(text: string, context: OutputContext): string {
   const isOperand = (written: string) => /\d/.test(written) || (context.usesLetters && /[A-Z]/.test(written));
-  const operands = (text.match(OPERAND) ?? []).filter(isOperand);
+  // A space keeps a word in braces from being a field.
+  const literal = text.replace(/\{(?=\p{L}+\}|\*\})/gu, '{ ').replace(HASH, '{*}');
+  const operands = (literal.match(OPERAND) ?? []).filter(isOperand);
   const [kind, fields] = guessFields(operands, text, context);
   let next = 0;
-  // A space keeps a word in braces from being a field.
-  const literal = text.replace(/\{(?=\p{L}+\}|\*\})/gu, '{ ');
   return `${kind}: ${literal.replace(OPERAND, (written) => (isOperand(written) ? `{${fields[next++] ?? '*'}}` : written))}`;
 }
 

@@ -47,7 +47,7 @@ export function readOutcomeLine(source: TokenizedLine): OutputFactOf<'outcome'> 
   const isSummary =
     words.slice(0, 3).some((word) => SUMMARY_WORD.test(word)) ||
     // A help text names both outcomes, or a condition.
-    /\bif\b|success\w* or\b/i.test(text) ||
+    /\b(?:transfers|transactions|will) .{0,20}\bif\b|success\w* or\b/i.test(text) ||
     /^\W*\p{L}+\W+\d+\s*(?:[,/|(]|$)/u.test(text);
   const isAboutOther =
     CONNECTION_WORDS.test(text) ||

@@ -96,7 +96,15 @@ export function createOutputReader(context: OutputContext) {
     const outcome = readPrintedOutcome(source);
     const isLog = section === 'log';
     const isBlock = /^\W*block\b/i.test(source.text);
-    const { transfers, end } = findLineTransfers(tokens, outcome.result !== 'unclear' || isLog || isBlock, context);
+    const requested = findLineTransfers(tokens, outcome.result !== 'unclear' || isLog || isBlock, context);
+    // A chain may have a block that the input does not have.
+    const countTransfers = (from: string, to: string) =>
+      Number(from !== to && [from, to].every((name) => context.accounts.has(name)));
+    const any =
+      isLog && context.nodes === 0 && (entryWording ?? wording) === wording
+        ? findLineTransfers(tokens, false, { ...context, countTransfers })
+        : requested;
+    const { transfers, end } = any.transfers.length > requested.transfers.length ? any : requested;
     if (transfers.length === 0) return undefined;
     const first = tokens.find(({ kind }) => kind !== 'mark')!;
     const node = first.kind === 'node' ? first.value : undefined;
@@ -134,7 +142,8 @@ export function createOutputReader(context: OutputContext) {
     const transfers = balances.isTableRow(source) ? undefined : readTransfers(source);
     if (transfers !== undefined) return transfers;
     const hasNumber = tokens.some(({ kind }) => kind === 'number');
-    const stated = balances.expectsBalances() && context.nodes > 0 ? undefined : readOutcomeLine(source);
+    const stated =
+      (balances.expectsBalances() || balances.expectsRow()) && context.nodes > 0 ? undefined : readOutcomeLine(source);
     const outcome = stated?.isIncidental ? undefined : stated;
     // In a ledger, "SUCCESS, balance: $7" is a result. In a cluster, "OK: account 41 = 6" is a read.
     const found =

@@ -10,7 +10,7 @@ export interface LinePart {
 
 /** `>`, `bank>`, `$` and `(bank)`. */
 const SHELL_PROMPT =
-  /^[^\p{L}\d<>]{0,4}[\w[\]():@~ -]{0,24}(?<![-=])(?:>{1,3}|[»❯〉›]) ?|^\$ (?!\d)|^\([\w-]{1,12}[a-z]\) {2}(?=\S)/iu;
+  /^[^\p{L}\d<>]{0,4}[\w[\]():@~ -]{0,24}(?<![-=])(?!(?<=\d)> ?\$?\d)(?:>{1,3}|[»❯〉›]) ?|^\$ (?!\d)|^\([\w-]{1,12}[a-z]\) (?=\S)/iu;
 const QUESTION = new RegExp(
   String.raw`^[^\p{L}\d{"']{0,8}(?:${[
     String.raw`(?:please )?(?:enter|choose|select|press|hit|which|what|do you|type(?= \p{L}))\b(?:\([^()]{0,120}\)|[^:?>(]){0,120}?(?:[:?>]+|\.{3}|$)`,
@@ -26,7 +26,7 @@ const QUESTION = new RegExp(
 const MENU_ENTRY = /[[(]?(?<![\p{L}\d=]|\p{L}:)(\d) ?[-.):=\] ]+(\p{L}[^\d:=>[|,]{1,40})[|, ]*/gu;
 const MENU_WORD = /bal|exit|quit|next|perf|print|transfer|store|chain|db|continue|set\b|log|view/i;
 const HELP = /<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options|help)\b/iu;
-const EXAMPLE = /\be\.g\.|\b(?:example|format):|\btry ["'`]|^\s*--[a-z][\w=-]* {2,}[a-z]/i;
+const EXAMPLE = /\be\.g\.|\bexample:|<\w+>.{0,80}\bformat:|\btry ["'`]|^\s*--[a-z][\w=-]* {2,}[a-z]/i;
 /** The last words of a line that repeats a command of a ledger's script. */
 const SCRIPT_COMMAND = /\b(?:transfer \d+ \d+ [\d.]+|(print balance table|print blockchain|balance \d+))\W*$/;
 
@@ -55,7 +55,8 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     const entries = gap < 0 ? found : found.slice(0, gap);
     if (entries.length === 0 || /\d/.test(text.slice(0, entries[0].index))) return 0;
     const length = entries.at(-1)!.index + entries.at(-1)![0].length;
-    const isOneEntry = /^\W*\d ?[-.):\]]/.test(text) && length === text.length;
+    const isOneEntry =
+      /^\W*\d ?[-.):\]]/.test(text) && length === text.length && parseTransferStatus(text, text) === 'unclear';
     const commands = entries.filter(([, , label]) => MENU_WORD.test(label)).length;
     // The keys of a menu count up, except for the last.
     if (entries.slice(1, -1).some(([, key], i) => Number(key) !== Number(entries[i][1]) + 1)) return 0;

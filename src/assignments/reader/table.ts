@@ -27,9 +27,10 @@ function splitCells(text: string, separator: RegExp, context: OutputContext): Ou
 
 /** Parses a header such as `Node | Account | Balance`, `Account | n1 | n2 | n3` or `Node | 41 | 42`. */
 export function parseTableHeader(text: string, context: OutputContext): BalanceTable | undefined {
-  const separator = /^\s*\p{L}+\s*\|[^|]*\d {2}[^|]*\d[^|]*$/u.test(text)
-    ? BAR_THEN_SPACES
-    : SEPARATORS.find((one) => one.test(text.trim()));
+  const separator =
+    /^\s*\p{L}+\s*\|[^|]*$/u.test(text) && /\d {2,}\p{L}{0,8}\d/u.test(text)
+      ? BAR_THEN_SPACES
+      : SEPARATORS.find((one) => one.test(text.trim()));
   if (separator === undefined || /=|:(?!\s*\|)/.test(text)) return undefined;
   const cells = splitCells(text, separator, context);
   if (cells.some((cell) => cell.filter(({ value }) => !Number.isNaN(value)).length > 1)) return undefined;
@@ -44,7 +45,7 @@ export function parseTableHeader(text: string, context: OutputContext): BalanceT
       count('balance') === 0 &&
       columns.length > 2 &&
       separator !== SEPARATORS[2] &&
-      !(count('node') && count('account'));
+      (count('account') === 0 || context.nodes === 0);
     const isTable = count('node') + count('account') > 0 && (count('balance') === 1 || isOther);
     return isTable ? { separator, columns, hasBalances: !isOther } : undefined;
   }

@@ -65,7 +65,7 @@ const RULES: readonly [OutputTokenKind, string][] = [
   ['note', String.raw`\d{4}-\d\d-\d\d(?:[t ][\d:.]+z?)?|(?:(?:\d+\.){3}\d+|localhost|\[::1?\])(?::\d+| , \d{4,5})?`],
   [
     'note',
-    String.raw`(?:hash|prev|previous|digest)\s*[:=]?\s*[\da-f]*\d[\da-f]*${END}|(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{6,}${END}|0{4,}(?!\d)`,
+    String.raw`(?:hash|prev|previous|digest)\s*[:=]?\s*[\da-f]*\d[\da-f]*${END}|(?=\d{0,128}[a-f])(?=[a-f]{0,128}\d)[\da-f]{6,128}${END}|0{4,}(?!\d)`,
   ],
   [
     'note',

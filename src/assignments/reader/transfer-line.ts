@@ -55,7 +55,7 @@ export function findLineTransfers(
             role === 'to' &&
             (operands.length === 3 || three[2].role === 'amount' || tokens[three[1].at - 1].kind === 'arrow'),
         )) &&
-      three.some(({ at }) => tokens[at].kind === 'number') &&
+      three.some(({ at, value }) => tokens[at].kind === 'number' && value === transfer!.amount) &&
       !tokens.slice(three[0].at, three[2].at).some((token) => token.kind === 'node' || isMarkToken(token, '}')) &&
       !hasTransferShape(operands.slice(i + 1, i + 4), tokens) &&
       // Of four numbers, the first may count the transfers.
@@ -123,6 +123,14 @@ function hasTransferShape(three: readonly Operand[], tokens: readonly OutputToke
     return true;
   const { at } = three[0];
   if (tokens.slice(at, three[1].at).some(({ text }) => text === 'pays')) return three[2].role === 'amount';
+  // `1 -> 2 $4` and `(1, 2, $4)`
+  const isMoney = three.map((operand) => tokens[operand.at].isMoney === true).join() === 'false,false,true';
+  if (
+    isMoney &&
+    three[2].at <= at + 5 &&
+    (tokens[at + 1].kind === 'arrow' || (isMarkToken(tokens[at - 1], '([<') && isList(three, tokens)))
+  )
+    return true;
   if (three[1].at !== at + 2 || three[2].at !== at + 4) return false;
   const [before, first, second, after] = [-1, 1, 3, 5].map((offset): OutputToken | undefined => tokens[at + offset]);
   if (first?.kind !== 'arrow')

@@ -9,7 +9,7 @@ const FAILURE_WORDS =
 const SUCCESS_WORDS =
   /✓|✔|✅|☑|\bok(?:ay)?\b|\bsuccess|\bsucceeded|\bapproved|\bconfirmed|\bsettled|\bcommitted|\bcommit\b|\bdone\b|\bapplied|\bcompleted?\b|\bexecuted|\baccepted|\btransferred|\bprocessed|went through|\bpaid\b|\btrue\b|\byes\b/iu;
 /** Success words that are negated: `not committed`, `success=false`. */
-const NEGATED_SUCCESS = /(?:\b(?:not|never|cannot)\b|n't\b)[^,;.]*|\w+\s*[=:]\s*(?:false|no)\b/giu;
+const NEGATED_SUCCESS = /(?:\b(?:not|never|cannot)\b|n't\b)[^,;.]*|\b\w+\s*[=:]\s*(?:false|no)\b/giu;
 
 /** Without any other outcome, these fields report a success: `err=<nil>`, `aborted=false`. */
 const NO_FAILURE = /\berr(?:or)?\s*[=:]\s*<?(?:nil|null|none)\b|\b(?:aborted|failed|rejected)\s*[=:]\s*false\b/i;

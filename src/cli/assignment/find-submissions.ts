@@ -27,6 +27,8 @@ const GENERIC_NAME = /^(std)?(out|output|err|error|result|log|printed)s?(\.[a-z]
 /** Files that accompany a submission. One that can be parsed as an output still counts. */
 const NOTE_NAME =
   /^(read(me)?|notes?|licen[cs]e|makefile|dockerfile|requirements|package(-lock)?|input|(ts)?config|settings)(\.|$)/i;
+/** A sample must not stand in for the output beside it. */
+const SAMPLE_NAME = /^(expected|sample|example|reference|golden)(?![a-z])/i;
 /** Directories that are part of a program. They are searched only if there is no output elsewhere. */
 const SOURCE_DIRECTORY = /^(src|libs?|bin|build|dist|target|docs?|tests?|examples?|samples?|logs?|backups?)$/i;
 /** Directories that tools create, including the pages of `--html`. They are never searched. */
@@ -88,7 +90,10 @@ function searchDirectory(
   // Reading the directory as a file fails in the same way, which gives the row its reason.
   if (listing === undefined) return oneSubmission(folder, [folder], 'attempt');
   const { files, directories, entries } = listing;
-  const own = groupFiles(files, probe);
+  const own = groupFiles(
+    files.some(hasGenericName) ? files.filter((path) => !SAMPLE_NAME.test(basename(path))) : files,
+    probe,
+  );
   const isSource = (path: string): boolean => SOURCE_DIRECTORY.test(basename(path));
   const subdirectories = directories.filter((path) => !isSource(path));
   // Unpacking an archive often puts the whole collection in one more directory.

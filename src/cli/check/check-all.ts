@@ -76,7 +76,10 @@ function printDraftPatterns(history: History, { checks }: Report, { err }: CliCo
   if (draft.length === 0 || (!isUnread && whyVerdictIsRuledOut(history, 'fail') === undefined)) return;
   const title =
     '# A draft pattern file for the ignored lines. Save it, correct its kinds and fields, and pass it with --patterns.';
-  err(`\n${[title, ...draft].map((line) => escapeTerminal(line)).join('\n')}\n\n`);
+  const hint = draft.some((line) => line.startsWith('transfer:'))
+    ? ['# If a line has an outcome, change "transfer" to done, refused, failed or queued. Otherwise it is not checked.']
+    : [];
+  err(`\n${[title, ...hint, ...draft].map((line) => escapeTerminal(line)).join('\n')}\n\n`);
 }
 
 /**

@@ -5,6 +5,7 @@ import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
 import { mutexLedger } from '../../../src/catalog/mutex-ledger.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 
 // A program's output for a script is checked command by command.
 
@@ -77,4 +78,29 @@ test('rejects an output without any balance or result', () => {
   expect(() => checkOutput('original-example', () => 'Hello!\n')).toThrow(
     'the output has no balance and no transfer result',
   );
+});
+
+describe('lines that resemble an answer', () => {
+  const [FIRST, SECOND, OVERDRAFT] = ['transfer 1 2 3\n', 'transfer 2 3 1\n', 'transfer 1 2 30\n'];
+  const CHAIN = `${FIRST}${SECOND}print blockchain`;
+  const around = (before: number, after: number) => `Balance before: $${before}\nSUCCESS\nBalance after: $${after}\n`;
+
+  test.each([
+    ['unknown', FIRST, 'Genesis block added\nClient 1 sent 2 requests'],
+    ['unknown', FIRST + OVERDRAFT, 'Block added\nTransaction FAILED\nInsufficient balance\nTransaction FAILED'],
+    ['unknown', OVERDRAFT + FIRST, '✗ funds check\nTransaction SUCCESS!\n✓ funds check\nTransaction SUCCESS!'],
+    ['pass', FIRST + OVERDRAFT, '1. Transfer SUCCESS\n2. Transfer FAILED'],
+    ['fail', FIRST + SECOND, around(10, 10) + around(13, 12)],
+    ['fail', FIRST + SECOND, around(10, 7) + around(10, 12)],
+    ['fail', `${FIRST}balance 1\n${SECOND}`, 'SUCCESS\nBalance: $10\nSUCCESS'],
+    ['fail', `${FIRST}balance 1`, 'SUCCESS\nClient 1 balance: 7\n> balance 1\n9'],
+    ['unknown', `${FIRST}print balance table`, 'SUCCESS\nClocks:\nClient 1: 4\nClient 2: 5\nClient 3: 5'],
+    ['pass', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $1'],
+    ['fail', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $9'],
+    ['unknown', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $1\n3 -> 1 $2'],
+    ['unknown', CHAIN, 'SUCCESS\nSUCCESS\n1 pays 2 $3\n2 pays 3 $1 (head)'],
+    ['unknown', `${FIRST}print blockchain`, 'SUCCESS\nBlockchain:\n1 pays 2 $3\n1 pays 2 $3'],
+  ])('give the verdict %s for %j and %j', (verdict, input, output) => {
+    expect(checkAssignmentOutput('mutex-ledger', input, output).verdict).toBe(verdict);
+  });
 });

@@ -110,5 +110,25 @@ test.each([
 test('fails an omitted account only in a print that is certainly a PrintDB', () => {
   const rows = 'n1: 41=6, 42=14\nn2: 41=6\nn3: 41=6, 42=14';
   expect(check(`PrintDB\n${rows}`).verdict).toBe('fail');
-  expect(check(rows)).toEqual({ verdict: 'unknown', because: expect.stringContaining('no balance of account 42') });
+  expect(check(rows)).toMatchObject({
+    verdict: 'unknown',
+    because: expect.stringContaining('no balance of account 42'),
+  });
+});
+
+test.each(['Read request for account 41 from client 3', 'read 41 timeout 500', 'routing 41 to worker 6'])(
+  'does not take %j for the answer to a read',
+  (text) => {
+    const verdicts = [text, `${text}\nBalance(41) = 6`].map((one) => check(one, `${INPUT},(41),\n`).verdict);
+    expect(verdicts).toEqual(['unknown', 'pass']);
+  },
+);
+
+test.each(['n3', 'n3: 41=6, ... (1 more)'])('does not fail a PrintDB that ends with %j', (row) => {
+  expect(check(`PrintDB\nn1: 41=6, 42=14\nn2: 41=6, 42=14\n${row}`, `${INPUT},PrintDB,\n`).verdict).toBe('unknown');
+});
+
+test('does not pass if a doubt withholds the failure of one check', () => {
+  const rows = 'n1: 41=6, 42=14\nn2: 41=6, 42=14, 99=13\nn3: 41=6, 42=14\n... 3 more';
+  expect(check(`PrintDB\n${rows}`).verdict).toBe('unknown');
 });

@@ -296,9 +296,12 @@ describe('a later set', () => {
     expect(verdicts).toEqual(['pass', 'fail']);
   });
 
-  test('may repeat an earlier transfer', () => {
+  test('may repeat an earlier outcome, but not contradict it', () => {
     const output = 'Set 1\n(1, 2, 4) ok\nSet 2\n[n3] executed (1, 2, 4)\n(3, 4, 1) ok';
     expect(checkAssignmentOutput('shard-bank', input('n1, n2'), output).verdict).toBe('pass');
+    expect(
+      checkAssignmentOutput('shard-bank', input('n1, n2'), output.replace('[n3] executed', 'aborted')).verdict,
+    ).toBe('fail');
   });
 
   test('may apply a transfer that lacked a majority, but its own set may not', () => {
