@@ -105,8 +105,11 @@ function splitIntoPasses(cells: readonly BalanceCell[], title: OutputSection | u
     const previous = passes.at(-1)?.at(-1);
     const isNumber = typeof value === 'number';
     const hasOrder = isNumber || value === 'empty' || account !== undefined;
-    // The nodes of a PrintDB may print at the same time.
-    const mayReturn = previous?.node === node || (title === 'db' && passes.length === 1 && isNodeFirst && isNumber);
+    // The nodes of a PrintDB may print at the same time, and the heading of a PrintBalance may name the leader.
+    const mayReturn =
+      previous?.node === node ||
+      (title === 'balance' && seen.get(node)?.size === 0) ||
+      (title === 'db' && passes.length === 1 && isNodeFirst && isNumber);
     const isRepeat =
       seen.has(node) &&
       (!mayReturn || (seen.get(node)!.has(account) && !(value === 'empty' && previous?.value === 'down')));

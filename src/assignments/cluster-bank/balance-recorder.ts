@@ -154,19 +154,22 @@ export function createBalanceRecorder(
     table: readonly ClusterOutputLine[],
     own: readonly string[],
   ): void {
-    const peers = table
+    const others = table
       .filter((row) => row.kind === 'table-row')
-      .filter(
-        (row) =>
-          row.node !== node &&
-          availability.clusterOf(row.node) === availability.clusterOf(node) &&
-          !availability.staleSpanOf(row.node),
-      )
-      .map((row) => new Map(row.balances));
+      .filter((row) => row.node !== node && availability.clusterOf(row.node) === availability.clusterOf(node));
+    const peers = others.filter((row) => !availability.staleSpanOf(row.node)).map((row) => new Map(row.balances));
     const listed = new Map(balances);
-    const lacking = [...(peers[0]?.keys() ?? [])].find(
-      (name) => !listed.has(name) && peers.every((peer) => peer.get(name) === bank.initialBalance),
-    );
+    const [lacking] =
+      others
+        .flatMap((row) => row.balances ?? [])
+        .find(
+          ([name, balance]) =>
+            !listed.has(name) &&
+            balance === bank.initialBalance &&
+            (!isUsed.has(name) ||
+              ((peers.length > 0 || [...listed.values()].includes(balance)) &&
+                peers.every((peer) => peer.get(name) === balance))),
+        ) ?? [];
     if (lacking !== undefined && listed.size > 0)
       reportUnreadable(
         `the balance of account ${accountName(lacking)} on n${node} is missing from the table on line ${line}`,

@@ -76,7 +76,11 @@ function splitByContent(
       const key = transferTupleKey(entry);
       const isUsedUp = !hasHeadings && hasPrinted && (shown.get(key) ?? 0) >= (requests[current].get(key) ?? 0);
       const isOwn = requests[current].has(key) && !isUsedUp;
-      const later = isOwn ? -1 : requests.findIndex((counts, i) => i > current && counts.has(key));
+      // A line without a final outcome may spell a later transfer by chance, so it does not overrule a heading.
+      const later =
+        isOwn || (hasHeadings && (!isResult(entry) || entry.isProvisional))
+          ? -1
+          : requests.findIndex((counts, i) => i > current && counts.has(key));
       if (later >= 0) moveTo(later);
       if (isResult(entry)) shown.set(key, (shown.get(key) ?? 0) + 1);
     }

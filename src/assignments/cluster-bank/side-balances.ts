@@ -156,7 +156,7 @@ function listSequentialReads(commands: readonly InputCommand[], initial: (accoun
 /** Whether a line calls its number a balance. Beside real prints, other numbers are ports, counts and the like. */
 function claimsBalance(entry: ClusterOutputLine, hasInputAccount: boolean): boolean {
   if (entry.kind === 'mention' || entry.kind === 'read') return entry.isLabeled && hasInputAccount;
-  return hasInputAccount || (showsBalances(entry) && !entry.isGuess && !entry.isPartial);
+  return hasInputAccount || (showsBalances(entry) && !entry.isGuess && (entry.isTitled === true || !entry.isPartial));
 }
 
 function isOutcome(entry: ClusterOutputLine): entry is TransferOutputLine {

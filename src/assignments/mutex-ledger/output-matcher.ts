@@ -218,7 +218,11 @@ function reviewExtras(
     const [answered, extras] = [0, 1].map(() => Array<number>(results.length + 1).fill(0));
     for (const value of values)
       if (isAnswering(value, choice, kind)) (used.has(value) ? answered : extras)[gaps[value.at]]++;
-    if (areExtrasRegular(answered, extras, transfers, Object.keys(final).length)) continue;
+    const clients = Object.keys(final).length;
+    const cells = values.filter(
+      (value) => isAnswering(value, choice, kind) && isCurrentBalance(value) && !value.isAlone,
+    );
+    if (cells.length % clients === 0 && areExtrasRegular(answered, extras, transfers, clients)) continue;
     const first = requests.findIndex((request) => request.kind === kind);
     return { answers: answers.slice(0, first) };
   }

@@ -55,7 +55,7 @@ export function parseBalanceLine(
   const readings = isClientTag ? [terms.slice(1)] : isTag ? [terms, terms.slice(1)] : [terms];
   const list = parseReplicaList(terms, heading, context);
   if (list !== undefined) return list;
-  readings.push(withPairedLists(terms), withoutUnrelatedTerms(terms, tokens));
+  readings.push(withPairedLists(terms), withoutNodeRemarks(withoutUnrelatedTerms(terms, tokens)));
   for (const reading of readings) {
     const statements = parseTerms(withNumberedNodes(reading, heading, context), context);
     // Of two accounts, the wrong one may have been taken for a process.

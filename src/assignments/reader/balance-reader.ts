@@ -220,7 +220,13 @@ export function createBalanceReader(context: OutputContext) {
   function readOther(source: TokenizedLine): OutputFact[] {
     const { tokens, text, line, wording } = source;
     const style = styleOfLine(tokens);
-    const mentions = findMentions(source, style === 'narration', context);
+    // Below a PrintBalance, a node's line is about that account.
+    const asked = headings.section === 'balance' && style !== 'narration' ? headings.account?.name : undefined;
+    const mentions = findMentions(source, style === 'narration', context).map((mention) =>
+      asked !== undefined && mention.node !== undefined && mention.account === undefined
+        ? { ...mention, account: asked, isLabeled: true }
+        : mention,
+    );
     const terms = collectBalanceTerms(tokens);
     const count = (roles: string) => terms.filter(({ role }) => roles.includes(role)).length;
     const hasAccount = terms.some(({ role, value }) => 'AX'.includes(role) && context.accounts.has(String(value)));
@@ -263,6 +269,13 @@ export function createBalanceReader(context: OutputContext) {
       isList &&
       (count('A') > 0 || count('N') < context.nodes) &&
       ((mentions.length > 0 && count('N') !== 1) || (hasAccount && count('N') > 1 && headings.section !== 'other'))
+    )
+      risk = 'broken';
+    else if (
+      isInTable &&
+      tokens.find(({ kind }) => kind !== 'mark')?.kind === 'node' &&
+      style === 'plain' &&
+      count('BX') >= headings.table!.columns.length
     )
       risk = 'broken';
     else if (isInPrint && (CUT_OFF.test(text) || (hasAccount && count('ABX') > 1))) risk = 'in-print';

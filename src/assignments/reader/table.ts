@@ -82,7 +82,7 @@ export function parseTableRow(
   if (/\d ?[:=] ?\$?\d/.test(text.replace(/\d\d:\d\d:\d\d/g, ''))) return undefined;
   // A wide value can leave a single space between two cells.
   const cells = (separator === SEPARATORS[1] ? [separator, /\s+/] : [separator])
-    .map((one) => splitCells(text, one, context))
+    .map((one) => splitCells(text.replace(/(?<=\d) {1,40}[([]\p{L}+[)\]]\s*$/u, ''), one, context))
     .find(({ length }) => length === header.length || (length === header.length + 1 && typeof header[0] !== 'string'));
   if (cells === undefined) return undefined;
   if (!hasBalances) return /\d/.test(text) && parseTableHeader(text, context) === undefined ? [] : undefined;

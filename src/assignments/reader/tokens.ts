@@ -127,7 +127,7 @@ const RULES: readonly [OutputTokenKind, string][] = [
   ['none', `(?:none|null|nil|nan|undefined)${END}`],
   [
     'down',
-    `(?:error|err|n/?a|down|offline|unavailable|unreachable|disconnected|inactive|dead|crashed|failed|time(?:d )?out|no (?:answer|response|reply)|not (?:available|reachable|responding|live|alive|active|connected))${END}`,
+    `(?:error|err|econnrefused|n/?a|down|offline|unavailable|unreachable|disconnected|inactive|dead|crashed|failed|time(?:d )?out|no (?:answer|response|reply)|not (?:available|reachable|responding|live|alive|active|connected))${END}`,
   ],
   // In `41--6`, the second dash may be a sign or a part of the separator.
   ['word', String.raw`[-−]{2}(?=\d)`],

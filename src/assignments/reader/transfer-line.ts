@@ -55,8 +55,11 @@ export function findLineTransfers(
             role === 'to' &&
             (operands.length === 3 || three[2].role === 'amount' || tokens[three[1].at - 1].kind === 'arrow'),
         )) &&
+      (context.nodes === 0 || three.filter(({ at }) => tokens[at].kind === 'account').length !== 1) &&
       three.some(({ at, value }) => tokens[at].kind === 'number' && value === transfer!.amount) &&
       !tokens.slice(three[0].at, three[2].at).some((token) => token.kind === 'node' || isMarkToken(token, '}')) &&
+      // The end of a ballot, as in `(1, 1), 6`.
+      !three.slice(0, 2).some(({ at }) => isMarkToken(tokens[at - 1], ',') && isMarkToken(tokens[at + 1], ')>')) &&
       !hasTransferShape(operands.slice(i + 1, i + 4), tokens) &&
       // Of four numbers, the first may count the transfers.
       !(i === 0 && operands.length === 4 && isRequested(assignRoles(operands.slice(1))));

@@ -137,6 +137,7 @@ test.each<[Record<string, string>, string]>([
   [{ 'main.py': '', 'bank/p1/a.txt': 'a', 'bank/p2/b.txt': 'b' }, 'unreadable'],
   [{ 'out.txt': CRASH, 'err.txt': CRASH, 'tests/expected.json': OK }, 'unreadable'],
   [{ 'out.json': OK, 'package.json': '{}', 'config.json': '{}', 'node_modules/a/out.json': OK }, 'pass'],
+  [{ 'out.txt': CRASH, 'expected_output.json': OK }, 'unreadable'],
   [{ 'out.json': OK, 'old/out.json': OK }, 'pass'],
   [{ 'stdout.txt': 'done', 'project/bank.json': OK, 'report/a.pdf': '%PDF' }, 'pass'],
   [{ 'src/out.json': OK, 'src/main.py': '' }, 'pass'],
