@@ -170,7 +170,12 @@ function findMissingValues(cells: readonly BalanceCell[], { clusters, nodes }: O
         account !== undefined && (value === 'down' || value === 'none') && answering.has(node),
     )
     .filter(({ node, account }) => (owners.get(account) ?? clusterOf(node)) === clusterOf(node))
-    .map(({ line }) => ({ kind: 'unread', line, why: 'has no number for one of its accounts' }));
+    .map(({ line, node }) => ({
+      kind: 'unread',
+      line,
+      unlessDown: node,
+      why: 'has no number for one of its accounts',
+    }));
 }
 
 function nodesOfCells(cells: readonly BalanceCell[]): string {

@@ -127,10 +127,13 @@ function inferShapes(sets: readonly TransferSet[], given: LayoutSettings, hasLet
   const size = given.clusterSize ?? Math.max(usualSize, Math.ceil(highest / clusters));
   const shapes = { usual: { clusters, size: usualSize }, whole: { clusters, size } };
   const misfit = (line: number, why: string) => ({ ...shapes, misfit: { line, why } });
-  if (withContacts !== undefined && contactCount !== clusters)
+  const hasMoreClusters = (set: TransferSet) =>
+    (set.contacts?.length ?? 0) > clusters && highestNodeOf([set]) > clusters * usualSize;
+  const contradicting = contactCount === clusters ? sets.find(hasMoreClusters) : withContacts;
+  if (contradicting !== undefined)
     return misfit(
-      withContacts.line,
-      `the row names ${contactCount} contact servers, one per cluster, but the bank has ${clusters} clusters`,
+      contradicting.line,
+      `the row names ${contradicting.contacts!.length} contact servers, one per cluster, but the bank has ${clusters} clusters`,
     );
   // If the number of clusters is only a default, a node that fills no cluster is more likely a sign that it is wrong.
   const isUneven = given.clusters === undefined && size > usualSize && highest % clusters !== 0;

@@ -42,8 +42,11 @@ export type ClusterOutputLine = { line: number } & (
   | { kind: 'reshard'; print: PrintedReshard }
   /** A set's summary: how many transfers succeeded and how many failed. */
   | { kind: 'count'; done: number; failed: number }
-  /** A line that makes the verdict unknown, or with `mayPass` keeps it from failing. `why` completes "The line ...". */
-  | { kind: 'unread'; why: string; mayPass?: true }
+  /**
+   * A line that makes the verdict unknown, or with `mayPass` keeps it from failing. `why` completes "The line ...". It has no
+   * effect if the node `unlessDown` was disconnected in its set.
+   */
+  | { kind: 'unread'; why: string; mayPass?: true; unlessDown?: number }
 );
 
 export function showsBalances(

@@ -163,8 +163,9 @@ function reviewOutput(
   const afterGap = printedBySet.find((lines, i) => lines.some(showsBalances) && printedBySet[i + 1]?.length === 0);
   if (afterGap !== undefined && !afterGap.some(({ kind }) => kind === 'transfer'))
     doubts.set(afterGap.findLast(showsBalances)!, 'may belong to a later set');
-  for (const entry of split.flat()) {
+  for (const entry of printedBySet.flat())
     if (entry.kind === 'unread') (entry.mayPass ? doubts : unread).set(entry, entry.why);
+  for (const entry of split.flat()) {
     // Line numbers order a commit and a print only within one file.
     if (
       hasSeveralFiles &&

@@ -12,7 +12,7 @@ interface PrintedRead {
   isGuess: boolean;
 }
 
-const READ_WORD = /\b(?:read\w*|query|inquiry|ro|get)\b/;
+const READ_WORD = /\b(?:read\w*|query|[ie]nquiry|ro|get|balance request)\b/;
 const REPLY_WORD = /\b(?:bal|balance|value|reply|result|response)\b/;
 const REPLY_VERB = /^(?:is|was|has|holds|got|gave|saw|returned|returns|replied|answered|read|ok|success)$/;
 const MAX_REPLY_LINES = 8;

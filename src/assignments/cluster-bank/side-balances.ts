@@ -135,7 +135,7 @@ export function createSideBalanceFilter(
           `has no balance of account ${displayNameOfAccount({ accountLetters: usesLetters }, omitted)}`,
         );
     }
-    return results;
+    return results.filter((entry) => entry.kind !== 'unread' || !down.has(entry.unlessDown ?? 0));
   };
 }
 

@@ -46,8 +46,17 @@ export function readLedgerTable(
   const cells = values.slice(at, at + names.length).filter(isCurrentBalance);
   const accounts = new Set(cells.map(({ account }) => account));
   const isWhole = values[at - 1]?.line !== values[at].line || values[at - 1].kind !== 'balance';
-  const isOnePrint = cells.every(({ line }) => line === cells[0].line) || cells.every(({ isAlone }) => isAlone);
+  const isOnePrint =
+    cells.every(({ line }) => line === cells[0].line) ||
+    cells.every(
+      ({ isAlone, statement }, i) => isAlone && (i === 0 || countNewWords(cells[i - 1].statement, statement) <= 1),
+    );
   return isWhole && isOnePrint && names.every((name) => accounts.has(name)) ? cells : undefined;
+}
+
+/** One row of a table may have a remark, such as "you". */
+function countNewWords(earlier: string, statement: string): number {
+  return (statement.match(/\p{L}+/gu) ?? []).filter((word) => !earlier.includes(word)).length;
 }
 
 /** The results divide the output. Each query must be answered, in order, between the results of the transfers around it. */

@@ -87,6 +87,9 @@ export function readLedgerOutput(
     draft,
   );
 
+  if (requests.some(({ kind }) => kind === 'chain') && /hash|prev/i.test(output.text))
+    warn('the hashes of the blockchain are not checked');
+
   // If all amounts are whole dollars, messages show the same numbers as the output.
   const amounts = [...initial.map((cents) => cents / CENTS), ...pairs.flat().flatMap(amountsIn)];
   const scale = amounts.every(Number.isInteger) ? 1 : CENTS;

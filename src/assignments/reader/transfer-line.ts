@@ -43,7 +43,13 @@ export function findLineTransfers(
     const three = operands.slice(i, i + 3);
     const [ordered, amountFirst] = three.length < 3 ? [] : [three, [three[1], three[2], three[0]]].map(assignRoles);
     // "4 units: 41 -> 42" starts with the amount.
-    const transfer = !isRequested(ordered) && operands.length === 3 && isRequested(amountFirst) ? amountFirst : ordered;
+    const mayStartWithAmount =
+      operands.length === 3 &&
+      !isRequested(ordered) &&
+      three[2]?.role !== 'amount' &&
+      three.length === 3 &&
+      !isList(three, tokens);
+    const transfer = mayStartWithAmount && isRequested(amountFirst) ? amountFirst : ordered;
     const isPlausible =
       isRequested(transfer) &&
       (hasOutcome ||

@@ -97,6 +97,7 @@ describe('lines that resemble an answer', () => {
     ['unknown', `${FIRST}print balance table`, 'SUCCESS\nClocks:\nClient 1: 4\nClient 2: 5\nClient 3: 5'],
     ['pass', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $1'],
     ['fail', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $9'],
+    ['fail', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n<1, 2, $3>\n<3, 2, $1>'],
     ['unknown', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $1\n3 -> 1 $2'],
     ['unknown', CHAIN, 'SUCCESS\nSUCCESS\n1 pays 2 $3\n2 pays 3 $1 (head)'],
     ['unknown', `${FIRST}print blockchain`, 'SUCCESS\nBlockchain:\n1 pays 2 $3\n1 pays 2 $3'],

@@ -112,6 +112,13 @@ describe('a set for a larger bank', () => {
 ,PrintBalance(3011),
 2,"(1, 7300, 1)","[n1, n2, n3, n6, n7, n8, n11, n12, n13, n16, n17, n18, n21, n22, n23]"`;
 
+  test('is recognized by its number of contact servers', async () => {
+    const input = `1,"(1, 90, 4)",${live(9)},"[S1, S4, S7]"\n2,"(1, 2, 1)",${live(12)},"[S1, S4, S7, S10]"`;
+    const { out, err } = await commandsFor('shard-bank', input).run();
+    expect(out).toContain('✓ 1→90: 4');
+    expect(err.replace(/\s+/g, ' ')).toContain('assumed: 4 clusters of 3 nodes');
+  });
+
   test('runs on its own bank, and leaves the other sets on the usual one', async () => {
     const { code, out, err } = await commandsFor('paxos-bank', MIXED, []).run();
     expect(out).toContain('n4 : 14, n5 : 14, n6 : 14');

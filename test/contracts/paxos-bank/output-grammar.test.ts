@@ -132,3 +132,9 @@ test('does not pass if a doubt withholds the failure of one check', () => {
   const rows = 'n1: 41=6, 42=14\nn2: 41=6, 42=14, 99=13\nn3: 41=6, 42=14\n... 3 more';
   expect(check(`PrintDB\n${rows}`).verdict).toBe('unknown');
 });
+
+test('accepts an empty cell only for a node that is down', () => {
+  const table = '(42, 43, 1) ok\nPrintDB\nItem | n1 | n2 | n3\n41 | 6 | 6 | 6\n42 | 13 | 13 | 14\n43 | 11 | 11 | -';
+  const verdicts = [',F(n3),\n', ''].map((row) => check(table, `${INPUT}${row},"(42, 43, 1)",\n`).verdict);
+  expect(verdicts).toEqual(['pass', 'unknown']);
+});
