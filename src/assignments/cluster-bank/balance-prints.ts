@@ -31,6 +31,15 @@ export function groupBalanceCells(
     mayContinue: boolean;
     isTitled: boolean;
   }[] = [];
+  // A few empty lists are more likely logs than a table.
+  const mayBeLog =
+    cells.every(({ value }) => typeof value !== 'number') &&
+    (title === 'log' ||
+      (title === undefined &&
+        !context.requestsPrintDb &&
+        2 * cells.length < context.nodes &&
+        cells.every(({ value, wording }) => value === 'empty' && wording === '')));
+  if (mayBeLog) return [];
   for (const [i, pass] of splitIntoPasses(cells, title).entries()) {
     const echo = i === 0 && title !== 'other' ? title : undefined;
     // Lines such as "n3: down" report an event unless a print surrounds them.
@@ -38,8 +47,7 @@ export function groupBalanceCells(
     const isList = pass.length > 1 && pass[0].line === pass[1].line && pass[0].account !== undefined;
     if (!isList && !pass.some(isStated) && (echo === undefined || (echo !== 'db' && pass.every(({ value }) => !value))))
       continue;
-    // An empty log is no table.
-    if (title === 'log' && !cells.some(({ value }) => typeof value === 'number')) continue;
+
     const keys = pass.flatMap(({ node, account }) => (account === undefined ? [] : [`${node} ${account}`]));
     const mayContinue = hasOneAccountPerNode(pass);
     const last = prints.at(-1);

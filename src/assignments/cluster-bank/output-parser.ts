@@ -75,31 +75,48 @@ export function parseClusterOutput(
       lines.push(log);
       openLog = log;
     }
-    // The numbers of an entry may spell a transfer of a later set by chance.
+    // The numbers of an entry may match a transfer of a later set by chance.
     const isChecked = ({ from, to, amount }: TransferTuple) =>
       context.requestsLogs || context.countTransfers(from, to, amount) === 0;
     for (const entry of entries.filter(isChecked)) openLog?.entries.push({ ...entry, isChosen: false });
   }
 
-  function addBalance(fact: OutputFactOf<'balance'>): void {
+  function addBalance(fact: OutputFactOf<'balance'>, text = ''): void {
     const { node, account, value, line, isGuess } = fact;
+    // A node's record may give its status before its balance.
+    const [heading, status] = cells.slice(-2);
+    if (
+      typeof value === 'number' &&
+      status?.value === 'down' &&
+      heading.value === undefined &&
+      heading.node === node &&
+      status.node === node
+    )
+      cells.pop();
     if (node !== undefined) cells.push({ ...fact, node });
     if (value === undefined || (node === undefined && typeof value !== 'number')) return;
-    if (node !== undefined || account !== undefined) unanswered = undefined;
+    // Nodes that are down answer a command only if no node of their cluster is left.
+    const isAnswer =
+      value === 'down'
+        ? account !== undefined || cells.length >= context.nodes / context.clusters
+        : (node ?? account) !== undefined;
+    if (isAnswer) unanswered = undefined;
     if (typeof value !== 'number') return;
     moves?.close();
     outcomes.close();
     if (node !== undefined) return;
-    const isLabeled =
-      /\b(?:bal|read)/.test(fact.wording) ||
-      (!isGuess && reader.section() !== 'other' && !/reply|request/.test(fact.wording));
+    const isPair = /\b(?:acc|client|item|has)/.test(fact.wording) || /^\W*\w+\W+\d+\W*$/.test(text);
+    // Beside a slot, "bal" is a ballot.
+    const isLabeled = /\b(?:bal|read)/.test(fact.wording)
+      ? !/\bslot\b/.test(text)
+      : isPair && !isGuess && reader.section() !== 'other' && !/reply|request/.test(fact.wording);
     if (account === undefined) return void ignored.push({ ...fact, kind: 'other', risk: 'numbers' });
     closePrint();
     lines.push({ kind: 'read', account, balance: value, line, isGuess, isLabeled });
   }
 
   function addFact(fact: OutputFact, text: string): void {
-    if (fact.kind === 'balance') addBalance(fact);
+    if (fact.kind === 'balance') addBalance(fact, text);
     else if (fact.kind === 'entries') addEntries(fact);
     else if (fact.kind === 'other') {
       const { line, risk } = fact;

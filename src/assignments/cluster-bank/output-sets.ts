@@ -76,7 +76,7 @@ function splitByContent(
       const key = transferTupleKey(entry);
       const isUsedUp = !hasHeadings && hasPrinted && (shown.get(key) ?? 0) >= (requests[current].get(key) ?? 0);
       const isOwn = requests[current].has(key) && !isUsedUp;
-      // A line without a final outcome may spell a later transfer by chance, so it does not overrule a heading.
+      // A line without a final outcome may match a later transfer by chance, so it does not overrule a heading.
       const later =
         isOwn || (hasHeadings && (!isResult(entry) || entry.isProvisional))
           ? -1

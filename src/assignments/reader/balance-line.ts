@@ -84,7 +84,7 @@ function withoutUnrelatedTerms(terms: readonly BalanceTerm[], tokens: readonly O
   const isNodeList = terms.filter(({ role }) => role === 'N').length > 1;
   const hasBalance = terms.some(({ role }) => role === 'B');
   return terms.filter(({ role, at }, i) => {
-    if (role === 'N') return !(isNodeList && (terms[i + 1]?.role ?? 'N') === 'N' && isMarkToken(tokens[at + 1], ':='));
+    if (role === 'N') return !(isNodeList && (terms[i + 1]?.role ?? 'N') === 'N' && isMarkToken(tokens[at + 1], ':=('));
     return !(
       role === 'X' &&
       hasBalance &&

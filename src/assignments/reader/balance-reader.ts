@@ -104,6 +104,7 @@ export function createBalanceReader(context: OutputContext) {
     const { tokens, text, wording } = source;
     const [{ node, account, value }] = statements;
     const isLabeled = mentionsBalance(tokens);
+    if (context.nodes === 0 && /\b(?:REQUEST|REPLY|RELEASE|ACK)\b/.test(text) && !isLabeled) return false;
     // A ledger's prompts ask for a receiver and an amount.
     if (
       context.nodes === 0 &&

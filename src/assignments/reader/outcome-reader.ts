@@ -9,14 +9,23 @@ const SUMMARY_WORD = /^(?:all|sets?|transactions|transfers|txns|total|totals|sum
 /** Returns the outcome that a line states for a transfer. */
 export function readPrintedOutcome({ text, tokens }: TokenizedLine): PrintedOutcome {
   const status = parseTransferStatus(text, text);
+  // A node also reports the locks that it takes.
+  const isLocking =
+    status === 'failed' &&
+    !/conflict|held|already|busy/i.test(text) &&
+    tokens.slice(0, 2).some(({ kind }) => kind === 'node') &&
+    parseTransferStatus(text.replace(/lock/gi, ''), '') === 'unclear';
   const isAside =
-    (CONNECTION_WORDS.test(text) || PROTOCOL_WORDS.test(text)) &&
-    !/(?<!sending |sent )(?:commit|abort)|insufficient/i.test(text);
+    isLocking ||
+    ((CONNECTION_WORDS.test(text) || PROTOCOL_WORDS.test(text)) &&
+      !/(?<!sending |sent )(?:commit|abort)|insufficient/i.test(text));
   const id = tokens.find(({ kind }) => kind === 'id')?.value;
   if (isAside && status !== 'queued') return { result: 'unclear', id };
   if (ENDS_WITH_FLAG.test(text)) return { result: 'unclear', id, isDoubtful: true };
   // Consensus accepts and commits a request before the bank executes it, and the bank may then refuse it.
-  const isStep = tokens.some(({ kind, text }) => kind === 'slot' || text === 'accepted' || text === 'consensus');
+  const isStep =
+    /<\s*commit\b/i.test(text) ||
+    tokens.some(({ kind, text }) => kind === 'slot' || text === 'accepted' || text === 'consensus');
   // `err=<nil>` may only mean that the request was delivered.
   const hasUnknownWord = tokens.some(
     ({ kind, text }) => kind === 'word' && !isKnownOutputWord(text) && !isSuccessWord(text),

@@ -17,6 +17,9 @@ const SEPARATORS = [/[|│┃║]/, /\t+| {2,}/, /,/, / +/];
 /** As in `Server |  S1  S2  S3`. */
 const BAR_THEN_SPACES = /[\s|]+/;
 
+/** A word such as `(down)` after the last cell. */
+const ROW_REMARK = /(?<=\d) {1,40}[([]\p{L}+[)\]]\s*$/u;
+
 function splitCells(text: string, separator: RegExp, context: OutputContext): OutputToken[][] {
   const cells = text
     .trim()
@@ -82,7 +85,7 @@ export function parseTableRow(
   if (/\d ?[:=] ?\$?\d/.test(text.replace(/\d\d:\d\d:\d\d/g, ''))) return undefined;
   // A wide value can leave a single space between two cells.
   const cells = (separator === SEPARATORS[1] ? [separator, /\s+/] : [separator])
-    .map((one) => splitCells(text.replace(/(?<=\d) {1,40}[([]\p{L}+[)\]]\s*$/u, ''), one, context))
+    .flatMap((one) => [...new Set([text, text.replace(ROW_REMARK, '')])].map((row) => splitCells(row, one, context)))
     .find(({ length }) => length === header.length || (length === header.length + 1 && typeof header[0] !== 'string'));
   if (cells === undefined) return undefined;
   if (!hasBalances) return /\d/.test(text) && parseTableHeader(text, context) === undefined ? [] : undefined;

@@ -86,8 +86,8 @@ const RULES: readonly [OutputTokenKind, string][] = [
     'note',
     String.raw`\d+ (?:modified|changed)(?=\)|$| (?:${THINGS}))|(?:map|dirty|modified|items|accounts) ?\(\d+\)(?= ?[{:])|t=[\d.]+`,
   ],
-  // A request in a web server's log.
-  ['note', String.raw`(?:get|post) /\S* http.*`],
+  // A request in a web server's log, or the name of a package.
+  ['note', String.raw`(?:get|post) /\S* (?:http|\d{3} ).*|[a-z]{2,20}(?:\.[a-z][a-z\d]{0,20}){2,8}`],
   ['note', String.raw`(?:cross|intra|inter)[ -]?(?:shard|cluster) ?[:=] ?\d+(?= ?(?:$|[(|]|, ?\p{L}))`],
   ['note', String.raw`(?:on|at) :\d{2,5}${END}`],
   ['note', String.raw`locks? (?:on|for|of) (?:(?:account|item)s? )?\d+(?: and \d+)?(?=\.?$|[)\]]| (?!to\b)\p{L})`],
@@ -141,13 +141,16 @@ const RULES: readonly [OutputTokenKind, string][] = [
 ];
 const PATTERNS = RULES.map(([kind, source]) => [kind, new RegExp(source, 'iuy')] as const);
 /** In `Item 41: 10 -> 6`, the initial balance and the arrow add nothing. */
-const OLD_BALANCE = /(?<=(?:item |account |#)\d+ ?: ?)(\d+) ?(?:->|→)(?= ?-?\d+ ?$)/i;
+const OLD_BALANCE = /(?<=(?:item |account |#)\d+ ?(?::|\.{2,40}) ?)(\d+) ?(?:->|→)(?= ?-?\d+ ?$)/i;
 /** The same in a node's row, as in `n1: 41: 10 -> 6, 42: 10 -> 14`, and in `41=6 (was 10)`. */
 const OLD_BALANCE_IN_ROW =
   /(?<=[:,{] ?\d+ ?[:=] ?)(\d+) ?(?:->|→)(?= ?-?\d+(?:\}?$|, ?\d+ ?[:=]))|(?<=\d) \(was (\d+)\)/g;
 /** The remarks in `14 (+4)` and `Node 1 (executed up to 3): 41=6`. */
 const REMARK =
   /(?<=\d) ?\((?:[-+]\$?[\d.]+\)|(?!account|client|item|node|server|cluster|shard|bal|am|id\b|set)(?:\p{L}{2,} ?[ :=] ?){1,4}\d+(?: \p{L}+)?\)(?= ?[:|]))/giu;
+/** The remark in `Node 1 (active=true, applied=3) 41=6`. */
+const NODE_REMARK =
+  /(?<=\b(?:[ns]|node |server )\d{1,3}) ?[([](?![^)\]]{0,80}(?:bal|acc|item|client|key|val|am|id\b))\p{L}{2}[^()[\]]{0,60}\p{L}{2}[=:] ?\d+[^()[\]]{0,40}[)\]]/giu;
 /** The remark in `Client 1: $6 (sent $4)`. */
 const LAST_REMARK =
   /(?<=\d ?[:=] ?\$?[\d.]{1,9}) ?\((?:sent|received|last|version|as of|initial\w*|started)\b[^()]*\)(?= ?$)/i;
@@ -170,6 +173,7 @@ export function tokenizeOutputLine(line: string, context: OutputContext): Output
     .replace(/(?<=[$€£]\d{1,3}(?:,\d{3}){0,4}),(?=\d{3}\b)/g, '')
     .replace(/(?<=(?:[$€£]|: )\d{1,9}),(?=\d\d?(?:$| ?€|, ))/g, context.nodes === 0 ? '.' : ',')
     .replace(REMARK, '')
+    .replace(NODE_REMARK, '')
     .replace(LAST_REMARK, '')
     .replace(OLD_BALANCE, (change, old) => (Number(old) === context.initialBalance ? '' : change))
     .replace(OLD_BALANCE_IN_ROW, (change, old, was) =>

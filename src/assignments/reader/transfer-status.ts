@@ -29,7 +29,8 @@ const STILL_OPEN = /queued|pending|⏳|^\W*…/iu;
 const UNANSWERED = /time[d -]*out|deadline exceeded|(?<!after )retrying|will retry|redirecting|⏰|⌛/iu;
 const DEFINITE_ABORT = /abort|roll(?:ed)?[ -]?back|\block/i;
 const RETRY = /(?<!after )retrying|will retry/i;
-const STATUS_FIELD = /\b(?:status|result|outcome)\s*[=:]\s*(\p{L}.{0,60})/iu;
+const STATUS_FIELD =
+  /\b(?:(?:status|result|outcome)\s*[=:]|(?:completed|processed|done)(?::| with(?: status)?)(?= ?(?:time|fail|abort|reject)))\s*(\p{L}.{0,60})/iu;
 
 /** Infers a transfer's status from its line. `rest` is the part of the line that may give the reason for a refusal. */
 export function parseTransferStatus(line: string, rest: string): PrintedTransferStatus {

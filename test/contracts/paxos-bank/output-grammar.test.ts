@@ -21,6 +21,8 @@ test.each([
   'On n1, item 41 has a balance of 6.\nOn n2, item 41 has a balance of #.\nOn n3, item 41 has a balance of 6.',
   'PrintDB\nn1 (applied 1): 41=6, 42=14\nn2 (applied 1): 41=#, 42=14\nn3 (applied 1): 41=6, 42=14',
   'PrintDB\nnode1-1 | 41=6\nnode2-1 | 41=#\nnode2-1 | 42=14\nnode1-1 | 42=14\nnode3-1 | 41=6\nnode3-1 | 42=14',
+  'PrintDB\nn1 (up=true, applied=1) map[41:6 42:14]\nn2 (up=true, applied=1) map[41:# 42:14]\nn3 map[41:6 42:14]',
+  'Node   41   42\nn1   6   14\nn2   #   14   (follower)\nn3   6   14',
 ])('compares the balances in %j', (text) => {
   const verdicts = ['6', '9'].map((balance) => check(text.replaceAll('#', balance)).verdict);
   expect(verdicts).toEqual(['pass', 'fail']);
