@@ -37,7 +37,7 @@ export interface BalanceRecorder {
   /** Records the balances of disconnected nodes. Call it after the last set. */
   finish(): void;
   /** Returns a connected node that is not in `nodes`, although its cluster is, or owns an account that may have changed. */
-  findMissingNode(nodes: ReadonlySet<number>): number | undefined;
+  findMissingNode(nodes: ReadonlySet<number>, isOfOneSet?: boolean): number | undefined;
 }
 
 export function createBalanceRecorder(
@@ -271,11 +271,13 @@ export function createBalanceRecorder(
     finish() {
       for (const { at, span, line, balances } of frozen.values()) recordSnapshot(at, span, balances, line);
     },
-    findMissingNode(nodes) {
+    findMissingNode(nodes, isOfOneSet = false) {
       const listed = new Set([...nodes].map(availability.clusterOf));
       const sole = used.flatMap((account) => {
         const clusters = owners.now(account);
-        return clusters.length === 1 && (changed.has(account) || listed.has(clusters[0])) ? clusters : [];
+        return clusters.length === 1 && ((isOfOneSet ? changedInSet : changed).has(account) || listed.has(clusters[0]))
+          ? clusters
+          : [];
       });
       return availability.findMissingNode([...new Set(sole)].sort(), nodes);
     },

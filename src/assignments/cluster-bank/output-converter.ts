@@ -139,7 +139,13 @@ export function createOutputConverter(
   /** Converts the prints that the input does not request. */
   function convertUnrequested(lines: readonly ClusterOutputLine[], checksMoves: boolean): void {
     const rows = lines.filter(({ kind }) => kind === 'table-row');
-    const missingNode = rows.length > 0 ? balances.findMissingNode(new Set(rows.flatMap(nodesOf))) : undefined;
+    const missingNode =
+      rows.length > 0
+        ? balances.findMissingNode(
+            new Set(rows.flatMap(nodesOf)),
+            !rows.some((row) => row.kind === 'table-row' && row.isPrintDb),
+          )
+        : undefined;
     if (missingNode !== undefined)
       reportUnreadable(`the balances of n${missingNode} are missing from the table on line ${rows[0].line}`);
     for (const table of splitTables(lines)) {

@@ -44,7 +44,7 @@ export type ClusterOutputLine = { line: number } & (
   | { kind: 'count'; done: number; failed: number }
   /**
    * A line that makes the verdict unknown, or with `mayPass` keeps it from failing. `why` completes "The line ...". It has no
-   * effect if the node `unlessDown` was disconnected in its set.
+   * effect if the node `unlessDown` is disconnected at the end of its set.
    */
   | { kind: 'unread'; why: string; mayPass?: true; unlessDown?: number }
 );

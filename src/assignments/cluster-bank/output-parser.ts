@@ -75,9 +75,12 @@ export function parseClusterOutput(
       lines.push(log);
       openLog = log;
     }
-    // The numbers of an entry may match a transfer of a later set by chance.
-    const isChecked = ({ from, to, amount }: TransferTuple) =>
-      context.requestsLogs || context.countTransfers(from, to, amount) === 0;
+    // The numbers of a ballot or a no-op may look like a transfer, or match one of a later set by chance.
+    const isRequested = ({ from, to, amount }: TransferTuple) => context.countTransfers(from, to, amount) > 0;
+    const mayBeBallot = ({ from, to }: TransferTuple) =>
+      !context.usesLetters && Math.max(Number(from), Number(to)) <= context.nodes;
+    const isChecked = (entry: TransferTuple) =>
+      isRequested(entry) ? context.requestsLogs : entry.amount > 0 && !mayBeBallot(entry);
     for (const entry of entries.filter(isChecked)) openLog?.entries.push({ ...entry, isChosen: false });
   }
 
@@ -108,7 +111,7 @@ export function parseClusterOutput(
     const isPair = /\b(?:acc|client|item|has)/.test(fact.wording) || /^\W*\w+\W+\d+\W*$/.test(text);
     // Beside a slot, "bal" is a ballot.
     const isLabeled = /\b(?:bal|read)/.test(fact.wording)
-      ? !/\bslot\b/.test(text)
+      ? !(/\bslot\b/.test(text) && /\bbal\b/.test(text))
       : isPair && !isGuess && reader.section() !== 'other' && !/reply|request/.test(fact.wording);
     if (account === undefined) return void ignored.push({ ...fact, kind: 'other', risk: 'numbers' });
     closePrint();

@@ -4,6 +4,7 @@ import { type BalanceTerm, collectBalanceTerms } from '../reader/balance-terms.j
 import type { TokenizedLine } from '../reader/facts.js';
 import { isMarkToken, type OutputContext } from '../reader/tokens.js';
 import { findLineTransfers } from '../reader/transfer-line.js';
+import { isSuccessWord } from '../reader/transfer-status.js';
 import type { RequestedPrints } from './balance-prints.js';
 
 interface PrintedRead {
@@ -14,7 +15,7 @@ interface PrintedRead {
 
 const READ_WORD = /\b(?:read\w*|query|[ie]nquiry|ro|get|balance request)\b/;
 const REPLY_WORD = /\b(?:bal|balance|value|reply|result|response)\b/;
-const REPLY_VERB = /^(?:is|was|has|holds|got|gave|saw|returned|returns|replied|answered|read|ok|success)$/;
+const REPLY_VERB = /^(?:is|was|has|holds|got|gave|saw|returned|returns|replied|answered|read|equals)$/;
 const MAX_REPLY_LINES = 8;
 const BALANCE_WORD = /\bbal(?:ance)?\b/;
 
@@ -95,11 +96,11 @@ function parseRead({ tokens, wording }: TokenizedLine, context: OutputContext): 
   const isNamed = READ_WORD.test(wording) || BALANCE_WORD.test(wording);
   const isTuple = isMarkToken(tokens[account.at - 1], '(') && tokens[account.at + 2]?.kind !== 'number';
   if (!isTuple && wording.trim() === '') return undefined;
-  // A line that starts with a node shows that node's own state.
+  // A line that starts with a node usually shows that node's own state.
   if (
     tokens.find(({ kind }) => kind !== 'mark')!.kind === 'node' &&
     !READ_WORD.test(wording) &&
-    !/repl|respon/.test(wording)
+    !/repl|respon|^balance\b/.test(wording)
   )
     return undefined;
   // In "read 41 from client 3, timeout: 500", the other numbers have their own labels.
@@ -107,7 +108,10 @@ function parseRead({ tokens, wording }: TokenizedLine, context: OutputContext): 
     const label = tokens[at - (isMarkToken(tokens[at - 1], ':=') ? 2 : 1)];
     return (
       role === 'X' &&
-      (!['word', 'down'].includes(label.kind) || REPLY_WORD.test(label.text) || REPLY_VERB.test(label.text))
+      (!['word', 'down'].includes(label.kind) ||
+        REPLY_WORD.test(label.text) ||
+        REPLY_VERB.test(label.text) ||
+        isSuccessWord(label.text))
     );
   };
   const later = numbers.filter((term) => term.at > account.at && mayBeBalance(term));

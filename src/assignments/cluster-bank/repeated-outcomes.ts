@@ -42,7 +42,10 @@ export function mergeRepeatedOutcomes(
       const known = count === 0 ? earlier.get(key) : undefined;
       const agrees = ({ result, isProvisional }: TransferLine) =>
         result === 'unclear' || isProvisional || known!.size === 0 || known!.has(result === 'done');
-      if (known !== undefined && lines.every(agrees)) continue;
+      if (known !== undefined) {
+        for (const entry of lines) if (!agrees(entry)) reportUnread(entry, 'contradicts an outcome in an earlier set');
+        continue;
+      }
       const clear = lines.filter(({ result }) => result !== 'unclear');
       const outcomes =
         count === 0 ? clear : dropRepeats(dropProvisional(clear, count, balancesBefore), count, reportUnread);

@@ -2,8 +2,12 @@ import { displayNameOfAccount } from '../../history/account-names.js';
 import { getOrCreate } from '../../support/collections.js';
 import type { OutputContext } from '../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import { accountsOfCommand } from './bank-layout.js';
 import { type InputCommand, isBalancePrintCommand, type TransferSet } from './input-parser.js';
 import { type ClusterOutputLine, showsBalances, type TransferOutputLine } from './output-line.js';
+
+/** Nobody asks for more accounts than this by hand, so a longer row is a PrintDB. */
+const MAX_CHOSEN_ACCOUNTS = 20;
 
 type BalanceLine = Extract<ClusterOutputLine, { kind: 'read' | 'replicas' | 'table-row' }>;
 type Shown = { node?: number; account?: string; value: number };
@@ -110,7 +114,7 @@ export function createSideBalanceFilter(
     const lacksMajority = (account: string) =>
       2 * holdersOf(account).filter((node) => down.has(node)).length >= holdersOf(account).length;
     for (const { from, to } of open) if (lacksMajority(from) || lacksMajority(to)) undecided.add(from).add(to);
-    const changed = [...current.keys()].filter(
+    const changed = [...new Set(commands.flatMap(accountsOfCommand))].filter(
       (account) => balanceOf(account) !== initialBalance && !undecided.has(account),
     );
     for (const entry of results.filter(showsBalances)) {
@@ -124,7 +128,9 @@ export function createSideBalanceFilter(
       if (
         entry.kind !== 'table-row' ||
         entry.balances === undefined ||
-        (!entry.isGuess && !entry.isHeadingOnly && (isRequested || entry.isPrintDb))
+        (!entry.isGuess &&
+          !entry.isHeadingOnly &&
+          (isRequested || entry.isPrintDb || shown.length > MAX_CHOSEN_ACCOUNTS))
       )
         continue;
       const listed = new Set(shown.map(({ account }) => account));
@@ -135,7 +141,9 @@ export function createSideBalanceFilter(
           `has no balance of account ${displayNameOfAccount({ accountLetters: usesLetters }, omitted)}`,
         );
     }
-    return results.filter((entry) => entry.kind !== 'unread' || !down.has(entry.unlessDown ?? 0));
+    const staysDown = (node = 0) =>
+      down.has(node) && commands.findLast((command) => 'node' in command && command.node === node)?.kind !== 'recover';
+    return results.filter((entry) => entry.kind !== 'unread' || !staysDown(entry.unlessDown));
   };
 }
 

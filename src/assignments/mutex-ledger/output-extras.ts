@@ -1,5 +1,5 @@
 import { groupByKey } from '../../support/collections.js';
-import { isSameTransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import { isSameTransferTuple, type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import type { LedgerRequest, LedgerRequestOf, LedgerValue, LedgerValueOf } from './output-responses.js';
 
 // An extra is a value that no command asks for, such as the balance after a transfer. Gap n is the part of an output that
@@ -40,14 +40,14 @@ export function createExtraTest(transfers: readonly Transfer[], final: LedgerReq
 }
 
 /**
- * Returns a wrong one of the lines of a statement such as "Balance after". They must all stand on the same side of their results.
+ * Returns the first wrong line of a statement such as "Balance after". They must all stand on the same side of their results.
  */
 export function findWrongTransferBalance(
   lines: readonly { value: LedgerValueOf<'balance'>; gap: number }[],
   transfers: readonly Transfer[],
   final: LedgerRequest['balances'],
 ): LedgerValue | undefined {
-  const party = /receiv|recipient|credit|dest/.test(lines[0].value.statement) ? 'to' : 'from';
+  const party = /receiver|recipient|credit|dest/.test(lines[0].value.statement) ? 'to' : 'from';
   const mismatches = (lines[0].gap === 0 ? [0] : [-1, 0]).map((side) =>
     lines.filter(({ value, gap }) => {
       const balances = transfers[gap + side + Number(value.when === 'after')]?.balances ?? final;
@@ -101,13 +101,23 @@ export function findWrongBlock(
   transfers: readonly Transfer[],
   clients: number,
 ): LedgerValue | undefined {
-  const applied = new Set(transfers.filter(({ succeeds }) => succeeds).map(transferTupleKey));
+  const applied = transfers.filter(({ succeeds }) => succeeds);
+  const startsLedger = (blocks: readonly TransferTuple[]) =>
+    blocks.every((block, i) => i < applied.length && isSameTransferTuple(block, applied[i]));
   const chains = new Set(values.flatMap((value) => (value.kind === 'block' ? [value.chain] : [])));
   return [...chains].flatMap((chain) => {
     const start = chain.findIndex((block) => used.has(block));
     if (start < 0)
-      return chain.length > 1 ? chain.filter((block) => block.isTitled && !applied.has(transferTupleKey(block))) : [];
+      return chain.length > 1 &&
+        chain[0].isTitled &&
+        !startsLedger(chain) &&
+        !startsLedger(chain.toReversed()) &&
+        !chain.every((block) => isSameTransferTuple(block, chain[0]))
+        ? chain
+        : [];
     const extras = chain.slice(start).filter((block) => !used.has(block));
+    // Copies of a chain have the same block numbers.
+    if (extras.length > 0 && extras[0].number !== chain[start].number) return extras;
     return extras.length * clients === (chain.length - start) * (clients - 1) ? [] : extras;
   })[0];
 }

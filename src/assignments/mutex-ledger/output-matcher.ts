@@ -100,7 +100,7 @@ export function matchStatements(choice: StatementChoice, output: LedgerOutput): 
     return areCopies ? blocks.slice(0, length) : blocks;
   }
 
-  /** Returns the right answer to a request. Without one, it prefers a candidate that is not a right extra either. */
+  /** Returns the first candidate if its statement has no extras. Otherwise it prefers a right one, and then one that is no right extra. */
   function findAnswer(request: LedgerRequest): LedgerValue[] | undefined {
     const candidates: LedgerValue[][] = [];
     for (let at = cursor; at <= (results[gap]?.at ?? values.length - 1); at++) {
@@ -218,7 +218,9 @@ function reviewExtras(
       when === undefined ||
       transfer === undefined ||
       conflict.kind !== 'balance' ||
-      (conflict.account ?? transfer.from) !== transfer.from
+      (conflict.account ?? transfer.from) !== transfer.from ||
+      // The line may be about the receiver.
+      (when === 'after' && conflict.value === transfer.balances[transfer.to] + transfer.amount)
     )
       return { answers, conflict };
     return { answers, conflict, wrong: [{ ...transfer, kind: 'balance', account: transfer.from }, conflict] };

@@ -33,7 +33,7 @@ export type LedgerValue = {
   /** `isAlone`: its line has no other balance. `isLabeled`: its line calls it a balance, so it must be right. */
   | { kind: 'balance'; account?: string; value: number; when: MentionTime; isAlone: boolean; isLabeled: boolean }
   /** `chain` has all blocks that were printed together. */
-  | ({ kind: 'block'; chain: LedgerValueOf<'block'>[]; isTitled: boolean } & TransferTuple)
+  | ({ kind: 'block'; chain: LedgerValueOf<'block'>[]; isTitled: boolean; number?: string } & TransferTuple)
 );
 
 export type LedgerValueOf<Kind> = Extract<LedgerValue, { kind: Kind }>;
@@ -110,6 +110,7 @@ export function collectLedgerValues(facts: readonly OutputFact[], sources: reado
         amount,
         chain,
         isTitled,
+        number: /^\W*block\W*(\d+)/i.exec(text)?.[1],
         isGuess: !wording.includes('pays'),
         ...place(),
       };

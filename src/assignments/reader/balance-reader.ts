@@ -28,10 +28,20 @@ export function styleOfLine(tokens: readonly OutputToken[]): 'plain' | 'wordy' |
   const isReason = end > 0 && tokens.slice(0, end).some(({ kind }) => kind === 'node');
   const words = tokens
     .slice(isMarkToken(tokens[0], '[') && isMarkToken(tokens[2], ']') ? 3 : 0, isReason ? end : undefined)
-    .filter(({ kind }, at, all) => kind === 'word' && all[at + 1]?.kind !== 'set');
+    .filter(({ kind }, at, all) => kind === 'word' && all[at + 1]?.kind !== 'set' && !isStatusField(all, at));
   if (words.some(({ text }) => NARRATION_WORD.test(text))) return 'narration';
   const hasSlot = tokens.some(({ kind }) => kind === 'slot' || kind === 'id');
   return !hasSlot && words.every(({ text }) => isKnownOutputWord(text)) ? 'plain' : 'wordy';
+}
+
+/** Whether a word belongs to a field such as `locked=false` or `applied: 3`, which says nothing about the line's balances. */
+function isStatusField(tokens: readonly OutputToken[], at: number): boolean {
+  if (!isMarkToken(tokens[at + 1], ':=')) return tokens[at].text === 'false';
+  const isCount =
+    /^(?:applied|executed|committed)$/.test(tokens[at].text) &&
+    tokens[at + 2]?.kind === 'number' &&
+    isMarkToken(tokens[at + 3], ',})');
+  return isCount || /^(?:true|false)$/.test(tokens[at + 2]?.text);
 }
 
 /** Reads the lines that show balances. A heading applies to the lines below it. */
@@ -61,6 +71,15 @@ export function createBalanceReader(context: OutputContext) {
     if (cluster !== undefined && style === 'plain') [headings.cluster, headings.node] = [cluster.value, undefined];
     const statements = row ?? parseBalanceLine(tokens, headings.account?.name, context);
     if (statements === undefined || !isPrint(statements, style, source)) return undefined;
+    // A row that lacks a cell must not be read as if its columns had moved.
+    if (
+      row === undefined &&
+      headings.table?.hasBalances &&
+      /\d *\| *$/.test(text) &&
+      statements[0].node !== undefined &&
+      statements[0].account === undefined
+    )
+      return [{ kind: 'other', risk: 'broken', line, wording }];
     const isSure =
       !CUT_OFF.test(text) && (style === 'plain' || (style === 'wordy' && isClearlyPrint(statements, tokens)));
     // In a node's list, "41:" is an entry without its balance, and not a heading.
@@ -92,11 +111,7 @@ export function createBalanceReader(context: OutputContext) {
   function isClearlyPrint(statements: readonly BalanceStatement[], tokens: readonly OutputToken[]): boolean {
     const isList = statements.length > 1 && statements[0].account !== undefined;
     if (mentionsBalance(tokens)) return isAwaited() || (isList && statements[0].node !== undefined);
-    // The words after the last balance are a remark, such as "consistent".
-    const end = tokens.findLastIndex(({ kind }) => kind === 'number');
-    return (
-      statements.length > 1 && ((isList && headings.section === 'db') || styleOfLine(tokens.slice(0, end)) === 'plain')
-    );
+    return isList && headings.section === 'db';
   }
 
   /** A line with unknown words counts only if its place or its content shows that it is about balances. */
@@ -118,7 +133,9 @@ export function createBalanceReader(context: OutputContext) {
       const isTitle =
         /^\s*[-=*#]{2}|[:{[]\s*$/.test(text) ||
         isLabeled ||
-        (headings.section === 'db' && tokens[0].kind === 'node' && isMarkToken(tokens[1], '(['));
+        (headings.section === 'db' &&
+          tokens[0].kind === 'node' &&
+          (isMarkToken(tokens[1], '([') || OUTPUT_WORDS.table.has(tokens[1]?.text)));
       // "Balance(41) = six" is not a heading.
       const hasValue = /\d\W*[:=]\s*[\p{L}?]+\s*$/u.test(text) && style !== 'plain';
       // Nor is "Received a reply from n2".

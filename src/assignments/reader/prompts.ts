@@ -17,13 +17,14 @@ const QUESTION = new RegExp(
     String.raw`(?:\p{L}+ )?(?:choice|option|selection|command|cmd|input|function)(?: ?[([][^()[\]]{0,120}[)\]])? ?[:?>]+`,
     String.raw`(?:\p{L}+ ){0,3}(?:id|client|account|item|key|number|continue|proceed|next|set) ?\?`,
     String.raw`[\p{L} ]{1,40}\(\S{1,8} to [\p{L} ]{1,20}\) ?[:?>]`,
+    String.raw`.{1,40}[.!] commands:\D{1,160}\|[\p{L} <>]{1,20}$`,
     // A menu of letters, such as `[b]alance [d]b [n]ext:`.
     String.raw`(?:[[(]?\p{L}[\])=] ?\p{L}[\p{L} ]{0,20}[,|/ ]{1,3}){2,8}[[(]?\p{L}{1,5}[\])=][\p{L} ]{1,20}[:>]`,
     String.raw`(?:(?:client|account|item) ?id|(?<=^ ?)id) ?:(?! ?\w\b| ?\d)`,
   ].join('|')})(?: ?[([](?:y(?:es)?/no?|\S{1,8} to [\p{L} ]{1,20})[)\]] ?:?)? ?`,
   'iu',
 );
-const MENU_ENTRY = /[[(]?(?<![\p{L}\d=]|\p{L}:)(\d) ?[-.):=\] ]+(\p{L}[^\d:=>[|,]{1,40})[|, ]*/gu;
+const MENU_ENTRY = /[[(]?(?<![\p{L}\d=]|\p{L}:)(\d) ?[-.):=\] ]+(\p{L}(?:[^\d:=>[|,(]|\((?!\d)){1,40})[|, ]*/gu;
 const MENU_WORD = /bal|exit|quit|next|perf|print|transfer|store|chain|db|continue|set\b|log|view/i;
 const HELP = /<\p{L}[\p{L}_ ]*>.*\p{L}{3} \p{L}{3}|^\W*(?:commands|usage|options|help)\b/iu;
 const EXAMPLE = /\be\.g\.|\bexample:|<\w+>.{0,80}\bformat:|\btry ["'`]|^\s*--[a-z][\w=-]* {2,}[a-z]/i;
@@ -56,11 +57,13 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     if (entries.length === 0 || /\d/.test(text.slice(0, entries[0].index))) return 0;
     const length = entries.at(-1)!.index + entries.at(-1)![0].length;
     const isOneEntry =
-      /^\W*\d ?[-.):\]]/.test(text) && length === text.length && parseTransferStatus(text, text) === 'unclear';
+      /^\W*\d ?[-.):\]]/.test(text) &&
+      length === text.length &&
+      (question === '' || parseTransferStatus(text, text) === 'unclear');
     const commands = entries.filter(([, , label]) => MENU_WORD.test(label)).length;
     // The keys of a menu count up, except for the last.
     if (entries.slice(1, -1).some(([, key], i) => Number(key) !== Number(entries[i][1]) + 1)) return 0;
-    if (commands < (isOneEntry ? 1 : 2) || (!isOneEntry && entries.length < 3)) return 0;
+    if (commands < (isOneEntry ? Number(question !== '') : 2) || (!isOneEntry && entries.length < 3)) return 0;
     if (/\d/.test(text[length] ?? '')) return 0;
     for (const [, key, label] of entries) menu.set(key, label.trim());
     return length + Number(text[length] === ':');
@@ -83,7 +86,8 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     for (let before = ''; text !== before && parts.length < MAX_PROMPTS; ) {
       before = text;
       const [shell = ''] = SHELL_PROMPT.exec(text) ?? [];
-      if (shell !== '' && !QUESTION.test(text)) [text, role] = [text.slice(shell.length), 'typed'];
+      if (shell !== '' && !QUESTION.test(text) && parseTransferStatus(shell, shell) === 'unclear')
+        [text, role] = [text.slice(shell.length), 'typed'];
       text = stripLinePrefix(text);
       const menuLength = readMenu(text) || (isHelp(text) ? text.length : 0);
       const length = menuLength || (QUESTION.exec(text)?.[0].length ?? 0);
@@ -98,6 +102,15 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     if (question !== undefined && isAnswer) [text, role] = [readAnswer(text.trim(), question), 'typed'];
     else if (question !== undefined && /^[\d, ]+$/.test(text) && /ids|accounts|clients|items/i.test(question))
       text = '';
+    // A program need not print a prompt, and "bal 4005" is no balance if the input has that account.
+    const [command, account = ''] = isLedger ? [] : (COMMAND.exec(text.trimEnd()) ?? []);
+    if (
+      command !== undefined &&
+      !/^print/i.test(command) &&
+      context.accounts.has(account) &&
+      (question !== undefined || Number(account) > 10 * context.initialBalance)
+    )
+      role = 'typed';
     question = undefined;
     return [...parts, { text: role === 'typed' ? toUsualName(text) : text, role }];
   });

@@ -150,7 +150,7 @@ const REMARK =
   /(?<=\d) ?\((?:[-+]\$?[\d.]+\)|(?!account|client|item|node|server|cluster|shard|bal|am|id\b|set)(?:\p{L}{2,} ?[ :=] ?){1,4}\d+(?: \p{L}+)?\)(?= ?[:|]))/giu;
 /** The remark in `Node 1 (active=true, applied=3) 41=6`. */
 const NODE_REMARK =
-  /(?<=\b(?:[ns]|node |server )\d{1,3}) ?[([](?![^)\]]{0,80}(?:bal|acc|item|client|key|val|am|id\b))\p{L}{2}[^()[\]]{0,60}\p{L}{2}[=:] ?\d+[^()[\]]{0,40}[)\]]/giu;
+  /(?<=\b(?:[ns]|node |server )\d{1,3}) ?[([](?![^)\]]{0,80}(?:bal|acc|item|client|key|val|am|id\b|\b\w ?[=:] ?\d|\d ?[=:] ?-?\d))\p{L}{2}[^()[\]]{0,60}\p{L}{2}[=:] ?\d+[^()[\]]{0,40}[)\]]/giu;
 /** The remark in `Client 1: $6 (sent $4)`. */
 const LAST_REMARK =
   /(?<=\d ?[:=] ?\$?[\d.]{1,9}) ?\((?:sent|received|last|version|as of|initial\w*|started)\b[^()]*\)(?= ?$)/i;

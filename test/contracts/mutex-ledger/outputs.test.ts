@@ -98,6 +98,12 @@ describe('lines that resemble an answer', () => {
     ['pass', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $1'],
     ['fail', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $9'],
     ['fail', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n<1, 2, $3>\n<3, 2, $1>'],
+    ['pass', FIRST, '1. Transfer\n2. Balance\n3. Abort\n(success) 1 -> 2 $3'],
+    [
+      'unknown',
+      `${FIRST}print blockchain`,
+      'SUCCESS\nBlock 1: 1 pays 2 $3\nBlock 2: 1 pays 2 $3\nBlock 3: 1 pays 2 $3',
+    ],
     ['unknown', CHAIN, 'SUCCESS\nSUCCESS\nBlockchain:\n1 -> 2 $3\n2 -> 3 $1\n3 -> 1 $2'],
     ['unknown', CHAIN, 'SUCCESS\nSUCCESS\n1 pays 2 $3\n2 pays 3 $1 (head)'],
     ['unknown', `${FIRST}print blockchain`, 'SUCCESS\nBlockchain:\n1 pays 2 $3\n1 pays 2 $3'],

@@ -23,6 +23,8 @@ test.each([
   'PrintDB\nnode1-1 | 41=6\nnode2-1 | 41=#\nnode2-1 | 42=14\nnode1-1 | 42=14\nnode3-1 | 41=6\nnode3-1 | 42=14',
   'PrintDB\nn1 (up=true, applied=1) map[41:6 42:14]\nn2 (up=true, applied=1) map[41:# 42:14]\nn3 map[41:6 42:14]',
   'Node   41   42\nn1   6   14\nn2   #   14   (follower)\nn3   6   14',
+  'PrintDB\nn1 [applied=1, 41=6, 42=14]\nn2 [applied=1, 41=#, 42=14]\nn3 [applied=1, 41=6, 42=14]',
+  'Set 1 done. Commands: bal <id> | db | next\nbal 41\nn1 => 6\nn2 => #\nn3 => 6',
 ])('compares the balances in %j', (text) => {
   const verdicts = ['6', '9'].map((balance) => check(text.replaceAll('#', balance)).verdict);
   expect(verdicts).toEqual(['pass', 'fail']);
@@ -58,6 +60,7 @@ test.each([
   'Initialized 9000 accounts with initial balance 10',
   'Press Enter to run set 2',
   '[n2] committed (41, 42, 4)',
+  'PrintLog\nServer S1:\n  1. (0, 0, 0) no-op',
 ])('ignores %j', (text) => expect(check(text).verdict).toBe('pass'));
 
 test('names a connected node that shows no number', () => {

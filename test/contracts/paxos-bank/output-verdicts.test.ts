@@ -301,7 +301,7 @@ describe('a later set', () => {
     expect(checkAssignmentOutput('shard-bank', input('n1, n2'), output).verdict).toBe('pass');
     expect(
       checkAssignmentOutput('shard-bank', input('n1, n2'), output.replace('[n3] executed', 'aborted')).verdict,
-    ).toBe('fail');
+    ).toBe('unknown');
   });
 
   test('may apply a transfer that lacked a majority, but its own set may not', () => {
