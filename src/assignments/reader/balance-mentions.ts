@@ -45,7 +45,7 @@ export function findMentions(
         isAboutBalances &&
         terms[i - 1].role !== 'B' &&
         (terms[i - 1].role !== 'X' || String(terms[i - 1].value) === account));
-    if (!'BX'.includes(role) || !isBalance || Number.isNaN(value)) return [];
+    if (!'BX'.includes(role) || !isBalance || Number.isNaN(value) || label.includes('amt')) return [];
     const when = isChange ? 'before' : isResult ? 'after' : (findMentionTime(label) ?? findMentionTime(preceding));
     const isLabeled =
       isNamedAccount && (isNamed(preceding) || tokens[at].isMoney === true || (node !== undefined && !isNarration));

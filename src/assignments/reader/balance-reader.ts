@@ -47,6 +47,8 @@ function isStatusField(tokens: readonly OutputToken[], at: number): boolean {
 /** Reads the lines that show balances. A heading applies to the lines below it. */
 export function createBalanceReader(context: OutputContext) {
   let headings: Headings = {};
+  /** Like `headings.wording`, but it outlasts a prompt. */
+  let lastWording: string | undefined;
   const isAwaited = () => headings.section === 'balance' || headings.section === 'db' || headings.account !== undefined;
 
   /** Whether a heading or an echoed command still waits for its balances. */
@@ -92,13 +94,22 @@ export function createBalanceReader(context: OutputContext) {
       /(?:=|->|→)\s*$/.test(text)
     )
       return [{ kind: 'other', risk: 'broken', line, wording }];
+    // The statement that has just printed a balance now has none.
+    if (
+      value === undefined &&
+      node !== undefined &&
+      account !== undefined &&
+      wording === lastWording &&
+      mentionsBalance(tokens)
+    )
+      return [{ kind: 'other', risk: 'broken', line, wording }];
     const facts = statements.flatMap((statement): OutputFact[] => {
       const balance = applyHeadings(statement, source);
       return balance === undefined
         ? []
         : [{ kind: 'balance', ...balance, isGuess: balance.isGuess || !isSure, line, wording }];
     });
-    if (statements.some(({ value }) => typeof value === 'number')) headings.wording = wording;
+    if (statements.some(({ value }) => typeof value === 'number')) headings.wording = lastWording = wording;
     // "Balance of the account: 9" has the form of a heading.
     const mayBeValue =
       value === undefined &&

@@ -88,7 +88,7 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
       const [shell = ''] = SHELL_PROMPT.exec(text) ?? [];
       if (shell !== '' && !QUESTION.test(text) && parseTransferStatus(shell, shell) === 'unclear')
         [text, role] = [text.slice(shell.length), 'typed'];
-      text = stripLinePrefix(text);
+      if (!QUESTION.test(text)) text = stripLinePrefix(text);
       const menuLength = readMenu(text) || (isHelp(text) ? text.length : 0);
       const length = menuLength || (QUESTION.exec(text)?.[0].length ?? 0);
       if (length === 0) continue;

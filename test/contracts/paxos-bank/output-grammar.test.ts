@@ -25,6 +25,7 @@ test.each([
   'Node   41   42\nn1   6   14\nn2   #   14   (follower)\nn3   6   14',
   'PrintDB\nn1 [applied=1, 41=6, 42=14]\nn2 [applied=1, 41=#, 42=14]\nn3 [applied=1, 41=6, 42=14]',
   'Set 1 done. Commands: bal <id> | db | next\nbal 41\nn1 => 6\nn2 => #\nn3 => 6',
+  'cmd> balance 41\nn1 6\nn2 #\nn3 6',
 ])('compares the balances in %j', (text) => {
   const verdicts = ['6', '9'].map((balance) => check(text.replaceAll('#', balance)).verdict);
   expect(verdicts).toEqual(['pass', 'fail']);
