@@ -78,7 +78,7 @@ export function parseClusterOutput(
     // The numbers of a ballot or a no-op may look like a transfer, or match one of a later set by chance.
     const isRequested = ({ from, to, amount }: TransferTuple) => context.countTransfers(from, to, amount) > 0;
     const mayBeBallot = ({ from, to }: TransferTuple) =>
-      !context.usesLetters && Math.max(Number(from), Number(to)) <= context.nodes;
+      [from, to].every((name) => Number(name) <= context.nodes && !context.accounts.has(name));
     const isChecked = (entry: TransferTuple) =>
       isRequested(entry) ? context.requestsLogs : entry.amount > 0 && !mayBeBallot(entry);
     for (const entry of entries.filter(isChecked)) openLog?.entries.push({ ...entry, isChosen: false });

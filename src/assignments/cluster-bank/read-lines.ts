@@ -40,7 +40,8 @@ export function findReadLines(
       ([account, { length }]) => length <= (requested.get(account)?.length ?? 0),
     ),
   );
-  const rank = (lines: typeof candidates) => 2 * lines.length - Number(lines[0].read.isGuess);
+  const rank = (lines: typeof candidates) =>
+    3 * lines.length - Number(lines[0].read.isGuess) - Number(startsWithNode(lines[0].source.tokens));
   const [best = []] = statements.sort((a, b) => rank(b) - rank(a));
   return new Map<TokenizedLine, PrintedRead | 'request'>(
     2 * best.length >= context.readAccounts.length
@@ -78,6 +79,10 @@ function statementOf({ tokens, wording }: TokenizedLine): string {
   return `${wording} ${tokens.flatMap(({ kind }) => (kind === 'node' || kind === 'number' ? kind : []))}`;
 }
 
+function startsWithNode(tokens: TokenizedLine['tokens']): boolean {
+  return tokens.find(({ kind }) => kind !== 'mark')?.kind === 'node';
+}
+
 function parseRead({ tokens, wording }: TokenizedLine, context: OutputContext): PrintedRead | undefined {
   const terms = collectBalanceTerms(tokens);
   const numbers = terms.filter(({ role }) => 'ABX'.includes(role));
@@ -97,12 +102,7 @@ function parseRead({ tokens, wording }: TokenizedLine, context: OutputContext): 
   const isTuple = isMarkToken(tokens[account.at - 1], '(') && tokens[account.at + 2]?.kind !== 'number';
   if (!isTuple && wording.trim() === '') return undefined;
   // A line that starts with a node usually shows that node's own state.
-  if (
-    tokens.find(({ kind }) => kind !== 'mark')!.kind === 'node' &&
-    !READ_WORD.test(wording) &&
-    !/repl|respon|^balance\b/.test(wording)
-  )
-    return undefined;
+  if (startsWithNode(tokens) && !READ_WORD.test(wording) && !/repl|respon|^balance\b/.test(wording)) return undefined;
   // In "read 41 from client 3, timeout: 500", the other numbers have their own labels.
   const mayBeBalance = ({ role, at }: BalanceTerm) => {
     const label = tokens[at - (isMarkToken(tokens[at - 1], ':=') ? 2 : 1)];

@@ -47,7 +47,7 @@ export function findWrongTransferBalance(
   transfers: readonly Transfer[],
   final: LedgerRequest['balances'],
 ): LedgerValue | undefined {
-  const party = /receiver|recipient|credit|dest/.test(lines[0].value.statement) ? 'to' : 'from';
+  const party = /receiv(?:er|ing)|recipient|credit|dest/.test(lines[0].value.statement) ? 'to' : 'from';
   const mismatches = (lines[0].gap === 0 ? [0] : [-1, 0]).map((side) =>
     lines.filter(({ value, gap }) => {
       const balances = transfers[gap + side + Number(value.when === 'after')]?.balances ?? final;
@@ -102,19 +102,22 @@ export function findWrongBlock(
   clients: number,
 ): LedgerValue | undefined {
   const applied = transfers.filter(({ succeeds }) => succeeds);
+  const keys = new Set(applied.map(transferTupleKey));
   const startsLedger = (blocks: readonly TransferTuple[]) =>
     blocks.every((block, i) => i < applied.length && isSameTransferTuple(block, applied[i]));
+  /** Whether blocks are the ledger at some moment, every client's copy of it, or the clients' reports of one new block. */
+  const isPossible = (blocks: readonly TransferTuple[]) =>
+    [1, clients, blocks.length].some((copies) => {
+      const copy = blocks.slice(0, Math.ceil(blocks.length / copies));
+      if (!blocks.every((block, i) => isSameTransferTuple(block, copy[i % copy.length]))) return false;
+      return copy.length === 1
+        ? keys.has(transferTupleKey(copy[0]))
+        : startsLedger(copy) || startsLedger(copy.toReversed());
+    });
   const chains = new Set(values.flatMap((value) => (value.kind === 'block' ? [value.chain] : [])));
   return [...chains].flatMap((chain) => {
     const start = chain.findIndex((block) => used.has(block));
-    if (start < 0)
-      return chain.length > 1 &&
-        chain[0].isTitled &&
-        !startsLedger(chain) &&
-        !startsLedger(chain.toReversed()) &&
-        !chain.every((block) => isSameTransferTuple(block, chain[0]))
-        ? chain
-        : [];
+    if (start < 0) return chain.length > 1 && chain[0].isTitled && !isPossible(chain) ? chain : [];
     const extras = chain.slice(start).filter((block) => !used.has(block));
     // Copies of a chain have the same block numbers.
     if (extras.length > 0 && extras[0].number !== chain[start].number) return extras;

@@ -41,7 +41,10 @@ function isStatusField(tokens: readonly OutputToken[], at: number): boolean {
     /^(?:applied|executed|committed)$/.test(tokens[at].text) &&
     tokens[at + 2]?.kind === 'number' &&
     isMarkToken(tokens[at + 3], ',})');
-  return isCount || /^(?:true|false)$/.test(tokens[at + 2]?.text);
+  return (
+    isCount ||
+    (/^(?:locked|active|alive|live|up|online)$/.test(tokens[at].text) && /^(?:true|false)$/.test(tokens[at + 2]?.text))
+  );
 }
 
 /** Reads the lines that show balances. A heading applies to the lines below it. */
@@ -187,7 +190,8 @@ export function createBalanceReader(context: OutputContext) {
     if (style === 'plain') return !isBare || isLabeled || isAwaited() || headings.node !== undefined;
     const continues = isAwaited() && (headings.wording ?? wording) === wording;
     const isList = statements.length > 1 && account !== undefined;
-    if (style === 'narration') return continues && !isBare;
+    if (style === 'narration')
+      return (continues && !isBare) || (isList && statements[1].node !== node && !statements[0].isGuess);
     return (continues && !isBare) || isLabeled || isList || (node !== undefined && account !== undefined);
   }
 

@@ -12,7 +12,7 @@ export function readPrintedOutcome({ text, tokens }: TokenizedLine): PrintedOutc
   // A node also reports the locks that it takes.
   const isLocking =
     status === 'failed' &&
-    !/conflict|held|already|busy|is locked/i.test(text) &&
+    !/conflict|held|already|busy/i.test(text) &&
     tokens.slice(0, 2).some(({ kind }) => kind === 'node') &&
     parseTransferStatus(text.replace(/lock/gi, ''), '') === 'unclear';
   const isAside =
@@ -56,7 +56,7 @@ export function readOutcomeLine(source: TokenizedLine): OutputFactOf<'outcome'> 
   const isSummary =
     words.slice(0, 3).some((word) => SUMMARY_WORD.test(word)) ||
     // A help text names both outcomes, or a condition.
-    /^[^,.!:]*\bif\b|\b(?:transfers|transactions|will) .{0,20}\bif\b|success\w* or\b/i.test(text) ||
+    /^[^,.!:;(-]*\bif\b|\b(?:transfers|transactions|will) .{0,20}\bif\b|success\w* or\b/i.test(text) ||
     /^\W*\p{L}+\W+\d+\s*(?:[,/|(]|$)/u.test(text);
   const isAboutOther =
     CONNECTION_WORDS.test(text) ||

@@ -17,7 +17,7 @@ const QUESTION = new RegExp(
     String.raw`(?:\p{L}+ )?(?:choice|option|selection|command|cmd|input|function)(?: ?[([][^()[\]]{0,120}[)\]])? ?[:?>]+`,
     String.raw`(?:\p{L}+ ){0,3}(?:id|client|account|item|key|number|continue|proceed|next|set) ?\?`,
     String.raw`[\p{L} ]{1,40}\(\S{1,8} to [\p{L} ]{1,20}\) ?[:?>]`,
-    String.raw`.{1,40}[.!] commands:\D{1,160}\|[\p{L} <>]{1,20}$`,
+    String.raw`set \d+ \p{L}+[.!] commands:\D{1,160}\|[\p{L} <>]{1,20}$`,
     // A menu of letters, such as `[b]alance [d]b [n]ext:`.
     String.raw`(?:[[(]?\p{L}[\])=] ?\p{L}[\p{L} ]{0,20}[,|/ ]{1,3}){2,8}[[(]?\p{L}{1,5}[\])=][\p{L} ]{1,20}[:>]`,
     String.raw`(?:(?:client|account|item) ?id|(?<=^ ?)id) ?:(?! ?\w\b| ?\d)`,
@@ -56,14 +56,15 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     const entries = gap < 0 ? found : found.slice(0, gap);
     if (entries.length === 0 || /\d/.test(text.slice(0, entries[0].index))) return 0;
     const length = entries.at(-1)!.index + entries.at(-1)![0].length;
+    const continuesMenu = question === '' && menu.has(String(Number(entries[0][1]) - 1));
     const isOneEntry =
       /^\W*\d ?[-.):\]]/.test(text) &&
       length === text.length &&
-      (question === '' || parseTransferStatus(text, text) === 'unclear');
+      (continuesMenu || parseTransferStatus(text, text) === 'unclear');
     const commands = entries.filter(([, , label]) => MENU_WORD.test(label)).length;
     // The keys of a menu count up, except for the last.
     if (entries.slice(1, -1).some(([, key], i) => Number(key) !== Number(entries[i][1]) + 1)) return 0;
-    if (commands < (isOneEntry ? Number(question !== '') : 2) || (!isOneEntry && entries.length < 3)) return 0;
+    if (commands < (isOneEntry ? Number(!continuesMenu) : 2) || (!isOneEntry && entries.length < 3)) return 0;
     if (/\d/.test(text[length] ?? '')) return 0;
     for (const [, key, label] of entries) menu.set(key, label.trim());
     return length + Number(text[length] === ':');

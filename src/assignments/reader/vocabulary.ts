@@ -23,7 +23,7 @@ export const OUTPUT_WORDS = {
     returned returns says results state type event op cmd command msg message level info map dict hash ordered some ok
     success true enter select choose choice option please nodes servers replicas accounts items clients values entries
     modified changed local kv leader follower backup primary contact up live alive active online connected stale contents
-    keys served via from request inquiry consistent inconsistent diverged agree differ res resp stored according i you only linearizable eventual intra cross inter`),
+    keys served via from request inquiry consistent inconsistent diverged agree differ match mismatch equal res resp stored according i you only linearizable eventual intra cross inter`),
 } as const;
 
 const KNOWN_WORDS = new Set(Object.values(OUTPUT_WORDS).flatMap((known) => [...known]));
@@ -50,7 +50,7 @@ export function correctKeywords(text: string): string {
 
 /** Words of a line that describes what a program is doing. A balance on such a line may date from any moment. */
 export const NARRATION_WORD =
-  /^(?:before|after|old|new|was|had|prev.*|init.*|start.*|expect.*|(?:un)?lock.*|prepar.*|promis.*|propos.*|accept.*|commit.*|abort.*|appl[yi].*|execut.*|debit.*|credit.*|deduct.*|add(?:ed|ing)?|updat.*|wr[io]t.*|wal|undo.*|roll.*|restor.*|recover.*|sen[dt]s?|sending|forward.*|acks?|vot.*|heartbeat.*|elect.*|sync.*|insufficient|needs?|needed|requir.*|total|sum|delta|diff|change|debug|could|cannot|unable|transfer.*)$/;
+  /^(?:before|after|old|new|was|had|prev.*|init.*|start.*|expect.*|(?:un)?lock.*|prepar.*|promis.*|propos.*|accept.*|commit.*|abort.*|appl[yi].*|execut.*|debit.*|credit.*|deduct.*|add(?:ed|ing)?|updat.*|wr[io]t.*|wal|undo.*|roll.*|restor.*|recover.*|sen[dt]s?|sending|forward.*|acks?|vot.*|heartbeat.*|elect.*|sync.*|insufficient|needs?|needed|requir.*|total|sum|delta|debug|could|cannot|unable|transfer.*)$/;
 
 /** Marks a line about a connection, which is never the result of a transfer. */
 export const CONNECTION_WORDS =

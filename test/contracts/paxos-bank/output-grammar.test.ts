@@ -44,6 +44,7 @@ test.each([
   'Balance of the account: 9',
   'n1: Balance(9)',
   'Saldo: 9',
+  '41: n1=6, n2=9, n3=6 (in sync)',
   '[9, 9, 9]',
   '(41, 42, 4) success, new balance 9',
   'Transaction failed',
