@@ -23,7 +23,7 @@ export const OUTPUT_WORDS = {
     returned returns says results state type event op cmd command msg message level info map dict hash ordered some ok
     success true enter select choose choice option please nodes servers replicas accounts items clients values entries
     modified changed local kv leader follower backup primary contact up live alive active online connected stale contents
-    keys served via from request inquiry consistent inconsistent diverged agree differ match mismatch equal res resp stored according i you only linearizable eventual intra cross inter`),
+    keys served via from request inquiry consistent inconsistent diverged agree differ mismatch equal res resp stored according i you only linearizable eventual intra cross inter`),
 } as const;
 
 const KNOWN_WORDS = new Set(Object.values(OUTPUT_WORDS).flatMap((known) => [...known]));
