@@ -20,7 +20,7 @@ const MAX_REPLY_LINES = 8;
 const BALANCE_WORD = /\bbal(?:ance)?\b/;
 
 /**
- * Finds the answers to the input's reads, in any layout. They come from the one print statement that shows a number for
+ * Finds the answers to the input's reads. They come from the one print statement that shows a number for
  * the accounts that are read, and for no others. The balances play no part in this choice, so a wrong one is found too.
  */
 export function findReadLines(
@@ -40,6 +40,7 @@ export function findReadLines(
       ([account, { length }]) => length <= (requested.get(account)?.length ?? 0),
     ),
   );
+  // The statement that answers the most reads wins. A guess and a node's own line lose a tie.
   const rank = (lines: typeof candidates) =>
     3 * lines.length - Number(lines[0].read.isGuess) - Number(startsWithNode(lines[0].source.tokens));
   const [best = []] = statements.sort((a, b) => rank(b) - rank(a));
@@ -118,9 +119,9 @@ function parseRead({ tokens, wording }: TokenizedLine, context: OutputContext): 
   const labeled = numbers.findLast(({ role }) => role === 'B');
   const balance = labeled ?? later[0];
   if (balance === undefined || !Number.isInteger(balance.value)) return undefined;
-  const isNarration = styleOfLine(tokens) === 'narration';
+  const style = styleOfLine(tokens);
+  const isNarration = style === 'narration';
   if (isNarration && !READ_WORD.test(wording) && !isTuple) return undefined;
-  const isGuess =
-    (!isNamed && styleOfLine(tokens) !== 'plain') || (labeled === undefined && (later.length > 1 || isNarration));
+  const isGuess = (!isNamed && style !== 'plain') || (labeled === undefined && (later.length > 1 || isNarration));
   return { account: String(account.value), value: balance.value, isGuess };
 }

@@ -6,7 +6,7 @@ import { accountsOfCommand } from './bank-layout.js';
 import { type InputCommand, isBalancePrintCommand, type TransferSet } from './input-parser.js';
 import { type ClusterOutputLine, showsBalances, type TransferOutputLine } from './output-line.js';
 
-/** Nobody asks for more accounts than this by hand, so a longer row is a PrintDB. */
+/** A row with more accounts than this is treated as a PrintDB, even without a title. */
 const MAX_CHOSEN_ACCOUNTS = 20;
 
 type BalanceLine = Extract<ClusterOutputLine, { kind: 'read' | 'replicas' | 'table-row' }>;
