@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SYSTEMS } from '../src/catalog/registry.js';
-import { explore } from '../src/explore/explore.js';
-import { measureProfile } from '../src/explore/generate/pilot.js';
-import { createPilotScenario, searchSetupsOf } from '../src/explore/generate/setups.js';
-import { listViolatedRules } from '../src/explore/tally.js';
-import { discardPooledProcesses } from '../src/hosts/sim/lockstep/pool.js';
-import { withNodeCommand } from '../src/scenario/overrides.js';
-import type { Scenario } from '../src/scenario/scenario.js';
+import { SYSTEMS } from '../src/engine/catalog/registry.js';
+import { explore } from '../src/engine/explore/explore.js';
+import { measureProfile } from '../src/engine/explore/generate/pilot.js';
+import { createPilotScenario, searchSetupsOf } from '../src/engine/explore/generate/setups.js';
+import { listViolatedRules } from '../src/engine/explore/tally.js';
+import { withNodeCommand } from '../src/engine/scenario/overrides.js';
+import type { Scenario } from '../src/engine/scenario/scenario.js';
+import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import type { System } from '../src/system-api/system.js';
+import type { System } from '../src/systems/api/system.js';
 import { goRunCommand, isGoInstalled } from './simulating-go.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { SIMULATION_V8_FLAGS } from '../src/explore/worker-pool.js';
+import { SIMULATION_V8_FLAGS } from '../src/engine/explore/worker-pool.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { startCheckoutWorker } from './compare-checkouts.js';
 import type { ProgramRunsCost, ProgramRunsRequest } from './simulating-programs/worker.js';

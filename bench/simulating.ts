@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { SIMULATION_V8_FLAGS } from '../src/explore/worker-pool.js';
+import { SIMULATION_V8_FLAGS } from '../src/engine/explore/worker-pool.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { runCampaignSeeds } from '../test/campaigns/run-parallel.js';
 import { quantile, startCheckoutWorker } from './compare-checkouts.js';

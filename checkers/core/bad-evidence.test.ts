@@ -1,8 +1,8 @@
-import { SYSTEMS } from '../../src/catalog/registry.js';
+import { SYSTEMS } from '../../src/engine/catalog/registry.js';
+import { editableEventsOf } from '../../src/engine/selftest/editable-event.js';
+import type { HistoryEditor } from '../../src/engine/selftest/history-editor.js';
 import type { History } from '../../src/history/history.js';
 import { numberViolations } from '../../src/report/violations.js';
-import { editableEventsOf } from '../../src/selftest/editable-event.js';
-import type { HistoryEditor } from '../../src/selftest/history-editor.js';
 import {
   checkDamaged,
   editHistory,

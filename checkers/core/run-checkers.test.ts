@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
+import { openScenario } from '../../src/engine/run/open-scenario.js';
+import { runInSimulation } from '../../src/engine/run/simulate.js';
 import type { CheckRequest, Header } from '../../src/history/header.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { parseHistory } from '../../src/history/io/read.js';
-import { openScenario } from '../../src/run/open-scenario.js';
-import { runInSimulation } from '../../src/run/simulate.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { CHECKERS } from '../registry.js';
 import { CheckerError } from './checker.js';

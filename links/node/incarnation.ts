@@ -1,5 +1,5 @@
 /** The state of the running incarnation, and its exchanges with the simulator. */
-import type { InputFrame, LinkChannel, ProgramLaunch } from '../../src/hosts/sim/lockstep/hosted/link-api.js';
+import type { InputFrame, LinkChannel, ProgramLaunch } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
 import { formatCallSite } from './call-site.js';
 import { realm } from './real.js';
 

@@ -1,5 +1,5 @@
-import { keyedRandom } from '../../src/node-api/random.js';
-import type { LinkStalls, ListedStall } from '../../src/node-api/stalls.js';
+import { keyedRandom } from '../../src/runtime/node-api/random.js';
+import type { LinkStalls, ListedStall } from '../../src/runtime/node-api/stalls.js';
 
 /**
  * Decides where goroutines stall. A stall stands for the operating system, which may deschedule a thread anywhere.

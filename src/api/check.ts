@@ -12,7 +12,7 @@ import type { Requirements } from '../app/options/run-request.js';
 import { parseOptions } from '../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
-import type { System } from '../system-api/system.js';
+import type { System } from '../systems/api/system.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import {
   importFile,

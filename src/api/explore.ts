@@ -9,7 +9,7 @@ import { SETUP_OPTIONS } from '../app/options/option-table.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { saveScenarioDocument } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
-import { listViolatedRules } from '../explore/tally.js';
+import { listViolatedRules } from '../engine/explore/tally.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import {
   ensureSystemName,

@@ -4,12 +4,21 @@ export type { CustomChecker as Checker } from '../../checkers/core/custom-checke
 export { step } from '../../checkers/core/findings.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';
 export type { CustomModel as Model, ModelInput } from '../app/guard-model.js';
-export { bank } from '../catalog/bank.js';
-export { branchBank } from '../catalog/branch-bank.js';
-export { mutexLedger } from '../catalog/mutex-ledger.js';
-export { paxosBank } from '../catalog/paxos-bank.js';
-export { shardBank } from '../catalog/shard-bank.js';
-export { snapshotBank } from '../catalog/snapshot-bank.js';
+export { bank } from '../engine/catalog/bank.js';
+export { branchBank } from '../engine/catalog/branch-bank.js';
+export { mutexLedger } from '../engine/catalog/mutex-ledger.js';
+export { paxosBank } from '../engine/catalog/paxos-bank.js';
+export { shardBank } from '../engine/catalog/shard-bank.js';
+export { snapshotBank } from '../engine/catalog/snapshot-bank.js';
+export type {
+  ArgumentContext,
+  OperationDefinition,
+  SystemDocument,
+} from '../engine/scenario/system-file/definition.js';
+export type { SystemSpec } from '../history/header.js';
+export type { History } from '../history/history.js';
+export type { BenchmarkFigures } from '../report/benchmark/figures.js';
+export type { ConformanceSummary } from '../report/conformance/summary.js';
 export {
   accountsInArguments,
   type ClientContext,
@@ -24,20 +33,15 @@ export {
   type ProgramReply,
   type SessionMemory,
   type SingleRequestOperation,
-} from '../clients/operation.js';
-export { createReplyParser, noArgumentOperation } from '../clients/operation-builders.js';
-export type { SystemSpec } from '../history/header.js';
-export type { History } from '../history/history.js';
-export type { Cluster, Member } from '../node-api/members.js';
-export type { Body as MessageBody, Message } from '../node-api/message.js';
-export type { Handlers, NodeContext, NodeProgram } from '../node-api/program.js';
-export type { Adapter } from '../outside/cluster/adapter.js';
-export type { BenchmarkFigures } from '../report/benchmark/figures.js';
-export type { ConformanceSummary } from '../report/conformance/summary.js';
-export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../reshard/problem.js';
-export type { ArgumentContext, OperationDefinition, SystemDocument } from '../scenario/system-file/definition.js';
-export { defineSystem, type SystemDefinition } from '../system-api/define-system.js';
-export { ConfigError, type Mutant, type System } from '../system-api/system.js';
+} from '../runtime/clients/operation.js';
+export { createReplyParser, noArgumentOperation } from '../runtime/clients/operation-builders.js';
+export type { Cluster, Member } from '../runtime/node-api/members.js';
+export type { Body as MessageBody, Message } from '../runtime/node-api/message.js';
+export type { Handlers, NodeContext, NodeProgram } from '../runtime/node-api/program.js';
+export type { Adapter } from '../runtime/outside/cluster/adapter.js';
+export { defineSystem, type SystemDefinition } from '../systems/api/define-system.js';
+export { ConfigError, type Mutant, type System } from '../systems/api/system.js';
+export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../systems/reshard/problem.js';
 export { type BenchResult, bench } from './bench.js';
 export { type CheckOptions, check, type Log, type Property } from './check.js';
 export { type ConformResult, type ConformRun, conform } from './conform.js';

@@ -2,7 +2,7 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
 import type { Report } from '../report/report.js';
 import { formatExplanation } from '../report/terminal/explanation.js';
-import type { System } from '../system-api/system.js';
+import type { System } from '../systems/api/system.js';
 
 /** The result of `check` or `run`. */
 export interface Result {

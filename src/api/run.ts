@@ -1,7 +1,7 @@
 import { planRuns } from '../app/run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../app/run/run-one.js';
 import { UsageError } from '../app/usage-error.js';
-import type { Scenario } from '../scenario/scenario.js';
+import type { Scenario } from '../engine/scenario/scenario.js';
 import { createRunResult, ensureTimersAdvance, isLoadableSystem, openScenarioArgument, performCall } from './call.js';
 import type { RunOptions } from './option-types.js';
 import type { Result } from './result.js';

@@ -3,10 +3,10 @@ import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '
 import { invariants } from '../../checkers/invariants/checker.js';
 import { CHECKERS, isReservedCheckerName } from '../../checkers/registry.js';
 import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/serializability/levels.js';
+import { recordedCheckersOf } from '../engine/run/recorded-system.js';
 import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
-import { recordedCheckersOf } from '../run/recorded-system.js';
-import type { System } from '../system-api/system.js';
+import type { System } from '../systems/api/system.js';
 import { findNamedModel, MODEL_NAMES, type NamedModel, UNSUPPORTED_MODELS } from './model-names.js';
 import { ensureSystemOfHistory } from './system-argument.js';
 import { UsageError, unknownValueError } from './usage-error.js';

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Checker } from '../../checkers/core/checker.js';
 import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
 import { CHECKERS } from '../../checkers/registry.js';
-import type { System } from '../system-api/system.js';
+import type { System } from '../systems/api/system.js';
 import { validateCheckerNames } from './check-selection.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 

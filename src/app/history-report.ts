@@ -4,7 +4,8 @@ import { endSentence } from '../../checkers/core/findings.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { SYSTEMS } from '../catalog/registry.js';
+import { SYSTEMS } from '../engine/catalog/registry.js';
+import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../engine/run/check-run.js';
 import type { History } from '../history/history.js';
 import {
   comparedValuesOf,
@@ -16,7 +17,6 @@ import { traitsOf } from '../history/traits.js';
 import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { describeRuledOutLevels } from '../report/violations.js';
-import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../run/check-run.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
 import { checkRecordedExpectations, completedScenarioOf, earlyStopReason } from './recorded-expectations.js';
 import { readNodeLogs } from './reports/node-logs.js';

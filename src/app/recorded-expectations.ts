@@ -1,12 +1,12 @@
 import { formatIncarnation } from '../../checkers/analysis/incarnations.js';
+import { findUnmetExpectations, stallReason } from '../engine/run/expectations.js';
+import { parseRecordedScenario } from '../engine/run/open-scenario.js';
+import { standInSystemOf } from '../engine/run/recorded-system.js';
+import type { UnmetExpectation } from '../engine/run/result.js';
+import type { Scenario } from '../engine/scenario/scenario.js';
+import { ScenarioError } from '../engine/scenario/scenario-error.js';
 import type { History } from '../history/history.js';
-import { findUnmetExpectations, stallReason } from '../run/expectations.js';
-import { parseRecordedScenario } from '../run/open-scenario.js';
-import { standInSystemOf } from '../run/recorded-system.js';
-import type { UnmetExpectation } from '../run/result.js';
-import type { Scenario } from '../scenario/scenario.js';
-import { ScenarioError } from '../scenario/scenario-error.js';
-import type { System } from '../system-api/system.js';
+import type { System } from '../systems/api/system.js';
 
 /**
  * Checks a recorded history against the steps and final balances that its scenario expects, as `run` does. Returns a

@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { formatScenarioYaml } from '../explore/shrink/yaml-writer.js';
-import { systemReference } from '../run/open-system.js';
-import type { Scenario } from '../scenario/scenario.js';
+import { formatScenarioYaml } from '../engine/explore/shrink/yaml-writer.js';
+import { systemReference } from '../engine/run/open-system.js';
+import type { Scenario } from '../engine/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import type { System } from '../system-api/system.js';
+import type { System } from '../systems/api/system.js';
 import { createOutputDirectory, writeOutputFile } from './reports/output-paths.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 

@@ -1,6 +1,6 @@
 import { didYouMean } from '../support/did-you-mean.js';
 import { stripLinePrefix } from '../support/line-prefix.js';
-import { type AssignmentFile, AssignmentInputError } from '../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../systems/api/assignment.js';
 
 /** A mistake in a pattern file. The message starts with file:line:column. */
 export class OutputPatternError extends Error {}

@@ -1,4 +1,4 @@
-import { type AssignmentFile, AssignmentInputError } from '../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../systems/api/assignment.js';
 
 /**
  * Throws AssignmentInputError if two files describe the same subject, such as the same customer. `subjects[i]` lists the

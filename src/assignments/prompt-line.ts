@@ -1,5 +1,5 @@
-import { type AssignmentCommand, AssignmentInputError } from '../system-api/assignment.js';
-import type { PromptCommand } from '../system-api/prompt.js';
+import { type AssignmentCommand, AssignmentInputError } from '../systems/api/assignment.js';
+import type { PromptCommand } from '../systems/api/prompt.js';
 
 /** The file name in errors about a typed line. */
 export const PROMPT_FILE = 'prompt';

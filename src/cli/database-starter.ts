@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
-import { findMissingServer } from '../outside/cluster/requirements.js';
-import { openSystemFile } from '../run/open-system.js';
+import { openSystemFile } from '../engine/run/open-system.js';
+import { findMissingServer } from '../runtime/outside/cluster/requirements.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 
 /** The folders of examples/databases. */

@@ -1,9 +1,9 @@
 import { CommanderError } from 'commander';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
+import { ScenarioError } from '../engine/scenario/scenario-error.js';
 import { HistoryError } from '../history/io/errors.js';
-import { ScenarioError } from '../scenario/scenario-error.js';
-import { AssignmentInputError } from '../system-api/assignment.js';
-import { ConfigError } from '../system-api/system.js';
+import { AssignmentInputError } from '../systems/api/assignment.js';
+import { ConfigError } from '../systems/api/system.js';
 import type { CliConsole } from './console.js';
 import { handleCliError } from './error-handler.js';
 

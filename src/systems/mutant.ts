@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type { NodeProgram } from '../node-api/program.js';
+import type { NodeProgram } from '../runtime/node-api/program.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import type { Mutant } from '../system-api/system.js';
+import type { Mutant } from './api/system.js';
 
 /** A planted bug, defined as a diff against the system's reference implementation. */
 export type MutantDefinition = Required<Omit<Mutant, 'program'>>;

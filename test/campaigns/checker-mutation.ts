@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { createSeedTally, type SeedTally } from '../../src/explore/tally.js';
+import { createSeedTally, type SeedTally } from '../../src/engine/explore/tally.js';
 import type { Campaign } from './campaign.js';
 import { detectMutation } from './checker-mutation/detect.js';
 import { type SourceMutation, sampleSourceMutation } from './checker-mutation/sample.js';

@@ -1,4 +1,4 @@
-import { createSeedTally, type SeedTally } from '../../src/explore/tally.js';
+import { createSeedTally, type SeedTally } from '../../src/engine/explore/tally.js';
 import { crossClusterNode } from '../support/paxos/cross-cluster-node.js';
 import { CROSS_CLUSTER_BUGS, SINGLE_CLUSTER_BUGS } from '../support/paxos/planted-bugs.js';
 import { contactServerNode, singleClusterNode } from '../support/paxos/single-cluster-node.js';

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { SYSTEMS } from '../../src/catalog/registry.js';
-import { measureProfile } from '../../src/explore/generate/pilot.js';
-import { createPilotScenario, searchSetupsOf } from '../../src/explore/generate/setups.js';
-import { evaluateExploration } from '../../src/explore/outcome.js';
-import { type ScenarioSource, scenarioOfSeed } from '../../src/explore/scenario-source.js';
-import { searchPolicyOf, trySeeds } from '../../src/explore/try-seeds.js';
-import { withNodeCommand } from '../../src/scenario/overrides.js';
+import { SYSTEMS } from '../../src/engine/catalog/registry.js';
+import { measureProfile } from '../../src/engine/explore/generate/pilot.js';
+import { createPilotScenario, searchSetupsOf } from '../../src/engine/explore/generate/setups.js';
+import { evaluateExploration } from '../../src/engine/explore/outcome.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
+import { searchPolicyOf, trySeeds } from '../../src/engine/explore/try-seeds.js';
+import { withNodeCommand } from '../../src/engine/scenario/overrides.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { tallyOfBatch } from './batch-tally.js';

@@ -4,9 +4,9 @@ import type { TimedOp } from '../../checkers/linearizability/search.js';
 import { importOperations } from '../../src/api/histories.js';
 import { adaptCustomModel } from '../../src/app/custom-model.js';
 import type { CustomModel } from '../../src/app/guard-model.js';
-import { createSeedTally, type SeedTally } from '../../src/explore/tally.js';
+import { createSeedTally, type SeedTally } from '../../src/engine/explore/tally.js';
 import type { LinearizationCertificate } from '../../src/history/certificate.js';
-import { integerIn, keyedRandom, randomSequence } from '../../src/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
 import { findLinearizationFlaw } from '../../src/verify/linearization/verify.js';
 import { generateObjectLog, type ObjectLogLine } from '../generators/linearizability/object-logs.js';
 import {

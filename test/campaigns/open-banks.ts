@@ -1,5 +1,5 @@
-import type { NodeProgram } from '../../src/node-api/program.js';
-import { withSeed } from '../../src/scenario/overrides.js';
+import { withSeed } from '../../src/engine/scenario/overrides.js';
+import type { NodeProgram } from '../../src/runtime/node-api/program.js';
 import type { BankConfig } from '../../src/systems/bank/config.js';
 import { program as raftBank } from '../../src/systems/bank/node.js';
 import { createPrimaryBank, gossipBank, withReplies } from '../support/open-bank/programs.js';

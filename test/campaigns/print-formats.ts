@@ -1,4 +1,4 @@
-import { createSeedTally } from '../../src/explore/tally.js';
+import { createSeedTally } from '../../src/engine/explore/tally.js';
 import { decodePlainText, stripLogPrefixes } from '../../src/support/plain-text.js';
 import type { Campaign } from './campaign.js';
 import { checkAssignmentOutput } from './outputs.js';

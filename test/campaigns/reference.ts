@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { openScenario } from '../../src/run/open-scenario.js';
-import { withSeed } from '../../src/scenario/overrides.js';
+import { openScenario } from '../../src/engine/run/open-scenario.js';
+import { withSeed } from '../../src/engine/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { Campaign } from './campaign.js';
 import { requireAllPass } from './require-all-pass.js';

@@ -1,4 +1,4 @@
-import { SYSTEMS } from '../../src/catalog/registry.js';
+import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 
 /** The print commands of each system. */
 const PRINT_COMMANDS: Record<string, string[]> = {

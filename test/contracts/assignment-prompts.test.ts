@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createCommandOutput } from '../../src/app/live/command-output.js';
 import { assignmentStep } from '../../src/app/live/input-scenario.js';
-import { SYSTEMS } from '../../src/catalog/registry.js';
 import { formatPromptError } from '../../src/cli/assignment/prompt-error.js';
-import { openLiveRun } from '../../src/run/live/live-run.js';
-import { parseLiveScenario } from '../../src/run/live/live-scenario.js';
+import { SYSTEMS } from '../../src/engine/catalog/registry.js';
+import { openLiveRun } from '../../src/engine/run/live/live-run.js';
+import { parseLiveScenario } from '../../src/engine/run/live/live-scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { AssignmentInputError, type ClusterSetup } from '../../src/system-api/assignment.js';
-import type { PromptAction } from '../../src/system-api/prompt.js';
+import { AssignmentInputError, type ClusterSetup } from '../../src/systems/api/assignment.js';
+import type { PromptAction } from '../../src/systems/api/prompt.js';
 
 const out = mkdtempSync(join(tmpdir(), 'assignment-prompts-'));
 afterAll(() => rmSync(out, { recursive: true }));

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { OutsidePlan } from '../../src/faults/outside-plan.js';
-import { findMissingServer, whyNoLossyDisk, whyNoNamespaces } from '../../src/outside/cluster/requirements.js';
-import { openSystemFile } from '../../src/run/open-system.js';
+import { openSystemFile } from '../../src/engine/run/open-system.js';
+import type { OutsidePlan } from '../../src/runtime/faults/outside-plan.js';
+import { findMissingServer, whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/outside/cluster/requirements.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { testUnlessMissing } from '../support/external-programs.js';

@@ -1,10 +1,10 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../src/hosts/sim/lockstep/pool.js';
-import { openScenario } from '../../src/run/open-scenario.js';
-import { runInSimulation } from '../../src/run/simulate.js';
-import { withNodeCommand } from '../../src/scenario/overrides.js';
+import { openScenario } from '../../src/engine/run/open-scenario.js';
+import { runInSimulation } from '../../src/engine/run/simulate.js';
+import { withNodeCommand } from '../../src/engine/scenario/overrides.js';
+import { discardPooledProcesses } from '../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { buildGoNode, testWithLanguages } from '../support/examples/languages.js';
 import { printedLines } from '../support/examples/node-programs.js';

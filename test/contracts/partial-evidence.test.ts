@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
+import { openScenario } from '../../src/engine/run/open-scenario.js';
+import { runInSimulation } from '../../src/engine/run/simulate.js';
+import { type EditableEvent, editableEventsOf } from '../../src/engine/selftest/editable-event.js';
+import { createHistoryEditor } from '../../src/engine/selftest/history-editor.js';
 import type { History } from '../../src/history/history.js';
 import { parseHistory } from '../../src/history/io/read.js';
-import { openScenario } from '../../src/run/open-scenario.js';
-import { runInSimulation } from '../../src/run/simulate.js';
-import { type EditableEvent, editableEventsOf } from '../../src/selftest/editable-event.js';
-import { createHistoryEditor } from '../../src/selftest/history-editor.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** For each kind of local event: a checker that must not pass without it. No rule depends on the other kinds alone. */

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { SYSTEMS } from '../../src/catalog/registry.js';
+import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { applyMutantDiff } from '../../src/systems/mutant-diff.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
-import { SYSTEMS } from '../../src/catalog/registry.js';
+import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { mutantBundlePath } from '../../src/systems/mutant.js';
 import { applyMutantDiff } from '../../src/systems/mutant-diff.js';

@@ -1,7 +1,10 @@
+import { globSync } from 'tinyglobby';
 import { CHECKERS } from '../../checkers/registry.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { SLOW_TESTS } from '../jest/tiers.js';
 import { codeOnly } from './code-only.js';
-import { BANS, PACKAGES, SCENARIO_INTERPRETERS, TOP_LEVEL } from './conventions.js';
-import { forbiddenImports, importsOf, resolveImport } from './layers.js';
+import { BANS, isInFileSet, PACKAGES, SCENARIO_INTERPRETERS, TOP_LEVEL } from './conventions.js';
+import { forbiddenImports, importsOf, LAYERS, resolveImport } from './layers.js';
 import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-files.js';
 
 /** These tests enforce the conventions in CONTRIBUTING.md. Each compares a list of offenders with the empty list. */
@@ -9,8 +12,23 @@ const files = repositoryFiles();
 const sources = files.filter((file) => file.endsWith('.ts')).map((path) => ({ path, text: readRepositoryFile(path) }));
 const nonTests = sources.filter(({ path }) => !isTest(path) && path.includes('/'));
 
+test('every path that a convention names exists', () => {
+  const sets = [SCENARIO_INTERPRETERS, ...BANS.map((ban) => ban.files)];
+  const named = [
+    ...sets.flatMap(({ paths, except = [] }) => [...paths, ...except]),
+    ...Object.values(PACKAGES).flat(),
+    ...Object.entries(LAYERS).flat(2),
+  ];
+  expect(named.filter((path) => !files.some((file) => isInFileSet(file, { paths: [path] })))).toEqual([]);
+});
+
+test('every pattern of the slow tier matches a test', () => {
+  const options = { cwd: PACKAGE_ROOT, ignore: ['dist', 'node_modules'] };
+  expect(SLOW_TESTS.filter((glob) => globSync(`${glob}.test.ts`, options).length === 0)).toEqual([]);
+});
+
 test('product files import only the layers that they may use', () => {
-  const layered = nonTests.filter(({ path }) => /^(src|checkers)\//.test(path));
+  const layered = nonTests.filter(({ path }) => /^(src|checkers|links)\//.test(path));
   expect(layered.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
 });
 
@@ -18,7 +36,7 @@ test('each package is imported only by the files listed for it', () => {
   const offenders = nonTests.flatMap(({ path, text }) =>
     importsOf(text)
       .filter((module) => !module.startsWith('.') && !module.startsWith('node:'))
-      .filter((module) => PACKAGES[module.split('/')[0]!]?.test(path) !== true)
+      .filter((module) => !isInFileSet(path, { paths: PACKAGES[module.split('/')[0]!] ?? [] }))
       .map((module) => `${path} imports ${module}`),
   );
   expect(offenders).toEqual([]);
@@ -26,7 +44,7 @@ test('each package is imported only by the files listed for it', () => {
 
 test("code that interprets a scenario's data imports only pure modules of Node.js", () => {
   const offenders = nonTests
-    .filter(({ path }) => SCENARIO_INTERPRETERS.test(path))
+    .filter(({ path }) => isInFileSet(path, SCENARIO_INTERPRETERS))
     .flatMap(({ path, text }) =>
       importsOf(text)
         .filter((module) => /^node:(?!(buffer|crypto|path|url|util|zlib)$)/.test(module))
@@ -39,7 +57,7 @@ test('no code uses a forbidden construct', () => {
   const found = nonTests
     .map(({ path, text }) => ({ path, lines: codeOnly(text).split('\n') }))
     .flatMap(({ path, lines }) =>
-      BANS.filter((ban) => ban.files.test(path)).flatMap(({ words, instead }) =>
+      BANS.filter((ban) => isInFileSet(path, ban.files)).flatMap(({ words, instead }) =>
         lines.flatMap((line, i) =>
           words.test(line) ? [`${path}:${i + 1}: ${words.exec(line)![0]}: use ${instead}`] : [],
         ),
@@ -86,8 +104,8 @@ function onlyReExports(text: string): boolean {
 test('every checker, fault and system is registered', () => {
   const forgotten = [
     ...unregistered('checkers', /^export const \w+: Checker\b/m),
-    ...unregistered('src/faults', /^export const \w+: Fault\b/m),
-    ...unregistered('src/catalog', /^export const \w+: System\b/m),
+    ...unregistered('src/runtime/faults', /^export const \w+: Fault\b/m),
+    ...unregistered('src/engine/catalog', /^export const \w+: System\b/m),
   ];
   expect(forgotten).toEqual([]);
 });

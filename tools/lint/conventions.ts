@@ -1,33 +1,77 @@
+/** The files in or below `paths`, without those in or below `except`. A test checks that every path exists. */
+export interface FileSet {
+  paths: readonly string[];
+  except?: readonly string[];
+}
+
+export function isInFileSet(file: string, { paths, except = [] }: FileSet): boolean {
+  const containsFile = (path: string) => file === path || file.startsWith(`${path}/`);
+  return paths.some(containsFile) && !except.some(containsFile);
+}
+
 /** A construct that is forbidden in some files, and what to use instead. */
 export interface Ban {
-  files: RegExp;
+  files: FileSet;
   words: RegExp;
   instead: string;
 }
 
+const ALL_CODE = { paths: ['bench', 'checkers', 'links', 'src', 'test', 'tools'] };
+
 /** Code that must give the same result for the same seed. It may not use real time, global randomness or promises. */
-const DETERMINISTIC =
-  /^(checkers|src\/(system-api|systems|assignments|catalog|clients|reshard|node-api|faults|network|run\/drivers))\//;
+const DETERMINISTIC = {
+  paths: [
+    'checkers',
+    'src/assignments',
+    'src/engine/catalog',
+    'src/engine/run/drivers',
+    'src/runtime/clients',
+    'src/runtime/faults',
+    'src/runtime/network',
+    'src/runtime/node-api',
+    'src/systems',
+  ],
+};
 
 /**
  * Code that interprets a scenario's data. A worker accepts that data from a queue, so this code may not touch files,
  * processes or the network. The exceptions read a path from the command line, or a shipped file by a validated name.
  */
-export const SCENARIO_INTERPRETERS =
-  /^(?!src\/(scenario\/(system-file\/|source-file\.)|systems\/(mutant|spec-file)\.))(checkers|src\/(scenario|system-api|systems|assignments|catalog|clients|reshard|node-api|faults|network|run\/(drivers|runner|resharding)))\//;
+export const SCENARIO_INTERPRETERS: FileSet = {
+  paths: [...DETERMINISTIC.paths, 'src/engine/run/resharding', 'src/engine/run/runner', 'src/engine/scenario'],
+  except: [
+    'src/engine/scenario/source-file.ts',
+    'src/engine/scenario/system-file',
+    'src/systems/mutant.ts',
+    'src/systems/spec-file.ts',
+  ],
+};
 
 /**
  * Code that handles Touchstone's own messages, and may not inspect their text. The facts that a history records only as
  * text are read in src/history/recorded-why.ts.
  */
-const WRITES_OWN_MESSAGES = /^(checkers|src\/(report|explore|app|api|cli|run|hosts\/sim))\//;
+const WRITES_OWN_MESSAGES = {
+  paths: [
+    'checkers',
+    'src/api',
+    'src/app',
+    'src/cli',
+    'src/engine/explore',
+    'src/engine/run',
+    'src/report',
+    'src/runtime/hosts/sim',
+  ],
+  // This code also reads the messages of the NATS server.
+  except: ['src/app/distributed/queue'],
+};
 
 export const BANS: readonly Ban[] = [
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
   {
     files: DETERMINISTIC,
     words: /\bMath\s*\.\s*random\b|\brandomBytes\b|\brandomUUID\b|\brandomInt\b|\bgetRandomValues\b|\bnanoid\b/,
-    instead: "the context's random(), or a stream from src/node-api/random.ts",
+    instead: "the context's random(), or a stream from src/runtime/node-api/random.ts",
   },
   {
     files: DETERMINISTIC,
@@ -42,7 +86,10 @@ export const BANS: readonly Ban[] = [
   },
   {
     // The exceptions define a system, or offer Maelstrom's workloads by name.
-    files: /^(?!src\/(history\/traits\.|scenario\/system-file\/|cli\/maelstrom\/))(src|checkers)\//,
+    files: {
+      paths: ['checkers', 'src'],
+      except: ['src/cli/maelstrom', 'src/engine/scenario/system-file', 'src/history/traits.ts'],
+    },
     words: /\bspec\s*\??\.\s*(maelstrom|open)\b/,
     instead: 'a named trait from traitsOf(spec)',
   },
@@ -52,33 +99,52 @@ export const BANS: readonly Ban[] = [
       /\b(summary|because|why|warning|remark|remedy|sentence|reason|message|problem)[!?]?\.(includes|startsWith|endsWith|match|search|split)\(|\.(test|exec)\([\w.]*\b(summary|because|why|warning|remark|remedy|sentence|reason|message|problem)\b/,
     instead: 'a field or a code that carries the fact',
   },
-  { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
+  { files: ALL_CODE, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
   {
-    files:
-      /^(?!src\/cli\/|src\/hosts\/process\/|src\/outside\/cluster\/adapter-main\.|src\/run\/child\.|src\/app\/run\/run-worker\.|src\/support\/user-code-guards\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
+    files: {
+      ...ALL_CODE,
+      except: [
+        'bench',
+        'links',
+        'src/app/run/run-worker.ts',
+        'src/cli',
+        'src/engine/run/child.ts',
+        'src/runtime/hosts/process',
+        'src/runtime/outside/cluster/adapter-main.ts',
+        'src/support/user-code-guards.ts',
+        'test/campaigns',
+      ],
+    },
     words: /\bprocess\s*\.\s*exit\b/,
     instead: 'an error',
   },
-  { files: /\.ts$/, words: /\bclass\s+(?!\w+\s+extends\s+\w*Error\b)\w+/, instead: 'functions and records' },
-  { files: /\.ts$/, words: /\bexport\s*\*/, instead: 'a direct import from the defining file' },
+  { files: ALL_CODE, words: /\bclass\s+(?!\w+\s+extends\s+\w*Error\b)\w+/, instead: 'functions and records' },
+  { files: ALL_CODE, words: /\bexport\s*\*/, instead: 'a direct import from the defining file' },
 ];
 
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
-export const PACKAGES: Readonly<Record<string, RegExp>> = {
-  '@babel': /^test\/campaigns\/checker-mutation\//,
-  acorn: /^links\/node\/module-body\.ts$/,
-  ajv: /^(checkers\/|src\/(support\/schema-fast-path\.|history\/io\/|scenario\/|systems\/|assignments\/))/,
-  commander: /^(src\/cli|bench|test\/campaigns|tools\/docs)\//,
-  '@jest': /^tools\/jest\//,
-  'jest-circus': /^tools\/jest\//,
-  esbuild: /^(test\/campaigns\/checker-mutation|tools)\//,
-  expect: /^test\/campaigns\/checker-mutation\//,
-  'hdr-histogram-js': /^src\/report\/benchmark\/tally\.ts$/,
-  'js-yaml': /^src\/scenario\//,
-  nanoid: /^src\/(run|nats)\//,
-  tinyglobby: /^src\/((app|distributed)\/|cli\/database-starter|outside\/cluster\/requirements)/,
-  'playwright-core': /^bench\//,
-  nats: /^src\/(nats\/client\.ts$|distributed\/queue\/)/,
+export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
+  '@babel': ['test/campaigns/checker-mutation'],
+  acorn: ['links/node/module-body.ts'],
+  ajv: [
+    'checkers',
+    'src/assignments',
+    'src/engine/scenario',
+    'src/history/io',
+    'src/support/schema-fast-path.ts',
+    'src/systems',
+  ],
+  commander: ['bench', 'src/cli', 'test/campaigns', 'tools/docs'],
+  '@jest': ['tools/jest'],
+  'jest-circus': ['tools/jest'],
+  esbuild: ['test/campaigns/checker-mutation', 'tools'],
+  expect: ['test/campaigns/checker-mutation'],
+  'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
+  'js-yaml': ['src/engine/scenario'],
+  nanoid: ['src/engine/run', 'src/runtime/nats'],
+  tinyglobby: ['src/app', 'src/cli/database-starter.ts', 'src/runtime/outside/cluster/requirements.ts'],
+  'playwright-core': ['bench'],
+  nats: ['src/app/distributed/queue', 'src/runtime/nats/client.ts'],
 };
 
 /** The only entries allowed at the top level of the repository. */

@@ -1,20 +1,28 @@
 import { posix } from 'node:path';
 
 const BASE = ['src/support', 'src/history'];
-const NODE_API = [...BASE, 'src/node-api'];
-const SYSTEM_API = [...NODE_API, 'src/clients', 'src/system-api', 'checkers'];
-const SYSTEMS = [...SYSTEM_API, 'src/reshard', 'src/systems'];
-const CATALOG = [...SYSTEMS, 'src/assignments', 'src/catalog'];
-const HOSTS = [...NODE_API, 'src/network', 'src/nats', 'src/clients', 'src/hosts'];
-const RUNS = [...CATALOG, ...HOSTS, 'src/history/io', 'src/faults', 'src/outside', 'src/scenario', 'src/run'];
-const APP = [...RUNS, 'src/history/import', 'src/report', 'src/explore', 'src/app'];
-const PRODUCT = [...APP, 'src/verify', 'src/selftest'];
+const NODE_API = [...BASE, 'src/runtime/node-api'];
+const SYSTEM_API = [...NODE_API, 'src/runtime/clients', 'src/systems/api', 'checkers'];
+const SYSTEMS = [...SYSTEM_API, 'src/systems/reshard', 'src/systems'];
+const CATALOG = [...SYSTEMS, 'src/assignments', 'src/engine/catalog'];
+const HOSTS = [...NODE_API, 'src/runtime/network', 'src/runtime/nats', 'src/runtime/clients', 'src/runtime/hosts'];
+const RUNS = [
+  ...CATALOG,
+  ...HOSTS,
+  'src/history/io',
+  'src/runtime/faults',
+  'src/runtime/outside',
+  'src/engine/scenario',
+  'src/engine/run',
+];
+const APP = [...RUNS, 'src/history/import', 'src/report', 'src/engine/explore', 'src/app'];
+const PRODUCT = [...APP, 'src/verify', 'src/engine/selftest'];
 
 /**
  * The layers of the product, each with the other layers that it may import. A file belongs to the layer with the
  * longest matching path.
  */
-const LAYERS: Readonly<Record<string, readonly string[]>> = {
+export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/support': [],
   'src/history': ['src/support'],
   'src/history/io': BASE,
@@ -22,28 +30,29 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   // The verifier must not share code with the checkers, or one bug could affect both.
   'src/verify': ['src/history'],
   checkers: [...BASE, 'specs'],
-  'src/node-api': BASE,
-  'src/reshard': ['src/support', 'src/node-api'],
-  'src/systems/paxos': ['src/node-api'],
-  'src/clients': NODE_API,
-  'src/system-api': SYSTEM_API,
+  'src/runtime/node-api': BASE,
+  'src/systems/reshard': ['src/support', 'src/runtime/node-api'],
+  'src/systems/paxos': ['src/runtime/node-api'],
+  'src/runtime/clients': NODE_API,
+  'src/systems/api': SYSTEM_API,
   'src/systems': [...SYSTEMS, 'src/systems/paxos', 'specs'],
   'src/assignments': [...SYSTEMS, 'src/systems/paxos'],
-  'src/catalog': CATALOG,
-  'src/faults': NODE_API,
-  'src/network': [...NODE_API, 'src/faults'],
-  'src/nats': [...BASE, 'src/network'],
-  'src/hosts': HOSTS,
-  'src/scenario': [...CATALOG, 'src/faults', 'specs'],
-  'src/outside': [...HOSTS, 'src/faults', 'checkers'],
-  'src/run': RUNS,
-  'src/explore': RUNS,
-  'src/selftest': RUNS,
+  'src/engine/catalog': CATALOG,
+  'src/runtime/faults': NODE_API,
+  'src/runtime/network': [...NODE_API, 'src/runtime/faults'],
+  'src/runtime/nats': [...BASE, 'src/runtime/network'],
+  'src/runtime/hosts': HOSTS,
+  'src/engine/scenario': [...CATALOG, 'src/runtime/faults', 'specs'],
+  'src/runtime/outside': [...HOSTS, 'src/runtime/faults', 'checkers'],
+  'src/engine/run': RUNS,
+  'src/engine/explore': RUNS,
+  'src/engine/selftest': RUNS,
   'src/report': [...BASE, 'checkers'],
   'src/app': APP,
   'src/api': PRODUCT,
-  'src/distributed': PRODUCT,
-  'src/cli': [...PRODUCT, 'src/distributed'],
+  'src/app/distributed': PRODUCT,
+  'src/cli': [...PRODUCT, 'src/app/distributed'],
+  links: ['src/runtime/node-api', 'src/runtime/hosts'],
   specs: [],
 };
 

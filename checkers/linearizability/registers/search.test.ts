@@ -1,4 +1,4 @@
-import { keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { REGISTER_KINDS } from '../../../test/generators/linearizability/register-histories.js';
 import {
   compareRegisterSearch,

@@ -1,7 +1,7 @@
 /** The imports that the overlay adds to Go's standard library. overlay-files.ts declares them. */
 
-import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
-import type { LinkStalls } from '../../../src/node-api/stalls.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import type { LinkStalls } from '../../../src/runtime/node-api/stalls.js';
 import { FD_FLAGS } from '../descriptors.js';
 import { ErrnoError, IncarnationEndError, refuseModule } from '../errors.js';
 import { beginDescriptorSync } from '../file-calls.js';

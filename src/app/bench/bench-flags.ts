@@ -1,4 +1,4 @@
-import { parseDuration } from '../../node-api/duration.js';
+import { parseDuration } from '../../runtime/node-api/duration.js';
 import type { OptionsAffecting } from '../options/option-table.js';
 import type { RunRequest } from '../options/run-request.js';
 import { UsageError } from '../usage-error.js';

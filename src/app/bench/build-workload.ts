@@ -1,4 +1,4 @@
-import { MAX_SCENARIO_CLIENTS } from '../../scenario/schema/workload.js';
+import { MAX_SCENARIO_CLIENTS } from '../../engine/scenario/schema/workload.js';
 import { parseImbalanceFlag, parseIntegerFlag } from '../options/numbers.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
 import {

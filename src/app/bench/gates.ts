@@ -1,9 +1,9 @@
 import { operationEffectsOf, UNANSWERED } from '../../../checkers/analysis/operation-effects.js';
 import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
+import type { UnmetExpectation } from '../../engine/run/result.js';
 import type { History } from '../../history/history.js';
 import type { BenchmarkFigures } from '../../report/benchmark/figures.js';
 import { findMeasuredPeriod, measuredOperations } from '../../report/benchmark/operations.js';
-import type { UnmetExpectation } from '../../run/result.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { UsageError } from '../usage-error.js';
 import { type BenchFlags, parseDurationFlag, parseNumberFlag } from './bench-flags.js';

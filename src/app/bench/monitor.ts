@@ -1,7 +1,7 @@
 import { cpus } from 'node:os';
+import type { RunProgress } from '../../engine/run/runner/progress.js';
 import type { History } from '../../history/history.js';
 import { formatRate } from '../../report/benchmark/render.js';
-import type { RunProgress } from '../../run/runner/progress.js';
 import { formatThousands } from '../../support/pluralize.js';
 
 /** Returns a function that describes a running benchmark: elapsed time, operations done, and the recent rate. */

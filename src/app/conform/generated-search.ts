@@ -1,8 +1,8 @@
-import { scenarioOfSeed } from '../../explore/scenario-source.js';
-import { listViolatedRules } from '../../explore/tally.js';
+import { scenarioOfSeed } from '../../engine/explore/scenario-source.js';
+import { listViolatedRules } from '../../engine/explore/tally.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import type { AppContext } from '../context.js';
 import type { ExploreReport } from '../explore/explore-report.js';
 import { exploreSystem } from '../explore/explore-system.js';

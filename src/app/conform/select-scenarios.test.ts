@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { openScenario } from '../../run/open-scenario.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { selectScenarios } from './select-scenarios.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'select-'));

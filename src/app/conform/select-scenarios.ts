@@ -1,9 +1,9 @@
+import { openScenario } from '../../engine/run/open-scenario.js';
+import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import type { ConformanceScenario, SkipReason } from '../../report/conformance/summary.js';
-import { openScenario } from '../../run/open-scenario.js';
-import { findUnsupportedFault } from '../../run/unsupported-faults.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import type { System } from '../../system-api/system.js';
+import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { chooseHost, type HostFlags } from '../run/host-choice.js';

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { repeatIfDue, repeatThoroughly } from '../../explore/determinism.js';
-import { countEarlierOccurrences, createSeedTally, mergeTally } from '../../explore/tally.js';
-import type { EarlyStop } from '../../explore/try-seeds.js';
-import { hasUserPrograms } from '../../explore/user-programs.js';
+import { repeatIfDue, repeatThoroughly } from '../../engine/explore/determinism.js';
+import { countEarlierOccurrences, createSeedTally, mergeTally } from '../../engine/explore/tally.js';
+import type { EarlyStop } from '../../engine/explore/try-seeds.js';
+import { hasUserPrograms } from '../../engine/explore/user-programs.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { rerunCommandOf } from '../../report/report.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import { describeEarlyStop, formatDivergence } from '../explore/early-stop.js';

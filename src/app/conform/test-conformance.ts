@@ -2,8 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { rulesInReportOrder } from '../../../checkers/core/violation-order.js';
-import { SYSTEMS } from '../../catalog/registry.js';
-import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
+import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
+import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
+import { withSeed } from '../../engine/scenario/overrides.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
 import type { SkippedSuite } from '../../report/ci/junit.js';
 import { type ConformanceRun, measureCoverage } from '../../report/conformance/conformance-run.js';
@@ -14,10 +17,7 @@ import {
   summarizeConformance,
 } from '../../report/conformance/summary.js';
 import type { Report } from '../../report/report.js';
-import { findUnsupportedFeature } from '../../run/unsupported-features.js';
-import { withSeed } from '../../scenario/overrides.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import type { System } from '../../system-api/system.js';
+import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT, worstExitCode } from '../exit-code.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from '../explore/shrink-failures.js';

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
-import type { Divergence } from '../../explore/determinism.js';
-import type { SearchStop } from '../../explore/try-seeds.js';
-import { userCommandsOf } from '../../explore/user-programs.js';
+import type { Divergence } from '../../engine/explore/determinism.js';
+import type { SearchStop } from '../../engine/explore/try-seeds.js';
+import { userCommandsOf } from '../../engine/explore/user-programs.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { escapeTerminal } from '../../report/escape.js';
-import type { Scenario } from '../../scenario/scenario.js';
 
 /** Describes in one clause why no more seeds were run. */
 export function describeEarlyStop(stop: SearchStop): string {

@@ -1,8 +1,8 @@
-import { INTERRUPTED_REASON } from '../../explore/collector.js';
-import type { Exploration } from '../../explore/exploration.js';
-import { type ExplorationOutcome, evaluateExploration } from '../../explore/outcome.js';
-import type { ExplorationShard } from '../../explore/seed-range.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { INTERRUPTED_REASON } from '../../engine/explore/collector.js';
+import type { Exploration } from '../../engine/explore/exploration.js';
+import { type ExplorationOutcome, evaluateExploration } from '../../engine/explore/outcome.js';
+import type { ExplorationShard } from '../../engine/explore/seed-range.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { EXIT } from '../exit-code.js';
 import { describeEarlyStop } from './early-stop.js';
 

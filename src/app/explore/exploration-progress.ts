@@ -1,4 +1,4 @@
-import type { BehaviourGrowth } from '../../explore/behaviours.js';
+import type { BehaviourGrowth } from '../../engine/explore/behaviours.js';
 
 // The library publishes this type, so this file must not import any that needs the types of Node.js.
 

@@ -6,7 +6,7 @@ import { runCli } from '../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../test/support/external-programs.js';
 import { MISSING_NATS_SERVER, startJetStream } from '../../../test/support/nats/jetstream.js';
 import { exploreSeeds } from '../../api/explore.js';
-import { discardPooledProcesses } from '../../hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { splitCommand } from '../split-command.js';
 
 const root = mkdtempSync(join(tmpdir(), 'touchstone-explore-system-'));

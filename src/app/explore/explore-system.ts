@@ -1,10 +1,10 @@
-import { measureProfile } from '../../explore/generate/pilot.js';
-import { createPilotScenario, searchSetupsOf } from '../../explore/generate/setups.js';
-import { type SearchStop, trySeeds } from '../../explore/try-seeds.js';
-import { usesStdio } from '../../node-api/transport.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import { ScenarioError } from '../../scenario/scenario-error.js';
-import type { SearchSetup, System } from '../../system-api/system.js';
+import { measureProfile } from '../../engine/explore/generate/pilot.js';
+import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
+import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import { usesStdio } from '../../runtime/node-api/transport.js';
+import type { SearchSetup, System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { applyClusterFlags, flagProblemError } from '../options/cluster-settings.js';

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
-import { SYSTEMS } from '../../catalog/registry.js';
-import { openScenario } from '../../run/open-scenario.js';
-import { isSystemText } from '../../scenario/parse.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import { ScenarioError } from '../../scenario/scenario-error.js';
-import { readSourceFile } from '../../scenario/source-file.js';
-import { isSystemPath } from '../../scenario/system-file/load.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import { isSystemText } from '../../engine/scenario/parse.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import { readSourceFile } from '../../engine/scenario/source-file.js';
+import { isSystemPath } from '../../engine/scenario/system-file/load.js';
 import { resolveScenarioFiles } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
 

@@ -1,6 +1,6 @@
-import { type BehaviourGrowth, measureBehaviourGrowth } from '../../explore/behaviours.js';
-import type { Exploration } from '../../explore/exploration.js';
-import type { SeedTally } from '../../explore/tally.js';
+import { type BehaviourGrowth, measureBehaviourGrowth } from '../../engine/explore/behaviours.js';
+import type { Exploration } from '../../engine/explore/exploration.js';
+import type { SeedTally } from '../../engine/explore/tally.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import type { ExplorationProgress } from './exploration-progress.js';
 

@@ -1,10 +1,10 @@
-import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
-import { explore } from '../../explore/explore.js';
-import type { ScenarioSource } from '../../explore/scenario-source.js';
-import type { ExplorationShard } from '../../explore/seed-range.js';
+import type { Exploration, ExploreOptions } from '../../engine/explore/exploration.js';
+import { explore } from '../../engine/explore/explore.js';
+import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
+import type { ExplorationShard } from '../../engine/explore/seed-range.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import type { PlannedRun } from '../run/plan-runs.js';

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
-import type { ExploreOptions } from '../../explore/exploration.js';
-import { type ExplorationShard, type SeedRange, seedRangeOfShard } from '../../explore/seed-range.js';
+import type { ExploreOptions } from '../../engine/explore/exploration.js';
+import { type ExplorationShard, type SeedRange, seedRangeOfShard } from '../../engine/explore/seed-range.js';
 import { type RunRequest, requirementsOf } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
 import { MAX_PLANNED_RUNS } from '../run/plan-runs.js';

@@ -1,6 +1,6 @@
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
-import { type ShrunkFile, shrinkToFile } from '../../explore/shrink/scenario-file.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scenario-file.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { AppContext } from '../context.js';
 import { parseTimeoutFlag } from '../options/numbers.js';
 import { DEFAULT_SHRINK_TIMEOUT } from '../options/option-table.js';

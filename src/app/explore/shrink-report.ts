@@ -1,5 +1,5 @@
-import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
-import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
+import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
+import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { PLAIN_LAYOUT, wrapText } from '../../report/terminal/layout.js';
 import { pluralize } from '../../support/pluralize.js';

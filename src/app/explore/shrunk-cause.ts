@@ -1,7 +1,7 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import type { RemovalTrial, ScenarioPart } from '../../explore/shrink/necessity.js';
-import type { ShrunkScenario } from '../../explore/shrink/shrink.js';
-import { formatFlow } from '../../explore/shrink/yaml-writer.js';
+import type { RemovalTrial, ScenarioPart } from '../../engine/explore/shrink/necessity.js';
+import type { ShrunkScenario } from '../../engine/explore/shrink/shrink.js';
+import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
 import type { History } from '../../history/history.js';
 import { type DepartingEvent, type Departure, findDeparture } from '../../report/explanation/departure.js';
 import { explainViolation } from '../../report/explanation/explain.js';

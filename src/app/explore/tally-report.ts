@@ -1,4 +1,4 @@
-import { type SeedTally, tallyRun } from '../../explore/tally.js';
+import { type SeedTally, tallyRun } from '../../engine/explore/tally.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
 

@@ -5,7 +5,7 @@ import type {
   AssignmentPrinter,
   AssignmentReply,
   RecordedEvents,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 
 /** Produces the assignment output of one run, a command at a time. */
 export interface CommandOutput {

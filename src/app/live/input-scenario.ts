@@ -1,13 +1,13 @@
 import { finalReadsOf } from '../../../checkers/analysis/final-reads.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import type {
   AssignmentCommand,
   AssignmentInput,
   AssignmentOperation,
   AssignmentPrinter,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 import { clientOfOperation, createCommandOutput } from './command-output.js';
 
 /**

@@ -1,11 +1,11 @@
+import { type LiveRun, openLiveRun } from '../../engine/run/live/live-run.js';
+import type { StepDocument } from '../../engine/run/live/live-scenario.js';
+import type { ScenarioRunOptions } from '../../engine/run/run.js';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
-import { type LiveRun, openLiveRun } from '../../run/live/live-run.js';
-import type { StepDocument } from '../../run/live/live-scenario.js';
-import type { ScenarioRunOptions } from '../../run/run.js';
-import type { AssignmentCommand, ClusterSetup } from '../../system-api/assignment.js';
-import type { System } from '../../system-api/system.js';
+import type { AssignmentCommand, ClusterSetup } from '../../systems/api/assignment.js';
+import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
 import { describeHostChoice } from '../run/host-choice.js';

@@ -1,4 +1,4 @@
-import { TRANSPORTS, type Transport } from '../../node-api/transport.js';
+import { TRANSPORTS, type Transport } from '../../runtime/node-api/transport.js';
 import { UsageError } from '../usage-error.js';
 import { parseFractionFlag, parseIntegerFlag, parseJobsFlag, parseTimeLimitFlag, parseTimeoutFlag } from './numbers.js';
 

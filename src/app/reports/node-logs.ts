@@ -1,11 +1,11 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { RunResult } from '../../engine/run/result.js';
 import type { History } from '../../history/history.js';
-import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
-import { lineTimesPath, parseLineTimes } from '../../hosts/process/line-times.js';
-import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
 import type { NodeLog } from '../../report/node-log.js';
-import type { RunResult } from '../../run/result.js';
+import { MAX_LOG_BYTES } from '../../runtime/hosts/process/bounded-log.js';
+import { lineTimesPath, parseLineTimes } from '../../runtime/hosts/process/line-times.js';
+import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
 import { createStreamRedactor, isSecretName } from '../../support/redact.js';
 
 /** Shorter values, such as `1` or `true`, would mask ordinary text. */

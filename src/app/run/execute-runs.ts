@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
-import type { EarlyStop } from '../../explore/try-seeds.js';
+import type { EarlyStop } from '../../engine/explore/try-seeds.js';
+import { toPortableScenario } from '../../engine/run/open-system.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { RunCoverage } from '../../report/conformance/conformance-run.js';
 import type { Report } from '../../report/report.js';
-import { toPortableScenario } from '../../run/open-system.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -129,7 +129,7 @@ async function runInWorkers(
   signal: AbortSignal,
   context: AppContext,
 ): Promise<void> {
-  const { runWorkerPool } = await import('../../explore/worker-pool.js');
+  const { runWorkerPool } = await import('../../engine/explore/worker-pool.js');
   const progress = context.openProgress();
   let done = 0;
   const onResult = (result: RunTaskResult): void => {

@@ -1,5 +1,5 @@
-import { FAULTS } from '../../faults/registry.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { FAULTS } from '../../runtime/faults/registry.js';
 import { chooseHost, describeHostChoice, hostChoiceFlags } from './host-choice.js';
 
 type Given = Pick<Scenario, 'file' | 'host' | 'nodes' | 'faults'>;

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { openScenario } from '../../run/open-scenario.js';
-import { withSeed } from '../../scenario/overrides.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import { ScenarioError } from '../../scenario/scenario-error.js';
-import type { System } from '../../system-api/system.js';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import { withSeed } from '../../engine/scenario/overrides.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, ensureDirectoryWritable } from '../reports/output-paths.js';

@@ -1,14 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
-import { hasUserPrograms } from '../../explore/user-programs.js';
+import { hasUserPrograms } from '../../engine/explore/user-programs.js';
+import type { RunResult } from '../../engine/run/result.js';
+import { type RecordedSimulation, runScenario } from '../../engine/run/run.js';
+import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
-import type { RunResult } from '../../run/result.js';
-import { type RecordedSimulation, runScenario } from '../../run/run.js';
-import type { RunProgress } from '../../run/runner/progress.js';
 import { withErrorPath } from '../../support/error-path.js';
 import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';

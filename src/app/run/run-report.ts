@@ -1,8 +1,8 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
+import { systemReference } from '../../engine/run/open-system.js';
+import type { RunResult } from '../../engine/run/result.js';
 import { explainChecks } from '../../report/explanation/explain.js';
 import type { Report } from '../../report/report.js';
-import { systemReference } from '../../run/open-system.js';
-import type { RunResult } from '../../run/result.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
 
 /** Builds the report for a completed run. */

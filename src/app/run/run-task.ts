@@ -1,8 +1,8 @@
-import { type EarlyStop, findEarlyStop } from '../../explore/try-seeds.js';
+import { type EarlyStop, findEarlyStop } from '../../engine/explore/try-seeds.js';
+import type { PortableScenario } from '../../engine/run/open-system.js';
 import type { History } from '../../history/history.js';
 import type { RunCoverage } from '../../report/conformance/conformance-run.js';
 import type { Report } from '../../report/report.js';
-import type { PortableScenario } from '../../run/open-system.js';
 import type { AppContext } from '../context.js';
 import type { OptionFlags, RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';

@@ -1,5 +1,5 @@
-import { serveTasks } from '../../explore/worker-pool.js';
-import { fromPortableScenario } from '../../run/open-system.js';
+import { serveTasks } from '../../engine/explore/worker-pool.js';
+import { fromPortableScenario } from '../../engine/run/open-system.js';
 import { createSilentContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { parseRunRequest, type RunRequest } from '../options/run-request.js';

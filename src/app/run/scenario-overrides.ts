@@ -1,6 +1,6 @@
+import { withClientCommand, withNodeCommand, withSeed } from '../../engine/scenario/overrides.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { traitsOf } from '../../history/traits.js';
-import { withClientCommand, withNodeCommand, withSeed } from '../../scenario/overrides.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import type { OptionsAffecting } from '../options/option-table.js';
 import type { ParsedOptions } from '../options/run-request.js';
 import { splitCommand } from '../split-command.js';

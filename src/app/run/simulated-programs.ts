@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { isWasmFile } from '../../hosts/process/executable-check.js';
-import { ensureLanguageSupported } from '../../hosts/sim/lockstep/unsupported-languages.js';
-import { parseGoRunCommand } from '../../hosts/sim/lockstep/wasi/go-command.js';
-import { rebuildGoModule } from '../../hosts/sim/lockstep/wasi/go-modules.js';
-import type { Transport } from '../../node-api/transport.js';
-import { scenarioProcesses } from '../../run/header.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { scenarioProcesses } from '../../engine/run/header.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
+import { ensureLanguageSupported } from '../../runtime/hosts/sim/lockstep/unsupported-languages.js';
+import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
+import { rebuildGoModule } from '../../runtime/hosts/sim/lockstep/wasi/go-modules.js';
+import type { Transport } from '../../runtime/node-api/transport.js';
 import type { AppContext } from '../context.js';
 import { UsageError } from '../usage-error.js';
 import type { HostChoice } from './host-choice.js';

@@ -1,4 +1,4 @@
-import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
 import type { BranchPhase } from '../../systems/branch-bank/config.js';
 import { countDecimals, normalizeAmount, parseMinorUnits } from '../decimal.js';
 import {

@@ -3,7 +3,7 @@ import {
   type AssignmentInput,
   AssignmentInputError,
   type AssignmentOperation,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 import { type BankFile, readBankFile } from './bank-file.js';
 
 /** The maximum number of nodes in a run. */

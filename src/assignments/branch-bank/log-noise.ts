@@ -1,5 +1,5 @@
 import { stripLinePrefix } from '../../support/line-prefix.js';
-import type { AssignmentFile } from '../../system-api/assignment.js';
+import type { AssignmentFile } from '../../systems/api/assignment.js';
 import type { UnreadLine } from '../unread-lines.js';
 
 /** Matches a line that opens a JSON list or object, but not a log line that starts with a time or level in brackets. */

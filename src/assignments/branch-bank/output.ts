@@ -1,4 +1,4 @@
-import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
 import { rejectOverlappingOutputs } from '../overlapping-outputs.js';
 import { historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
 import { readBankFile } from './bank-file.js';

@@ -1,4 +1,4 @@
-import type { AssignmentOperation, AssignmentPrinter, AssignmentReply } from '../../system-api/assignment.js';
+import type { AssignmentOperation, AssignmentPrinter, AssignmentReply } from '../../systems/api/assignment.js';
 import { type BranchConfig, JOINT_ACCOUNT } from '../../systems/branch-bank/config.js';
 import { formatMinorUnits } from '../decimal.js';
 import { formatTypedFailure } from '../prompt-line.js';

@@ -1,5 +1,5 @@
-import type { ClusterSetup } from '../../system-api/assignment.js';
-import type { Prompt, PromptCommand, PromptReader } from '../../system-api/prompt.js';
+import type { ClusterSetup } from '../../systems/api/assignment.js';
+import type { Prompt, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { resolveBranchConfig } from '../../systems/branch-bank/config.js';
 import { formatMinorUnits, normalizeAmount, parseMinorUnits } from '../decimal.js';
 import { numberedNodes } from '../numbered-nodes.js';

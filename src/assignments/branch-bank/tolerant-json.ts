@@ -1,5 +1,5 @@
 import { truncateText } from '../../support/format-text.js';
-import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
 
 /** A parsed value and the line on which it starts. Numbers are kept as text. */
 export type TolerantValue =

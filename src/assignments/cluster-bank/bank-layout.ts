@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../support/collections.js';
-import { AssignmentInputError, type InputSettings } from '../../system-api/assignment.js';
+import { AssignmentInputError, type InputSettings } from '../../systems/api/assignment.js';
 import { numberedNodes } from '../numbered-nodes.js';
 import type { InputCommand, TransferSet } from './input-parser.js';
 

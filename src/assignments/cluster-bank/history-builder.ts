@@ -1,5 +1,5 @@
 import { displayNameOfAccount } from '../../history/account-names.js';
-import type { OutputWarning } from '../../system-api/assignment.js';
+import type { OutputWarning } from '../../systems/api/assignment.js';
 
 /** Builds a history of client operations from an assignment output. Times are logical: only their order matters. */
 export interface OutputHistoryBuilder {

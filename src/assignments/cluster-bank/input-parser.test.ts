@@ -1,4 +1,4 @@
-import { AssignmentInputError } from '../../system-api/assignment.js';
+import { AssignmentInputError } from '../../systems/api/assignment.js';
 import { parseTransferSets } from './input-parser.js';
 
 const CLEAN = `Set Number,Transactions,Live Nodes

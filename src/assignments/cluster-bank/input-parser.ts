@@ -1,5 +1,5 @@
 import { didYouMean } from '../../support/did-you-mean.js';
-import { AssignmentInputError } from '../../system-api/assignment.js';
+import { AssignmentInputError } from '../../systems/api/assignment.js';
 import { transferTupleKey } from '../reader/transfer-tuple.js';
 import { type InputCell, type InputRow, parseInputRows } from './input-rows.js';
 

@@ -3,7 +3,7 @@ import {
   AssignmentInputError,
   type InputSettings,
   type OutputWarning,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 import {
   type BankLayout,
   formatShapeFlags,

@@ -1,5 +1,5 @@
 import { formatThousands } from '../../support/pluralize.js';
-import { AssignmentInputError } from '../../system-api/assignment.js';
+import { AssignmentInputError } from '../../systems/api/assignment.js';
 import { detectDelimiter, mightBeCommand, removeNotes, splitColumns } from './input-columns.js';
 
 /**

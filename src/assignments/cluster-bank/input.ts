@@ -3,7 +3,7 @@ import type {
   AssignmentInput,
   AssignmentOperation,
   InputSettings,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 import { accountsOfCommand, type BankLayout, clusterIndexOf } from './bank-layout.js';
 import { type InputCommand, type InputReadMode, isReshardCommand, type TransferSet } from './input-parser.js';
 import { type InputRules, planInputRuns } from './input-plan.js';

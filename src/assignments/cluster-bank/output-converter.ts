@@ -1,4 +1,4 @@
-import type { OutputWarning } from '../../system-api/assignment.js';
+import type { OutputWarning } from '../../systems/api/assignment.js';
 import { formatTransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import { createNodeAvailability } from './availability.js';
 import { accountExists, createBalanceRecorder } from './balance-recorder.js';

@@ -4,7 +4,7 @@ import {
   AssignmentInputError,
   type InputSettings,
   type OutputWarning,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
 import { rejectOverlappingOutputs } from '../overlapping-outputs.js';

@@ -1,7 +1,7 @@
 import { computeNodeCounters } from '../../history/counters/node-counters.js';
 import { formatNodeCounters } from '../../history/counters/table.js';
 import { ADMIN_CLIENT, type EventLine, HARNESS } from '../../history/event.js';
-import type { RecordedEvents } from '../../system-api/assignment.js';
+import type { RecordedEvents } from '../../systems/api/assignment.js';
 
 /** Formats the counters of every node so far, under the names that the assignment gives the nodes. */
 export function formatCountersPerNode(

@@ -1,6 +1,6 @@
-import { evaluateMoves } from '../../reshard/evaluate.js';
-import { DEFAULT_IMBALANCE, maxClusterSize, type ReshardPlan } from '../../reshard/problem.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { evaluateMoves } from '../../systems/reshard/evaluate.js';
+import { DEFAULT_IMBALANCE, maxClusterSize, type ReshardPlan } from '../../systems/reshard/problem.js';
 import type { TransferTuple } from '../reader/transfer-tuple.js';
 import { type BankLayout, clusterIndexOf } from './bank-layout.js';
 import type { PrintedMove } from './reshard-parser.js';

@@ -6,7 +6,7 @@ import type {
   AssignmentPrinter,
   AssignmentReply,
   RecordedEvents,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 import {
   type ClusterBankConfig,
   createClusterLookup,

@@ -1,4 +1,4 @@
-import type { PromptCommand } from '../../system-api/prompt.js';
+import type { PromptCommand } from '../../systems/api/prompt.js';
 
 /** The most accounts that one `printbalance` lists. */
 export const MAX_PRINTED_ACCOUNTS = 100;

@@ -1,5 +1,5 @@
-import type { AssignmentCommand, ClusterSetup } from '../../system-api/assignment.js';
-import type { Prompt, PromptAction, PromptCommand, PromptReader } from '../../system-api/prompt.js';
+import type { AssignmentCommand, ClusterSetup } from '../../systems/api/assignment.js';
+import type { Prompt, PromptAction, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { clusterBankBalances, configureClusterBank } from '../../systems/cluster-bank/config.js';
 import { numberedNodes } from '../numbered-nodes.js';
 import {

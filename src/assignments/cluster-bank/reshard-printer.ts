@@ -1,8 +1,8 @@
 import type { EventLine } from '../../history/event.js';
-import { formatReshardPlan, formatTriplet } from '../../reshard/format.js';
-import type { PlannedMove, ReshardPlan } from '../../reshard/problem.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { type ClusterBankConfig, createClusterLookup } from '../../systems/cluster-bank/config.js';
+import { formatReshardPlan, formatTriplet } from '../../systems/reshard/format.js';
+import type { PlannedMove, ReshardPlan } from '../../systems/reshard/problem.js';
 
 /** Follows the plans and moves of a run, for PrintReshard and ExecuteReshard. */
 export function createReshardPrinter(config: ClusterBankConfig) {

@@ -4,8 +4,8 @@ import {
   AssignmentInputError,
   type ClusterSetup,
   type InputSettings,
-} from '../../system-api/assignment.js';
-import type { PromptAction } from '../../system-api/prompt.js';
+} from '../../systems/api/assignment.js';
+import type { PromptAction } from '../../systems/api/prompt.js';
 import { parseMinorUnits } from '../decimal.js';
 import { numberedNodes } from '../numbered-nodes.js';
 import { parseDollars } from './dollars.js';

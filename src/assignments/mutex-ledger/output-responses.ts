@@ -1,5 +1,5 @@
 import { groupByKey } from '../../support/collections.js';
-import type { AssignmentCommand } from '../../system-api/assignment.js';
+import type { AssignmentCommand } from '../../systems/api/assignment.js';
 import type { MentionTime, OutputFact, TokenizedLine } from '../reader/facts.js';
 import type { TransferTuple } from '../reader/transfer-tuple.js';
 

@@ -1,4 +1,4 @@
-import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../systems/api/assignment.js';
 import { resolveLedgerConfig } from '../../systems/mutex-ledger/config.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';

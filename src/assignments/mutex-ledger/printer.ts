@@ -5,7 +5,7 @@ import type {
   AssignmentReply,
   FinalBalancesByNode,
   ReportedAccounts,
-} from '../../system-api/assignment.js';
+} from '../../systems/api/assignment.js';
 import type { LedgerConfig } from '../../systems/mutex-ledger/config.js';
 import type { LedgerLeg } from '../../systems/mutex-ledger/ledger.js';
 import { validateTransfer } from '../../systems/mutex-ledger/node.js';

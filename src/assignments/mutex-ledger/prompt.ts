@@ -1,5 +1,5 @@
-import type { AssignmentCommand, ClusterSetup } from '../../system-api/assignment.js';
-import type { Prompt, PromptCommand, PromptReader } from '../../system-api/prompt.js';
+import type { AssignmentCommand, ClusterSetup } from '../../systems/api/assignment.js';
+import type { Prompt, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { findPromptCommand, markTyped, PROMPT_FILE, promptUsageError } from '../prompt-line.js';
 import {
   countLedgerNodes,

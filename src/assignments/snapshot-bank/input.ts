@@ -1,4 +1,4 @@
-import type { AssignmentCommand, AssignmentInput, ClusterSetup } from '../../system-api/assignment.js';
+import type { AssignmentCommand, AssignmentInput, ClusterSetup } from '../../systems/api/assignment.js';
 import { parseSnapshotScript, type SnapshotCommand } from './script.js';
 
 /**

@@ -1,5 +1,5 @@
 import type { Header, SystemSpec } from '../../history/header.js';
-import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
 import { historyOfUnreadLines } from '../unread-lines.js';

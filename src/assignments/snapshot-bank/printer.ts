@@ -1,4 +1,4 @@
-import type { AssignmentOperation, AssignmentPrinter } from '../../system-api/assignment.js';
+import type { AssignmentOperation, AssignmentPrinter } from '../../systems/api/assignment.js';
 import type { SnapshotBankConfig } from '../../systems/snapshot-bank/config.js';
 import { formatTypedFailure } from '../prompt-line.js';
 

@@ -1,5 +1,5 @@
-import type { ClusterSetup } from '../../system-api/assignment.js';
-import type { Prompt, PromptAction, PromptCommand, PromptReader } from '../../system-api/prompt.js';
+import type { ClusterSetup } from '../../systems/api/assignment.js';
+import type { Prompt, PromptAction, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { resolveSnapshotConfig } from '../../systems/snapshot-bank/config.js';
 import { numberedNodes } from '../numbered-nodes.js';
 import {

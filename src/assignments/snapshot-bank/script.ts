@@ -1,4 +1,4 @@
-import { AssignmentInputError } from '../../system-api/assignment.js';
+import { AssignmentInputError } from '../../systems/api/assignment.js';
 import { splitScriptWords } from '../prompt-line.js';
 
 /** One command of an assignment script, with the script's node numbers. */

@@ -1,10 +1,10 @@
 import { applyClusterFlags, flagProblemError } from '../../app/options/cluster-settings.js';
 import { formatOptions } from '../../app/options/run-request.js';
 import { UsageError } from '../../app/usage-error.js';
-import { parseLiveScenario } from '../../run/live/live-scenario.js';
-import { ScenarioError } from '../../scenario/scenario-error.js';
-import type { InputSettings } from '../../system-api/assignment.js';
-import type { System } from '../../system-api/system.js';
+import { parseLiveScenario } from '../../engine/run/live/live-scenario.js';
+import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import type { InputSettings } from '../../systems/api/assignment.js';
+import type { System } from '../../systems/api/system.js';
 
 export const INPUT_CONFIG_HELP =
   'describe the bank that --input is for: clusters, clusterSize, items or initialBalance, as in clusters=5 (repeatable)';

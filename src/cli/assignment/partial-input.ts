@@ -5,8 +5,8 @@ import {
   type AssignmentInput,
   AssignmentInputError,
   type InputSettings,
-} from '../../system-api/assignment.js';
-import type { System } from '../../system-api/system.js';
+} from '../../systems/api/assignment.js';
+import type { System } from '../../systems/api/system.js';
 import { STANDARD_INPUT } from './read-text.js';
 
 /** Interprets the beginning of an assignment input with the parser for whole files, so that both mean the same. */

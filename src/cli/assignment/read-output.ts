@@ -5,7 +5,7 @@ import {
   OutputPatternError,
   parseOutputPatterns,
 } from '../../assignments/output-patterns.js';
-import { SYSTEMS } from '../../catalog/registry.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { History } from '../../history/history.js';
 import {
   setComparedValues,
@@ -16,7 +16,7 @@ import {
 import { HistoryError } from '../../history/io/errors.js';
 import { parseHistory } from '../../history/io/read.js';
 import { stripLogPrefixes } from '../../support/plain-text.js';
-import { AssignmentInputError } from '../../system-api/assignment.js';
+import { AssignmentInputError } from '../../systems/api/assignment.js';
 import { formatInputSettings, type InputSettingFlags, parseInputSettings } from './input-settings.js';
 import { readTextArgument } from './read-text.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { type OptionFlags, parseRunRequest } from '../../app/options/run-request.js';
-import { SYSTEMS } from '../../catalog/registry.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { CliConsole } from '../console.js';
 import { openReports } from '../output/report-files.js';

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { runCli } from '../../../test/support/cli/run-cli.js';
-import { SYSTEMS } from '../../catalog/registry.js';
-import { FAULTS } from '../../faults/registry.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
+import { FAULTS } from '../../runtime/faults/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 /** Tests `touchstone check`, `show` and `list`, using the histories of one passing and one failing simulated run. */

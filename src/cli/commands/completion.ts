@@ -4,7 +4,7 @@ import { Argument, type Command, type Option } from 'commander';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { LEVEL_ALIASES } from '../../../checkers/serializability/levels.js';
 import { MODEL_NAMES } from '../../app/model-names.js';
-import { SYSTEMS } from '../../catalog/registry.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { LOG_FORMATS } from '../../history/import/formats.js';
 import { NIL_READS } from '../../history/import/options.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';

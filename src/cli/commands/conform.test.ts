@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { splitCommand } from '../../app/split-command.js';
-import { startEmbeddedBroker } from '../../nats/embedded-broker/start.js';
+import { startEmbeddedBroker } from '../../runtime/nats/embedded-broker/start.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { CliConsole } from '../console.js';
 

@@ -1,6 +1,7 @@
 import { formatConformanceResults } from '../../app/conform/conclusion.js';
 import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../app/conform/generated-search.js';
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS, testConformance } from '../../app/conform/test-conformance.js';
+import { distributeConformance } from '../../app/distributed/executors/run-on-workers.js';
 import { EXIT } from '../../app/exit-code.js';
 import { explorationToJson } from '../../app/explore/explore-report.js';
 import { shrunkFileToJson } from '../../app/explore/shrink-report.js';
@@ -8,7 +9,6 @@ import { PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
-import { distributeConformance } from '../../distributed/executors/run-on-workers.js';
 import { renderBadge } from '../../report/ci/badge.js';
 import { renderSummaryHtml, renderSummaryMarkdown } from '../../report/conformance/render-summary.js';
 import type { AddCommand } from '../command.js';

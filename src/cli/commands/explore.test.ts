@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { EXIT } from '../../app/exit-code.js';
-import { mutexLedger } from '../../catalog/mutex-ledger.js';
-import type { NodeProgram } from '../../node-api/program.js';
-import { openScenario } from '../../run/open-scenario.js';
+import { mutexLedger } from '../../engine/catalog/mutex-ledger.js';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 const scenario = (name: string): string => join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`);

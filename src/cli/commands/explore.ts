@@ -8,8 +8,8 @@ import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
 import { UsageError } from '../../app/usage-error.js';
-import { SYSTEMS } from '../../catalog/registry.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, declareOption } from '../flags/option-flags.js';
@@ -134,7 +134,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const distribution = { shard: flags.shard, merge: flags.merge, workers };
   const hooks: ExploreHooks = {
     search: Object.values(distribution).some((value) => value !== undefined)
-      ? (await import('../../distributed/executors/distribute-search.js')).createDistributedSearch(
+      ? (await import('../../app/distributed/executors/distribute-search.js')).createDistributedSearch(
           distribution,
           context,
         )

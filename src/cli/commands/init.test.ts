@@ -2,9 +2,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
-import { BANK_SYSTEMS } from '../../catalog/registry.js';
-import { openScenario } from '../../run/open-scenario.js';
-import { checkInSimulation } from '../../run/simulate.js';
+import { BANK_SYSTEMS } from '../../engine/catalog/registry.js';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import { checkInSimulation } from '../../engine/run/simulate.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'init-'));
 afterAll(() => rmSync(folder, { recursive: true }));

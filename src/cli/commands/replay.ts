@@ -11,8 +11,8 @@ import {
 } from '../../app/run/replay-with-programs.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
-import { type ReplayResult, replayRecordedRun } from '../../explore/replay/replay.js';
-import type { ReplayDifference } from '../../explore/replay/replay-nodes.js';
+import { type ReplayResult, replayRecordedRun } from '../../engine/explore/replay/replay.js';
+import type { ReplayDifference } from '../../engine/explore/replay/replay-nodes.js';
 import { tryDetectLogFormat } from '../../history/import/formats.js';
 import { openLogSource } from '../../history/import/source.js';
 import { parseHistory } from '../../history/io/read.js';

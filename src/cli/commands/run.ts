@@ -7,8 +7,8 @@ import { openScenarios, type PlannedRun, planRuns } from '../../app/run/plan-run
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
+import { formatScenarioProblems, ScenarioError } from '../../engine/scenario/scenario-error.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { formatScenarioProblems, ScenarioError } from '../../scenario/scenario-error.js';
 import { INPUT_CONFIG_HELP, SETS_OPTION } from '../assignment/input-settings.js';
 import type { AssignmentFlags } from '../assignment/read-output.js';
 import { runAssignmentInput } from '../assignment/run-input.js';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { withCheckerSilenced } from '../../../test/support/selftest/silence-checker.js';
-import { openScenario } from '../../run/open-scenario.js';
-import { runInSimulation } from '../../run/simulate.js';
-import type { MutationAttempt } from '../../selftest/run-mutations.js';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import { runInSimulation } from '../../engine/run/simulate.js';
+import type { MutationAttempt } from '../../engine/selftest/run-mutations.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-selftest-'));

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../test/support/external-programs.js';
 import { type JetStreamServers, MISSING_NATS_SERVER, startJetStream } from '../../../test/support/nats/jetstream.js';
-import { MAX_DELIVERIES } from '../../distributed/queue/limits.js';
-import { encodeQueueJson } from '../../distributed/queue/messages.js';
-import { ANNOUNCEMENT_SUBJECT, namesOfJob, TASK_CONSUMER } from '../../distributed/queue/names.js';
+import { MAX_DELIVERIES } from '../../app/distributed/queue/limits.js';
+import { encodeQueueJson } from '../../app/distributed/queue/messages.js';
+import { ANNOUNCEMENT_SUBJECT, namesOfJob, TASK_CONSUMER } from '../../app/distributed/queue/names.js';
 
 const testWithServer = testUnlessMissing(MISSING_NATS_SERVER);
 const out = mkdtempSync(join(tmpdir(), 'touchstone-worker-test-'));

@@ -9,12 +9,12 @@ import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseOptions } from '../../app/options/run-request.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
+import type { CheckOverrides } from '../../engine/run/check-run.js';
+import { isSystemPath } from '../../engine/scenario/system-file/load.js';
 import type { History } from '../../history/history.js';
 import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
 import { importWarningsOf } from '../../history/import/warnings.js';
 import { escapeTerminal } from '../../report/escape.js';
-import type { CheckOverrides } from '../../run/check-run.js';
-import { isSystemPath } from '../../scenario/system-file/load.js';
 import type { CliConsole } from '../console.js';
 
 /** The flags that select checks and describe an imported log. */

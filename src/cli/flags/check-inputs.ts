@@ -3,12 +3,12 @@ import type { CheckSelection } from '../../app/check-selection.js';
 import { type OptionsAffecting, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { formatOptions } from '../../app/options/run-request.js';
 import { UsageError } from '../../app/usage-error.js';
+import type { CheckOverrides } from '../../engine/run/check-run.js';
+import { isSystemPath } from '../../engine/scenario/system-file/load.js';
 import type { History } from '../../history/history.js';
 import { findLogs } from '../../history/import/store.js';
 import { HistoryError } from '../../history/io/errors.js';
 import type { Report } from '../../report/report.js';
-import type { CheckOverrides } from '../../run/check-run.js';
-import { isSystemPath } from '../../scenario/system-file/load.js';
 import { INPUT_CONFIG_HELP, SETS_OPTION } from '../assignment/input-settings.js';
 import {
   type AssignmentFlags,

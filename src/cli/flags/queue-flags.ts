@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
+import type { WorkersOptions } from '../../app/distributed/executors/coordinate.js';
+import type { QueueAddress } from '../../app/distributed/queue/connection.js';
 import { UsageError } from '../../app/usage-error.js';
-import type { WorkersOptions } from '../../distributed/executors/coordinate.js';
-import type { QueueAddress } from '../../distributed/queue/connection.js';
-import { type BrokerAddress, parseBrokerAddress } from '../../nats/address.js';
-import { parseDuration } from '../../node-api/duration.js';
+import { type BrokerAddress, parseBrokerAddress } from '../../runtime/nats/address.js';
+import { parseDuration } from '../../runtime/node-api/duration.js';
 import type { CliConsole } from '../console.js';
 
 /** The flags for logging in to the queue. They and their variables are named as in the `nats` command-line tool. */

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
+import { MAX_SCENARIO_NODES } from '../../engine/scenario/schema/nodes.js';
 import { ID_PATTERN } from '../../history/event.js';
-import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../hosts/process/executable-check.js';
-import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
+import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../runtime/hosts/process/executable-check.js';
 import { findFolderContaining } from '../../support/package-root.js';
 import type { MaelstromFlags } from './test-flags.js';
 

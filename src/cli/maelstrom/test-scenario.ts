@@ -1,9 +1,9 @@
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { SYSTEMS } from '../../catalog/registry.js';
-import { formatScenarioDuration, type ScenarioFields } from '../../explore/shrink/candidate.js';
-import { FAULTS } from '../../faults/registry.js';
-import { MAX_SCENARIO_CLIENTS } from '../../scenario/schema/workload.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
+import { formatScenarioDuration, type ScenarioFields } from '../../engine/explore/shrink/candidate.js';
+import { MAX_SCENARIO_CLIENTS } from '../../engine/scenario/schema/workload.js';
+import { FAULTS } from '../../runtime/faults/registry.js';
 import { CONSISTENCY_MODELS } from '../../systems/maelstrom/consistency-models.js';
 import { parseNodeFlags } from './node-flags.js';
 import type { MaelstromFlags } from './test-flags.js';

@@ -11,9 +11,9 @@ import {
 } from '../../app/explore/explore-report.js';
 import { formatSearchProgress } from '../../app/explore/search-progress.js';
 import { formatShrunkFile } from '../../app/explore/shrink-report.js';
-import type { Exploration } from '../../explore/exploration.js';
-import type { ExplorationOutcome } from '../../explore/outcome.js';
-import { listViolatedRules, type SeedFinding } from '../../explore/tally.js';
+import type { Exploration } from '../../engine/explore/exploration.js';
+import type { ExplorationOutcome } from '../../engine/explore/outcome.js';
+import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
 import { renderBehaviourChart } from '../../report/html/behaviour-chart.js';
 import type { OverviewEntry, OverviewRow } from '../../report/html/overview-entry.js';
 import type { Overview, OverviewGroup } from '../../report/html/overview-groups.js';

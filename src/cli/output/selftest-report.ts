@@ -1,12 +1,12 @@
 import { CHECKERS } from '../../../checkers/registry.js';
+import { HISTORY_MUTATIONS, type HistoryMutationName } from '../../engine/selftest/mutations/catalog.js';
+import type { HistoryMutation } from '../../engine/selftest/mutations/mutation.js';
+import { type MutantResult, rulesNeverViolated } from '../../engine/selftest/run-mutants.js';
+import type { DetectionResult, MutationAttempt, MutationReport } from '../../engine/selftest/run-mutations.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { formatEventLine } from '../../report/terminal/event-line.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
-import { HISTORY_MUTATIONS, type HistoryMutationName } from '../../selftest/mutations/catalog.js';
-import type { HistoryMutation } from '../../selftest/mutations/mutation.js';
-import { type MutantResult, rulesNeverViolated } from '../../selftest/run-mutants.js';
-import type { DetectionResult, MutationAttempt, MutationReport } from '../../selftest/run-mutations.js';
 import { joinWithAnd } from '../../support/format-text.js';
 import { VERSION } from '../../support/package-root.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';

@@ -1,7 +1,7 @@
 import { BankLayoutError, inferBankLayouts } from '../../assignments/cluster-bank/bank-layout.js';
 import { parseTransferSets, type TransferSet } from '../../assignments/cluster-bank/input-parser.js';
 import { pluralize } from '../../support/pluralize.js';
-import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
+import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
 import { configureClusterBank, createClusterLookup } from '../../systems/cluster-bank/config.js';
 import type { LayoutFlags, ProblemOfFile } from './problem-of-file.js';
 

@@ -2,12 +2,12 @@ import type { AppContext } from '../../app/context.js';
 import { applyClusterFlags, flagProblemError } from '../../app/options/cluster-settings.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { type PlannedRun, planRuns } from '../../app/run/plan-runs.js';
-import { parseLiveScenario } from '../../run/live/live-scenario.js';
-import { systemReference } from '../../run/open-system.js';
-import { ScenarioError } from '../../scenario/scenario-error.js';
-import type { ClusterSetup } from '../../system-api/assignment.js';
-import type { Prompt } from '../../system-api/prompt.js';
-import type { System } from '../../system-api/system.js';
+import { parseLiveScenario } from '../../engine/run/live/live-scenario.js';
+import { systemReference } from '../../engine/run/open-system.js';
+import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import type { ClusterSetup } from '../../systems/api/assignment.js';
+import type { Prompt } from '../../systems/api/prompt.js';
+import type { System } from '../../systems/api/system.js';
 import type { ReportFlags } from '../output/report-files.js';
 
 export type ShellFlags = ReportFlags & { input?: string };

@@ -1,6 +1,6 @@
 import type { EventLine } from '../../history/event.js';
 import type { ScopedRole } from '../../history/groups.js';
-import { createRoleTracker } from '../../network/roles.js';
+import { createRoleTracker } from '../../runtime/network/roles.js';
 
 export type NodeCondition = 'starting' | 'up' | 'crashed' | 'exited';
 

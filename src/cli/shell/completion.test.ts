@@ -1,4 +1,4 @@
-import { SYSTEMS } from '../../catalog/registry.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { completeShellLine } from './completion.js';
 

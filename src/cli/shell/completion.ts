@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { escapeTerminal } from '../../report/escape.js';
-import type { PromptCommand } from '../../system-api/prompt.js';
+import type { PromptCommand } from '../../systems/api/prompt.js';
 import { SHELL_COMMANDS } from './commands/registry.js';
 import { findCommand } from './commands/shell-command.js';
 

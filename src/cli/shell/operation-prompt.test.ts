@@ -1,6 +1,6 @@
-import { mutexLedger } from '../../catalog/mutex-ledger.js';
-import { noArgumentOperation } from '../../clients/operation-builders.js';
-import { defineSystem } from '../../system-api/define-system.js';
+import { mutexLedger } from '../../engine/catalog/mutex-ledger.js';
+import { noArgumentOperation } from '../../runtime/clients/operation-builders.js';
+import { defineSystem } from '../../systems/api/define-system.js';
 import { completeShellLine } from './completion.js';
 import { createOperationPrompt } from './operation-prompt.js';
 

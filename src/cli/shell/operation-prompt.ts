@@ -1,10 +1,10 @@
 import { findPromptCommand, promptLineError, promptUsageError } from '../../assignments/prompt-line.js';
-import type { ClientOperation } from '../../clients/operation.js';
 import { traitsOf } from '../../history/traits.js';
+import type { ClientOperation } from '../../runtime/clients/operation.js';
 import { didYouMean } from '../../support/did-you-mean.js';
-import type { AssignmentOperation, AssignmentPrinter } from '../../system-api/assignment.js';
-import type { Prompt, PromptCommand } from '../../system-api/prompt.js';
-import type { System } from '../../system-api/system.js';
+import type { AssignmentOperation, AssignmentPrinter } from '../../systems/api/assignment.js';
+import type { Prompt, PromptCommand } from '../../systems/api/prompt.js';
+import type { System } from '../../systems/api/system.js';
 
 interface ArgumentSchema {
   type?: string | string[];

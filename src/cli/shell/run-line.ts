@@ -1,7 +1,7 @@
 import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
-import { AssignmentInputError } from '../../system-api/assignment.js';
-import type { PromptAction } from '../../system-api/prompt.js';
+import { AssignmentInputError } from '../../systems/api/assignment.js';
+import type { PromptAction } from '../../systems/api/prompt.js';
 import { formatPromptError } from '../assignment/prompt-error.js';
 import { SHELL_COMMANDS } from './commands/registry.js';
 import { findCommand } from './commands/shell-command.js';

@@ -1,4 +1,4 @@
-import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
+import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 
 type Fields = Record<string, unknown>;
 

@@ -7,11 +7,11 @@ import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/bro
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
+import { runInSimulation } from '../../engine/run/simulate.js';
+import { parseScenario } from '../../engine/scenario/parse.js';
 import type { EventLine } from '../../history/event.js';
 import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
-import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { runInSimulation } from '../../run/simulate.js';
-import { parseScenario } from '../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { NodeLog } from '../node-log.js';
 import { renderHtmlReport } from './page.js';

@@ -1,7 +1,12 @@
-import type { ClientContext, ClientOperation, ClientProgram, OperationCoroutine } from '../../clients/operation.js';
-import { TX_ARGUMENT } from '../../clients/operation-builders.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
-import type { Body } from '../../node-api/message.js';
+import type {
+  ClientContext,
+  ClientOperation,
+  ClientProgram,
+  OperationCoroutine,
+} from '../../runtime/clients/operation.js';
+import { TX_ARGUMENT } from '../../runtime/clients/operation-builders.js';
+import type { Body } from '../../runtime/node-api/message.js';
 import { CLUSTER_READ_ARGUMENTS, clusterTransferArguments } from '../cluster-bank/operation-arguments.js';
 
 /** The entry of `features` in `init_ok` by which a node offers the `journal` request. */

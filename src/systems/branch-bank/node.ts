@@ -1,6 +1,6 @@
-import { errorBody } from '../../node-api/errors.js';
-import type { Body, Message } from '../../node-api/message.js';
-import type { Handlers, NodeProgram } from '../../node-api/program.js';
+import { errorBody } from '../../runtime/node-api/errors.js';
+import type { Body, Message } from '../../runtime/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../runtime/node-api/program.js';
 import { type BranchConfig, JOINT_ACCOUNT } from './config.js';
 import { createBranchOutbox } from './outbox.js';
 import {

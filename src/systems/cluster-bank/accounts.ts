@@ -1,6 +1,6 @@
-import { errorBody } from '../../node-api/errors.js';
-import type { Body } from '../../node-api/message.js';
-import type { NodeContext } from '../../node-api/program.js';
+import { errorBody } from '../../runtime/node-api/errors.js';
+import type { Body } from '../../runtime/node-api/message.js';
+import type { NodeContext } from '../../runtime/node-api/program.js';
 import type { LogCommand } from '../paxos/accept-log.js';
 import type { TransactionStore } from '../paxos/participant.js';
 import { accountsOfCluster, type ClusterBankConfig } from './config.js';

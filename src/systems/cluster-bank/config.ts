@@ -1,8 +1,8 @@
 import { displayNameOfAccount } from '../../history/account-names.js';
 import type { Group } from '../../history/header.js';
-import type { EventFields } from '../../node-api/message.js';
-import type { SearchSetup } from '../../system-api/system.js';
-import { ConfigError } from '../../system-api/system.js';
+import type { EventFields } from '../../runtime/node-api/message.js';
+import type { SearchSetup } from '../api/system.js';
+import { ConfigError } from '../api/system.js';
 
 /** The configuration that every node of paxos-bank and shard-bank receives in `init`. */
 export interface ClusterBankConfig {

@@ -1,6 +1,6 @@
-import type { AccountSampler, ClientProgram } from '../../clients/operation.js';
-import type { Body } from '../../node-api/message.js';
-import { integerIn } from '../../node-api/random.js';
+import type { AccountSampler, ClientProgram } from '../../runtime/clients/operation.js';
+import type { Body } from '../../runtime/node-api/message.js';
+import { integerIn } from '../../runtime/node-api/random.js';
 
 /** The part of an operation that both cluster banks share: the schema of its arguments and their random generation. */
 type OperationArguments = Pick<ClientProgram, 'arguments' | 'draw'>;

@@ -1,6 +1,6 @@
 import { findReachableSums } from '../../../checkers/counter/final-values.js';
-import { integerIn } from '../../node-api/random.js';
-import type { EndedOperation, System } from '../../system-api/system.js';
+import { integerIn } from '../../runtime/node-api/random.js';
+import type { EndedOperation, System } from '../api/system.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 
 const MAX_DELTA = 4;

@@ -1,7 +1,7 @@
-import type { ClientOperation, SingleRequestOperation } from '../../clients/operation.js';
 import type { MessageSpec, PromiseSpec, SystemSpec } from '../../history/header.js';
-import { defineSystem, type SystemDefinition } from '../../system-api/define-system.js';
-import type { System } from '../../system-api/system.js';
+import type { ClientOperation, SingleRequestOperation } from '../../runtime/clients/operation.js';
+import { defineSystem, type SystemDefinition } from '../api/define-system.js';
+import type { System } from '../api/system.js';
 
 /** The JSON Schema of each field of a message. All of them are required. */
 type FieldSchemas = Readonly<Record<string, object>>;

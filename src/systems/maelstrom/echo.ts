@@ -1,4 +1,4 @@
-import { integerIn } from '../../node-api/random.js';
+import { integerIn } from '../../runtime/node-api/random.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 
 const echo = { says: 'ask a node to return a value unchanged', request: { echo: {} }, reply: { echo: {} } };

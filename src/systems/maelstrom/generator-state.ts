@@ -1,4 +1,4 @@
-import type { GenerationContext } from '../../clients/operation.js';
+import type { GenerationContext } from '../../runtime/clients/operation.js';
 
 /** Returns the generator state with this name. The first call in a run creates it. */
 export function generatorState<State>({ state = {} }: GenerationContext, name: string, create: () => State): State {

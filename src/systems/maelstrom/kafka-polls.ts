@@ -1,4 +1,4 @@
-import type { CatchUpReader, EndedOperation } from '../../system-api/system.js';
+import type { CatchUpReader, EndedOperation } from '../api/system.js';
 
 export type Offsets = Readonly<Record<string, number>>;
 

@@ -1,5 +1,5 @@
 import { messageLog } from '../../../checkers/message-log/checker.js';
-import type { ClientContext, ClientProgram, OperationCoroutine } from '../../clients/operation.js';
+import type { ClientContext, ClientProgram, OperationCoroutine } from '../../runtime/clients/operation.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromRpc, rpcOperation } from './define.js';
 import { createFinalPoller, highestOffsetsOf, type Offsets } from './kafka-polls.js';
 import { drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS, keysInUse } from './key-pool.js';

@@ -1,5 +1,5 @@
-import type { ClientProgram, GenerationContext, OperationCoroutine } from '../../clients/operation.js';
-import { integerIn } from '../../node-api/random.js';
+import type { ClientProgram, GenerationContext, OperationCoroutine } from '../../runtime/clients/operation.js';
+import { integerIn } from '../../runtime/node-api/random.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 import { generatorState, nextInSequence } from './generator-state.js';
 import { distinctKeys } from './key-pool.js';

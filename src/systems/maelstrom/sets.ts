@@ -1,6 +1,6 @@
-import type { SingleRequestOperation } from '../../clients/operation.js';
 import type { PromiseSpec } from '../../history/header.js';
-import type { FinalRead } from '../../system-api/system.js';
+import type { SingleRequestOperation } from '../../runtime/clients/operation.js';
+import type { FinalRead } from '../api/system.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromRpc, rpcOperation } from './define.js';
 import { nextInSequence } from './generator-state.js';
 import { buildTopology, TOPOLOGY_NAMES, type TopologyName } from './topology.js';

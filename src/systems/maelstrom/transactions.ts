@@ -1,7 +1,7 @@
 import { ANOMALY_DESCRIPTIONS } from '../../../checkers/serializability/anomalies.js';
-import type { GenerationContext } from '../../clients/operation.js';
-import { integerIn } from '../../node-api/random.js';
-import type { EndedOperation, SetupRequest, System } from '../../system-api/system.js';
+import type { GenerationContext } from '../../runtime/clients/operation.js';
+import { integerIn } from '../../runtime/node-api/random.js';
+import type { EndedOperation, SetupRequest, System } from '../api/system.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
 import { closedObjectSchema, defineMaelstromSystem } from './define.js';
 import { countSchema, distinctKeys, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';

@@ -1,7 +1,7 @@
 import { CHECKERS } from '../../../checkers/registry.js';
 import { UNSUPPORTED_LEVELS } from '../../../checkers/serializability/levels.js';
-import type { GenerationContext } from '../../clients/operation.js';
-import { keyedRandom } from '../../node-api/random.js';
+import type { GenerationContext } from '../../runtime/clients/operation.js';
+import { keyedRandom } from '../../runtime/node-api/random.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
 import { buildTopology, type TopologyName } from './topology.js';
 import { MAELSTROM_SYSTEMS } from './workloads.js';

@@ -1,5 +1,5 @@
-import type { ClientOperation } from '../../clients/operation.js';
-import { noArgumentOperation, nodeTransferOperation } from '../../clients/operation-builders.js';
+import type { ClientOperation } from '../../runtime/clients/operation.js';
+import { noArgumentOperation, nodeTransferOperation } from '../../runtime/clients/operation-builders.js';
 
 export const LEDGER_OPERATIONS: Record<string, ClientOperation> = {
   transfer: nodeTransferOperation(

@@ -1,8 +1,12 @@
-import { MAX_ACCOUNTS_PER_MIGRATION, MIGRATION_FEATURE, type MigrationArguments } from '../../clients/migration.js';
-import type { ClientProgram, GenerationContext } from '../../clients/operation.js';
-import { TX_ARGUMENT } from '../../clients/operation-builders.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
-import { integerIn } from '../../node-api/random.js';
+import {
+  MAX_ACCOUNTS_PER_MIGRATION,
+  MIGRATION_FEATURE,
+  type MigrationArguments,
+} from '../../runtime/clients/migration.js';
+import type { ClientProgram, GenerationContext } from '../../runtime/clients/operation.js';
+import { TX_ARGUMENT } from '../../runtime/clients/operation-builders.js';
+import { integerIn } from '../../runtime/node-api/random.js';
 import { withoutEnvelope } from '../cluster-bank/operation-arguments.js';
 import { requestWithRetries } from './request-routing.js';
 

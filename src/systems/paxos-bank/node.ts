@@ -1,8 +1,8 @@
-import { MIGRATION_FEATURE } from '../../clients/migration.js';
 import { displayNameOfAccount } from '../../history/account-names.js';
-import { errorBody } from '../../node-api/errors.js';
-import type { Body, Message } from '../../node-api/message.js';
-import type { Handlers, NodeProgram } from '../../node-api/program.js';
+import { MIGRATION_FEATURE } from '../../runtime/clients/migration.js';
+import { errorBody } from '../../runtime/node-api/errors.js';
+import type { Body, Message } from '../../runtime/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../runtime/node-api/program.js';
 import { createClusterAccounts, type TransferCommand } from '../cluster-bank/accounts.js';
 import { createClusterLookup, createRequestValidator } from '../cluster-bank/config.js';
 import { createFinalReadHandlers } from '../cluster-bank/final-read-handlers.js';

@@ -5,8 +5,8 @@ import {
   type ClientProgram,
   type OperationCoroutine,
   type SessionMemory,
-} from '../../clients/operation.js';
-import type { Body } from '../../node-api/message.js';
+} from '../../runtime/clients/operation.js';
+import type { Body } from '../../runtime/node-api/message.js';
 import {
   CLUSTER_READ_ARGUMENTS,
   clusterTransferArguments,

@@ -1,6 +1,6 @@
-import type { ClientContext, OperationCoroutine, ProgramReply } from '../../clients/operation.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
-import type { Body } from '../../node-api/message.js';
+import type { ClientContext, OperationCoroutine, ProgramReply } from '../../runtime/clients/operation.js';
+import type { Body } from '../../runtime/node-api/message.js';
 
 /**
  * How long a client first waits for a reply before it tries the next contact server. The timeout grows with each

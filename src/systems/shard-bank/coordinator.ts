@@ -1,6 +1,6 @@
-import type { ClientContext, OperationCoroutine } from '../../clients/operation.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
-import type { Body } from '../../node-api/message.js';
+import type { ClientContext, OperationCoroutine } from '../../runtime/clients/operation.js';
+import type { Body } from '../../runtime/node-api/message.js';
 import { type ContactedCluster, hasRejectedAll, requestFromClusters } from './cluster-requests.js';
 
 const MAX_PREPARE_ATTEMPTS = 5;

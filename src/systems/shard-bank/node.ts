@@ -1,7 +1,7 @@
 import { displayNameOfAccount } from '../../history/account-names.js';
-import { errorBody } from '../../node-api/errors.js';
-import type { Body, Message } from '../../node-api/message.js';
-import type { Handlers, NodeProgram } from '../../node-api/program.js';
+import { errorBody } from '../../runtime/node-api/errors.js';
+import type { Body, Message } from '../../runtime/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../runtime/node-api/program.js';
 import { createClusterAccounts, type TransferCommand } from '../cluster-bank/accounts.js';
 import { type ClusterBankConfig, createClusterLookup, createRequestValidator } from '../cluster-bank/config.js';
 import { createFinalReadHandlers } from '../cluster-bank/final-read-handlers.js';

@@ -1,4 +1,4 @@
-import type { ClientOperation, ClientProgram } from '../../clients/operation.js';
+import type { ClientOperation, ClientProgram } from '../../runtime/clients/operation.js';
 import {
   CLUSTER_READ_ARGUMENTS,
   clusterTransferArguments,

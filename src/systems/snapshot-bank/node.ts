@@ -1,6 +1,6 @@
-import { errorBody } from '../../node-api/errors.js';
-import type { Body, Message } from '../../node-api/message.js';
-import type { Handlers, NodeProgram } from '../../node-api/program.js';
+import { errorBody } from '../../runtime/node-api/errors.js';
+import type { Body, Message } from '../../runtime/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../runtime/node-api/program.js';
 import { createInboundChannels } from './channels.js';
 import type { SnapshotBankConfig } from './config.js';
 import { createSnapshotRecorder } from './snapshots.js';

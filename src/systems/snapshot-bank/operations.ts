@@ -1,5 +1,9 @@
-import type { ClientOperation } from '../../clients/operation.js';
-import { createReplyParser, noArgumentOperation, nodeTransferOperation } from '../../clients/operation-builders.js';
+import type { ClientOperation } from '../../runtime/clients/operation.js';
+import {
+  createReplyParser,
+  noArgumentOperation,
+  nodeTransferOperation,
+} from '../../runtime/clients/operation-builders.js';
 
 const NAME = { type: 'string', minLength: 1, description: 'the name of the snapshot' };
 

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { parse } from '@babel/parser';
 import type { Node } from '@babel/types';
-import { keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { type SourceEdit, sourceEditsOf } from './operators.js';
 

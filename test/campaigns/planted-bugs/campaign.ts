@@ -1,11 +1,11 @@
 import { chooseRuleToShrink } from '../../../src/app/explore/shrink-failures.js';
-import { shrinkToFile } from '../../../src/explore/shrink/scenario-file.js';
-import { listViolatedRules, type SeedTally, tallyRun } from '../../../src/explore/tally.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
-import { runScenario } from '../../../src/run/run.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { withNodeCommand, withSeed } from '../../../src/scenario/overrides.js';
-import type { Scenario } from '../../../src/scenario/scenario.js';
+import { shrinkToFile } from '../../../src/engine/explore/shrink/scenario-file.js';
+import { listViolatedRules, type SeedTally, tallyRun } from '../../../src/engine/explore/tally.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { runScenario } from '../../../src/engine/run/run.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { withNodeCommand, withSeed } from '../../../src/engine/scenario/overrides.js';
+import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import type { Campaign, CampaignAnalysis } from '../campaign.js';
 import { requireAllPass } from '../require-all-pass.js';
 import { inTempDir } from '../temp-dir.js';

@@ -5,7 +5,7 @@ import type { IsolationResult } from '../../../checkers/serializability/result.j
 import { checkUnknownOrder } from '../../../checkers/serializability/unknown-order/check.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { inferSoleWriters } from '../../../src/history/transactions/sole-writers.js';
-import { keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { findCertificateFlaw } from '../../../src/verify/verify.js';
 import { isValidByBruteForce } from './certificate-oracle.js';
 import { BRUTE_FORCE_MAX_TRANSACTIONS } from './restrict-log.js';

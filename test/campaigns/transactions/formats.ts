@@ -1,5 +1,5 @@
 import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
-import type { SeedTally } from '../../../src/explore/tally.js';
+import type { SeedTally } from '../../../src/engine/explore/tally.js';
 import { LOG_FORMATS } from '../../../src/history/import/formats.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
 import { transactionsOf } from '../../../src/history/transactions/from-history.js';

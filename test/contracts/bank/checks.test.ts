@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
-import type { RunResult } from '../../../src/run/result.js';
+import type { RunResult } from '../../../src/engine/run/result.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { expectGolden } from '../../support/golden.js';
 import { createPrimaryBank, gossipBank, withReplies } from '../../support/open-bank/programs.js';

@@ -1,12 +1,12 @@
 import { checkRecordedExpectations } from '../../../src/app/recorded-expectations.js';
-import { bank } from '../../../src/catalog/bank.js';
-import { shrink } from '../../../src/explore/shrink/shrink.js';
-import type { Message } from '../../../src/node-api/message.js';
-import type { NodeProgram } from '../../../src/node-api/program.js';
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
-import type { System } from '../../../src/system-api/system.js';
+import { bank } from '../../../src/engine/catalog/bank.js';
+import { shrink } from '../../../src/engine/explore/shrink/shrink.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { runInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import type { Message } from '../../../src/runtime/node-api/message.js';
+import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
+import type { System } from '../../../src/systems/api/system.js';
 import type { BankConfig } from '../../../src/systems/bank/config.js';
 
 /** Acknowledges every transfer and moves no money. */

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { allBranchResults, type BranchModelRequest } from '../../campaigns/outputs/branch-bank-model.js';
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 

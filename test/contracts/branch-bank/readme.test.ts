@@ -1,4 +1,4 @@
-import { branchBank } from '../../../src/catalog/branch-bank.js';
+import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
 import { testSystemReadme } from '../../support/systems/readme-contract.js';
 
 testSystemReadme(branchBank);

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { branchBank } from '../../../src/catalog/branch-bank.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
-import type { Scenario } from '../../../src/scenario/scenario.js';
+import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { runInSimulation } from '../../../src/engine/run/simulate.js';
+import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 

@@ -1,12 +1,12 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import { editableEventsOf } from '../../../src/engine/selftest/editable-event.js';
+import { createHistoryEditor } from '../../../src/engine/selftest/history-editor.js';
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
-import { editableEventsOf } from '../../../src/selftest/editable-event.js';
-import { createHistoryEditor } from '../../../src/selftest/history-editor.js';
 
 const SCENARIO = `
 scenario: accounts move again and back while a node is down

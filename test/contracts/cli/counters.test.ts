@@ -1,9 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SYSTEMS } from '../../../src/catalog/registry.js';
+import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
 import type { NodeCounters } from '../../../src/history/counters/node-counters.js';
-import { discardPooledProcesses } from '../../../src/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { splitCommand } from '../../../src/app/split-command.js';
-import { discardPooledProcesses } from '../../../src/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';

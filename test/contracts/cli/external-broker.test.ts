@@ -2,7 +2,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findNatsServer } from '../../../src/nats/find-server.js';
+import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { startContractEmbedded, startContractServer } from '../../support/nats/brokers.js';

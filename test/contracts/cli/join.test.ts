@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatTicket, parseTicket } from '../../../src/hosts/process/join/ticket.js';
-import { findNatsServer } from '../../../src/nats/find-server.js';
+import { formatTicket, parseTicket } from '../../../src/runtime/hosts/process/join/ticket.js';
+import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import { PACKAGE_ROOT, VERSION } from '../../../src/support/package-root.js';
 import { killCliProcesses, startCliProcess, waitForTicket } from '../../support/cli/cli-process.js';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -57,7 +57,7 @@ function lifecycleOf(node: string): string[] {
 /** Returns a node command that records its pid and its environment, and then becomes the reference. */
 function recordingNode(system: string): { command: string; pid(): number; environment(): string } {
   const script = join(folder, 'node.sh');
-  const child = join(PACKAGE_ROOT, 'dist/src/run/child.js');
+  const child = join(PACKAGE_ROOT, 'dist/src/engine/run/child.js');
   const lines = [
     `echo $$ >${folder}/pid`,
     'env | grep ^TOUCHSTONE_',

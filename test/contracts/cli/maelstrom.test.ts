@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { bundledScenarioFiles } from '../../../src/app/scenario-files.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 

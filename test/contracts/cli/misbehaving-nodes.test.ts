@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { EXIT } from '../../../src/app/exit-code.js';
 import type { History } from '../../../src/history/history.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
-import { findNatsServer } from '../../../src/nats/find-server.js';
-import { guardFolder, removeGuardedFolder } from '../../../src/nats/process-groups.js';
+import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 /** When a node, broker or runner misbehaves or dies, the CLI must exit, name the culprit and leave nothing behind. */

@@ -2,14 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
-import { splitCommand } from '../../../src/app/split-command.js';
 import {
   ACK_WAIT_MS,
   JOB_EXPIRY_DAYS,
   MAX_DELIVERIES,
   PROGRESS_SIGNAL_MS,
-} from '../../../src/distributed/queue/limits.js';
-import { findNatsServer } from '../../../src/nats/find-server.js';
+} from '../../../src/app/distributed/queue/limits.js';
+import { splitCommand } from '../../../src/app/split-command.js';
+import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { inTempDir } from '../../campaigns/temp-dir.js';
 import { runCli } from '../../support/cli/run-cli.js';

@@ -1,6 +1,6 @@
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { runInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { readRepositoryFile, repositoryFiles } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 

@@ -5,8 +5,8 @@ import {
   isNoResponders,
   type NatsClient,
   type NatsMessage,
-} from '../../../src/nats/client.js';
-import { findNatsServer } from '../../../src/nats/find-server.js';
+} from '../../../src/runtime/nats/client.js';
+import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import {
   type ContractBroker,
   type ContractBrokerOptions,

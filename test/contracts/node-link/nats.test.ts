@@ -1,6 +1,6 @@
-import { openScenario } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
-import { withNodeCommand } from '../../../src/scenario/overrides.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { runInSimulation } from '../../../src/engine/run/simulate.js';
+import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { LINKED_NODE, printedLines, storedEvents, useNodePrograms } from '../../support/examples/node-programs.js';
 

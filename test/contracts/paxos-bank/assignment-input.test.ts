@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assignmentInputToScenario } from '../../../src/app/live/input-scenario.js';
-import { paxosBank } from '../../../src/catalog/paxos-bank.js';
-import { shardBank } from '../../../src/catalog/shard-bank.js';
-import { RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { paxosBank } from '../../../src/engine/catalog/paxos-bank.js';
+import { shardBank } from '../../../src/engine/catalog/shard-bank.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { checkAssignmentOutput, simulateAssignmentOutput } from '../../campaigns/outputs.js';
 import { pipedInput, runCli } from '../../support/cli/run-cli.js';
 

@@ -1,5 +1,5 @@
-import { paxosBank } from '../../../src/catalog/paxos-bank.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { paxosBank } from '../../../src/engine/catalog/paxos-bank.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { isPossiblePaxosOutput } from '../../campaigns/outputs/paxos-bank-model.js';
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 

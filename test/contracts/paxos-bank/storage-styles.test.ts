@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../../src/hosts/sim/lockstep/pool.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { withNodeCommand } from '../../../src/scenario/overrides.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 

@@ -1,8 +1,8 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import { paxosBank } from '../../../src/catalog/paxos-bank.js';
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { paxosBank } from '../../../src/engine/catalog/paxos-bank.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
 testSystem(paxosBank, {

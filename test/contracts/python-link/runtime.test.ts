@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../../src/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testWithLanguages } from '../../support/examples/languages.js';
 import { LINKED_PYTHON, usePythonPrograms } from '../../support/examples/python-programs.js';

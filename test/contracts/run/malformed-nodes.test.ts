@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SYSTEMS } from '../../../src/catalog/registry.js';
-import type { SingleRequestOperation } from '../../../src/clients/operation.js';
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { runScenario } from '../../../src/run/run.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { runScenario } from '../../../src/engine/run/run.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import type { SingleRequestOperation } from '../../../src/runtime/clients/operation.js';
 import { findMalformationProblems, formatMalformation, listMalformations } from '../../support/run/malformed-nodes.js';
 
 /** A sample of the `malformed-nodes` campaign. */

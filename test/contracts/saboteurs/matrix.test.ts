@@ -1,12 +1,12 @@
 import { Command } from 'commander';
-import { SYSTEMS } from '../../../src/catalog/registry.js';
 import { addMaelstromFlags, type MaelstromFlags } from '../../../src/cli/maelstrom/test-flags.js';
 import { buildMaelstromScenario } from '../../../src/cli/maelstrom/test-scenario.js';
-import type { NodeProgram } from '../../../src/node-api/program.js';
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
-import type { System } from '../../../src/system-api/system.js';
+import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
+import type { System } from '../../../src/systems/api/system.js';
 import { MAELSTROM_SYSTEMS } from '../../../src/systems/maelstrom/workloads.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
 import {

@@ -2,10 +2,10 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
-import { runScenario } from '../../../src/run/run.js';
-import { withClientCommand, withNodeCommand } from '../../../src/scenario/overrides.js';
-import type { Scenario } from '../../../src/scenario/scenario.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { runScenario } from '../../../src/engine/run/run.js';
+import { withClientCommand, withNodeCommand } from '../../../src/engine/scenario/overrides.js';
+import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 

@@ -1,8 +1,8 @@
 import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/app/live/input-scenario.js';
-import { shardBank } from '../../../src/catalog/shard-bank.js';
-import { RECORDED_SCENARIO_CONTEXT, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { shardBank } from '../../../src/engine/catalog/shard-bank.js';
+import { RECORDED_SCENARIO_CONTEXT, SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 
 /** Runs an assignment input and checks its output. Returns the lines that show transfers and changed balances. */

@@ -1,8 +1,8 @@
-import { shardBank } from '../../../src/catalog/shard-bank.js';
+import { shardBank } from '../../../src/engine/catalog/shard-bank.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { explainUnknown } from '../../../src/report/terminal/check-table.js';
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
 testSystem(shardBank, {

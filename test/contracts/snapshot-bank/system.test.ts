@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { SYSTEMS } from '../../../src/catalog/registry.js';
-import { snapshotBank } from '../../../src/catalog/snapshot-bank.js';
-import { replayNodes } from '../../../src/explore/replay/replay-nodes.js';
-import { openScenario, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { builtInProgram, checkInSimulation, runInSimulation } from '../../../src/run/simulate.js';
-import { withSeed } from '../../../src/scenario/overrides.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
+import { snapshotBank } from '../../../src/engine/catalog/snapshot-bank.js';
+import { replayNodes } from '../../../src/engine/explore/replay/replay-nodes.js';
+import { openScenario, SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { builtInProgram, checkInSimulation, runInSimulation } from '../../../src/engine/run/simulate.js';
+import { withSeed } from '../../../src/engine/scenario/overrides.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { RunResult } from '../../../src/run/result.js';
+import type { RunResult } from '../../../src/engine/run/result.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { javascriptProgram, summarizeStdioRun, useStdioPrograms } from '../../support/examples/stdio-programs.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';

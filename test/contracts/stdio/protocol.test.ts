@@ -1,10 +1,10 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EXIT } from '../../../src/app/exit-code.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
-import { runScenario } from '../../../src/run/run.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
-import { withNodeCommand } from '../../../src/scenario/overrides.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { runScenario } from '../../../src/engine/run/run.js';
+import { runInSimulation } from '../../../src/engine/run/simulate.js';
+import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { javascriptProgram, summarizeStdioRun, useStdioPrograms } from '../../support/examples/stdio-programs.js';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../../src/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { testWithLanguages } from '../../support/examples/languages.js';
 import { printedLines } from '../../support/examples/node-programs.js';
 import {

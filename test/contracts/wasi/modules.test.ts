@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../../src/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-wasm-'));

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 /** Values to put in place of a body field. `undefined` removes the field. */

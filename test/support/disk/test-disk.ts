@@ -1,5 +1,5 @@
-import { createSimulatedDisk, type FileSystem } from '../../../src/hosts/sim/disk.js';
-import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
+import { createSimulatedDisk, type FileSystem } from '../../../src/runtime/hosts/sim/disk.js';
+import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
 
 /** A simulated disk with its own event queue, for tests that call the file system directly. */
 export function createTestDisk(seed: number) {

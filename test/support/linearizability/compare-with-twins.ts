@@ -9,7 +9,7 @@ import { decideDistinctQueue, hasDistinctValues } from '../../../checkers/linear
 import { queueModel } from '../../../checkers/linearizability/queue/model.js';
 import type { SequentialModel, TimedOp } from '../../../checkers/linearizability/search.js';
 import { findWitnessError } from '../../../checkers/linearizability/witness.js';
-import { keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { isBankLinearizableByBruteForce } from './bank-twin.js';
 import { generateBankGroup, generateQueueTasks } from './banks-and-queues.js';
 import { isLinearizableByBruteForce } from './brute-force.js';

@@ -1,5 +1,5 @@
-import type { Body, Message } from '../../../src/node-api/message.js';
-import type { Handlers, NodeProgram } from '../../../src/node-api/program.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../../src/runtime/node-api/program.js';
 import type { BankConfig } from '../../../src/systems/bank/config.js';
 import {
   type BankEvidence,

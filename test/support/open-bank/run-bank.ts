@@ -1,8 +1,8 @@
-import { bank } from '../../../src/catalog/bank.js';
-import type { NodeProgram } from '../../../src/node-api/program.js';
-import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { bank } from '../../../src/engine/catalog/bank.js';
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
 import type { BankConfig } from '../../../src/systems/bank/config.js';
 
 /** Random partitions, crashes and message loss throughout a workload of 300 operations. */

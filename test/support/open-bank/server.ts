@@ -1,5 +1,5 @@
-import type { Body } from '../../../src/node-api/message.js';
-import type { NodeContext } from '../../../src/node-api/program.js';
+import type { Body } from '../../../src/runtime/node-api/message.js';
+import type { NodeContext } from '../../../src/runtime/node-api/program.js';
 import type { BankConfig } from '../../../src/systems/bank/config.js';
 
 export type BankEvidence = 'none' | 'positions' | 'journal' | 'versions';

@@ -1,6 +1,6 @@
 import type { SequentialModel, TimedOp } from '../../../checkers/linearizability/search.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import { integerIn, keyedRandom } from '../../../src/node-api/random.js';
+import { integerIn, keyedRandom } from '../../../src/runtime/node-api/random.js';
 
 export type TinyBankEvidence = 'none' | 'position' | 'versions';
 

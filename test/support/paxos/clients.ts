@@ -1,4 +1,4 @@
-import type { Body, Message } from '../../../src/node-api/message.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
 import type { TrialClusters, TrialNetwork } from './simulated-network.js';
 
 /** Clients that write sequentially. Each retries its write on random nodes until it gets a result. */

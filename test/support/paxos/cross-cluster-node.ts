@@ -1,4 +1,4 @@
-import type { Body, Message } from '../../../src/node-api/message.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
 import type { LogCommand } from '../../../src/systems/paxos/accept-log.js';
 import type { TransactionStore } from '../../../src/systems/paxos/participant.js';
 import { createTwoPhaseCommit, type TwoPhaseCommit } from '../../../src/systems/paxos/two-phase-commit.js';

@@ -1,5 +1,5 @@
-import type { Body } from '../../../src/node-api/message.js';
-import type { NodeContext } from '../../../src/node-api/program.js';
+import type { Body } from '../../../src/runtime/node-api/message.js';
+import type { NodeContext } from '../../../src/runtime/node-api/program.js';
 import type { AcceptedProposal } from '../../../src/systems/paxos/accept-log.js';
 import { crossClusterNode } from './cross-cluster-node.js';
 import type { TrialProgram } from './simulated-network.js';

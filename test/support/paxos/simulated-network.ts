@@ -1,8 +1,8 @@
-import { createSimulator, type Simulator } from '../../../src/hosts/sim/simulator.js';
-import { decodeEvent, decodeMessage } from '../../../src/node-api/envelope.js';
-import type { Body, EventFields, Message } from '../../../src/node-api/message.js';
-import type { NodeProgram } from '../../../src/node-api/program.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { createSimulator, type Simulator } from '../../../src/runtime/hosts/sim/simulator.js';
+import { decodeEvent, decodeMessage } from '../../../src/runtime/node-api/envelope.js';
+import type { Body, EventFields, Message } from '../../../src/runtime/node-api/message.js';
+import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 
 /** The nodes of each cluster, by cluster name. */
 export type TrialClusters = Readonly<Record<string, readonly string[]>>;

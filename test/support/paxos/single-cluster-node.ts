@@ -1,4 +1,4 @@
-import type { Body, Message } from '../../../src/node-api/message.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
 import type { ReplicatedStateMachine } from '../../../src/systems/paxos/executor.js';
 import {
   createReplicatedLog,

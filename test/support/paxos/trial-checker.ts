@@ -1,4 +1,4 @@
-import type { EventFields, Message } from '../../../src/node-api/message.js';
+import type { EventFields, Message } from '../../../src/runtime/node-api/message.js';
 import type { PaxosProposal } from '../../../src/systems/paxos/accept-log.js';
 import type { PaxosBallot } from '../../../src/systems/paxos/ballot.js';
 import type { TrialClusters } from './simulated-network.js';

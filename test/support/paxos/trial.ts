@@ -1,4 +1,4 @@
-import type { Message } from '../../../src/node-api/message.js';
+import type { Message } from '../../../src/runtime/node-api/message.js';
 import { createTrialClients, type TrialClients } from './clients.js';
 import { createTrialFaultInjector } from './fault-injector.js';
 import { createTrialNetwork, type TrialProgram } from './simulated-network.js';

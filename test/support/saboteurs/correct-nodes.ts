@@ -1,7 +1,7 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
-import type { Body, Message } from '../../../src/node-api/message.js';
-import type { NodeProgram } from '../../../src/node-api/program.js';
-import type { System } from '../../../src/system-api/system.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
+import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
+import type { System } from '../../../src/systems/api/system.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: the fields of a request differ per workload.
 type Fields = Record<string, any>;

@@ -1,5 +1,5 @@
-import type { Body, Message } from '../../../src/node-api/message.js';
-import type { NodeProgram } from '../../../src/node-api/program.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
+import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
 import { type BranchConfig, resolveBranchConfig } from '../../../src/systems/branch-bank/config.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 

@@ -1,6 +1,6 @@
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
-import { branchBank } from '../../../src/catalog/branch-bank.js';
+import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 
 /** Checks an output against an input. Returns the verdict and all violations. */

@@ -1,6 +1,6 @@
-import type { Body, Message } from '../../../src/node-api/message.js';
-import type { NodeProgram } from '../../../src/node-api/program.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
+import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { type LedgerConfig, resolveLedgerConfig } from '../../../src/systems/mutex-ledger/config.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 

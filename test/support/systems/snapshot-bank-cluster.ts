@@ -1,6 +1,6 @@
-import type { Body, Message } from '../../../src/node-api/message.js';
-import type { NodeContext } from '../../../src/node-api/program.js';
-import { keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import type { Body, Message } from '../../../src/runtime/node-api/message.js';
+import type { NodeContext } from '../../../src/runtime/node-api/program.js';
+import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { resolveSnapshotConfig } from '../../../src/systems/snapshot-bank/config.js';
 import { program } from '../../../src/systems/snapshot-bank/node.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';

@@ -1,5 +1,5 @@
 import type { CheckRequest } from '../../../history/header.js';
-import { AssignmentInputError } from '../../../system-api/assignment.js';
+import { AssignmentInputError } from '../../../systems/api/assignment.js';
 import type { BankFile } from '../bank-file.js';
 import {
   type BranchHistoryBuilder,

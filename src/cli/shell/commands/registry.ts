@@ -1,6 +1,6 @@
 import { unknownValueError } from '../../../app/usage-error.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
-import type { PromptCommand } from '../../../system-api/prompt.js';
+import type { PromptCommand } from '../../../systems/api/prompt.js';
 import type { ShellSession } from '../session.js';
 import { FAULT_COMMANDS } from './faults.js';
 import { INPUT_SET_COMMANDS } from './input-sets.js';

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../app/usage-error.js';
-import type { PromptCommand } from '../../../system-api/prompt.js';
+import type { PromptCommand } from '../../../systems/api/prompt.js';
 import type { ShellSession } from '../session.js';
 
 /** A command of the shell itself, as opposed to one of a system's assignment. */

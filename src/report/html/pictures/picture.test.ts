@@ -6,10 +6,10 @@ import { runChecker } from '../../../../checkers/core/run-checker.js';
 import { linearizability } from '../../../../checkers/linearizability/checker.js';
 import { moneyConservation } from '../../../../checkers/money-conservation/checker.js';
 import { serializability } from '../../../../checkers/serializability/checker.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../../../engine/run/open-scenario.js';
+import { runInSimulation } from '../../../engine/run/simulate.js';
+import { parseScenario } from '../../../engine/scenario/parse.js';
 import { readLog } from '../../../history/import/formats.js';
-import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
-import { runInSimulation } from '../../../run/simulate.js';
-import { parseScenario } from '../../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { renderViolationPicture } from './picture.js';
 

@@ -1,4 +1,4 @@
-import type { EventFields } from '../../../node-api/message.js';
+import type { EventFields } from '../../../runtime/node-api/message.js';
 import { type ClusterBankConfig, createClusterLookup } from '../../cluster-bank/config.js';
 import type { LogCommand } from '../../paxos/accept-log.js';
 import type { CrossClusterCommand } from '../../paxos/two-phase-commit.js';

@@ -1,4 +1,4 @@
-import type { Body } from '../../../node-api/message.js';
+import type { Body } from '../../../runtime/node-api/message.js';
 import { abortedTransferReply, type ClusterAccounts, type TransferLeg } from '../../cluster-bank/accounts.js';
 import type { CommitDecision, TransactionOutcome } from '../../paxos/participant.js';
 

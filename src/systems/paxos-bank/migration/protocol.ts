@@ -1,5 +1,5 @@
-import type { Body } from '../../../node-api/message.js';
-import type { Handlers, NodeContext } from '../../../node-api/program.js';
+import type { Body } from '../../../runtime/node-api/message.js';
+import type { Handlers, NodeContext } from '../../../runtime/node-api/program.js';
 import type { ClusterAccounts, TransferCommand } from '../../cluster-bank/accounts.js';
 import type { LogCommand } from '../../paxos/accept-log.js';
 import type { CommitExtension, CrossClusterCommand, TwoPhaseCommit } from '../../paxos/two-phase-commit.js';

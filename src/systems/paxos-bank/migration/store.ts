@@ -1,6 +1,6 @@
-import { errorBody } from '../../../node-api/errors.js';
-import type { Body } from '../../../node-api/message.js';
-import type { NodeContext } from '../../../node-api/program.js';
+import { errorBody } from '../../../runtime/node-api/errors.js';
+import type { Body } from '../../../runtime/node-api/message.js';
+import type { NodeContext } from '../../../runtime/node-api/program.js';
 import type { ClusterAccounts, TransferCommand } from '../../cluster-bank/accounts.js';
 import type { LogCommand } from '../../paxos/accept-log.js';
 import type { CommitDecision, TransactionStore } from '../../paxos/participant.js';

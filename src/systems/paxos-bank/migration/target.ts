@@ -1,5 +1,5 @@
-import type { Body } from '../../../node-api/message.js';
-import type { NodeContext } from '../../../node-api/program.js';
+import type { Body } from '../../../runtime/node-api/message.js';
+import type { NodeContext } from '../../../runtime/node-api/program.js';
 import type { TwoPhaseCommit } from '../../paxos/two-phase-commit.js';
 import { batchCommandOf, type MigrationBatch, type MigrationCommand } from './commands.js';
 import type { MigratingStore } from './store.js';

@@ -1,0 +1,57 @@
+import type { ScenarioSource } from '../../../engine/explore/scenario-source.js';
+import { findUnsupportedFault } from '../../../engine/run/unsupported-faults.js';
+import type { Scenario } from '../../../engine/scenario/scenario.js';
+import { VERSION } from '../../../support/package-root.js';
+import { type Requirements, requirementsOf } from '../../options/run-request.js';
+import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
+import type { JobDescription } from './job-description.js';
+import { digestScenario, findRefusedKey, locatedPartsOf } from './scenario-data.js';
+
+/** Describes a scenario and the code that runs it, as plain JSON. Reads the files of its programs and its system. */
+export function describeJob(scenario: ScenarioSource, options: Requirements = {}): JobDescription {
+  const { definition, client, generator } = scenario;
+  return {
+    version: VERSION,
+    build: ownBuildDigest(),
+    system: {
+      name: definition.name,
+      ...(definition.file !== undefined && { files: digestSystemFile(definition.file) }),
+    },
+    scenario: {
+      file: scenario.file,
+      document: scenario.source as Record<string, unknown>,
+      locations: locatedPartsOf(scenario).map(({ where }) => where),
+      digest: digestScenario(scenario),
+    },
+    ...(generator && { generator }),
+    programs: describePrograms(scenario),
+    ...(client && { client: digestProgram(client.command) }),
+    requirements: requirementsOf(options),
+  };
+}
+
+function describePrograms({ nodes }: Scenario): JobDescription['programs'] {
+  const programs = new Map<string, JobDescription['programs'][number]>();
+  for (const { id, run } of nodes) {
+    if (!('command' in run)) continue;
+    const { command, transport } = run;
+    const key = JSON.stringify([command, transport]);
+    if (!programs.has(key))
+      programs.set(key, { ...digestProgram(command), nodes: [], ...(transport && { transport }) });
+    programs.get(key)!.nodes.push(id);
+  }
+  return [...programs.values()];
+}
+
+/** Returns the reason why every worker would refuse a scenario, or undefined if there is none. */
+export function whyNotDistributable(scenario: Scenario): string | undefined {
+  if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
+  return findUnsupportedFault('sim', scenario) ?? whyDocumentRefused(scenario.source as object);
+}
+
+/** Returns the reason why a worker does not even parse a scenario document, or undefined if there is none. */
+export function whyDocumentRefused(document: object): string | undefined {
+  const key = findRefusedKey(document);
+  if (key === undefined) return undefined;
+  return `the scenario has the key ${JSON.stringify(key)}, which a worker does not accept from a queue. Run it without --workers.`;
+}

@@ -1,0 +1,22 @@
+import type { System } from '../../systems/api/system.js';
+import { MAELSTROM_SYSTEMS } from '../../systems/maelstrom/workloads.js';
+import { bank } from './bank.js';
+import { branchBank } from './branch-bank.js';
+import { mutexLedger } from './mutex-ledger.js';
+import { paxosBank } from './paxos-bank.js';
+import { shardBank } from './shard-bank.js';
+import { snapshotBank } from './snapshot-bank.js';
+
+/** The built-in banks. Each has a folder in specs/ and in scenarios/, and a reference implementation. */
+// biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
+export const BANK_SYSTEMS: Record<string, System<any>> = {
+  bank,
+  'branch-bank': branchBank,
+  'mutex-ledger': mutexLedger,
+  'paxos-bank': paxosBank,
+  'shard-bank': shardBank,
+  'snapshot-bank': snapshotBank,
+};
+
+/** All built-in systems, by the name that scenarios use. */
+export const SYSTEMS: typeof BANK_SYSTEMS = { ...BANK_SYSTEMS, ...MAELSTROM_SYSTEMS };

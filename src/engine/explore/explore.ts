@@ -1,0 +1,94 @@
+import { availableParallelism } from 'node:os';
+import { nodeArgvOf } from '../../runtime/hosts/sim/lockstep/hosted/node-script.js';
+import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
+import { toPortableScenario } from '../run/open-system.js';
+import { createExplorationCollector } from './collector.js';
+import { digestRun } from './determinism.js';
+import type { Exploration, ExploreOptions } from './exploration.js';
+import type { ScenarioSource } from './scenario-source.js';
+import { runFirstSeed, type SeedBatchResult } from './try-seeds.js';
+import { hasUserPrograms, userCommandsOf } from './user-programs.js';
+import type { ExploreTask } from './worker.js';
+import { runWorkerPool } from './worker-pool.js';
+
+/** Batches make messages to the workers rare. A user's program is so much slower that it gets one seed at a time. */
+const MAX_BATCH_SIZE = 10;
+/** Each retry costs a new worker, so hosting stops if it fails more often than this. */
+const MAX_RETRIED_SHARE = 0.05;
+
+/**
+ * Simulates the scenarios of `seeds` consecutive seeds, in parallel worker processes. The first runs in this process if it
+ * may end the exploration, as when a user's program cannot be simulated. No worker then has to start.
+ */
+export async function explore(scenario: ScenarioSource, options: ExploreOptions): Promise<Exploration> {
+  const { firstSeed, seeds, jobs = availableParallelism(), requirements, failFast, signal } = options;
+  const collector = createExplorationCollector(options);
+  if (signal?.aborted) return collector.finish();
+  const stopper = new AbortController();
+  const collect = (result: SeedBatchResult): void => {
+    collector.add(result);
+    if (collector.isComplete()) stopper.abort();
+  };
+  const commands = userCommandsOf(scenario);
+  const hasUserCode = commands.length > 0 || scenario.definition.file !== undefined;
+  const mayEndAtOnce = hasUserCode || failFast === true || seeds === 1;
+  /** The first seed, if it has run here and is not counted yet. */
+  let pending = mayEndAtOnce ? runFirstSeed(scenario, firstSeed, options) : undefined;
+  let hosting = commands.some(nodeArgvOf)
+    ? pending!.history && { seed: firstSeed, digest: digestRun(pending!.history) }
+    : undefined;
+  // A worker reproduces the first seed before it hosts others. If it hosts all programs, that is the test of determinism.
+  // Only a pass may wait for that test, because an interrupt would lose the result.
+  if (hosting === undefined || !commands.every(nodeArgvOf) || pending!.batch.tally.pass === 0) confirmFirstSeed();
+  const maxBatchSize = hasUserPrograms(scenario) ? 1 : MAX_BATCH_SIZE;
+  const batchSize = Math.max(1, Math.min(maxBatchSize, Math.floor(seeds / jobs / 4)));
+  let assigned = mayEndAtOnce ? 1 : 0;
+  const retries: ExploreTask[] = [];
+  let retried = 0;
+
+  function confirmFirstSeed(): void {
+    if (pending !== undefined) collect(pending.confirm());
+    pending = undefined;
+  }
+
+  /** A hosted program has hung, crashed its worker, or done something that needs a process of its own. */
+  function retryInProcesses(task: ExploreTask, problem: string): void {
+    if (task.hosting === undefined) throw new Error(problem);
+    confirmFirstSeed();
+    retries.push({ ...task, hosting: undefined });
+    if (++retried > assigned * MAX_RETRIED_SHARE) hosting = undefined;
+  }
+
+  await runWorkerPool<ExploreTask, SeedBatchResult>({
+    entry: 'src/engine/explore/worker.ts',
+    jobs,
+    signal: signal === undefined ? stopper.signal : AbortSignal.any([signal, stopper.signal]),
+    next() {
+      if (retries.length > 0) return retries.shift();
+      const isFirstSeed = assigned === 0;
+      if (assigned === seeds || !(isFirstSeed || collector.wantsMore())) return undefined;
+      const count = isFirstSeed ? 1 : Math.min(batchSize, seeds - assigned);
+      assigned += count;
+      return {
+        scenario: toPortableScenario(scenario),
+        first: firstSeed + assigned - count,
+        count,
+        isFirstSeed,
+        earlier: collector.current().tally,
+        requirements,
+        failFast,
+        hosting,
+      };
+    },
+    onResult(result) {
+      if (pending !== undefined) collect(pending.batch);
+      pending = undefined;
+      collect(result);
+    },
+    onTaskError: retryInProcesses,
+    onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
+    timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
+  });
+  if (!signal?.aborted) confirmFirstSeed();
+  return collector.finish();
+}

@@ -1,0 +1,43 @@
+import type { SearchSetup, System } from '../../../systems/api/system.js';
+import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { systemLocator } from '../../run/open-system.js';
+import { parseScenario } from '../../scenario/parse.js';
+import type { Scenario } from '../../scenario/scenario.js';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Most bugs need only three nodes, and such runs are cheaper. Some need a minority of two. */
+const DEFAULT_SETUPS: readonly SearchSetup[] = [{ nodes: 3, weight: 3 }, { nodes: 5 }];
+
+/** Returns the cluster sizes and configurations from which a generated scenario draws one. The first is the pilot's. */
+export function searchSetupsOf(system: System): readonly SearchSetup[] {
+  return system.searchSetups ?? DEFAULT_SETUPS;
+}
+
+/** Returns a calm scenario, which lasts long enough for the nodes to elect a leader and serve some operations. */
+export function createPilotScenario(system: System, { nodes, config, mix }: SearchSetup): Scenario {
+  const document = {
+    scenario: `generated scenarios for ${system.name}`,
+    system: systemLocator(system),
+    host: 'sim',
+    nodes: { count: nodes },
+    ...(config && { config }),
+    workload: { operations: 15 * nodes, clients: nodes, think: { uniform: ['0ms', '400ms'] }, ...(mix && { mix }) },
+    network: { delay: '1ms' },
+  };
+  return parseScenario(JSON.stringify(document), systemLocator(system), SCENARIO_CONTEXT, system);
+}
+
+/** Returns a scenario that has these fields, on `count` nodes that run the programs of the pilot. */
+export function deriveScenario(pilot: Scenario, count: number, { scenario, seed, ...fields }: Fields): Scenario {
+  const { system, nodes } = pilot.source as { system: string; nodes: Fields };
+  const document = { scenario, system, seed, host: 'sim', nodes: { ...nodes, count }, ...fields };
+  const parsed = parseScenario(JSON.stringify(document), pilot.file, SCENARIO_CONTEXT, pilot.definition);
+  // The document has the commands only as they are recorded, without passwords.
+  const runOf = (index: number) => (pilot.nodes[index] ?? pilot.nodes.at(-1)!).run;
+  return {
+    ...parsed,
+    nodes: parsed.nodes.map(({ id }, index) => ({ id, run: runOf(index) })),
+    ...(pilot.client && { client: pilot.client }),
+  };
+}

@@ -1,0 +1,140 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { withErrorPath } from '../../../support/error-path.js';
+import { pluralize } from '../../../support/pluralize.js';
+import { openScenario } from '../../run/open-scenario.js';
+import { systemReference } from '../../run/open-system.js';
+import { runInSimulation } from '../../run/simulate.js';
+import { withClientCommand } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { hasUserPrograms } from '../user-programs.js';
+import { runWorkerPool } from '../worker-pool.js';
+import { type ShrinkOptions, type ShrunkScenario, shrink } from './shrink.js';
+import { formatScenarioYaml } from './yaml-writer.js';
+
+/** Formats a shrunk scenario as YAML, with a leading comment that gives the violation and the scenario's origin. */
+export function formatShrunkScenario(
+  { rule, summary, document, originalOperations, operations, faults }: ShrunkScenario,
+  source: Scenario,
+): string {
+  const size = `${pluralize(operations, 'operation')}${faults === 0 ? '' : ` and ${pluralize(faults, 'fault')}`}`;
+  const reduction =
+    operations < originalOperations
+      ? `shrunk from ${pluralize(originalOperations, 'operation')} to ${size}`
+      : `simplified to ${size}`;
+  const use = hasUserPrograms(source)
+    ? 'fails until the bug is fixed'
+    : 'expects the violation. Once the bug is fixed, change it to expect: pass';
+  return formatScenarioYaml(document, [
+    ...wrapText(`${rule}: ${summary.replaceAll('→', '->')}`),
+    ...wrapText(
+      `Found by touchstone explore in "${source.name}" with seed ${source.seed}, and ${reduction}. ` +
+        `This scenario runs in simulation and ${use}.`,
+    ),
+  ]);
+}
+
+/** Writes a shrunk scenario to `folder` and returns its path. */
+export function writeShrunkScenario(shrunk: ShrunkScenario, source: Scenario, folder: string): string {
+  mkdirSync(folder, { recursive: true });
+  const name = `${slug(source.name)}-${slug(shrunk.rule)}-seed-${source.seed}.yaml`;
+  const path = join(folder, name);
+  const document = { ...shrunk.document, system: systemReference(source.definition, folder) };
+  withErrorPath(path, () => writeFileSync(path, formatShrunkScenario({ ...shrunk, document }, source)));
+  return path;
+}
+
+/** A scenario file to run in a separate process, with the user's client if there is one. */
+export interface ScenarioFileTask {
+  path: string;
+  client: Scenario['client'];
+}
+
+export interface ScenarioFileResult {
+  violated: string[];
+  /** SHA-256 of the history. */
+  digest: string;
+}
+
+/** Runs the file twice, each time in a new process. Returns true if both runs violate `rule` with identical histories. */
+export async function isReproducible(
+  path: string,
+  rule: string,
+  client?: Scenario['client'],
+  signal?: AbortSignal,
+): Promise<boolean> {
+  const results: ScenarioFileResult[] = [];
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const work = [{ path, client }];
+    await runWorkerPool<ScenarioFileTask, ScenarioFileResult>({
+      entry: 'src/engine/explore/shrink/confirm-worker.ts',
+      jobs: 1,
+      ...(signal && { signal }),
+      next: () => work.shift(),
+      onResult: (result) => void results.push(result),
+    });
+  }
+  const [first, second] = results;
+  return first?.violated.includes(rule) === true && first.digest === second?.digest;
+}
+
+/** Runs a scenario file in this process. */
+export function runScenarioFile({ path, client }: ScenarioFileTask): ScenarioFileResult {
+  const scenario = openScenario(path);
+  const { checks, bytes } = runInSimulation(client ? withClientCommand(scenario, client.command) : scenario);
+  return { violated: violatedRules(checks), digest: createHash('sha256').update(bytes!).digest('hex') };
+}
+
+/** A shrunk scenario and its path, or the reason why shrinking failed. */
+export type ShrunkFile = { rule: string } & (
+  | { path: string; shrunk: ShrunkScenario }
+  | { problem: string; interrupted?: true }
+);
+
+/**
+ * Shrinks the first of `failures` that can be shrunk, writes the result to `folder` and confirms it in new processes.
+ * All of them must violate `rule`, and the timeout covers all attempts.
+ */
+export async function shrinkToFile(
+  failures: readonly Scenario[],
+  rule: string,
+  folder: string,
+  options: ShrinkOptions = {},
+): Promise<ShrunkFile> {
+  const deadline = performance.now() + (options.timeoutMs ?? Infinity);
+  let problem = 'no seed violated it';
+  for (const [attempt, failing] of failures.entries()) {
+    if (options.signal?.aborted) break;
+    const timeoutMs = attempt === 0 ? (options.timeoutMs ?? Infinity) : Math.round(deadline - performance.now());
+    const shrunk = await shrink(failing, rule, { ...options, timeoutMs });
+    if (shrunk === undefined) {
+      problem = `the run with seed ${failing.seed} cannot be expressed as explicit steps`;
+      continue;
+    }
+    const path = writeShrunkScenario(shrunk, failing, folder);
+    options.onProgress?.('confirming the failure');
+    if (await isReproducible(path, rule, failing.client, options.signal)) return { rule, path, shrunk };
+    problem = `${path} did not reproduce the failure in a separate process`;
+  }
+  return options.signal?.aborted
+    ? { rule, problem: 'shrinking was interrupted', interrupted: true }
+    : { rule, problem };
+}
+
+function slug(text: string): string {
+  const words = text.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+  return words.replace(/^-|-$/g, '').slice(0, 60) || 'scenario';
+}
+
+/** Wraps text into lines of at most 110 characters. */
+function wrapText(text: string): string[] {
+  const lines: string[] = [];
+  for (const word of text.split(/\s+/)) {
+    const last = lines[lines.length - 1];
+    if (last === undefined || last.length + word.length > 109) lines.push(word);
+    else lines[lines.length - 1] = `${last} ${word}`;
+  }
+  return lines;
+}

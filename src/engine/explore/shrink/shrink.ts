@@ -1,0 +1,396 @@
+import type { TimeBudget } from '../../../../checkers/core/checker.js';
+import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { ddminAsync } from '../../../support/ddmin.js';
+import { pluralize } from '../../../support/pluralize.js';
+import type { RunResult } from '../../run/result.js';
+import { checkInSimulation } from '../../run/simulate.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
+import {
+  type CandidateBase,
+  candidateToDocument,
+  candidateToScenario,
+  countParts,
+  formatScenarioDuration,
+  type PlannedOperation,
+  type ScenarioFields,
+  type ShrinkCandidate,
+} from './candidate.js';
+import {
+  type CandidateTester,
+  createCandidateTester,
+  type FailingRun,
+  findRuleViolation,
+  type ShrinkLimits,
+  type ShrinkTarget,
+  withCheckerOf,
+} from './candidate-tester.js';
+import { classifyOperations } from './classify-operations.js';
+import { extractOperations, freezeRandomFaults, measureTailNs, selectNodeFaults } from './freeze.js';
+import { type RemovalTrial, tryRemovals } from './necessity.js';
+import { findFailingPrefix } from './prefix-search.js';
+import { freezeSchedule, minimizeFaults } from './schedule.js';
+import {
+  configSimplifications,
+  foldOntoFewerNodes,
+  minimizeMigrations,
+  networkSimplifications,
+  operationSimplifications,
+  removeUnusedNodes,
+  renumberClients,
+  type Simplification,
+  sortOperations,
+  streamSimplifications,
+  valueSimplifications,
+} from './simplify.js';
+import { searchSlices } from './slice-search.js';
+import { findShortRace, minimizeStalls, readStallSetting, reduceStalls } from './stalls.js';
+
+/** The result of shrinking a failing run. */
+export interface ShrunkScenario {
+  rule: string;
+  /**
+   * The scenario document. With built-in nodes, it expects the rules that it violates. With a user's program, it expects
+   * to pass, so that it fails until the bug is fixed.
+   */
+  document: ScenarioFields;
+  /** Summary of the violation in the shrunk run. */
+  summary: string;
+  operations: number;
+  /** Number of faults, including delays and stalls. */
+  faults: number;
+  /** Number of operations before shrinking. */
+  originalOperations: number;
+  /** Number of runs that shrinking took. */
+  runs: number;
+  /** True if time ran out, so that a smaller scenario may exist. */
+  timedOut: boolean;
+  /** The shrunk run, and the runs without each of its parts. It has no trials if time ran out before the first candidate. */
+  evidence: { run: RunResult; trials: RemovalTrial[] };
+}
+
+export interface ShrinkOptions {
+  /** The real time after which the smallest scenario so far is returned. By default there is no limit. */
+  timeoutMs?: number;
+  /** Stops shrinking before the next run, without a result. */
+  signal?: AbortSignal;
+  onProgress?(text: string): void;
+  /** The clock for `timeoutMs`. */
+  now?(): number;
+}
+
+/**
+ * The budget, in events, is a few seconds of work with built-in nodes, and up to a minute with a user's. Long runs get
+ * more, because progress is slow until they are short.
+ */
+const MIN_BUDGET = 600_000;
+const MAX_BUDGET = 1_500_000;
+const MIN_RUNS = 250;
+/** About one second of work to make the shrunk scenario easier to read. */
+const CLEANUP_LIMITS = { budget: 200_000, maxEventsPerRun: 50_000, maxGrowth: Infinity };
+/** The share of the time that is left for that work. */
+const CLEANUP_TIME_SHARE = 0.15;
+/** The time for the runs without each part, as a share of the timeout and in addition to it. */
+const TRIAL_TIME_SHARE = 0.25;
+/** The share of the time that a checker may search one history. A few histories would otherwise take all of it. */
+const CHECK_TIME_SHARE = 0.04;
+/** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
+const MANY_SEEDS = 60;
+const FEW_SEEDS = 8;
+/** Settle timeout during shrinking. With a longer one, a system that never settles would use up most of the budget. */
+const SHORT_SETTLE_NS = 3e9;
+/** A failure that followed more faults than this probably needs one, so such a prefix is tried with only one seed. */
+const FEW_FAULTS = 3;
+/**
+ * A fault in a step waits for the operations before it, but a candidate's fault has a fixed time. The reference
+ * implementation may be slower than the failing node, and cannot pass if the fault cuts all of its operations short.
+ */
+const STEP_FAULT_DELAYS_NS = [0, 2e6, 5e6, 20e6, 100e6];
+
+/**
+ * Shrinks a simulated run that violates `rule`:
+ *
+ * 1. Converts the run to explicit operations with start times.
+ * 2. Removes what the violation does not need: everything after it, then kinds of fault, clients, periods of time,
+ *    single operations and faults, and nodes.
+ * 3. Converts the network's effect on each message to a fault on that message, and removes the unnecessary ones.
+ * 4. Simplifies the remaining values and names.
+ *
+ * A change is kept only if the same rule is still violated. Shrinking is deterministic unless it times out. Returns
+ * undefined if the scenario's seed does not violate the rule, if the run cannot be expressed as explicit steps, or
+ * if the signal is aborted.
+ */
+export async function shrink(
+  original: Scenario,
+  rule: string,
+  { timeoutMs = Infinity, signal, onProgress, now = () => performance.now() }: ShrinkOptions = {},
+): Promise<ShrunkScenario | undefined> {
+  const startedAt = now();
+  let timedOut = false;
+  const hasPassed = (deadline: number): boolean => {
+    const isOver = now() > deadline;
+    timedOut ||= isOver;
+    return isOver || signal?.aborted === true;
+  };
+  const deadlineAt = (share: number) => () => hasPassed(startedAt + timeoutMs * share);
+  function createCheckBudget(): TimeBudget | undefined {
+    if (timeoutMs === Infinity) return undefined;
+    // The search asks first when it has begun, so the simulation before it does not count.
+    let deadline: number | undefined;
+    return { isOver: () => hasPassed((deadline ??= now() + timeoutMs * CHECK_TIME_SHARE)) };
+  }
+  const isUserProgram = hasUserPrograms(original);
+  // A correct node of a user may need longer to settle than the reference does, so a short timeout could accuse it.
+  const quickFailure = isUserProgram
+    ? undefined
+    : reproduceFailure(withShortSettle(original), rule, createCheckBudget());
+  const failure =
+    quickFailure?.reference === 'obeys-rule' ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
+  if (failure === undefined) return undefined;
+  const { scenario, log, violation, reference } = failure;
+  const { checks: requestedChecks } = scenario.source as ScenarioFields;
+  const name = `${rule} from ${scenario.name}`.slice(0, 200);
+  const base: CandidateBase = {
+    name,
+    system: scenario.definition,
+    ...(requestedChecks !== undefined && { checks: requestedChecks }),
+    client: scenario.client,
+  };
+  const originalOperations = extractOperations(log).length;
+  const declaredFaults = ((scenario.source as ScenarioFields).faults as ScenarioFields[]) ?? [];
+  const originalFaults = freezeRandomFaults(declaredFaults, log).length;
+  let runs = 0;
+  let smallest: ShrinkCandidate | undefined;
+  const testerWithin = (limits: Omit<ShrinkLimits, 'createCheckBudget'>): CandidateTester =>
+    createCandidateTester(base, { rule, reference }, { ...limits, createCheckBudget }, (last) => {
+      runs++;
+      // A candidate with a fault for every message is only an intermediate step.
+      if (last !== undefined && (smallest === undefined || countParts(last) <= countParts(smallest))) smallest = last;
+      const operations = smallest?.operations.length ?? originalOperations;
+      const faults = smallest?.faults.length ?? originalFaults;
+      const time = timeoutMs === Infinity ? '' : `, ${Math.round((now() - startedAt) / 1000)} of ${timeoutMs / 1000} s`;
+      onProgress?.(
+        `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(runs, 'run')}${time}`,
+      );
+    });
+  const budget = Math.min(Math.max(MIN_BUDGET, log.length * MIN_RUNS), MAX_BUDGET);
+  const tester = testerWithin({
+    budget,
+    maxEventsPerRun: log.length * 2,
+    maxGrowth: 2,
+    isOutOfTime: deadlineAt(1 - CLEANUP_TIME_SHARE),
+  });
+  const frozen = await toCandidate(failure, tester);
+  if (frozen === undefined) {
+    if (!timedOut || signal?.aborted) return undefined;
+    const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
+    const document = { ...(original.source as ScenarioFields), host: 'sim' };
+    const evidence = { run: failure.run, trials: [] };
+    return { rule, document, summary: violation.summary, ...size, runs, timedOut, evidence };
+  }
+  let small = frozen;
+  for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
+  const best = await cleanUp(small, testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) }));
+  if (signal?.aborted) return undefined;
+  const shrunk = candidateToScenario(base, best);
+  const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
+  const remaining = findRuleViolation(result.checks, rule);
+  // Only a node that is not deterministic can pass a candidate that it failed before.
+  if (remaining === undefined) return undefined;
+  const trialsEnd = now() + timeoutMs * TRIAL_TIME_SHARE;
+  onProgress?.('running it without each part');
+  const trials = await tryRemovals(base, best, rule, {
+    maxEventsPerRun: result.log!.length + CLEANUP_LIMITS.maxEventsPerRun,
+    isOutOfTime: () => now() > trialsEnd || signal?.aborted === true,
+    createCheckBudget: () => (timeoutMs === Infinity ? undefined : { isOver: () => now() > trialsEnd }),
+  });
+  if (signal?.aborted) return undefined;
+  return {
+    evidence: { run: result, trials },
+    rule,
+    document: {
+      ...candidateToDocument(base, best),
+      expect: isUserProgram ? 'pass' : { fail: violatedRules(result.checks) },
+    },
+    summary: remaining.summary,
+    operations: best.operations.length,
+    faults: best.faults.length + (Array.isArray(best.stalls) ? best.stalls.length : 0),
+    originalOperations,
+    runs,
+    timedOut,
+  };
+}
+
+interface Failure extends FailingRun {
+  scenario: Scenario;
+  run: RunResult;
+  reference: ShrinkTarget['reference'];
+}
+
+/** Runs the scenario. Returns undefined if it does not violate the rule. */
+function reproduceFailure(
+  scenario: Scenario,
+  rule: string,
+  referenceBudget: TimeBudget | undefined,
+): Failure | undefined {
+  const run = checkInSimulation(withCheckerOf(rule, scenario));
+  const violation = findRuleViolation(run.checks, rule);
+  if (violation === undefined) return undefined;
+  return { scenario, run, log: run.log!, violation, reference: observeReference(scenario, rule, referenceBudget) };
+}
+
+/** Finds out how the reference implementation does in the failing scenario. It must do as well in every candidate. */
+function observeReference(scenario: Scenario, rule: string, budget: TimeBudget | undefined): ShrinkTarget['reference'] {
+  const correct = withReferencePrograms(scenario);
+  if (correct === undefined) return 'any';
+  const { checks, verdict } = checkInSimulation(correct, Infinity, undefined, { budget });
+  if (findRuleViolation(checks, rule) !== undefined) return 'any';
+  // Only a user's shrunk scenario expects to pass.
+  return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
+}
+
+/** Caps the scenario's settle timeout at a value that is enough for most systems. */
+function withShortSettle(scenario: Scenario): Scenario {
+  const { limits, source } = scenario;
+  if (limits.settle <= SHORT_SETTLE_NS) return scenario;
+  const shortened = {
+    ...(source as ScenarioFields),
+    limits: {
+      ...((source as ScenarioFields).limits as ScenarioFields),
+      settle: formatScenarioDuration(SHORT_SETTLE_NS),
+    },
+  };
+  return { ...scenario, limits: { ...limits, settle: SHORT_SETTLE_NS }, source: shortened };
+}
+
+/**
+ * Converts the run to a failing candidate. Tries a short prefix without faults, then the operations before the
+ * violation, then all operations. Other seeds come last, because they are unlikely to fail.
+ */
+async function toCandidate(failure: Failure, tester: CandidateTester): Promise<ShrinkCandidate | undefined> {
+  const { scenario, log, violation } = failure;
+  const end = (violation.events.at(-1) ?? log.length) + 1;
+  const source = scenario.source as ScenarioFields;
+  // With its position as its stream, a fault keeps its random choices when others are removed.
+  const declaredFaults = ((source.faults as ScenarioFields[]) ?? []).map((fault, i) => ({
+    ...fault,
+    stream: fault.stream ?? i + 1,
+  }));
+  const whole: ShrinkCandidate = {
+    seed: scenario.seed,
+    nodes: scenario.nodes,
+    operations: extractOperations(log),
+    inSequence: false,
+    network: (source.network as ScenarioFields) ?? {},
+    // Faults that steps began and ended need explicit times, because the steps are replaced.
+    faults: scenario.steps === undefined ? declaredFaults : freezeRandomFaults(declaredFaults, log),
+    config: {
+      ...(source.config as ScenarioFields),
+      ...(source.consistency !== undefined && { consistency: source.consistency }),
+    },
+    limits: (source.limits as ScenarioFields) ?? {},
+    ...readStallSetting(scenario, log),
+  };
+  const operations = classifyOperations(whole, scenario.definition, tester);
+  const before = operations.slice(0, Math.max(1, extractOperations(log, end).length));
+  const faults = freezeRandomFaults(declaredFaults, log, end);
+  const tailNs = measureTailNs(log);
+  async function searchWithStepFaults(): Promise<ShrinkCandidate | undefined> {
+    if (scenario.steps === undefined || faults.length === 0) return undefined;
+    for (const laterNs of STEP_FAULT_DELAYS_NS) {
+      const later = freezeRandomFaults(declaredFaults, log, end, laterNs);
+      const found = await tester.search({ ...whole, operations: before, faults: later }, 0);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+  return (
+    (await findFailingPrefix(
+      { ...whole, operations, faults: [] },
+      tester,
+      faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
+    )) ??
+    (await findShortRace({ ...whole, operations }, tester)) ??
+    (await searchWithStepFaults()) ??
+    (await tester.search({ ...whole, operations: before, faults }, 0)) ??
+    (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0)) ??
+    (await tester.search({ ...whole, operations, tailNs }, 0)) ??
+    (await tester.search({ ...whole, operations: before, faults }, MANY_SEEDS)) ??
+    (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log) }, MANY_SEEDS)) ??
+    (await tester.search({ ...whole, operations }, MANY_SEEDS))
+  );
+}
+
+/** The reduction passes, in order. Those that shorten runs come first, because they make all later passes cheaper. */
+const REDUCTION_PASSES: readonly ((
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+) => Promise<ShrinkCandidate | undefined>)[] = [
+  (candidate, tester) => reduceStalls(candidate, tester, 0),
+  searchSlices,
+  (candidate, tester) => reduceStalls(candidate, tester, FEW_SEEDS),
+  (candidate, tester) => foldOntoFewerNodes(candidate, tester, FEW_SEEDS),
+  minimizeMigrations,
+  (candidate, tester) => applySimplifications(candidate, networkSimplifications(candidate), tester, FEW_SEEDS),
+  removeRandomness,
+  removeUnusedNodes,
+  searchSlices,
+  freezeSchedule,
+  reduceToFixpoint,
+];
+
+/** Makes the candidate easier to read: rounds numbers, renumbers clients, and drops settings that are not needed. */
+async function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
+  const simplifications = [
+    ...streamSimplifications(candidate),
+    ...valueSimplifications(candidate),
+    sortOperations,
+    renumberClients,
+  ];
+  const best = await applySimplifications(candidate, simplifications, tester, 0);
+  return minimizeStalls(await applySimplifications(best, configSimplifications(best), tester, 0), tester);
+}
+
+/** Removes faults, operations and nodes, and simplifies operations, until the candidate stops getting smaller. */
+async function reduceToFixpoint(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
+  let best = await minimizeOperations(await minimizeFaults(candidate, tester), tester);
+  best = (await removeUnusedNodes(best, tester)) ?? best;
+  best = await applySimplifications(best, operationSimplifications(best), tester, 0);
+  return countParts(best) < countParts(candidate) ? reduceToFixpoint(best, tester) : best;
+}
+
+/** Applies the simplifications in order, keeping each one after which the candidate still fails. */
+async function applySimplifications(
+  candidate: ShrinkCandidate,
+  simplifications: readonly Simplification[],
+  tester: CandidateTester,
+  seeds: number,
+): Promise<ShrinkCandidate> {
+  let best = candidate;
+  for (const simplify of simplifications) {
+    const simpler = simplify(best);
+    if (JSON.stringify(simpler) !== JSON.stringify(best)) best = (await tester.search(simpler, seeds)) ?? best;
+  }
+  return best;
+}
+
+/** Removes the operations that the failure does not need. */
+async function minimizeOperations(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
+  const fails = async (operations: PlannedOperation[]) =>
+    operations.length > 0 && (await tester.fails({ ...candidate, operations })) !== undefined;
+  return { ...candidate, operations: await ddminAsync(candidate.operations, fails) };
+}
+
+/** Tries a network without randomness: constant delay, immediate consumption, and no faults on messages. */
+async function removeRandomness(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
+  for (const faults of [[], selectNodeFaults(candidate.faults)]) {
+    for (const network of [{ inbox: '0ms' }, { delay: '1ms', inbox: '0ms' }]) {
+      const quiet = { ...candidate, network, faults, seed: 1 };
+      if (await tester.fails(quiet)) return quiet;
+    }
+  }
+  return await tester.search({ ...candidate, network: { ...candidate.network, inbox: '0ms' } }, MANY_SEEDS);
+}

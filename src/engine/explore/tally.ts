@@ -1,0 +1,234 @@
+import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
+import type { UnknownReason } from '../../../checkers/core/verdict.js';
+import { rankOfRule, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import { reachedNamesOf } from '../../../checkers/invariants/events.js';
+import type { History } from '../../history/history.js';
+import type { RunResult } from '../run/result.js';
+import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
+
+/** Aggregated results of many runs of one scenario. `mergeTally` combines two tallies. */
+export interface SeedTally {
+  runs: number;
+  pass: number;
+  /** Undecided runs, except those in `starved`. */
+  unknown: number;
+  /** Runs that were starved, whatever their verdict. See `isStarved`. */
+  starvedRuns: number;
+  /** Runs that met the scenario's expectation, each considered on its own. */
+  asExpected: number;
+  /** Violated rules, keyed by checker/rule. */
+  rules: Record<string, SeedFinding>;
+  /** Undecided runs, keyed by reason. */
+  undecided: Record<string, SeedFinding>;
+  /** Starved runs of generated scenarios that are undecided, keyed by reason. */
+  starved: Record<string, SeedFinding>;
+  /** Steps and final states that did not match their expectation, keyed by their position in the scenario file. */
+  unmet: Record<string, SeedFinding>;
+  /** Runs that could not be completed and have no verdict, keyed by reason. */
+  broken: Record<string, SeedFinding>;
+  /** Warnings, such as a fault that never fired. They do not affect verdicts. */
+  warnings: Record<string, SeedFinding>;
+  /** The lowest seed that did not pass, and the reason. */
+  firstNonPass?: { seed: number; because: string };
+  covered: ExplorationCoverage;
+  /** The number of runs in which each `reached` name occurred. */
+  reached: Record<string, number>;
+  /** For each kind of fault that was planned, the number of runs in which it affected the system. */
+  fired: Record<string, number>;
+  /** Additional counters, by name. */
+  counts?: Record<string, number>;
+}
+
+/** A result that occurred in one or more runs. */
+export interface SeedFinding {
+  runs: number;
+  /** The lowest few seeds, in ascending order. */
+  seeds: number[];
+  /** The summary from the run with the lowest seed. */
+  summary: string;
+  /** For a violated rule: its position in the report of that run. */
+  position?: number;
+  /** For a violated rule: true if its violation in that run only restates the effect of another one. */
+  isConsequence?: boolean;
+  /** For a broken run: true if a node died before the first operation, which the tally also lists as a violation. */
+  diedAtStart?: boolean;
+}
+
+export const MAX_SEEDS_PER_FINDING = 3;
+
+/** The groups of findings that keep a run from passing. */
+const FAILURE_GROUPS = ['rules', 'unmet', 'undecided', 'broken'] as const;
+
+export const FINDING_GROUPS = [...FAILURE_GROUPS, 'starved', 'warnings'] as const;
+
+/** The number of different reasons or warnings that an exploration keeps in each group. */
+const MAX_FINDINGS_PER_GROUP = 1000;
+
+export function createSeedTally(): SeedTally {
+  const findings = { rules: {}, undecided: {}, starved: {}, unmet: {}, broken: {}, warnings: {} };
+  const counts = { runs: 0, pass: 0, unknown: 0, starvedRuns: 0, asExpected: 0 };
+  return { ...counts, ...findings, covered: { ...EMPTY_EXPLORATION_COVERAGE }, reached: {}, fired: {} };
+}
+
+/** The parts of a run's result that a tally needs. */
+type TalliedRun = Pick<RunResult, 'seed' | 'checks' | 'broken' | 'asExpected'> & {
+  verdict: Pick<
+    RunResult['verdict'],
+    'verdict' | 'because' | 'groupKey' | 'remarkGroups' | 'exercise' | 'lacksExercise'
+  > & {
+    remarks: readonly string[];
+  };
+  unmet: readonly { where: string; summary: string }[];
+  log?: History | undefined;
+};
+
+/**
+ * Returns the tally of a single run. Nobody chose the faults of a generated scenario, so it is no finding if they starve
+ * the run, or if one of them never fires.
+ */
+export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTally {
+  const { seed, checks, verdict, unmet, broken, asExpected, log } = run;
+  const tally = createSeedTally();
+  const isClean = unmet.length === 0 && broken === undefined;
+  tally.runs = 1;
+  if (verdict.verdict === 'pass' && isClean) tally.pass = 1;
+  else tally.firstNonPass = { seed, because: broken ?? unmet[0]?.summary ?? verdict.because };
+  if (asExpected && broken === undefined) tally.asExpected = 1;
+  const finding = (summary: string): SeedFinding => ({ runs: 1, seeds: [seed], summary });
+  for (const { name, violation } of violationsInReportOrder(checks)) {
+    const { summary, isConsequence } = violation;
+    const position = Object.keys(tally.rules).length;
+    tally.rules[name] ??= { ...finding(summary), position, ...(isConsequence && { isConsequence }) };
+  }
+  tally.starvedRuns = Number(isStarved(run));
+  if (verdict.verdict === 'unknown' && broken === undefined) {
+    const isExcused = isGenerated && isStarved(run) && !checks.some(({ reason }) => DEFECTS.includes(reason));
+    tally.unknown = Number(!isExcused);
+    setFinding(
+      isExcused ? tally.starved : tally.undecided,
+      verdict.groupKey ?? verdict.because,
+      finding(verdict.because),
+    );
+  }
+  for (const { where, summary } of unmet)
+    setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
+  const noise = isGenerated ? listScheduleWarnings(run) : [];
+  for (const remark of verdict.remarks.filter((text) => !noise.includes(text)))
+    for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
+      setFinding(tally.warnings, key, finding(summary));
+  if (log !== undefined) {
+    tally.covered = measureRunCoverage(log);
+    tally.reached = Object.fromEntries(reachedNamesOf(log).map((name) => [name, 1]));
+  }
+  for (const { kind, touched } of verdict.exercise?.faults ?? []) tally.fired[kind] ||= Number(touched > 0);
+  const diedAtStart = 'protocol/died' in tally.rules && tally.covered.operations === 0;
+  if (broken !== undefined)
+    setFinding(tally.broken, broken, { ...finding(broken), ...(diedAtStart && { diedAtStart }) });
+  return tally;
+}
+
+/** Returns the warnings about faults without effect and about unanswered load. A search counts both by itself. */
+function listScheduleWarnings({ log, verdict: { exercise } }: TalliedRun): string[] {
+  const gaps = log === undefined || exercise === undefined ? [] : findExerciseGaps(log, exercise);
+  return gaps.filter(({ about }) => about === 'faults' || about === 'load').map(({ text }) => text);
+}
+
+/** A run is starved if most of its operations got no answer, or if it is undecided only because it exercised too little. */
+function isStarved({ verdict, broken }: TalliedRun): boolean {
+  return broken === undefined && (verdict.exercise?.starved === true || verdict.lacksExercise === true);
+}
+
+/** The reasons for an undecided check that no fault can explain. */
+const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
+
+/** Returns the violated rules, causes first. Rules that share their first seed are ordered as in that run's report. */
+export function listViolatedRules({ rules }: Pick<SeedTally, 'rules'>): string[] {
+  return Object.entries(rules)
+    .sort(
+      ([one, a], [other, b]) =>
+        rankOfRule(one, a) - rankOfRule(other, b) || a.seeds[0]! - b.seeds[0]! || (a.position ?? 0) - (b.position ?? 0),
+    )
+    .map(([rule]) => rule);
+}
+
+/** Returns the seeds that the tally lists for violations, unmet expectations, and undecided and broken runs. */
+export function listFindingSeeds(tally: SeedTally): number[] {
+  return FAILURE_GROUPS.flatMap((group) => Object.values(tally[group]).flatMap(({ seeds }) => seeds));
+}
+
+/** Returns the seeds of violations and unmet expectations that would still be listed after a merge with `earlier`. */
+export function listNewFailingSeeds(tally: SeedTally, earlier = createSeedTally()): number[] {
+  const seeds = (['rules', 'unmet'] as const).flatMap((group) =>
+    Object.entries(tally[group]).flatMap(([key, { seeds }]) => {
+      const known = earlier[group][key]?.seeds ?? [];
+      return seeds.filter(
+        (seed, lower) => lower + known.filter((other) => other < seed).length < MAX_SEEDS_PER_FINDING,
+      );
+    }),
+  );
+  return [...new Set(seeds)];
+}
+
+/** Returns how often the rarest finding of `run` occurs in `earlier`, or Infinity if `run` passed. */
+export function countEarlierOccurrences(run: SeedTally, earlier: SeedTally): number {
+  return Math.min(
+    ...FAILURE_GROUPS.flatMap((group) =>
+      Object.keys(run[group]).map((key) => getFinding(earlier[group], key)?.runs ?? 0),
+    ),
+  );
+}
+
+/** Adds `from` to `into`. */
+export function mergeTally(into: SeedTally, from: SeedTally): void {
+  into.runs += from.runs;
+  into.pass += from.pass;
+  into.unknown += from.unknown;
+  into.starvedRuns += from.starvedRuns;
+  into.asExpected += from.asExpected;
+  for (const group of FINDING_GROUPS) mergeFindings(into[group], from[group]);
+  mergeCounts(into.reached, from.reached);
+  mergeCounts(into.fired, from.fired);
+  if (from.counts !== undefined) mergeCounts((into.counts ??= {}), from.counts);
+  for (const key of Object.keys(into.covered) as (keyof ExplorationCoverage)[]) into.covered[key] += from.covered[key];
+  if (from.firstNonPass !== undefined && from.firstNonPass.seed < (into.firstNonPass?.seed ?? Infinity)) {
+    into.firstNonPass = from.firstNonPass;
+  }
+}
+
+/**
+ * Drops the latest findings of the groups that are keyed by free text. Such text can differ on every seed, so a long
+ * search would otherwise grow without bound. The outcome does not depend on how many of them there are. Of the
+ * `reached` names, the alphabetically first stay, so that their counts are exact however the seeds were split.
+ */
+export function limitFindings({ undecided, starved, broken, warnings, reached }: SeedTally): void {
+  for (const name of Object.keys(reached).sort().slice(MAX_FINDINGS_PER_GROUP)) delete reached[name];
+  for (const findings of [undecided, starved, broken, warnings])
+    for (const key of Object.keys(findings).slice(MAX_FINDINGS_PER_GROUP)) delete findings[key];
+}
+
+/** A key can be any text, including "constructor" and "__proto__", so only own properties count. */
+function getFinding<Value>(findings: Readonly<Record<string, Value>>, key: string): Value | undefined {
+  return Object.hasOwn(findings, key) ? findings[key] : undefined;
+}
+
+function setFinding<Value>(findings: Record<string, Value>, key: string, value: Value): void {
+  Object.defineProperty(findings, key, { value, enumerable: true, writable: true, configurable: true });
+}
+
+function mergeCounts(into: Record<string, number>, from: Readonly<Record<string, number>>): void {
+  for (const [name, count] of Object.entries(from)) setFinding(into, name, (getFinding(into, name) ?? 0) + count);
+}
+
+function mergeFindings(into: Record<string, SeedFinding>, from: Readonly<Record<string, SeedFinding>>): void {
+  for (const [key, finding] of Object.entries(from)) {
+    const { runs, seeds } = finding;
+    const existing = getFinding(into, key);
+    if (existing === undefined) {
+      setFinding(into, key, { ...finding, seeds: [...seeds] });
+      continue;
+    }
+    const lowest = [...existing.seeds, ...seeds].sort((a, b) => a - b).slice(0, MAX_SEEDS_PER_FINDING);
+    const first = seeds[0]! < existing.seeds[0]! ? finding : existing;
+    setFinding(into, key, { ...first, runs: existing.runs + runs, seeds: lowest });
+  }
+}

@@ -1,0 +1,172 @@
+import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import type { CheckOverrides } from '../run/check-run.js';
+import type { RunResult } from '../run/result.js';
+import { checkInSimulation, runInSimulation } from '../run/simulate.js';
+import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
+import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
+import { hashDeliveryOrder } from './coverage.js';
+import { type Divergence, repeatIfDue, repeatThoroughly } from './determinism.js';
+import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
+import type { SkippedSeeds } from './seed-range.js';
+import { countEarlierOccurrences, createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
+import { hasUserPrograms } from './user-programs.js';
+
+/** A result after which more seeds would only waste time or mislead. */
+export type EarlyStop = { seed: number } & (
+  | { reason: 'hang'; message: string }
+  | { reason: 'not-simulable'; message: string }
+  | { reason: 'nondeterministic'; divergence: Divergence }
+);
+
+/** Why a search ended before its last seed: one of the above, or the first failure if it was to fail fast. */
+export type SearchStop = EarlyStop | { seed: number; reason: 'failure' };
+
+/** How a search treats the results of its runs. */
+export interface SearchPolicy {
+  /** Stop at the first failure. */
+  failFast?: boolean | undefined;
+  /** Whether the scenarios are generated. See `tallyRun`. */
+  isGenerated?: boolean;
+}
+
+export function searchPolicyOf({ generator }: ScenarioSource, failFast?: boolean): SearchPolicy {
+  return { failFast, isGenerated: generator !== undefined };
+}
+
+/** The result of a batch of seeds, as a worker returns it. */
+export interface SeedBatchResult {
+  /** The first seed. The tally counts consecutive seeds from this one, except those in `notRun`. */
+  first: number;
+  tally: SeedTally;
+  /** The hash of each run's delivery order. */
+  orders: number[];
+  /** If `orders` is only a sample, its level. See `OrderSample`. */
+  orderLevel?: number;
+  behaviours?: SeenBehaviours;
+  /** The gaps in the batch, in ascending order. */
+  notRun?: SkippedSeeds[];
+  /** Why the batch ended before its last seed. */
+  stop?: SearchStop | undefined;
+}
+
+/** Returns the number of seeds that a batch accounts for, whether or not they ran. */
+export function countBatchSeeds({ tally, notRun = [] }: SeedBatchResult): number {
+  return notRun.reduce((sum, { count }) => sum + count, tally.runs);
+}
+
+/** Leaves out a seed that hangs, because every repetition would wait for the timeout again. */
+export function withoutHungSeed(seeds: readonly number[], stop: SearchStop | undefined): number[] {
+  return seeds.filter((seed) => stop?.reason !== 'hang' || seed !== stop.seed);
+}
+
+/**
+ * Simulates `scenario(seed)` for `count` consecutive seeds, starting at `first`. `earlier` holds the results of other
+ * batches, which decide whether a failure is worth repeating.
+ */
+export function trySeeds(
+  scenario: (seed: number) => Scenario,
+  first: number,
+  count: number,
+  earlier = createSeedTally(),
+  requirements?: CheckOverrides,
+  policy: SearchPolicy = {},
+): SeedBatchResult {
+  const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
+  for (let seed = first; seed < first + count && batch.stop === undefined; seed++) {
+    addRun(batch, scenario(seed), policy, (seeded) => {
+      const result = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements));
+      // Built-in nodes are repeated on the first seed only.
+      if (!hasUserPrograms(seeded) || result.hung) return { result };
+      const run = tallyRun(result, policy);
+      const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
+      return { result, divergence: repeatIfDue(seeded, result.serialize, seed, occurrences) };
+    });
+  }
+  return batch;
+}
+
+/** The first seed of an exploration, after one run. */
+export interface FirstSeed {
+  /** Valid only once a repetition has given the same history. */
+  batch: SeedBatchResult;
+  /** Undefined if the run has hung or was refused. */
+  history: Uint8Array | undefined;
+  /** Checks thoroughly that the run is deterministic. Returns its result, or the reason to stop. */
+  confirm(): SeedBatchResult;
+}
+
+export function runFirstSeed(
+  source: ScenarioSource,
+  seed: number,
+  { requirements, failFast }: { requirements?: CheckOverrides | undefined; failFast?: boolean | undefined } = {},
+): FirstSeed {
+  const scenario = scenarioOfSeed(source, seed);
+  const batchOf = (run: Parameters<typeof addRun>[3]): SeedBatchResult => {
+    const batch: SeedBatchResult = { first: seed, tally: createSeedTally(), orders: [] };
+    addRun(batch, scenario, searchPolicyOf(source, failFast), run);
+    return batch;
+  };
+  let result: RunResult | undefined;
+  const batch = batchOf(() => ({ result: (result = runInSimulation(scenario, requirements)) }));
+  const history = result?.hung ? undefined : result?.bytes;
+  const confirm = () =>
+    history === undefined
+      ? batch
+      : batchOf(() => ({ result: result!, divergence: repeatThoroughly(scenario, history) }));
+  return { batch, history, confirm };
+}
+
+function addRun(
+  batch: SeedBatchResult,
+  scenario: Scenario,
+  policy: SearchPolicy,
+  run: (scenario: Scenario) => { result: RunResult; divergence?: Divergence | undefined },
+): void {
+  const { seed } = scenario;
+  try {
+    const { result, divergence } = run(scenario);
+    // A run that its seed does not reproduce is not counted, because the command for repeating it would be wrong.
+    if (divergence !== undefined) {
+      batch.stop = { seed, reason: 'nondeterministic', divergence };
+      return;
+    }
+    const tally = tallyRun(result, policy);
+    mergeTally(batch.tally, tally);
+    batch.orders.push(hashDeliveryOrder(result.log!));
+    batch.behaviours ??= { firstSeeds: [], level: 0 };
+    const { firstSeeds } = batch.behaviours;
+    const known = new Set(firstSeeds.map(([hash]) => hash));
+    for (const hash of hashBehaviours(result.log!)) if (!known.has(hash)) firstSeeds.push([hash, seed]);
+    batch.stop = findEarlyStop(seed, { result }) ?? findFailureStop(seed, tally, scenario.expect, policy);
+  } catch (error) {
+    batch.stop = findEarlyStop(seed, { error });
+    if (batch.stop === undefined) throw error;
+  }
+}
+
+/**
+ * Returns a reason to stop if the policy is to fail fast, and the tally of one run settles the outcome: the run broke, missed
+ * an expectation, or violated either an unexpected rule or all of the expected ones.
+ */
+export function findFailureStop(
+  seed: number,
+  { rules, unmet, broken, asExpected }: SeedTally,
+  expect: ScenarioExpectation,
+  { failFast }: SearchPolicy,
+): SearchStop | undefined {
+  const expected = 'fail' in expect ? expect.fail : [];
+  const isFailure =
+    Object.keys({ ...unmet, ...broken }).length > 0 ||
+    Object.keys(rules).some((rule) => asExpected > 0 || !expected.includes(rule));
+  return failFast === true && isFailure ? { seed, reason: 'failure' } : undefined;
+}
+
+/** Returns a reason to stop if the run's result shows a hang, or if its error shows that it cannot be simulated. */
+export function findEarlyStop(
+  seed: number,
+  { result, error }: { result?: RunResult; error?: unknown },
+): EarlyStop | undefined {
+  if (error instanceof NotSimulableError) return { seed, reason: 'not-simulable', message: error.message };
+  return result?.hung ? { seed, reason: 'hang', message: result.broken! } : undefined;
+}

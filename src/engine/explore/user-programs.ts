@@ -1,0 +1,29 @@
+import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
+import { usesStdio } from '../../runtime/node-api/transport.js';
+import type { Scenario } from '../scenario/scenario.js';
+
+/** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
+export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): string[][] {
+  const nodeCommands = nodes.flatMap(({ run }) => ('command' in run ? [run.command] : []));
+  return client === undefined ? nodeCommands : [...nodeCommands, client.command];
+}
+
+export function hasUserPrograms(scenario: Pick<Scenario, 'nodes' | 'client'>): boolean {
+  return userCommandsOf(scenario).length > 0;
+}
+
+/** Returns whether a node is a Go program that the simulator builds, so that its goroutines can stall. */
+export function hasGoroutines({ nodes }: Pick<Scenario, 'nodes'>): boolean {
+  return nodes.some(({ run }) => 'command' in run && usesStdio(run) && parseGoRunCommand(run.command) !== undefined);
+}
+
+/**
+ * Replaces every mutant and every user's program with the reference implementation. Returns undefined if there is
+ * nothing to replace, or no reference implementation.
+ */
+export function withReferencePrograms(scenario: Scenario): Scenario | undefined {
+  if (scenario.definition.program === undefined) return undefined;
+  const { client, ...rest } = scenario;
+  if (client === undefined && scenario.nodes.every(({ run }) => 'reference' in run)) return undefined;
+  return { ...rest, nodes: scenario.nodes.map(({ id }) => ({ id, run: { reference: true } })) };
+}

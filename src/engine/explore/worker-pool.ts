@@ -1,0 +1,155 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { availableParallelism } from 'node:os';
+import { NODE_LINK_FLAGS } from '../../runtime/hosts/sim/lockstep/environment.js';
+import { compiledEntry } from '../../support/package-root.js';
+import { guardGroup, releaseGroup } from '../../support/process-groups.js';
+
+export interface WorkerPoolOptions<Task, TaskResult> {
+  /** The worker's source file, relative to the package root. It must call `serveTasks`. */
+  entry: string;
+  /** Number of worker processes. Defaults to one per core. */
+  jobs?: number;
+  /** Returns the next task, or undefined if none is left. A promise must resolve when `signal` is aborted. */
+  next(): Task | undefined | Promise<Task | undefined>;
+  onResult(result: TaskResult, task: Task): void;
+  /** Called when `task` throws. A new worker takes over the remaining tasks. Without this callback, the pool throws. */
+  onTaskError?(task: Task, error: string): void;
+  /**
+   * Called when a worker exits before it has finished `task`. `cause` is a signal or an exit code, such as "SIGKILL" or
+   * "code 1". A new worker takes over the remaining tasks. Without this callback, the pool throws.
+   */
+  onWorkerExit?(task: Task, cause: string): void;
+  /** Returns the real time after which the worker of a task is killed, if there is such a limit. */
+  timeLimitMs?(task: Task): number | undefined;
+  /** Stops the pool. Results that were already delivered remain valid. */
+  signal?: AbortSignal;
+  /**
+   * The process signal sent to workers on abort. With SIGINT their results are still accepted. By default they are
+   * killed at once.
+   */
+  killSignal?: 'SIGINT';
+}
+
+/**
+ * V8 flags for a process that simulates many runs in a row. All objects of one run are garbage when the next starts, so
+ * with a young generation that fits several runs, little is ever copied. Pretenuring is off, because objects allocated
+ * directly in the old generation would keep half a run alive. There is one process per core, so the garbage collector
+ * uses a single thread. The work is spread over hundreds of functions, so inlining is limited and loops are not peeled:
+ * both cost more time in the compiler than they save. Events and bodies come in more than the four shapes that V8 caches per property access.
+ */
+export const SIMULATION_V8_FLAGS = [
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--no-allocation-site-pretenuring',
+  '--single-threaded-gc',
+  '--max-inlined-bytecode-size-cumulative=200',
+  '--no-turbo-loop-peeling',
+  '--max-valid-polymorphic-map-count=12',
+];
+
+/** A hosted program may leave a handle behind that keeps its worker from exiting. */
+const EXIT_GRACE_MS = 5000;
+
+/** A worker's result for a task, or the error that the task threw. */
+type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
+
+/** Worker side: runs the parent's tasks one at a time until the parent disconnects. */
+export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | Promise<TaskResult>): void {
+  process.on('message', async (task: Task) => {
+    let reply: WorkerReply<TaskResult>;
+    try {
+      reply = { result: await work(task) };
+    } catch (error) {
+      reply = { error: error instanceof Error ? `${error.name}: ${error.message}` : String(error) };
+    }
+    // The parent may have been killed in the meantime.
+    if (process.connected) process.send!(reply, undefined, undefined, () => {});
+  });
+}
+
+/** Distributes tasks over worker processes, one task per worker at a time. */
+export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions<Task, TaskResult>): Promise<void> {
+  const { signal, killSignal } = options;
+  const children = new Set<ChildProcess>();
+  let isClosed = false;
+  const isStopped = (): boolean => isClosed || signal?.aborted === true;
+  const killAll = (exitSignal: NodeJS.Signals): void => {
+    for (const child of children) child.kill(exitSignal);
+  };
+
+  function startWorker(): ChildProcess {
+    // A worker in its own process group does not receive the terminal's Ctrl-C, so only the parent decides how to react.
+    const child = fork(compiledEntry(options.entry), {
+      serialization: 'advanced',
+      detached: true,
+      execArgv: [...SIMULATION_V8_FLAGS, ...NODE_LINK_FLAGS],
+    });
+    children.add(child);
+    child.on('exit', () => children.delete(child));
+    // A simulation blocks its event loop, so the worker would not notice that its parent was killed.
+    if (killSignal === undefined && child.pid !== undefined) {
+      guardGroup(child.pid);
+      child.on('exit', () => releaseGroup(child.pid!));
+    }
+    return child;
+  }
+
+  /** Keeps one worker busy until no task is left, and replaces it if it exits. */
+  async function runSlot(): Promise<void> {
+    let child: ChildProcess | undefined;
+    while (!isStopped()) {
+      const task = await options.next();
+      if (task === undefined || isStopped()) break;
+      if (child === undefined || !child.connected || child.killed || !children.has(child)) child = startWorker();
+      const reply = await sendTask<TaskResult>(child, task as object, options.timeLimitMs?.(task));
+      if (isClosed || (signal?.aborted && (killSignal === undefined || 'cause' in reply))) break;
+      if ('result' in reply) options.onResult(reply.result, task);
+      else if ('error' in reply) {
+        if (options.onTaskError === undefined) throw new Error(reply.error);
+        await dismiss(child);
+        options.onTaskError(task, reply.error);
+      } else if (options.onWorkerExit !== undefined) options.onWorkerExit(task, reply.cause);
+      else throw new Error(`a worker process that runs scenarios exited with ${reply.cause}`);
+    }
+    if (child !== undefined) await dismiss(child);
+  }
+
+  async function dismiss(child: ChildProcess): Promise<void> {
+    if (child.connected) child.disconnect();
+    const timer = setTimeout(() => child.kill('SIGKILL'), EXIT_GRACE_MS);
+    if (children.has(child)) await once(child, 'exit');
+    clearTimeout(timer);
+  }
+
+  const interrupt = (): void => killAll(killSignal ?? 'SIGKILL');
+  signal?.addEventListener('abort', interrupt);
+  try {
+    await Promise.all(Array.from({ length: options.jobs ?? availableParallelism() }, runSlot));
+  } finally {
+    isClosed = true;
+    signal?.removeEventListener('abort', interrupt);
+    killAll('SIGKILL');
+  }
+}
+
+/** Returns the worker's reply, or the cause of its exit if that comes first. */
+function sendTask<TaskResult>(
+  child: ChildProcess,
+  task: object,
+  limitMs: number | undefined,
+): Promise<WorkerReply<TaskResult> | { cause: string }> {
+  return new Promise((resolve, reject) => {
+    const timer = limitMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), limitMs).unref();
+    const finish = (outcome: WorkerReply<TaskResult> | { cause: string }): void => {
+      // A reply can arrive after the exit event. Its task is about to be reported as lost, so it must not count twice.
+      child.off('message', finish).off('exit', onExit).off('error', reject);
+      clearTimeout(timer);
+      resolve(outcome);
+    };
+    const onExit = (code: number | null, signal: string | null): void => finish({ cause: signal ?? `code ${code}` });
+    child.on('message', finish).on('exit', onExit).on('error', reject);
+    // Send errors are ignored: the exit handler reports a worker that has died.
+    child.send(task, () => {});
+  });
+}

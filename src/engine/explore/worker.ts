@@ -1,0 +1,74 @@
+import { gzipSync } from 'node:zlib';
+import { memorySink } from '../../history/io/recorder/sinks.js';
+import { enableHosting, HostingError, withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import type { CheckOverrides } from '../run/check-run.js';
+import { fromPortableScenario, type PortableScenario } from '../run/open-system.js';
+import { runInSimulation, simulate } from '../run/simulate.js';
+import { digestRun } from './determinism.js';
+import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
+import { listNewFailingSeeds, type SeedTally } from './tally.js';
+import { runFirstSeed, type SeedBatchResult, searchPolicyOf, trySeeds, withoutHungSeed } from './try-seeds.js';
+import { serveTasks } from './worker-pool.js';
+
+/** A range of seeds of one scenario or generator. */
+export interface ExploreTask {
+  scenario: PortableScenario & Pick<ScenarioSource, 'generator'>;
+  first: number;
+  count: number;
+  /** Asks for the thorough test of determinism. The count is then 1. */
+  isFirstSeed?: boolean;
+  /** The results that were known when the batch was assigned. */
+  earlier: SeedTally;
+  requirements: CheckOverrides | undefined;
+  failFast?: boolean | undefined;
+  /** Asks for the histories of the failing seeds that the report may list. */
+  keepHistories?: boolean;
+  /**
+   * Asks for Node.js programs to be hosted in the worker. This is the digest of a seed's run in their own processes, which
+   * hosting must reproduce. If the task throws or the worker dies, the task must be repeated without this field.
+   */
+  hosting?: { seed: number; digest: string } | undefined;
+}
+
+export interface ExploreTaskResult extends SeedBatchResult {
+  /** Compressed with gzip, by seed. */
+  histories?: Map<number, Uint8Array>;
+}
+
+// Worker process: runs one batch of seeds at a time.
+serveTasks((task: ExploreTask) => (task.hosting === undefined ? runTask(task) : enableHosting(() => runHosted(task))));
+
+let isHostingConfirmed = false;
+
+function runHosted(task: ExploreTask): ExploreTaskResult {
+  const known = task.hosting!;
+  if (!isHostingConfirmed) {
+    const history = withHostedNodes(() => {
+      const sink = memorySink();
+      simulate(scenarioOfSeed(sourceOf(task), known.seed), sink);
+      return sink.bytes();
+    });
+    isHostingConfirmed = digestRun(history) === known.digest;
+    if (!isHostingConfirmed) throw new HostingError('hosting changes the run');
+  }
+  const result = runTask(task);
+  // Only a run in the program's own processes may end the search with a complaint about the program.
+  if (result.stop !== undefined && result.stop.reason !== 'failure') throw new HostingError(result.stop.reason);
+  return result;
+}
+
+function sourceOf({ scenario }: ExploreTask): ScenarioSource {
+  return { ...scenario, ...fromPortableScenario(scenario) };
+}
+
+function runTask(task: ExploreTask): ExploreTaskResult {
+  const { first, count, earlier, requirements, failFast, keepHistories } = task;
+  const source = sourceOf(task);
+  if (task.isFirstSeed) return runFirstSeed(source, first, task).confirm();
+  const seeded = (seed: number) => scenarioOfSeed(source, seed);
+  const batch = trySeeds(seeded, first, count, earlier, requirements, searchPolicyOf(source, failFast));
+  if (keepHistories !== true) return batch;
+  const seeds = withoutHungSeed(listNewFailingSeeds(batch.tally, earlier), batch.stop);
+  const record = (seed: number) => gzipSync(runInSimulation(seeded(seed), requirements).bytes!);
+  return { ...batch, histories: new Map(seeds.map((seed) => [seed, record(seed)])) };
+}

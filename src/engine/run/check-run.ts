@@ -1,0 +1,125 @@
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import type { Checker, TimeBudget } from '../../../checkers/core/checker.js';
+import { measureExercise } from '../../../checkers/core/exercise/exercise.js';
+import { matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
+import { createCheckerRequest, runCheckers, withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
+import { computeRunVerdict, type RunVerdict } from '../../../checkers/core/run-verdict.js';
+import { ADMIN_CLIENT } from '../../history/event.js';
+import type { History } from '../../history/history.js';
+import { findReshardings } from '../../history/reshardings.js';
+import { pluralize } from '../../support/pluralize.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { countPlannedOperations } from './drivers/scenario-driver.js';
+import { findUnmetExpectations, stallReason } from './expectations.js';
+import { hasAdminClient } from './header.js';
+import { ownCheckersOf } from './open-system.js';
+import type { RunResult, UnmetExpectation } from './result.js';
+import { warnUnreachedStalls } from './stall-plan.js';
+import { findUnsupportedFeature } from './unsupported-features.js';
+
+/**
+ * Runs the checkers on a recorded run and compares the result with the scenario's expectations. If the run was aborted or
+ * ended early, `stopped` gives the reason. Such a run can still fail, but it cannot pass.
+ */
+export function checkRun(
+  scenario: Scenario,
+  history: History,
+  stopped = stallReason(history),
+  { blackBox, minOk, checkers = [] }: CheckOverrides = {},
+  onProgress?: (text: string) => void,
+  budget?: TimeBudget,
+): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
+  const own = ownCheckersOf(scenario.definition);
+  const listed = [
+    ...scenario.checks.map((check) => ({
+      ...check,
+      named: check.named || checkers.includes(check.name),
+      ...(own.has(check.name) && { custom: own.get(check.name)! }),
+    })),
+    ...checkers
+      .filter((one) => !scenario.checks.some(({ name }) => name === one))
+      .map((one) => createCheckerRequest(one)),
+  ];
+  const requests = withInvariantsCheck(listed, history);
+  const checks = runCheckers(history, requests, onProgress, budget);
+  const unmet = [
+    ...findUnmetExpectations(scenario, history, stopped !== undefined),
+    ...checkMinOk(history, minOk, stopped === undefined ? scenario : undefined),
+  ];
+  const { promises } = scenario.definition.spec;
+  const planned = stopped === undefined ? countDueOperations(scenario, history) : undefined;
+  const verdict = downgradeIfStopped(
+    stopped,
+    computeRunVerdict(checks, requests, history, { promises, blackBox, planned }),
+    history,
+  );
+  verdict.remarks.push(...warnUnmoved(scenario, history), ...warnUnreachedStalls(scenario, history));
+  const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
+  const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
+  // An `unknown` verdict caused by an aborted run does not satisfy a scenario that expects `unknown`.
+  const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
+  return { checks, unmet, verdict, asExpected };
+}
+
+/** Returns the number of operations of a scenario that ran to its end, unless that depends on timing. */
+function countDueOperations(scenario: Scenario, history: History): number | undefined {
+  const planned = countPlannedOperations(scenario);
+  return planned === undefined ? undefined : planned + countAdminOperations(scenario, history);
+}
+
+/** The migrations of `move` and `reshard` are operations too, but their number is not known in advance. */
+function countAdminOperations(scenario: Scenario, history: History): number {
+  if (!hasAdminClient(scenario)) return 0;
+  const invokes = rowsOfKind(history, 'client', 'invoke');
+  return invokes.filter((row) => history.processes[history.process[row]!]!.participant === ADMIN_CLIENT).length;
+}
+
+function warnUnmoved(scenario: Scenario, history: History): string[] {
+  if (!hasAdminClient(scenario)) return [];
+  const unmoved = findReshardings(history).reduce((sum, { end }) => sum + (end?.unmoved ?? 0), 0);
+  return unmoved === 0
+    ? []
+    : [`the harness gave up on moving ${pluralize(unmoved, 'account')}, because their migrations failed or timed out`];
+}
+
+/** Turns a pass into `unknown` if the run was stopped early. `stopped` is the reason. */
+export function downgradeIfStopped(stopped: string | undefined, verdict: RunVerdict, history: History): RunVerdict {
+  if (stopped === undefined || verdict.verdict === 'fail') return verdict;
+  // That nothing was exercised is only a consequence of the missing feature.
+  if (findUnsupportedFeature(history) !== undefined)
+    return {
+      ...verdict,
+      verdict: 'unknown',
+      because: stallReason(history)!,
+      groupKey: undefined,
+      remarks: [],
+      onTrust: [],
+    };
+  if (verdict.verdict !== 'pass') return verdict;
+  return { ...verdict, verdict: 'unknown', because: stopped, onTrust: [] };
+}
+
+/** Options from the command line or the library, which apply regardless of the scenario. */
+export interface CheckOverrides {
+  /** Assumes, rather than requires evidence for, properties that only a node's local events can show. */
+  blackBox?: boolean | undefined;
+  /** The minimum fraction of operations that must succeed. */
+  minOk?: number | undefined;
+  /** Checkers to run in addition to the scenario's. */
+  checkers?: readonly (string | Checker)[];
+}
+
+/**
+ * Returns an unmet expectation if fewer than `minOk` of the operations succeeded, counting those that were due but never
+ * started. `completed` is the scenario if it ran to its end, so that all of its operations were due.
+ */
+export function checkMinOk(history: History, minOk: number | undefined, completed?: Scenario): UnmetExpectation[] {
+  if (minOk === undefined) return [];
+  const counts = measureExercise(history, completed && countDueOperations(completed, history)).operations;
+  const [operations, ok] = [counts.due, counts.tookEffect + counts.declined];
+  if (ok >= minOk * operations) return [];
+  const neverStarted = counts.neverStarted > 0 ? `; ${counts.neverStarted} never started` : '';
+  const percent = (share: number) => `${Math.floor(share * 1000) / 10}%`;
+  const summary = `${ok} of ${operations} operations succeeded (${percent(ok / operations)}), but at least ${percent(minOk)} must succeed${neverStarted}`;
+  return [{ where: '--min-ok', summary, events: [] }];
+}

@@ -1,0 +1,177 @@
+import { ADMIN_CLIENT } from '../../../history/event.js';
+import { type ClientOperation, nodesServing } from '../../../runtime/clients/operation.js';
+import type { RunPlacement } from '../../../runtime/clients/placement.js';
+import type { ClientSession, OperationCompletion } from '../../../runtime/clients/session.js';
+import { type NodeAliases, replaceAliases } from '../../../runtime/faults/aliases.js';
+import type { WaitCondition } from '../../../runtime/faults/fault.js';
+import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
+import type { Resharder } from '../resharding/resharder.js';
+import type { DriverContext } from './driver.js';
+
+export interface StepExecutorPorts {
+  sessions: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
+  operations: Readonly<Record<string, ClientOperation>>;
+  placement: RunPlacement;
+  /** Required if there is a `move` or `reshard` step. */
+  resharder?: Resharder | undefined;
+  /** Calls `then` after `ns` nanoseconds. */
+  wait(ns: number, then: () => void): void;
+  untilSettled(then: () => void): void;
+  /** See DriverContext.awaitCondition. */
+  until(condition: WaitCondition, then: (node: string | undefined) => void): void;
+  /** Begins or ends the fault with this number. */
+  toggleFault(what: 'begin' | 'end', fault: number, aliases: NodeAliases): void;
+  /** See DriverContext.awaitFaults. */
+  awaitFaults(then: () => void): void;
+}
+
+export interface StepPorts extends StepExecutorPorts {
+  /** Reports that the remaining steps are skipped. */
+  onStalled(why: string): void;
+  onStepDone(step: number): void;
+}
+
+export function stepExecutorPortsOf(context: DriverContext): StepExecutorPorts {
+  return {
+    sessions: context.clients,
+    operations: context.operations,
+    placement: context.placement,
+    resharder: context.resharder,
+    wait: (ns, then) => void context.schedule(context.now() + ns, then),
+    untilSettled: context.awaitSettled,
+    until: context.awaitCondition,
+    toggleFault: context.toggleFault,
+    awaitFaults: context.awaitFaults,
+  };
+}
+
+/** Runs the steps of one run, one after another. It keeps their aliases and background operations. */
+export interface StepExecutor {
+  /** Runs a step, and calls `then` when the next one may start. `then` may be called before this returns. */
+  run(step: ScenarioStep, then: (outcome?: UntilOutcome) => void): void;
+  /** Call after the last step. Calls `done` when all background operations have finished. */
+  finish(done: () => void): void;
+}
+
+/** The node that met the condition of an `until` step, or a description of the condition if the step timed out. */
+export type UntilOutcome = { node: string } | { awaited: string };
+
+/** Runs a scenario's steps in order. Calls `done` when the last step and all background operations have finished. */
+export function runSteps(steps: readonly ScenarioStep[], ports: StepPorts, done: () => void): void {
+  const executor = createStepExecutor(ports);
+
+  function runStep(index: number): void {
+    const step = steps[index];
+    if (step === undefined) return executor.finish(done);
+    executor.run(step, (outcome) => {
+      if (outcome !== undefined && 'awaited' in outcome) {
+        ports.onStalled(`step ${index + 1} timed out waiting for ${outcome.awaited}`);
+        return executor.finish(done);
+      }
+      ports.onStepDone(index);
+      runStep(index + 1);
+    });
+  }
+
+  runStep(0);
+}
+
+/** The operations of a `together` step run concurrently, each after its own delay. */
+export function createStepExecutor(
+  ports: StepExecutorPorts,
+  onCompletion?: (step: OperationStep, completion: OperationCompletion | undefined) => void,
+): StepExecutor {
+  const aliases = new Map<string, string>();
+  /** The unfinished operations of each client. The first one is in progress. */
+  const queues = new Map<string, (() => void)[]>();
+  /** Counts the background operations, and the sequence of steps itself. */
+  let unfinished = 1;
+  let onFinished: () => void;
+
+  function finishOne(): void {
+    if (--unfinished === 0) onFinished();
+  }
+
+  function run(step: ScenarioStep, then: (outcome?: UntilOutcome) => void): void {
+    if ('wait' in step) ports.wait(step.wait, then);
+    else if ('until' in step) step.until === 'settled' ? ports.untilSettled(() => then()) : runUntil(step, then);
+    else if ('together' in step) runTogether(step.together, then);
+    else if ('disturb' in step) {
+      ports.toggleFault(step.disturb, step.fault, aliases);
+      ports.awaitFaults(then);
+    } else if (step.background) {
+      unfinished++;
+      start(step, finishOne);
+      then();
+    } else start(step, then);
+  }
+
+  function start(step: OperationStep | ReshardingStep, then: () => void): void {
+    if ('client' in step) perform(step, then);
+    else if ('move' in step) enqueue(ADMIN_CLIENT, then, (finish) => ports.resharder!.move(step.move, finish));
+    else enqueue(ADMIN_CLIENT, then, (finish) => ports.resharder!.reshard(step.reshard, finish));
+  }
+
+  function runUntil({ until, as, others = [] }: UntilStep, then: (outcome: UntilOutcome) => void): void {
+    const condition = replaceAliases(until, aliases);
+    ports.until(condition, (node) => {
+      const candidates = 'role' in condition ? condition.among.filter((other) => other !== node) : [];
+      if (node === undefined) return then({ awaited: describeCondition(condition) });
+      if (as !== undefined) aliases.set(as, node);
+      // Two aliases in `among` may stand for the holder, which leaves fewer other nodes than names.
+      for (const [i, name] of others.entries()) aliases.set(name, candidates[i] ?? node);
+      then({ node });
+    });
+  }
+
+  function runTogether(operations: readonly OperationStep[], then: () => void): void {
+    let open = operations.length;
+    for (const step of operations) {
+      const begin = () => perform(step, () => --open === 0 && then());
+      if (step.after === undefined) begin();
+      else ports.wait(step.after, begin);
+    }
+  }
+
+  /** Starts an operation as soon as its client is free. */
+  function perform(step: OperationStep, then: () => void): void {
+    const { client, operation: name } = step;
+    const { at, args } = replaceAliases({ at: step.at, args: step.arguments }, aliases);
+    const operation = ports.operations[name]!;
+    enqueue(client, then, (finish) => {
+      const serving = step.isRouted ? nodesServing(operation, args, ports.placement.of(client)) : undefined;
+      const node = serving === undefined || serving.includes(at) ? at : serving[0]!;
+      ports.sessions.get(client)!.perform({ at: node, name, operation, arguments: args }, (completion) => {
+        onCompletion?.(step, completion);
+        finish();
+      });
+    });
+  }
+
+  function enqueue(client: string, then: () => void, work: (finish: () => void) => void): void {
+    const queue = queues.get(client) ?? [];
+    queues.set(client, queue);
+    queue.push(() =>
+      work(() => {
+        queue.shift();
+        queue[0]?.();
+        then();
+      }),
+    );
+    if (queue.length === 1) queue[0]!();
+  }
+
+  return {
+    run,
+    finish(done) {
+      onFinished = done;
+      finishOne();
+    },
+  };
+}
+
+function describeCondition(condition: WaitCondition): string {
+  if ('role' in condition) return `one of ${condition.among.join(', ')} to report that it is the ${condition.role}`;
+  const fields = Object.entries(condition.pattern).map(([key, value]) => `${key}: ${value}`);
+  return `{${fields.join(', ')}}`;
+}

@@ -1,0 +1,128 @@
+import { formatGaveUp } from '../../../checkers/diagnosis/gave-up.js';
+import type { History } from '../../history/history.js';
+import { findReshardings } from '../../history/reshardings.js';
+import { pluralize } from '../../support/pluralize.js';
+import type { AllowedOutcome, OperationStep, Scenario } from '../scenario/scenario.js';
+import { findUnmetBalances } from './expected-balances.js';
+import { findMissedTargets } from './missed-targets.js';
+import type { UnmetExpectation } from './result.js';
+import { formatValueRule, matchesValueRule } from './value-rule.js';
+
+/**
+ * Compares the history with the scenario's expectations for its steps, final balances and targets. If the run was `stopped` early,
+ * steps that did not complete, balances that were not read and targets are not reported.
+ */
+export function findUnmetExpectations(scenario: Scenario, history: History, stopped = false): UnmetExpectation[] {
+  // The expected final balances assume that every step has run.
+  if (stallReason(history) !== undefined) return findUnmetSteps(scenario, history, true);
+  return [
+    ...findUnmetSteps(scenario, history, stopped),
+    ...findUnmetReshardings(scenario, history),
+    ...findUnmetBalances(scenario.finally ?? [], history, stopped),
+    ...(stopped ? [] : findMissedTargets(scenario.targets ?? [], history)),
+  ];
+}
+
+/** Returns why the scenario's remaining steps were skipped, if an `until` step timed out. */
+export function stallReason(history: History): string | undefined {
+  const row = history.kind.indexOf(history.kindOf('run', 'stalled'));
+  return row < 0 || row >= history.length ? undefined : history.why(row);
+}
+
+function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean): UnmetExpectation[] {
+  const operations = operationsByClient(history);
+  const counts = new Map<string, number>();
+  const unmet: UnmetExpectation[] = [];
+  for (const step of (scenario.steps ?? []).flatMap(operationsOf)) {
+    const nth = counts.get(step.client) ?? 0;
+    counts.set(step.client, nth + 1);
+    const allowed = step.expect;
+    if (allowed === undefined) continue;
+    const operation = operations.get(step.client)?.[nth];
+    const at = step.isRouted && operation !== undefined ? history.body(operation.invoke).at : step.at;
+    const name = step.as ?? `${step.client}'s ${step.operation} at ${at}`;
+    const expected = allowed.map(formatAllowed).join(' or ');
+    if (operation?.end === undefined) {
+      if (stopped) continue;
+      const [verb, events] = operation === undefined ? ['started', []] : ['completed', [operation.invoke]];
+      unmet.push({ where: step.where, summary: `${name} never ${verb}; expected ${expected}`, events });
+    } else if (!allowed.some((one) => meets(one, operation, history))) {
+      const gaveUp = formatGaveUp(history, operation.invoke, operation.end);
+      const summary = `${name} returned ${formatCompletion(operation, history)}; expected ${expected}${gaveUp === undefined ? '' : `. ${gaveUp}`}`;
+      unmet.push({ where: step.where, summary, events: [operation.invoke, operation.end] });
+    }
+  }
+  return unmet;
+}
+
+/** Reports the `move` and `reshard` steps that expect `ok` but left accounts where they were. */
+function findUnmetReshardings({ steps = [] }: Scenario, history: History): UnmetExpectation[] {
+  const own = steps.filter((step) => 'move' in step || 'reshard' in step);
+  const recorded = own.length === 0 ? [] : findReshardings(history);
+  return own.flatMap((step, i) => {
+    const end = recorded[i]?.end;
+    if (step.mustSucceed !== true || end === undefined || end.unmoved === 0) return [];
+    const accounts = pluralize(end.moved + end.unmoved, 'account');
+    const summary = `${'move' in step ? 'move' : 'reshard'} gave up on ${end.unmoved} of ${accounts}; expected ok`;
+    return [{ where: step.where, summary, events: [end.row] }];
+  });
+}
+
+interface RecordedOperation {
+  invoke: number;
+  /** Index of the completion event. */
+  end?: number;
+}
+
+function operationsByClient(history: History): Map<string, RecordedOperation[]> {
+  const [invoke, ...ends] = (['invoke', 'ok', 'fail', 'info'] as const).map((k) => history.kindOf('client', k));
+  const operations = new Map<string, RecordedOperation[]>();
+  const byInvoke = new Map<number, RecordedOperation>();
+  for (let row = 0; row < history.length; row++) {
+    if (history.kind[row] === invoke) {
+      const client = history.processes[history.process[row]!]!.participant;
+      const operation: RecordedOperation = { invoke: row };
+      byInvoke.set(row, operation);
+      if (!operations.has(client)) operations.set(client, []);
+      operations.get(client)!.push(operation);
+    } else if (ends.includes(history.kind[row]!)) {
+      const operation = byInvoke.get(history.ref[row]!);
+      if (operation !== undefined) operation.end = row;
+    }
+  }
+  return operations;
+}
+
+function operationsOf(step: NonNullable<Scenario['steps']>[number]): OperationStep[] {
+  if ('together' in step) return step.together;
+  return 'client' in step ? [step] : [];
+}
+
+function meets(allowed: AllowedOutcome, { end }: RecordedOperation, history: History): boolean {
+  const result = history.body(end!);
+  if ('outcome' in allowed) return allowed.outcome === outcomeName(end!, result, history);
+  return Object.entries(allowed.values).every(
+    ([field, rule]) => Object.hasOwn(result, field) && matchesValueRule(rule, result[field]),
+  );
+}
+
+/** Returns `ok`, `fail`, `info` or `refused`. A refusal is recorded as an `ok` whose result is `refused`. */
+function outcomeName(end: number, result: Record<string, unknown>, history: History): string {
+  return result.result === 'refused' ? 'refused' : history.kinds[history.kind[end]!]!.k;
+}
+
+function formatCompletion({ end }: RecordedOperation, history: History): string {
+  const result = history.body(end!);
+  const outcome = outcomeName(end!, result, history);
+  const why = history.why(end!);
+  const values = Object.entries(result).filter(([, value]) => typeof value !== 'object');
+  const fields = values.map(([field, value]) => `${field} ${value}`).join(', ');
+  return `${outcome}${why === '' ? '' : ` (${why})`}${fields === '' ? '' : ` with ${fields}`}`;
+}
+
+function formatAllowed(allowed: AllowedOutcome): string {
+  if ('outcome' in allowed) return allowed.outcome;
+  return Object.entries(allowed.values)
+    .map(([field, rule]) => `${field}: ${formatValueRule(rule)}`)
+    .join(' and ');
+}

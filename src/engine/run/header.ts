@@ -1,0 +1,81 @@
+import { ADMIN_CLIENT } from '../../history/event.js';
+import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT, WORKLOAD_REVISION } from '../../history/header.js';
+import { traitsOf } from '../../history/traits.js';
+import { usesStdio } from '../../runtime/node-api/transport.js';
+import { VERSION } from '../../support/package-root.js';
+import type { System } from '../../systems/api/system.js';
+import { conditionsOf } from '../scenario/conditions.js';
+import type { PlannedNode, Scenario } from '../scenario/scenario.js';
+import { recordedScenarioSource } from './outside.js';
+import { recordSystem } from './recorded-system.js';
+
+/**
+ * Builds the first line of a run's history. A simulation derives `run` from the seed to keep its bytes reproducible.
+ */
+export function createRunHeader(
+  scenario: Scenario,
+  system: System,
+  where: Pick<Header, 'run' | 'host' | 'identities'>,
+): Header {
+  const nodes = scenario.nodes.map((node) => node.id);
+  const groups = system.groups?.(scenario.config, nodes);
+  const { harness, services } = traitsOf(system.spec);
+  return {
+    touchstone: 'history',
+    format: groups === undefined ? HISTORY_FORMAT : GROUPED_HISTORY_FORMAT,
+    tool: VERSION,
+    run: where.run,
+    sealed: true,
+    host: where.host,
+    system: scenario.system,
+    ...recordSystem(system),
+    config: scenario.config,
+    accounts: system.accounts(scenario.config, nodes),
+    ...(groups && { groups }),
+    nodes,
+    clients: [...scenarioClients(scenario), ...(hasAdminClient(scenario) ? [ADMIN_CLIENT] : [])],
+    ...(services.length > 0 && { harness, services: [...services] }),
+    seed: scenario.seed,
+    checks: scenario.checks,
+    conditions: conditionsOf(scenario),
+    scenario: scenario.live === undefined ? recordedScenarioSource(scenario) : null,
+    workloadRevision: scenario.workloadRevision ?? WORKLOAD_REVISION,
+    identities: where.identities,
+  };
+}
+
+/** Returns whether the run needs the client `admin`, which is built in even if the others are the user's program. */
+export function hasAdminClient({ workload, steps = [], live }: Scenario): boolean {
+  if (live !== undefined) return live.hasAdmin;
+  return workload?.reshard !== undefined || steps.some((step) => 'move' in step || 'reshard' in step);
+}
+
+/** Returns the scenario's own clients in order of first appearance. */
+export function scenarioClients(scenario: Scenario): string[] {
+  if (scenario.live !== undefined) return scenario.live.clients;
+  if (scenario.workload !== undefined) {
+    return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);
+  }
+  const names = new Set<string>();
+  for (const step of scenario.steps ?? []) {
+    if ('together' in step) for (const { client } of step.together) names.add(client);
+    else if ('client' in step) names.add(step.client);
+  }
+  return [...names];
+}
+
+/** Returns everything that a host must run: the nodes, and the clients if they are the user's program. */
+export function scenarioProcesses(scenario: Scenario): PlannedNode[] {
+  const { nodes, client } = scenario;
+  return [...nodes, ...(client === undefined ? [] : scenarioClients(scenario).map((id) => ({ id, run: client })))];
+}
+
+/** Returns the IDs of the nodes that use stdio. */
+export function stdioNodesOf({ nodes }: Pick<Scenario, 'nodes'>): Set<string> {
+  return new Set(nodes.filter(({ run }) => usesStdio(run)).map(({ id }) => id));
+}
+
+/** Returns whether some process of a run in real time uses NATS. */
+export function needsBroker({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): boolean {
+  return client !== undefined || !nodes.every(({ run }) => usesStdio(run));
+}

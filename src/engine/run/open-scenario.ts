@@ -1,0 +1,44 @@
+import { dirname, resolve } from 'node:path';
+import type { History } from '../../history/history.js';
+import type { System } from '../../systems/api/system.js';
+import { loadScenario } from '../scenario/load.js';
+import { parseScenario } from '../scenario/parse.js';
+import type { ScenarioRegistries } from '../scenario/registries.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { CHECKER_REGISTRY, openSystemFile, systemReference } from './open-system.js';
+
+/** The checkers, options and rules that a scenario may refer to. */
+export const SCENARIO_CONTEXT: ScenarioRegistries = { checkers: CHECKER_REGISTRY };
+
+/** For scenarios from a history or an assignment input, whose operations may name unknown nodes and accounts. */
+export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTEXT, allowUnknownNames: true };
+
+/** Reads a scenario file, and the system file that it names unless `system` replaces it. Throws ScenarioError. */
+export function openScenario(path: string, system?: System): Scenario {
+  const scenario = loadScenario(
+    path,
+    SCENARIO_CONTEXT,
+    system ?? ((file) => openSystemFile(resolve(dirname(path), file))),
+  );
+  if (system?.file === undefined) return scenario;
+  // The history records the source, and a replay must not take the system that was replaced.
+  return { ...scenario, source: { ...(scenario.source as object), system: systemReference(system) } };
+}
+
+/**
+ * Parses the scenario that is embedded in a history. A system file that it names is never loaded, so the caller must
+ * pass that system. Throws ScenarioError if this version does not accept the scenario.
+ */
+export function parseRecordedScenario(history: Pick<History, 'header'>, file: string, system?: System): Scenario {
+  const scenario = parseScenario(
+    JSON.stringify(history.header.scenario),
+    `the scenario in ${file}`,
+    RECORDED_SCENARIO_CONTEXT,
+    system,
+  );
+  return {
+    ...scenario,
+    workloadRevision: history.header.workloadRevision ?? 1,
+    ...(scenario.outside && { outside: { ...scenario.outside, isRecorded: true } }),
+  };
+}

@@ -1,0 +1,98 @@
+import { FOLLOWER } from '../../runtime/faults/dynamic-targets.js';
+import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
+import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/cluster/requirements.js';
+import { type ClusterNeeds, createOutsideSystem, type OutsideSystem } from '../../runtime/outside/outside-system.js';
+import { maskPasswords } from '../../support/redact.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { RunNotStartedError } from './not-started-error.js';
+
+interface OutsideRunOptions {
+  folder: string;
+  signal: AbortSignal | undefined;
+  onProgress: ((text: string) => void) | undefined;
+}
+
+/**
+ * Runs `work` between the setup and the teardown of the scenario's outside system, if it has one. A command that fails
+ * makes the run broken. Throws RunNotStartedError if setup fails.
+ */
+export async function withOutsideSystem<Outcome extends { broken?: string | undefined }>(
+  scenario: Scenario,
+  { folder, signal, onProgress }: OutsideRunOptions,
+  work: (outside?: OutsideSystem) => Promise<Outcome>,
+): Promise<Outcome> {
+  const { outside: plan, config } = scenario;
+  if (plan === undefined) return work();
+  const outside = createOutsideSystem(plan, folder, config, plan.cluster && findClusterNeeds(scenario, plan));
+  const withProblems = (first: string | undefined) =>
+    [...new Set([...(first === undefined ? [] : [first]), ...outside.problems])].join('\nAlso, ');
+  const close = () => {
+    onProgress?.(plan.cluster === undefined ? 'running teardown' : 'stopping the members');
+    return outside.close();
+  };
+  let outcome: Outcome;
+  try {
+    onProgress?.(plan.cluster === undefined ? 'running setup' : 'starting the members');
+    await outside.open(signal);
+    if (outside.problems.length > 0) throw new RunNotStartedError(outside.problems[0]);
+    outcome = await work(outside);
+  } catch (error) {
+    await close();
+    if (error instanceof Error) error.message = withProblems(error.message);
+    throw error;
+  }
+  await close();
+  return outside.problems.length === 0 ? outcome : { ...outcome, broken: withProblems(outcome.broken) };
+}
+
+/** The adapter gives up before the client does, because only the adapter knows whether the request was sent. */
+const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
+
+function findClusterNeeds({ faults, live, limits, definition }: Scenario, plan: OutsidePlan): ClusterNeeds {
+  const targets = faults.map(({ options }) => JSON.stringify(options));
+  return {
+    hasNamespaces: whyNoNamespaces(plan) === undefined,
+    // The faults of a live run are not known yet.
+    hasLossyDisks:
+      live === undefined ? faults.some((one) => injectsFault(one, 'power-loss')) : whyNoLossyDisk(plan) === undefined,
+    needsLeader: targets.some((text) => new RegExp(`[" ](leader|${FOLLOWER})"`).test(text)),
+    requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
+    replyFields: Object.fromEntries(
+      Object.entries(definition.spec.messages).map(([type, { body }]) => [
+        type,
+        (body as { required?: string[] }).required ?? [],
+      ]),
+    ),
+  };
+}
+
+const HIDDEN = '***';
+
+/**
+ * Returns the scenario's document for the header of its history. Of the outside system it keeps only the names, because
+ * any command or value may hold a password. So may the YAML anchors under `x-` keys.
+ */
+export function recordedScenarioSource({ source, outside }: Scenario): unknown {
+  if (outside === undefined) return source;
+  const entries = Object.entries(source as object).filter(([key]) => !key.startsWith('x-'));
+  const { nodes, ...rest } = Object.fromEntries(entries);
+  const maskText = (_key: string, value: unknown) => (typeof value === 'string' ? maskPasswords(value) : value);
+  return {
+    ...rest,
+    ...(nodes && { nodes: JSON.parse(JSON.stringify(nodes, maskText)) }),
+    outside: hideValues(outside),
+  };
+}
+
+function hideValues({ setup, teardown, environment, proxies, faults }: OutsidePlan): object {
+  const mapValues = <Value>(map: Record<string, Value>, hide: (value: Value) => unknown) =>
+    Object.fromEntries(Object.entries(map).map(([name, value]) => [name, hide(value)]));
+  return {
+    ...(setup && { setup: HIDDEN }),
+    ...(teardown && { teardown: HIDDEN }),
+    environment: mapValues(environment, () => HIDDEN),
+    // The recorded scenario must still be valid, and a variable is a valid target.
+    proxies: mapValues(proxies, () => '$HIDDEN'),
+    faults: mapValues(faults, ({ end }) => ({ begin: HIDDEN, ...(end && { end: HIDDEN }) })),
+  };
+}

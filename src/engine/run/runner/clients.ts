@@ -1,0 +1,135 @@
+import { ADMIN_CLIENT, harnessOf } from '../../../history/event.js';
+import { traitsOf } from '../../../history/traits.js';
+import type { ClientProcess } from '../../../runtime/clients/client-process.js';
+import { accountEntriesOf, accountsInArguments } from '../../../runtime/clients/operation.js';
+import { type ClientSession, createSession, type OperationRequest } from '../../../runtime/clients/session.js';
+import type { Relay } from '../../../runtime/network/relay.js';
+import type { EndedOperation } from '../../../systems/api/system.js';
+import { hasAdminClient } from '../header.js';
+import type { UnresolvedTransaction } from './final-reads.js';
+import { createMigrationTracker, type MigrationTracker } from './migration-tracker.js';
+import { isPhaseBefore } from './phase.js';
+import type { RunContext } from './run-context.js';
+
+/** The clients of a run, and the bookkeeping of their operations. */
+export interface RunClients {
+  /** The scenario's clients, by name. They accept operations only in the `working` phase. */
+  readonly sessions: ReadonlyMap<string, ClientSession>;
+  /** The harness's own client, which performs the final reads. */
+  readonly harness: ClientSession;
+  /** Transactions that completed as `info`. */
+  readonly unresolved: readonly UnresolvedTransaction[];
+  /** For each account of an applied transfer: the newest acknowledged version, or Infinity if a result had none. */
+  readonly acknowledged: ReadonlyMap<string, number>;
+  /** The operations that the scenario's clients have ended. They are kept only if the `FinalRead` uses them. */
+  readonly ended: readonly EndedOperation[];
+  readonly migrations: Pick<MigrationTracker, 'transfers' | 'accounts'>;
+  /** Returns the number of operations in progress, including the harness's. */
+  openCount(): number;
+  /** Returns the number of operations that the scenario's clients have completed. */
+  completedCount(): number;
+  /** Returns the node that the harness's client contacted last. */
+  harnessTarget(): string | undefined;
+  /** Returns whether an operation is in progress, or the program of one that timed out is still running. */
+  isBusy(): boolean;
+}
+
+export interface RunClientsOptions {
+  relay: Relay;
+  /** The clients that run as the user's processes. All others are built in. */
+  processes: ReadonlyMap<string, ClientProcess>;
+  /** See FailureDetector.isSilent. */
+  isSilent(node: string): boolean;
+  /** Numbers the requests of the harness's own client. */
+  nextHarnessMsgId(): number;
+}
+
+export function createRunClients(run: RunContext, options: RunClientsOptions): RunClients {
+  const { relay, processes, isSilent, nextHarnessMsgId } = options;
+  const harness = harnessOf(run.header);
+  const unresolved: UnresolvedTransaction[] = [];
+  const acknowledged = new Map<string, number>();
+  const migrations = createMigrationTracker(run);
+  const ended: EndedOperation[] = [];
+  const { isComplete, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
+  const keepsEnded = (isComplete ?? createCatchUpReader ?? requestsFor) !== undefined;
+  let openCount = 0;
+  let completedCount = 0;
+  let harnessTarget: string | undefined;
+
+  function noteAcknowledged({ operation, arguments: args }: OperationRequest, legs: unknown): void {
+    const entries = accountEntriesOf(legs);
+    for (const account of accountsInArguments(operation, args)) {
+      const version = entries.find((leg) => leg.account === account)?.version ?? Infinity;
+      acknowledged.set(account, Math.max(version, acknowledged.get(account) ?? 0));
+    }
+  }
+
+  function createTrackedSession(client: string): ClientSession {
+    const isHarness = client === harness;
+    const session =
+      processes.get(client) ?? createBuiltInSession(run, relay, client, isHarness ? nextHarnessMsgId : undefined);
+    const isAdmin = client === ADMIN_CLIENT && hasAdminClient(run.scenario);
+    const activePhase = isHarness ? 'final reads' : 'working';
+    return {
+      ...session,
+      perform(request, done) {
+        if (run.phase() !== activePhase) return;
+        openCount++;
+        if (isHarness) harnessTarget = request.at;
+        // A silent node is not worth the full timeout.
+        const timed = isSilent(request.at) ? { ...request, timeout: run.scenario.limits.quiet } : request;
+        migrations.onInvoke(request);
+        session.perform(timed, (completion) => {
+          openCount--;
+          if (!isHarness && !isAdmin) completedCount++;
+          if (completion?.kind === 'info' && completion.tx !== undefined) {
+            unresolved.push({ tx: completion.tx, nodes: () => migrations.nodesInvolved(request) });
+          }
+          if (completion !== undefined && !isHarness && keepsEnded)
+            ended.push({
+              name: request.name,
+              arguments: request.arguments,
+              kind: completion.kind,
+              result: completion.result,
+            });
+          if (completion?.kind === 'ok') migrations.onSuccess(client, request);
+          if (completion?.result.result === 'applied') noteAcknowledged(request, completion.result.legs);
+          done(completion);
+        });
+      },
+    };
+  }
+
+  const sessions = new Map(run.header.clients.map((client) => [client, createTrackedSession(client)]));
+  return {
+    sessions,
+    harness: createTrackedSession(harness),
+    unresolved,
+    acknowledged,
+    ended,
+    migrations,
+    openCount: () => openCount,
+    completedCount: () => completedCount,
+    harnessTarget: () => harnessTarget,
+    isBusy: () => openCount > 0 || [...sessions.values()].some((session) => session.isBusy()),
+  };
+}
+
+function createBuiltInSession(run: RunContext, relay: Relay, client: string, nextMsgId?: () => number): ClientSession {
+  relay.started(client, 1);
+  return createSession(client, run.scenario.limits.timeout, {
+    now: run.host.now,
+    schedule: run.scheduleTimeout,
+    record: run.record,
+    send(from, incarnation, to, envelope) {
+      // The program of an operation that timed out may still be running when the run stops.
+      if (isPhaseBefore(run.phase(), 'stopping')) relay.publish(from, incarnation, to, envelope, {});
+    },
+    started: relay.started,
+    stopped: relay.stopped,
+    placement: run.placement.of(client),
+    acceptsAnyReplier: traitsOf(run.system.spec).acceptsAnyReplier,
+    nextMsgId,
+  });
+}

@@ -1,0 +1,168 @@
+import { messageContractOf } from '../../../../checkers/protocol/body-schema.js';
+import { harnessOf } from '../../../history/event.js';
+import { rolesOf } from '../../../history/groups.js';
+import { traitsOf } from '../../../history/traits.js';
+import { createMsgIdCounter } from '../../../runtime/clients/session.js';
+import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
+import { createRelay } from '../../../runtime/network/relay.js';
+import { STDIO_INIT_MSG_ID } from '../../../runtime/node-api/transport.js';
+import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
+import { createFloodLimit } from '../flood-limit.js';
+import { scenarioClients, stdioNodesOf } from '../header.js';
+import { createNodeSetup, setupRequestsOf } from '../node-setup.js';
+import { createPublishQuota } from '../publish-quota.js';
+import { createSupervisor } from '../supervisor.js';
+import { createClientProcesses } from './client-processes.js';
+import { createRunClients } from './clients.js';
+import { applyFaultAction, deliverMessage, type RunComponents } from './dispatch.js';
+import type { RunContext } from './run-context.js';
+
+/** The notifications from a run's components that can end a phase. */
+export interface RunComponentEvents {
+  onAllReady(): void;
+  onAllExited(): void;
+  /** A node or client process has stopped responding. `why` completes a sentence whose subject is that participant. */
+  onSilent(participant: string, why: string): void;
+}
+
+/** Creates the components of a run and connects them to each other. It starts no node. */
+export function createRunComponents(run: RunContext, events: RunComponentEvents): RunComponents {
+  const { scenario, header, host, record } = run;
+  const { seed, limits } = scenario;
+  const { now, schedule } = host;
+  const processClients = scenario.client === undefined ? [] : scenarioClients(scenario);
+  const traits = traitsOf(run.system.spec);
+  const harness = harnessOf(header);
+  const stdioNodes = stdioNodesOf(scenario);
+  const nextHarnessMsgId = createMsgIdCounter(
+    stdioNodes.size > 0 || traits.defaultTransport === 'stdio' ? STDIO_INIT_MSG_ID + 1 : 1,
+  );
+
+  const relay = createRelay({
+    seed,
+    traits,
+    nodes: header.nodes,
+    clients: header.clients,
+    processClients,
+    network: scenario.network,
+    faults: scenario.faults,
+    outside: run.outside,
+    outsideTargets: outsideTargetsOf(scenario.outside, header.spec.members !== undefined),
+    otherMembers: header.spec.members?.others,
+    mayAddFaults: scenario.live !== undefined,
+    background: run.system.spec.background,
+    ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),
+    roles: rolesOf(header),
+    now,
+    schedule,
+    record,
+    deliver: (to, incarnation, delivery, payload, from) =>
+      deliverMessage(run, components, to, incarnation, delivery, payload, from),
+    applyFault: (action, immediately, permanent) => applyFaultAction(components, action, immediately, permanent),
+    requestingIncarnation: (client, inReplyTo) =>
+      components.clients.sessions.get(client)?.requestingIncarnation(inReplyTo),
+  });
+  const clientProcesses = createClientProcesses(run, processClients, {
+    relay,
+    supervisor: () => components.supervisor,
+    onSilent: (client, since) =>
+      events.onSilent(client, `has no outstanding request but has sent nothing since t=${(since / 1e9).toFixed(3)} s`),
+  });
+  const setup = createNodeSetup({
+    harness,
+    nextMsgId: nextHarnessMsgId,
+    requestsFor: (id) => (nodes.has(id) ? setupRequestsOf(run.system, id, scenario.config, header.nodes) : []),
+    publish: relay.publish,
+    onRejected: (node, incarnation, why) => supervisor.failStart(node, incarnation, why),
+  });
+  const supervisor = createSupervisor({
+    harness,
+    omitsConfig: !traits.sendsConfigInInit,
+    stdioNodes,
+    awaitedRequest: (node, incarnation) => setup.awaitedRequest(node, incarnation) ?? 'init',
+    nodes: header.nodes,
+    clients: clientProcesses,
+    config: scenario.config,
+    seed,
+    startTimeout: limits.start,
+    host,
+    relay,
+    record,
+    onAllReady: events.onAllReady,
+    onStartFailure(node, why) {
+      if (run.phase() === 'starting') return run.abort(`${node} ${why}`);
+      // After a failed restart, the remaining nodes still have final balances to check.
+      components.detector?.died(node);
+      events.onSilent(node, why);
+    },
+    onLaunchFailure: run.abort,
+    onAllExited: events.onAllExited,
+  });
+  // A live run has no time limit, and a node that is cut off from the others keeps sending heartbeats or asking for votes.
+  const elapsedSeconds = scenario.live && (() => Math.floor(now() / 1e9));
+  const quota = createPublishQuota(
+    (node, incarnation, why) => {
+      record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
+      supervisor.cutOff(node, incarnation);
+    },
+    run.abort,
+    elapsedSeconds,
+  );
+  const floodLimit = traits.limitsFloods ? createFloodLimit(header.nodes.length, now, stopFlood) : undefined;
+  /** The other nodes would keep the flood going, so the whole run ends. */
+  function stopFlood(node: string, why: string): void {
+    record({ v: 'run', k: 'misbehaved', node, life: supervisor.incarnationOf(node), why });
+    record({ v: 'run', k: 'unsettled', why: `${node} flooded the network` });
+    schedule(now(), () => run.advanceTo('stopping'));
+  }
+  const detector =
+    host.kind === 'sim'
+      ? undefined
+      : createFailureDetector({
+          now,
+          schedule: run.scheduleTimeout,
+          timeout: limits.timeout,
+          gracePeriod: Math.max(limits.start, limits.timeout),
+          ping: supervisor.ping,
+          canPing: (node) => !stdioNodes.has(node),
+          isUndisturbed: (node) => isNodeUndisturbed(components, node),
+          isAlive: supervisor.isAlive,
+          onSilent: (node, since) => events.onSilent(node, formatSilentSince(since)),
+        });
+  const clients = createRunClients(run, {
+    relay,
+    processes: clientProcesses,
+    nextHarnessMsgId,
+    isSilent: (node) => detector?.isSilent(node) === true,
+  });
+  const nodes = new Set(header.nodes);
+  const components: RunComponents = {
+    nodes,
+    relay,
+    supervisor,
+    setup,
+    quota,
+    floodLimit,
+    clients,
+    clientProcesses,
+    detector,
+  };
+  return components;
+}
+
+/** Returns true if no fault, on this node or elsewhere, could currently keep the node from replying. */
+export function isNodeUndisturbed({ supervisor, relay }: RunComponents, node: string): boolean {
+  return !supervisor.isUnavailable(node) && relay.isUndisturbed();
+}
+
+/** Returns whether the node's process is running but has not replied to the failure detector's ping. */
+export function isNodeUnresponsive({ detector, supervisor }: RunComponents, node: string): boolean {
+  return detector?.isSuspected(node) === true && supervisor.isAlive(node);
+}
+
+/** Returns whether a client is still working, a node is starting, or the failure detector is still deciding about a node. */
+export function isAnyParticipantBusy(components: RunComponents): boolean {
+  const { clients, supervisor, detector, nodes } = components;
+  const isUndecided = (node: string) => isNodeUnresponsive(components, node) && detector?.isSilent(node) !== true;
+  return clients.isBusy() || !supervisor.ready() || [...nodes].some(isUndecided);
+}

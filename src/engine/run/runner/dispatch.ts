@@ -1,0 +1,196 @@
+import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
+import { HARNESS, harnessOf } from '../../../history/event.js';
+import { createLazyJson } from '../../../history/json/lazy-json.js';
+import { traitsOf } from '../../../history/traits.js';
+import type { ClientProcess } from '../../../runtime/clients/client-process.js';
+import type { NodeAction } from '../../../runtime/faults/fault.js';
+import type { ClusterObserver } from '../../../runtime/faults/outside-plan.js';
+import type { HostListener } from '../../../runtime/hosts/host.js';
+import { scanPayload } from '../../../runtime/network/payload.js';
+import type { OrderClaims } from '../../../runtime/network/publication.js';
+import type { Relay } from '../../../runtime/network/relay.js';
+import {
+  decodeExactMessage,
+  decodeMessage,
+  type Envelope,
+  payloadBytes,
+  payloadSize,
+} from '../../../runtime/node-api/envelope.js';
+import type { FailureDetector } from '../failure-detector.js';
+import type { FloodLimit } from '../flood-limit.js';
+import type { NodeSetup } from '../node-setup.js';
+import type { PublishQuota } from '../publish-quota.js';
+import type { Supervisor } from '../supervisor.js';
+import type { RunClients } from './clients.js';
+import { isPhaseBefore } from './phase.js';
+import type { RunContext } from './run-context.js';
+
+/** Routes the host's notifications and the relay's deliveries and fault actions to the components that handle them. */
+
+export interface RunComponents {
+  readonly nodes: ReadonlySet<string>;
+  readonly relay: Relay;
+  readonly supervisor: Supervisor;
+  readonly setup: NodeSetup;
+  readonly quota: PublishQuota;
+  /** Only Maelstrom's systems have one. */
+  readonly floodLimit: FloodLimit | undefined;
+  readonly clients: RunClients;
+  /** The clients that run as the user's processes, by name. */
+  readonly clientProcesses: ReadonlyMap<string, ClientProcess>;
+  /** Undefined in a simulation, where waiting for a silent node costs no real time. */
+  readonly detector: FailureDetector | undefined;
+}
+
+/** Returns a listener that handles the host's notifications. The host exists before the run does, hence the function. */
+export function createHostListener(
+  current: () => { run: RunContext; components: RunComponents },
+): Omit<HostListener, 'broken'> {
+  function misbehaved(node: string, incarnation: number, why: string): void {
+    const { run, components } = current();
+    if (!components.quota.admitBrokerError(node, incarnation)) return;
+    run.record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
+  }
+
+  return {
+    started: (id, incarnation) => current().components.supervisor.started(id, incarnation),
+    published(from, incarnation, to, payload, order) {
+      const { run, components } = current();
+      components.detector?.heardFrom(from);
+      if (!components.quota.admitPublication(from, incarnation, payloadSize(payload))) return;
+      if (!components.clientProcesses.has(from)) components.relay.publish(from, incarnation, to, payload, order);
+      else handleClientPublication(run, components, { from, incarnation, to, payload, order });
+    },
+    reported(node, incarnation, payload, order) {
+      const { clientProcesses, detector, quota, relay } = current().components;
+      if (clientProcesses.has(node)) {
+        const why = order.malformed && `published a malformed batch: ${order.malformed}`;
+        return misbehaved(node, incarnation, why ?? 'reported a local event, which only nodes may do');
+      }
+      detector?.heardFrom(node);
+      if (quota.admitPublication(node, incarnation, payloadSize(payload)))
+        relay.report(node, incarnation, payload, order);
+    },
+    exited(id, incarnation, status) {
+      const { run, components } = current();
+      const isUnexpected = components.supervisor.exited(id, incarnation, status);
+      if (!isUnexpected || !components.nodes.has(id)) return;
+      if (run.header.spec.members === undefined) return isMonitored(run) ? components.detector?.died(id) : undefined;
+      const why = [status.signal ?? `code ${status.code}`, status.stderrTail ?? []].flat().join(': ');
+      run.abort(`the adapter of ${id} exited (${summarizeExit(why)})`);
+    },
+    misbehaved,
+    disk(node, incarnation, k, fields) {
+      current().run.record({ v: 'disk', k, node, life: incarnation, body: createLazyJson(fields) });
+    },
+    stalled(node, incarnation, stall) {
+      current().run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
+    },
+    diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
+  };
+}
+
+/** Records what happens in a cluster. A change of leader becomes local events of the nodes, so that faults can use it. */
+export function createClusterObserver(run: RunContext, { relay, supervisor }: RunComponents): ClusterObserver {
+  let leader: string | undefined;
+
+  function report(node: string | undefined, kind: string): void {
+    if (node !== undefined && supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
+      relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
+  }
+
+  return {
+    now: run.host.now,
+    onLeader(member) {
+      report(leader, 'resign');
+      leader = member;
+      report(leader, 'lead');
+    },
+    onExit: (member, why) => void run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) }),
+  };
+}
+
+/** Hands a message that the relay has delivered to its receiver: a node, a client or the harness. */
+export function deliverMessage(
+  run: RunContext,
+  { nodes, quota, floodLimit, detector, clientProcesses, clients, supervisor, setup }: RunComponents,
+  to: string,
+  incarnation: number,
+  delivery: number,
+  payload: Uint8Array | Envelope,
+  from: string,
+): void {
+  if (nodes.has(to)) {
+    if (from !== to) quota.delivered(to, incarnation);
+    const isFromNode = nodes.has(from);
+    const isFromClient = !isFromNode && run.header.services?.includes(from) !== true;
+    if (isFromNode || isFromClient) floodLimit?.(from, isFromNode);
+    if (detector !== undefined && isFromClient && isMonitored(run)) detector.requestDelivered(to);
+    return run.host.deliver(to, incarnation, delivery, payload);
+  }
+  const clientProcess = clientProcesses.get(to);
+  if (clientProcess !== undefined) {
+    const { inReplyTo, type } = scanPayload(payloadBytes(payload), 'message');
+    clientProcess.replyDelivered(inReplyTo, type);
+    return run.host.deliver(to, incarnation, delivery, payload);
+  }
+  const message = traitsOf(run.system.spec).hasExactIntegers ? decodeExactMessage(payload) : decodeMessage(payload);
+  if (to !== harnessOf(run.header)) clients.sessions.get(to)?.receive(message);
+  else if (message.body.type === 'init_ok') {
+    const { src, body } = message;
+    setup.begin(src, supervisor.incarnationOf(src), () => supervisor.initialized(src, body.features));
+  } else if (!setup.receive(message)) clients.harness.receive(message);
+}
+
+/** Applies a fault's action to a node or a client. See RelayOptions.applyFault. */
+export function applyFaultAction(
+  { clients, supervisor }: RunComponents,
+  action: NodeAction,
+  immediately: boolean,
+  permanent: boolean,
+): void {
+  const client = 'node' in action ? clients.sessions.get(action.node) : undefined;
+  if (client === undefined) supervisor.applyFault(action, immediately);
+  else if (action.do === 'kill') client.crash(permanent);
+  else client.restart();
+}
+
+/** The failure detector takes over once the run has started. Until then, the supervisor's start timeout applies. */
+function isMonitored(run: RunContext): boolean {
+  return run.phase() !== 'starting';
+}
+
+interface ClientPublication {
+  from: string;
+  incarnation: number;
+  to: string;
+  payload: Uint8Array | Envelope;
+  order: OrderClaims;
+}
+
+/**
+ * Handles a message from a client process. A message to the harness completes an operation and is not itself recorded.
+ * Requests and results from an incarnation that has already ended are ignored.
+ */
+function handleClientPublication(
+  run: RunContext,
+  { clientProcesses, relay, supervisor }: RunComponents,
+  { from, incarnation, to, payload, order }: ClientPublication,
+): void {
+  const client = clientProcesses.get(from)!;
+  const { malformed, msgId } = scanPayload(payloadBytes(payload), 'message');
+  if (to !== HARNESS) {
+    if (!client.isCurrent(incarnation)) return;
+    client.requestSent(msgId, to);
+    relay.publish(from, incarnation, to, payload, { seen: order.seen });
+    return;
+  }
+  if (malformed !== undefined) {
+    const why = `sent the harness a malformed message: ${malformed}`;
+    run.record({ v: 'run', k: 'misbehaved', node: from, life: incarnation, why });
+    return;
+  }
+  const message = decodeMessage(payload);
+  if (message.body.type === 'init_ok') supervisor.initialized(from, message.body.features);
+  else if (client.isCurrent(incarnation)) client.receive(message);
+}

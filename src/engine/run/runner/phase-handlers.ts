@@ -1,0 +1,294 @@
+import { isDeepStrictEqual } from 'node:util';
+import { ADMIN_CLIENT } from '../../../history/event.js';
+import type { Recorder } from '../../../history/recorder.js';
+import { traitsOf } from '../../../history/traits.js';
+import { findMigrationOperation } from '../../../runtime/clients/migration.js';
+import type { ClientDriver, DriverContext } from '../drivers/driver.js';
+import { hasAdminClient } from '../header.js';
+import { createResharder, type Resharder } from '../resharding/resharder.js';
+import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
+import { createRoundReader } from './agreed-reads.js';
+import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
+import { createClusterObserver, type RunComponents } from './dispatch.js';
+import {
+  type Confirmation,
+  type DumpedState,
+  type FinalReadPlan,
+  type NodeLiveness,
+  runFinalReads,
+} from './final-reads.js';
+import type { RunPhase } from './phase.js';
+import { readInRounds } from './read-in-rounds.js';
+import type { RunContext } from './run-context.js';
+import { awaitSettled } from './settle.js';
+import { suggestsUnfinishedWork } from './unfinished-work.js';
+
+/** Everything that the phases of one run work with. */
+export interface ActiveRun {
+  readonly run: RunContext;
+  readonly components: RunComponents;
+  readonly driver: ClientDriver;
+  readonly recorder: Recorder;
+  /** Whether the driver has called `done`. */
+  isDriverDone: boolean;
+  /** Whether the system settled. It is written to the history's seal. */
+  isSettled: boolean;
+  /** Whether the system was still active when the settle timeout expired. */
+  hasTimedOut: boolean;
+  onFinish(): void;
+}
+
+/** The behavior of one phase. A phase ends when it, or anything else, calls `run.advanceTo`. */
+export interface PhaseHandler {
+  enter(active: ActiveRun): void;
+  /** Called after the next phase has become current, and before that phase's `enter`. */
+  leave?(active: ActiveRun): void;
+  /** Called when all running nodes and client processes have replied to `init`. */
+  onAllReady?(active: ActiveRun): void;
+  /** Called when no process is left. */
+  onAllExited?(active: ActiveRun): void;
+  /** Returns whether the phase is waiting for this node or client process, for progress reports. */
+  isWaitingFor(components: RunComponents, id: string): boolean;
+}
+
+/** Starts all nodes and client processes, and waits until they have replied to `init`. */
+const starting: PhaseHandler = {
+  enter: ({ components }) => components.supervisor.startAll(),
+  onAllReady: ({ run }) => run.advanceTo('working'),
+  isWaitingFor: ({ supervisor }, id) => supervisor.isUnavailable(id),
+};
+
+/** Injects the faults while the driver issues operations. */
+const working: PhaseHandler = {
+  enter(active) {
+    active.run.outside?.observe?.(createClusterObserver(active.run, active.components));
+    if (skipIfUnsupported(active)) return;
+    active.components.relay.startFaults();
+    active.driver.start(createDriverContext(active), () => {
+      active.isDriverDone = true;
+      active.run.advanceTo('settling');
+    });
+  },
+  leave({ driver, isDriverDone }) {
+    if (!isDriverDone) driver.cancel?.();
+  },
+  isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
+};
+
+/** Skips the operations if a node or a user's client lacks a feature that they need, so that it gets nothing new. */
+function skipIfUnsupported({ run, components, driver }: ActiveRun): boolean {
+  for (const feature of driver.requiredFeatures ?? []) {
+    const lacking = findLacking(components, feature);
+    if (lacking.length === 0) continue;
+    run.record(createUnsupportedFeatureEvent(feature, lacking, run.header.nodes));
+    run.advanceTo('settling');
+    return true;
+  }
+  return false;
+}
+
+function findLacking({ nodes, clientProcesses, supervisor }: RunComponents, feature: string): string[] {
+  return [...nodes, ...clientProcesses.keys()].filter((id) => !supervisor.supports(id, feature));
+}
+
+/** Heals all faults and waits until the system is quiescent, or until the settle timeout expires. */
+const settling: PhaseHandler = {
+  enter(active) {
+    const { run, components } = active;
+    components.relay.heal();
+    components.relay.whenSteady(() => {
+      if (run.phase() !== 'settling') return;
+      run.host.endStalls?.();
+      run.record({ v: 'run', k: 'healed' });
+      const { recovery } = run.scenario.limits;
+      if (recovery === undefined) settle(active);
+      else run.scheduleTimeout(run.host.now() + recovery, () => settle(active));
+    });
+  },
+  isWaitingFor(components, id) {
+    const { supervisor } = components;
+    return isNodeUnresponsive(components, id) || (supervisor.isAlive(id) && supervisor.isUnavailable(id));
+  },
+};
+
+function settle(active: ActiveRun): void {
+  awaitRunSettled(active, (inTime) => {
+    if (active.run.phase() !== 'settling') return;
+    recordSettled(active, inTime);
+    active.run.advanceTo('final reads');
+  });
+}
+
+function recordSettled(active: ActiveRun, inTime: boolean): void {
+  const { run, components } = active;
+  // While a node is unresponsive, it is unknown whether the system has settled, so neither event is recorded.
+  active.isSettled = inTime && !run.header.nodes.some((node) => isNodeUnresponsive(components, node));
+  if (active.isSettled) run.record({ v: 'run', k: 'settled' });
+  else if (!inTime) run.record({ v: 'run', k: 'unsettled' });
+  active.hasTimedOut = !inTime;
+}
+
+/** Reads the final balances from every node, and queries the transactions whose outcome is unknown. */
+const finalReads: PhaseHandler = {
+  enter(active) {
+    const { run, components } = active;
+    const { finalRead, spec } = run.system;
+    if (finalRead !== undefined)
+      return readInRounds(run, components, createRoundReader(run, components, finalRead, active.isSettled));
+    if (!traitsOf(spec).hasStandardFinalRead) return run.advanceTo('stopping');
+    // Built-in nodes in the simulator never stall, and the default `quiet` covers their timers.
+    let mayRepeat = run.host.kind !== 'sim' || run.scenario.nodes.some((node) => 'command' in node.run);
+    if (mayRepeat) run.scheduleTimeout(run.host.now() + run.scenario.limits.settle, () => (mayRepeat = false));
+    readFinalState(active, () => mayRepeat);
+  },
+  isWaitingFor: ({ clients }, id) => id === clients.harnessTarget(),
+};
+
+/** The pause before the final reads are repeated, in multiples of `limits.quiet`. */
+const PAUSE_BEFORE_REREAD = 4;
+
+/**
+ * Silence does not prove that nodes have finished: their timers may be longer than `limits.quiet`. So if they seem
+ * to have work left, this gives them more time and reads again, until two successive reads agree.
+ */
+function readFinalState(active: ActiveRun, mayRepeat: () => boolean, previous?: DumpedState): void {
+  const { run, components, isSettled, hasTimedOut } = active;
+  const { clients, detector, relay } = components;
+  const liveness: NodeLiveness = {
+    isSuspected: (node) => detector?.isSuspected(node) === true,
+    isUndisturbed: (node) => isNodeUndisturbed(components, node),
+  };
+  const activityBefore = relay.activityCount();
+  let premature: DumpedState | undefined;
+  const plan: FinalReadPlan = {
+    nodes: run.header.nodes,
+    accounts: run.header.accounts,
+    // In an active system, an outcome could change between the dumps and the query.
+    unresolved: hasTimedOut ? [] : clients.unresolved,
+    confirmation: isSettled ? undefined : planConfirmation(run, clients.acknowledged),
+    isPremature(dumped) {
+      if (!isSettled || !mayRepeat() || isDeepStrictEqual(dumped, previous)) return false;
+      if (relay.activityCount() > activityBefore || suggestsUnfinishedWork(dumped, clients, run.placement.latest))
+        premature = dumped;
+      return premature !== undefined;
+    },
+  };
+  runFinalReads(clients.harness, plan, liveness, () => {
+    if (premature === undefined) return run.advanceTo('stopping');
+    const { quiet, settle } = run.scenario.limits;
+    active.isSettled = false;
+    run.scheduleTimeout(run.host.now() + Math.min(PAUSE_BEFORE_REREAD * quiet, settle), () =>
+      awaitRunSettled(active, (inTime) => {
+        if (run.phase() !== 'final reads') return;
+        recordSettled(active, inTime);
+        readFinalState(active, mayRepeat, premature);
+      }),
+    );
+  });
+}
+
+function planConfirmation(run: RunContext, acknowledged: Confirmation['acknowledged']): Confirmation | undefined {
+  const name = run.system.spec.recency?.latest?.[0];
+  if (name === undefined) return undefined;
+  const read = { name, operation: run.system.operations[name]! };
+  const { holders } = run.placement.latest;
+  return { acknowledged, read, holders, now: run.host.now, budget: run.scenario.limits.timeout };
+}
+
+/** How long to wait for processes to exit, in ns. It exceeds the time after which a host kills them. */
+const STOP_TIMEOUT = 10e9;
+
+/** The history mentions stalls that add up to this many ns. */
+const NOTABLE_STALL = 1e9;
+
+/** Stops all processes and waits until they have exited. */
+const stopping: PhaseHandler = {
+  enter({ run, components: { supervisor } }) {
+    const stalled = run.host.stalledTime?.() ?? 0;
+    const why = `timeouts were extended because the machine stalled for ${(stalled / 1e9).toFixed(1)} s in total`;
+    run.record({ v: 'run', k: 'done', ...(stalled >= NOTABLE_STALL && { why }) });
+    supervisor.stopAll();
+    if (supervisor.allExited()) return run.advanceTo('finished');
+    // Finish even if the host cannot confirm the exits, for example because its broker is down.
+    run.host.schedule(run.host.now() + STOP_TIMEOUT, () => run.advanceTo('finished'));
+  },
+  onAllExited: ({ run }) => run.advanceTo('finished'),
+  isWaitingFor: ({ supervisor }, id) => supervisor.isAlive(id),
+};
+
+/** Seals the history. */
+const finished: PhaseHandler = {
+  enter({ recorder, isSettled, onFinish }) {
+    recorder.seal({ settled: isSettled });
+    onFinish();
+  },
+  isWaitingFor: () => false,
+};
+
+export const PHASE_HANDLERS: Readonly<Record<RunPhase, PhaseHandler>> = {
+  starting,
+  working,
+  settling,
+  'final reads': finalReads,
+  stopping,
+  finished,
+};
+
+function awaitRunSettled({ run, components }: ActiveRun, done: (settled: boolean) => void): void {
+  awaitSettled(run.host, components.relay, run.scenario.limits, () => isAnyParticipantBusy(components), done);
+}
+
+function createRunResharder({ run, components: { clients } }: ActiveRun): Resharder {
+  return createResharder({
+    seed: run.header.seed,
+    accounts: Object.keys(run.header.accounts),
+    placement: run.placement,
+    transfers: clients.migrations.transfers,
+    session: clients.sessions.get(ADMIN_CLIENT)!,
+    migration: findMigrationOperation(run.system.operations)!,
+    wait: (ns, then) => void run.host.schedule(run.host.now() + ns, then),
+    record: run.record,
+  });
+}
+
+function createDriverContext(active: ActiveRun): DriverContext {
+  const { run, components, recorder } = active;
+  const hasAdmin = hasAdminClient(run.scenario);
+  return {
+    seed: run.header.seed,
+    workloadRevision: run.header.workloadRevision,
+    nodes: run.header.nodes,
+    accounts: Object.keys(run.header.accounts),
+    placement: run.placement,
+    operations: run.system.operations,
+    config: run.scenario.config,
+    now: run.host.now,
+    schedule: run.host.schedule,
+    isRealTime: run.host.kind !== 'sim',
+    clients: new Map([...components.clients.sessions].filter(([client]) => !hasAdmin || client !== ADMIN_CLIENT)),
+    resharder: hasAdmin ? createRunResharder(active) : undefined,
+    awaitSettled: (then) => awaitRunSettled(active, then),
+    awaitCondition(condition, then) {
+      const { host } = run;
+      // The driver continues outside the relay's call stack, and only while the workload is running.
+      const resume = (node?: string) => host.schedule(host.now(), () => run.phase() === 'working' && then(node));
+      const timeout = run.scheduleTimeout(host.now() + run.scenario.limits.settle, () => {
+        cancel();
+        resume();
+      });
+      const cancel = components.relay.watch(condition, (node) => {
+        timeout.cancel();
+        resume(node);
+      });
+    },
+    recordStall: (why) => void run.record({ v: 'run', k: 'stalled', why }),
+    recordWarmedUp: () => void run.record({ v: 'run', k: 'warmed-up' }),
+    recordSkipped: (operations, why) =>
+      void run.record({ v: 'run', k: 'skipped', why, body: JSON.stringify({ operations }) }),
+    toggleFault: components.relay.step,
+    awaitFaults: (then) => components.relay.whenSteady(() => run.phase() === 'working' && then()),
+    addFault: components.relay.addFault,
+    findLacking: (feature) => findLacking(components, feature),
+    eventCount: () => recorder.count,
+  };
+}

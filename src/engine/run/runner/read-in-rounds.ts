@@ -1,0 +1,57 @@
+import type { OperationCompletion } from '../../../runtime/clients/session.js';
+import type { RunComponents } from './dispatch.js';
+import type { RunContext } from './run-context.js';
+
+/**
+ * The final reads of an open system. Its nodes may gossip forever, so silence cannot show that they have caught up.
+ * Instead, the harness reads the nodes in rounds, and a RoundReader decides what to read and when to stop.
+ */
+
+export interface RoundRequest {
+  node: string;
+  operation: string;
+  arguments: Record<string, unknown>;
+}
+
+/** Yields the requests of a round, is given the completion of each, and returns true if the round made progress. */
+export type ReadRound = Generator<RoundRequest, boolean, OperationCompletion | undefined>;
+
+/** `standstill` is the time since a round last made progress. All times are in ns. */
+export interface RoundReader {
+  /** No round is scheduled after this time. */
+  timeout: number;
+  /** True if checkers must ignore all rounds but the last. */
+  supersedesEarlierRounds: boolean;
+  /** Must not be a generator function itself: V8 would retain it, and with it the run, until the next full collection. */
+  round(standstill: number): ReadRound;
+  /** Returns the pause before the next round, or undefined if the reads are over. */
+  pauseAfterRound(standstill: number): number | undefined;
+}
+
+/** Performs the reader's rounds, one request at a time, and then stops the run. */
+export function readInRounds(run: RunContext, { clients }: RunComponents, reader: RoundReader): void {
+  const clock = () => run.host.now() - (run.host.stalledTime?.() ?? 0);
+  const deadline = clock() + reader.timeout;
+  let lastProgress = clock();
+
+  function continueRound(round: ReadRound, completion?: OperationCompletion): void {
+    const step = round.next(completion);
+    if (step.done) return endRound(step.value);
+    const { node: at, operation: name, arguments: args } = step.value;
+    const request = { at, name, operation: run.system.operations[name]!, arguments: args };
+    clients.harness.perform(request, (next) => continueRound(round, next));
+  }
+
+  function endRound(hasProgress: boolean): void {
+    if (hasProgress) lastProgress = clock();
+    const pause = reader.pauseAfterRound(clock() - lastProgress);
+    if (pause === undefined || clock() >= deadline) return run.advanceTo('stopping');
+    run.scheduleTimeout(run.host.now() + pause, () => {
+      if (run.phase() !== 'final reads') return;
+      if (reader.supersedesEarlierRounds) run.record({ v: 'run', k: 'settled' });
+      continueRound(reader.round(clock() - lastProgress));
+    });
+  }
+
+  continueRound(reader.round(0));
+}

@@ -1,0 +1,27 @@
+import type { NewEvent } from '../../../history/event.js';
+import type { Header } from '../../../history/header.js';
+import type { RunPlacement } from '../../../runtime/clients/placement.js';
+import type { OutsideFaults } from '../../../runtime/faults/outside-plan.js';
+import type { Host } from '../../../runtime/hosts/host.js';
+import type { System } from '../../../systems/api/system.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { RunPhase } from './phase.js';
+
+/** What the runner offers to the components of a run. */
+export interface RunContext {
+  readonly scenario: Scenario;
+  readonly system: System;
+  readonly header: Header;
+  readonly host: Host;
+  readonly outside?: OutsideFaults | undefined;
+  /** Like `host.schedule`, but does not count the time for which the machine stalls. */
+  readonly scheduleTimeout: Host['schedule'];
+  readonly placement: RunPlacement;
+  /** Appends an event to the history and returns its index. Once the run has finished, it does nothing and returns -1. */
+  record(event: NewEvent): number;
+  phase(): RunPhase;
+  /** Enters a later phase. It does nothing if the run has already reached or passed that phase. */
+  advanceTo(phase: RunPhase): void;
+  /** Skips to `stopping` because the run cannot produce a verdict. It does nothing if the run is already stopping. */
+  abort(problem: string): void;
+}

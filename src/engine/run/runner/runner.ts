@@ -1,0 +1,157 @@
+import { holdersOf } from '../../../history/groups.js';
+import type { Header } from '../../../history/header.js';
+import type { Recorder } from '../../../history/recorder.js';
+import { createRunPlacement } from '../../../runtime/clients/placement.js';
+import type { OutsideFaults } from '../../../runtime/faults/outside-plan.js';
+import type { Host, HostListener } from '../../../runtime/hosts/host.js';
+import type { System } from '../../../systems/api/system.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { ClientDriver } from '../drivers/driver.js';
+import { createTimeoutScheduler } from '../timeouts.js';
+import { createRunComponents } from './components.js';
+import { createHostListener } from './dispatch.js';
+import { isPhaseBefore, type RunPhase } from './phase.js';
+import { type ActiveRun, PHASE_HANDLERS } from './phase-handlers.js';
+import type { RunProgress } from './progress.js';
+import type { RunContext } from './run-context.js';
+
+/**
+ * Executes one run on any host, with any client driver:
+ *
+ *     starting -> working -> settling -> final reads -> stopping -> finished
+ *
+ * phase-handlers.ts defines what each phase does. To use a runner, create the host with its `listener`, then call `start`.
+ */
+export interface Runner {
+  listener: HostListener;
+  start(host: Host): void;
+  /** Stops the run and records it as unsettled. If called before `start`, it takes effect then. */
+  abort(problem: string): void;
+  phase(): RunPhase;
+  /** Returns whether the history has been sealed. */
+  finished(): boolean;
+  /** Returns how far the run is and what it is waiting for. */
+  progress(): RunProgress;
+  /** Writes the buffered events to the sink, so that they survive if this process is killed. */
+  flush(): void;
+  /** Returns why the run was aborted: the harness or broker failed, or a node did not start. */
+  broken(): string | undefined;
+  /** Returns the error that prevented the history from being written. Such an error aborts the run. */
+  writeError(): Error | undefined;
+  /** Describes the unresponsive nodes or client that made the run end early. */
+  silent(): string | undefined;
+}
+
+export interface RunnerOptions {
+  scenario: Scenario;
+  system: System;
+  header: Header;
+  driver: ClientDriver;
+  /** Required if the scenario has an outside system. */
+  outside?: OutsideFaults | undefined;
+  /** Creates the recorder. If it cannot write, it must call `fail` rather than throw. */
+  recorder(now: () => number, fail: (error: Error) => void): Recorder;
+  /** Called once, after the history has been sealed. */
+  onFinish?(): void;
+}
+
+export function createRunner(options: RunnerOptions): Runner {
+  /** Undefined until `start`. */
+  let active: ActiveRun | undefined;
+  let phase: RunPhase = 'starting';
+  let abortReason: string | undefined;
+  let writeError: Error | undefined;
+  let firstSilent: string | undefined;
+
+  function start(host: Host): void {
+    const { scenario, system, header, driver, onFinish = () => {} } = options;
+    const recorder = options.recorder(host.now, (error) => {
+      writeError = error;
+      host.schedule(host.now(), () => abort(error.message));
+    });
+    recorder.flush();
+    const run: RunContext = {
+      scenario,
+      system,
+      header,
+      host,
+      outside: options.outside,
+      scheduleTimeout: createTimeoutScheduler(host),
+      placement: createRunPlacement(holdersOf(header), header.nodes),
+      record: (event) => (phase === 'finished' ? -1 : recorder.record(event)),
+      phase: () => phase,
+      advanceTo,
+      abort,
+    };
+    const components = createRunComponents(run, {
+      onAllReady: () => PHASE_HANDLERS[phase].onAllReady?.(active!),
+      onAllExited: () => PHASE_HANDLERS[phase].onAllExited?.(active!),
+      onSilent: endEarly,
+    });
+    active = { run, components, driver, recorder, isDriverDone: false, isSettled: false, hasTimedOut: false, onFinish };
+    if (abortReason === undefined) PHASE_HANDLERS.starting.enter(active);
+    else abort(abortReason);
+  }
+
+  function advanceTo(next: RunPhase): void {
+    if (!isPhaseBefore(phase, next)) return;
+    const previous = phase;
+    phase = next;
+    PHASE_HANDLERS[previous].leave?.(active!);
+    // A driver's `cancel` may have aborted the run.
+    if (phase === next) PHASE_HANDLERS[next].enter(active!);
+  }
+
+  function abort(problem: string): void {
+    if (!isPhaseBefore(phase, 'stopping')) return;
+    abortReason ??= problem;
+    if (active === undefined) return;
+    active.run.record({ v: 'run', k: 'unsettled', why: problem });
+    advanceTo('stopping');
+  }
+
+  /** Skips the remaining operations, which would only time out against a silent participant. */
+  function endEarly(participant: string, why: string): void {
+    const { run, components } = active!;
+    firstSilent ??= `${participant} ${why}`;
+    if (!isPhaseBefore(phase, 'stopping')) return;
+    run.record({
+      v: 'run',
+      k: 'silent',
+      node: participant,
+      life: components.supervisor.incarnationOf(participant),
+      why,
+    });
+    advanceTo('settling');
+  }
+
+  return {
+    listener: { broken: abort, ...createHostListener(() => active!) },
+    start,
+    abort,
+    phase: () => phase,
+    finished: () => phase === 'finished',
+    progress: () => progressOf(active!),
+    flush() {
+      if (phase !== 'finished') active?.recorder.flush();
+    },
+    broken: () => abortReason,
+    writeError: () => writeError,
+    silent: () => active?.components.detector?.describe() ?? firstSilent,
+  };
+}
+
+function progressOf({ run, components, driver }: ActiveRun): RunProgress {
+  const { nodes, clientProcesses, clients, relay } = components;
+  const phase = run.phase();
+  return {
+    phase,
+    time: run.host.now(),
+    completed: clients.completedCount(),
+    open: clients.openCount(),
+    planned: driver.plannedOperations,
+    stage: driver.stage?.(),
+    awaited: [...nodes, ...clientProcesses.keys()].filter((id) => PHASE_HANDLERS[phase].isWaitingFor(components, id)),
+    inFlight: relay.inFlight(),
+  };
+}

@@ -1,0 +1,21 @@
+import type { History } from '../../history/history.js';
+import { readStallEvents } from '../../history/stall-events.js';
+import type { LinkStalls } from '../../runtime/node-api/stalls.js';
+import type { Scenario } from '../scenario/scenario.js';
+
+/** A busy operating system can deschedule a thread for about this long, and the usual timeouts of nodes are far longer. */
+const LONGEST_STALL = 20e6;
+/** A stall is at most this share of each of the harness's timeouts, so that stalls alone never make one expire. */
+const SHARE_OF_TIMEOUT = 1 / 25;
+
+export function planStalls({ stalls, limits }: Pick<Scenario, 'stalls' | 'limits'>): LinkStalls {
+  const shortestTimeout = Math.min(limits.quiet, limits.settle, limits.timeout, limits.start);
+  return { longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT), ...(stalls && { listed: stalls }) };
+}
+
+/** Returns a warning for each source line at which a listed stall never happened, as after an edit that moves the line. */
+export function warnUnreachedStalls({ stalls = [] }: Pick<Scenario, 'stalls'>, history: History): string[] {
+  const unreached = new Set(stalls.map(({ at }) => at));
+  if (unreached.size > 0) for (const { at } of readStallEvents(history)) unreached.delete(at);
+  return [...unreached].map((at) => `no goroutine stalled at ${at}; if that line has moved, change it under "stalls"`);
+}

@@ -1,0 +1,20 @@
+import type { Conditions } from '../../history/header.js';
+import { FAULTS } from '../../runtime/faults/registry.js';
+import type { Scenario } from './scenario.js';
+
+/** Returns which of the conditions in a spec's `tolerates` the scenario's network and faults can cause. */
+export function conditionsOf({ network, faults, live }: Pick<Scenario, 'network' | 'faults' | 'live'>): Conditions {
+  // A live run may still get any fault.
+  if (live !== undefined) return { loss: true, duplication: true, reordering: true, crashes: true };
+  const conditions: Conditions = {
+    loss: network.loss > 0,
+    duplication: network.duplicate > 0,
+    reordering: network.order === 'any',
+    crashes: false,
+  };
+  for (const { fault, options } of faults) {
+    const broken = FAULTS[fault]!.breaks(options);
+    for (const [name, value] of Object.entries(broken)) if (value) conditions[name as keyof Conditions] = true;
+  }
+  return conditions;
+}

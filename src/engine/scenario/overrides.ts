@@ -1,0 +1,58 @@
+import { traitsOf } from '../../history/traits.js';
+import { type Transport, usesStdio } from '../../runtime/node-api/transport.js';
+import { redactUrls } from '../../support/redact.js';
+import type { Scenario } from './scenario.js';
+
+/** Returns a copy of the scenario with a different seed. */
+export function withSeed(scenario: Scenario, seed: number): Scenario {
+  return { ...scenario, seed, source: { ...documentOf(scenario), seed } };
+}
+
+/**
+ * Returns a copy of the scenario in which the nodes `ids`, by default all, run `command`. By default, the transport is
+ * stdio if one of the replaced programs uses it, or if the system is one of Maelstrom's.
+ */
+export function withNodeCommand(
+  scenario: Scenario,
+  command: readonly string[],
+  ids?: readonly string[],
+  transport?: Transport,
+): Scenario {
+  const isReplaced = (id: string): boolean => ids?.includes(id) ?? true;
+  const inheritsStdio = scenario.nodes.some((node) => isReplaced(node.id) && usesStdio(node.run));
+  const { defaultTransport } = traitsOf(scenario.definition.spec);
+  const chosen = transport ?? (inheritsStdio ? 'stdio' : defaultTransport);
+  const run = {
+    command: [...command],
+    ...((chosen === 'stdio' || defaultTransport === 'stdio') && { transport: chosen }),
+  };
+  // The source is recorded in the history.
+  const recorded = { run: { ...run, command: command.map(redactUrls) } };
+  const declared = (documentOf(scenario).nodes ?? {}) as { count?: number; ids?: string[] };
+  const nodes = scenario.nodes.every(({ id }) => isReplaced(id))
+    ? {
+        ...(declared.count !== undefined && { count: declared.count }),
+        ...(declared.ids && { ids: declared.ids }),
+        ...recorded,
+      }
+    : { ...declared, ...Object.fromEntries(ids!.map((id) => [id, recorded])) };
+  return {
+    ...scenario,
+    nodes: scenario.nodes.map((node) => (isReplaced(node.id) ? { id: node.id, run } : node)),
+    source: { ...documentOf(scenario), nodes },
+  };
+}
+
+/** Returns a copy of the scenario in which every client runs `command`. */
+export function withClientCommand(scenario: Scenario, command: readonly string[]): Scenario {
+  return { ...scenario, client: { command: [...command] } };
+}
+
+/** Returns a copy of the scenario in which no goroutine stalls. */
+export function withoutStalls(scenario: Scenario): Scenario {
+  return { ...scenario, stalls: [], source: { ...documentOf(scenario), stalls: 'off' } };
+}
+
+function documentOf(scenario: Scenario): Record<string, unknown> {
+  return scenario.source as Record<string, unknown>;
+}

@@ -1,0 +1,21 @@
+import type { Fault } from '../../runtime/faults/fault.js';
+import type { System } from '../../systems/api/system.js';
+
+/** The checkers, systems and faults that a scenario may name. */
+export interface ScenarioRegistries {
+  /** For each checker, the names of its rules and, if it takes options, their JSON Schema. */
+  checkers: Readonly<Record<string, { options?: object; rules: readonly string[] }>>;
+  /** Defaults to the built-in systems. */
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+  systems?: Readonly<Record<string, System<any>>>;
+  /** Defaults to the built-in faults. */
+  faults?: Readonly<Record<string, Fault>>;
+  /**
+   * Lets operations name nonexistent nodes and accounts. Off by default, because in a handwritten file it is a typo.
+   */
+  allowUnknownNames?: boolean;
+}
+
+/** Registries with the defaults filled in. */
+export type CompleteRegistries = Required<Omit<ScenarioRegistries, 'allowUnknownNames'>> &
+  Pick<ScenarioRegistries, 'allowUnknownNames'>;

@@ -1,0 +1,171 @@
+import { BUSIEST, FOLLOWER } from '../../../runtime/faults/dynamic-targets.js';
+import { type EventPattern, type Fault, FaultError, type PlannedFault } from '../../../runtime/faults/fault.js';
+import type { ScenarioDocument } from '../document.js';
+import { isSpanSchema } from '../schema/definitions.js';
+import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
+import type { FieldPath } from '../validate/field-error.js';
+import { suggestionField } from '../validate/unknown-name.js';
+import { resolvePositiveDuration, resolveSpan } from './durations.js';
+import {
+  type KnownNames,
+  resolveMessagePattern,
+  resolveStepTrigger,
+  resolveTrigger,
+  resolveTriggerPattern,
+} from './triggers.js';
+
+type RawMap = Record<string, unknown>;
+
+/**
+ * Resolves the entries of `faults`, then the faults started by steps, and numbers them in that order. Entries that
+ * failed schema validation are skipped.
+ */
+export function resolveFaults(
+  document: ScenarioDocument,
+  registry: Readonly<Record<string, Fault>>,
+  names: KnownNames,
+): PlannedFault[] {
+  const { faults, steps } = document.value;
+  const paths: FieldPath[] = [
+    ...listIn(faults).map((_, i) => ['faults', i]),
+    ...listIn(steps).flatMap((step, i) => (isFaultStep(step) ? [['steps', i, 'fault']] : [])),
+  ];
+  return paths.flatMap((path, i) => {
+    if (!document.isValid(path)) return [];
+    const entry = path.reduce((value: unknown, key) => (value as RawMap)[key], document.value) as RawMap;
+    const aliases = path[0] === 'steps' ? aliasesBefore(steps, path[1] as number) : [];
+    const planned = resolveFault(document, registry, { ...names, aliases }, entry, path);
+    return planned === undefined ? [] : [{ number: i + 1, ...planned }];
+  });
+}
+
+export function isFaultStep(step: unknown): boolean {
+  return typeof step === 'object' && step !== null && 'fault' in step;
+}
+
+/** Returns the aliases that the steps before `index` define. */
+function aliasesBefore(steps: unknown, index: number): string[] {
+  const earlier = (steps as (RawMap | null)[]).slice(0, index).filter((step) => step?.until !== undefined);
+  return earlier.flatMap((step) => [step!.as, step!.others].flat()).filter((name) => typeof name === 'string');
+}
+
+function listIn(raw: unknown): unknown[] {
+  return Array.isArray(raw) ? raw : [];
+}
+
+function resolveFault(
+  document: ScenarioDocument,
+  registry: Readonly<Record<string, Fault>>,
+  names: KnownNames,
+  entry: RawMap,
+  path: FieldPath,
+): Omit<PlannedFault, 'number'> | undefined {
+  const name = Object.keys(entry).find((key) => Object.hasOwn(registry, key))!;
+  const fault = registry[name]!;
+  const isFromStep = path[0] === 'steps';
+  const trigger = isFromStep
+    ? resolveStepTrigger(document, names, entry, path)
+    : resolveTrigger(document, names, fault, entry, path);
+  const lasts = entry.for === undefined ? undefined : resolvePositiveDuration(document, [...path, 'for'], entry.for);
+  checkScope(document, fault, entry, path);
+  const only =
+    entry.only === undefined
+      ? undefined
+      : resolveMessagePattern(document, names, entry.only as RawMap, [...path, 'only']);
+  const until =
+    entry.until === undefined
+      ? undefined
+      : (resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']) as EventPattern);
+  const options = resolveOptions(document, fault, name, entry, withDynamicTargets(names, entry), path);
+  if (trigger === undefined || options === undefined) return undefined;
+  const why = fault.unsupported?.(options.value)[names.host as 'sim'];
+  if (why !== undefined) {
+    const message = `${name} is not supported on host: ${names.host}: ${why}`;
+    document.report({ path: [...path, name], key: true, message, expected: 'another fault, or another host' });
+  }
+  const { for: _for, when: _when, stream, ...withoutTiming } = entry;
+  return {
+    fault: name,
+    options: options.value,
+    trigger,
+    ...(lasts !== undefined && { lasts }),
+    ...(until && { until }),
+    ...(only && { only }),
+    ...(stream !== undefined && { stream: stream as number }),
+    ...(isFromStep && { entry: withoutTiming }),
+  };
+}
+
+/** Only a fault with `when` has a sender, and only a message has a receiver. */
+function withDynamicTargets(names: KnownNames, { when }: RawMap): KnownNames {
+  const participants = when === undefined ? [] : isMessageTrigger(when) ? ['sender', 'receiver'] : ['sender'];
+  const { roles = [] } = names;
+  const follower = roles.includes('leader') ? [FOLLOWER] : [];
+  return { ...names, roles: [...new Set([...roles, ...follower, BUSIEST, ...participants])] };
+}
+
+function isMessageTrigger(when: unknown): boolean {
+  return (when as RawMap).event === undefined && (when as RawMap).disk === undefined;
+}
+
+/** Checks that the combination of "when", "for" and "only" makes sense for this fault. */
+function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, path: FieldPath): void {
+  const { name } = fault;
+  if (entry.only !== undefined && (fault.actions ?? fault.generator ?? fault.outside) !== undefined) {
+    const message = `"only" has no effect on ${name}, which does not act on messages`;
+    document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without "only"' });
+  }
+  if (entry.until !== undefined && entry.for === undefined) {
+    const message = '"until" needs a limit, in case the event never comes';
+    document.report({ path: [...path, 'until'], key: true, message, expected: '"for: DURATION" next to "until"' });
+  }
+  if (entry.when === undefined || entry.for !== undefined || fault.lasting || path[0] === 'steps') return;
+  const { event, after } = entry.when as RawMap;
+  if (!isMessageTrigger(entry.when) || after !== undefined) {
+    const reason =
+      after === undefined ? `a ${event === undefined ? 'disk call' : 'local event'} triggers it` : 'it has "after"';
+    const message = `${name} acts on messages, so it needs a duration when ${reason}`;
+    document.report({ path: [...path, 'when'], key: true, message, expected: '"for: DURATION" next to "when"' });
+  } else if (entry.only !== undefined) {
+    const message = `"only" has no effect here: without "for", ${name} applies only to the messages that match "when"`;
+    const expected = 'the whole pattern in "when", or "for: DURATION"';
+    document.report({ path: [...path, 'only'], key: true, message, expected });
+  }
+}
+
+function resolveOptions(
+  document: ScenarioDocument,
+  fault: Fault,
+  name: string,
+  entry: RawMap,
+  { nodes, clients, roles = [], aliases = [], outside, partitionsDrop, areRolesUnknown }: KnownNames,
+  path: FieldPath,
+): { value: unknown } | undefined {
+  if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
+  if (!document.isValid([...path, name])) return undefined;
+  const siblings = Object.entries(entry).filter(([key]) => key !== name && !Object.hasOwn(FAULT_TIMING_SCHEMAS, key));
+  try {
+    return {
+      value: fault.resolve(entry[name], Object.fromEntries(siblings), {
+        nodes,
+        clients,
+        roles,
+        aliases,
+        outside,
+        partitionsDrop,
+      }),
+    };
+  } catch (error) {
+    if (!(error instanceof FaultError)) throw error;
+    const { message, unknown } = error;
+    if (unknown !== undefined && areRolesUnknown) return undefined;
+    // The names of an invalid `outside` section are not known.
+    if ((fault.outside ?? fault.generator) !== undefined && !document.isValid(['outside'])) return undefined;
+    document.report({
+      path: [...path, ...error.path],
+      message,
+      ...(unknown && suggestionField(unknown.name, unknown.known)),
+    });
+    return undefined;
+  }
+}

@@ -1,0 +1,52 @@
+import { dirname, resolve } from 'node:path';
+import type { OutsideCommand, OutsidePlan } from '../../../runtime/faults/outside-plan.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { parseHostAndPort } from '../../../support/host-and-port.js';
+import type { OutsideSection, System } from '../../../systems/api/system.js';
+import type { ScenarioDocument } from '../document.js';
+import { resolvePositiveDuration } from './durations.js';
+
+const DEFAULT_TIMEOUT = 60e9;
+
+/** Merges the scenario's `outside` into the system's, entry by entry. Returns undefined if neither has one, and the system has no members. */
+export function resolveOutside(
+  document: ScenarioDocument,
+  system: Pick<System, 'outside' | 'file' | 'cluster' | 'spec'> | undefined,
+  nodes: string[],
+): OutsidePlan | undefined {
+  const own = document.isValid(['outside']) ? (document.value.outside as OutsideSection | undefined) : undefined;
+  if (own === undefined && system?.outside === undefined && system?.spec.members === undefined) return undefined;
+  if (own !== undefined) checkSection(document, own);
+  const plan: OutsidePlan = { environment: {}, proxies: {}, faults: {}, timeout: DEFAULT_TIMEOUT, parallel: false };
+  if (system?.cluster !== undefined) {
+    plan.cluster = { ...system.cluster, nodes };
+    // Each run has its own cluster, but may share what a setup command creates.
+    plan.parallel = (own?.setup ?? system.outside?.setup) === undefined;
+  }
+  if (system?.outside !== undefined)
+    addSection(plan, system.outside, system.outside.folder ?? dirname(system.file ?? document.file));
+  if (own !== undefined) addSection(plan, own, dirname(document.file));
+  return plan;
+}
+
+function checkSection(document: ScenarioDocument, { proxies = {}, timeout }: OutsideSection): void {
+  if (timeout !== undefined) resolvePositiveDuration(document, ['outside', 'timeout'], timeout);
+  for (const [name, target] of Object.entries(proxies)) {
+    // A target with variables is checked after setup.
+    if (target.includes('$') || parseHostAndPort(target) !== undefined) continue;
+    const message = `the proxy "${name}" has an invalid target`;
+    document.report({ path: ['outside', 'proxies', name], message, expected: 'HOST:PORT, such as 127.0.0.1:$DB_PORT' });
+  }
+}
+
+function addSection(plan: OutsidePlan, section: OutsideSection, folder: string): void {
+  const command = (text: string): OutsideCommand => ({ text, folder: resolve(folder) });
+  if (section.setup !== undefined) plan.setup = command(section.setup);
+  if (section.teardown !== undefined) plan.teardown = command(section.teardown);
+  for (const [name, value] of Object.entries(section.environment ?? {})) plan.environment[name] = String(value);
+  Object.assign(plan.proxies, section.proxies);
+  for (const [name, { begin, end }] of Object.entries(section.faults ?? {}))
+    plan.faults[name] = { begin: command(begin), ...(end !== undefined && { end: command(end) }) };
+  plan.timeout = parseDuration(section.timeout) || plan.timeout;
+  plan.parallel = section.parallel ?? plan.parallel;
+}

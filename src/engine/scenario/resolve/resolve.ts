@@ -1,0 +1,230 @@
+import { ADMIN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
+import { holdersOf, rolesOf } from '../../../history/groups.js';
+import { type SystemTraits, traitsOf } from '../../../history/traits.js';
+import { accountsByCluster } from '../../../runtime/clients/account-sampler.js';
+import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
+import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
+import { powerLoss } from '../../../runtime/faults/power-loss.js';
+import { didYouMean } from '../../../support/did-you-mean.js';
+import type { ConfigError, System } from '../../../systems/api/system.js';
+import type { ScenarioDocument } from '../document.js';
+import type { CompleteRegistries } from '../registries.js';
+import type { Scenario, ScenarioLimits } from '../scenario.js';
+import { resolveChecks, resolveExpectation } from './checks.js';
+import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
+import { resolveFaults } from './faults.js';
+import { findRequiredFeatures, hasResharding } from './features.js';
+import { resolveFinally } from './final-states.js';
+import { resolveNodeIds, resolveNodes } from './nodes.js';
+import { resolveOutside } from './outside.js';
+import { resolveStalls } from './stalls.js';
+import { resolveClientIds, resolveSteps } from './steps.js';
+import { resolveTargets } from './targets.js';
+import { resolveWorkload } from './workload.js';
+
+/**
+ * Fills in defaults and runs the checks that JSON Schema cannot express. Sections that already have errors are skipped,
+ * so that no error is reported twice. The result is usable only if `document` has no errors afterwards.
+ */
+export function resolveScenario(document: ScenarioDocument, registries: CompleteRegistries): Scenario {
+  const { value } = document;
+  const system = Object.hasOwn(registries.systems, String(value.system))
+    ? registries.systems[String(value.system)]
+    : undefined;
+  const traits = traitsOf(system?.spec);
+  const members = system?.spec.members;
+  const nodes = resolveNodeIds(document, traits, members);
+  const hasAdmin = hasResharding(document);
+  const clients = [...resolveClientIds(document, nodes), ...(hasAdmin ? [ADMIN_CLIENT] : [])];
+  const config = resolveConfig(document, system, nodes);
+  const accounts = config && system ? Object.keys(system.accounts(config, nodes)) : undefined;
+  const groups = config && system?.groups?.(config, nodes);
+  const known = groups && holdersOf({ groups, nodes, spec: system!.spec });
+  const holders = (account: string) => known?.nodes[known.ofAccount(account)] ?? nodes;
+  const clusters = () => accounts && accountsByCluster(accounts, holders);
+  const workload = document.isValid(['workload']) ? resolveWorkload(document, system, nodes, clusters) : undefined;
+  const roles = system === undefined ? {} : rolesOf({ spec: system.spec, ...(groups && { groups }) });
+  const outside = resolveOutside(document, system, nodes);
+  const names = {
+    nodes: [...nodes, ...(members?.others ?? [])],
+    clients,
+    roles: Object.keys(roles),
+    areRolesUnknown: system?.groups !== undefined && groups === undefined,
+    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
+    events:
+      system === undefined
+        ? []
+        : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced, ...INVARIANT_KINDS],
+    allowsUndeclaredNames: traits.allowsUndeclaredNames,
+    partitionsDrop: traits.partitionsDrop,
+    host: value.host,
+    outside: outsideTargetsOf(outside, members !== undefined),
+  };
+  const features = findRequiredFeatures(document, system);
+  const steps = resolveSteps(document, {
+    known: names,
+    roles,
+    reserved: [
+      HARNESS,
+      names.nodes,
+      clients,
+      names.roles,
+      names.messages,
+      names.events,
+      // The faults of an outside system or a cluster reserve their names only in scenarios that have one.
+      Object.values(registries.faults).flatMap((fault) =>
+        (fault.outside && !outside) || (fault === powerLoss && !members) ? [] : fault.name,
+      ),
+      names.outside?.faults ?? [],
+      names.outside?.proxies ?? [],
+    ].flat(),
+    system,
+    nodes,
+    accounts: accounts ?? [],
+    holders,
+    groups: groups ?? {},
+    hasAdmin,
+    mayMigrate: features.includes(MIGRATION_FEATURE),
+    allowUnknownNames: registries.allowUnknownNames === true,
+  });
+  requireWorkloadOrSteps(document);
+  const finalStates = resolveFinally(document, accounts);
+  // Migration is optional, so a scenario without it does not list its check as not exercised.
+  const isRelevant = (check: string) =>
+    (check !== 'resharding' || features.includes(MIGRATION_FEATURE)) &&
+    (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
+  const checkOptions = config && system?.checkOptionsFor?.(config);
+  const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
+  const network = document.isValid(['network']) ? resolveNetwork(document, traits) : undefined;
+  const targets = resolveTargets(document, checks);
+  const stalls = resolveStalls(document, nodes);
+
+  // The title is recorded with the source, because a history does not keep the file's name.
+  const name = String(value.scenario ?? document.file.split(/[\\/]/).at(-1)!.slice(0, MAX_TITLE_LENGTH));
+  return {
+    name,
+    file: document.file,
+    system: system?.name ?? String(value.system),
+    definition: system!,
+    seed: (value.seed as number | undefined) ?? 1,
+    host: (value.host as Scenario['host'] | undefined) ?? 'any',
+    nodes: resolveNodes(document, nodes, system),
+    config: config ?? {},
+    ...(workload && { workload }),
+    ...(steps && { steps }),
+    ...(features.length > 0 && { features }),
+    ...(finalStates && { finally: finalStates }),
+    network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
+    faults: resolveFaults(document, registries.faults, names),
+    ...(stalls && { stalls }),
+    ...(outside && { outside }),
+    checks,
+    expect: resolveExpectation(document, checks),
+    ...(targets && { targets }),
+    limits: document.isValid(['limits'])
+      ? resolveLimits(document, config && system?.maxIdleMs?.(config), members !== undefined)
+      : DEFAULT_LIMITS,
+    source: value.scenario === undefined ? { scenario: name, ...value } : value,
+  };
+}
+
+const MAX_TITLE_LENGTH = 200;
+const DEFAULT_INBOX = 2e6;
+/** The clients of an isolated member must get to send several requests during one partition. */
+const MEMBER_TIMEOUT = 2e9;
+const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
+
+function resolveConfig(
+  document: ScenarioDocument,
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+  system: System<any> | undefined,
+  nodes: readonly string[],
+): Record<string, unknown> | undefined {
+  if (system === undefined || !document.isValid(['config']) || !document.isValid(['nodes'])) return undefined;
+  try {
+    return system.configure(configWithConsistency(document, system), nodes);
+  } catch (error) {
+    // A user's system may import the class from another copy of the library.
+    if ((error as Error | undefined)?.name !== 'ConfigError') throw error;
+    const { path, message } = error as ConfigError;
+    document.report({ path: ['config', ...path], message });
+    return undefined;
+  }
+}
+
+/** `consistency` may stand at the top level, as a shorthand for the key in `config`. */
+function configWithConsistency(document: ScenarioDocument, system: Pick<System, 'name' | 'configSchema'>) {
+  const config = (document.value.config ?? {}) as Record<string, unknown>;
+  const { consistency } = document.value;
+  if (consistency === undefined || !document.isValid(['consistency'])) return config;
+  const reject = (message: string, expected: string) =>
+    document.report({ path: ['consistency'], key: true, message, expected });
+  if ((system.configSchema as { properties?: { consistency?: object } }).properties?.consistency === undefined)
+    reject(`${system.name} has no consistency levels`, 'system: bank, or a list of checks');
+  else if (config.consistency !== undefined) reject('consistency is also set in config', 'one of the two');
+  return { ...config, consistency };
+}
+
+function requireWorkloadOrSteps(document: ScenarioDocument): void {
+  const { workload, steps } = document.value;
+  if (workload !== undefined && steps !== undefined) {
+    const path = ['steps'];
+    document.report({
+      path,
+      key: true,
+      message: 'the scenario has both a workload and steps',
+      expected: 'one of the two',
+    });
+  }
+  if (!('workload' in document.value) && !('steps' in document.value) && !hasMisspelledSection(document)) {
+    document.report({
+      path: [],
+      message: 'the scenario has neither a workload nor steps',
+      expected: 'workload: {operations: 100}, or steps: [...]',
+    });
+  }
+}
+
+/** True if a key looks like a misspelled `workload` or `steps`, which was already reported as an unknown key. */
+function hasMisspelledSection(document: ScenarioDocument): boolean {
+  return Object.keys(document.value).some((key) => didYouMean(key, ['workload', 'steps']) !== undefined);
+}
+
+function resolveNetwork(document: ScenarioDocument, traits: SystemTraits): Scenario['network'] {
+  const raw = (document.value.network ?? {}) as Partial<Record<string, unknown>>;
+  const delay = resolveSpan(document, ['network', 'delay'], raw.delay);
+  const defaultOrder = traits.delaysReorder && !('constant' in delay) ? 'any' : 'fifo';
+  return {
+    delay,
+    order: (raw.order as 'fifo' | 'any' | undefined) ?? defaultOrder,
+    loss: (raw.loss as number | undefined) ?? 0,
+    duplicate: (raw.duplicate as number | undefined) ?? 0,
+    inbox: raw.inbox === undefined ? DEFAULT_INBOX : resolveDuration(document, ['network', 'inbox'], raw.inbox),
+  };
+}
+
+/** The default `quiet` must cover the longest time that the system's nodes can stay idle while work is pending. */
+function resolveLimits(document: ScenarioDocument, maxIdleMs = 0, hasMembers = false): ScenarioLimits {
+  const raw = (document.value.limits ?? {}) as Record<string, unknown>;
+  const maxIdle = maxIdleMs * 1e6;
+  const defaults = {
+    ...DEFAULT_LIMITS,
+    ...(hasMembers && { timeout: MEMBER_TIMEOUT }),
+    quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
+    settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle),
+  };
+  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery'>): number => {
+    if (raw[name] === undefined) return defaults[name];
+    return resolvePositiveDuration(document, ['limits', name], raw[name]);
+  };
+  const limits = { quiet: limit('quiet'), settle: limit('settle'), timeout: limit('timeout'), start: limit('start') };
+  if (raw.quiet === undefined && limits.settle <= maxIdle) {
+    const message = `settle is too short: nodes of this system can stay idle for ${maxIdleMs} ms and then continue`;
+    document.report({ path: ['limits', 'settle'], message, expected: 'a longer duration, or an explicit "quiet"' });
+  }
+  if (raw.recovery === undefined) return limits;
+  return { ...limits, recovery: resolveDuration(document, ['limits', 'recovery'], raw.recovery) };
+}
+
+/** Leaves time for several consecutive elections and retries. */
+const IDLE_PERIODS_TO_SETTLE = 10;

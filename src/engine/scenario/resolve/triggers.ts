@@ -1,0 +1,174 @@
+import type {
+  Fault,
+  FaultCondition,
+  FaultTargets,
+  FaultTrigger,
+  MessagePattern,
+  TriggerPattern,
+} from '../../../runtime/faults/fault.js';
+import type { DiskCall } from '../../../runtime/node-api/machine-faults.js';
+import type { ScenarioDocument } from '../document.js';
+import type { FieldError, FieldPath } from '../validate/field-error.js';
+import { describeChoices } from '../validate/phrases.js';
+import { unknownNameFields } from '../validate/unknown-name.js';
+import { resolveDuration } from './durations.js';
+
+/** Resolves when a fault begins, and the patterns that match messages, local events and disk calls. */
+
+type RawMap = Record<string, unknown>;
+
+/** The names that a fault or a message pattern may use. */
+export interface KnownNames extends FaultTargets {
+  /** The system's message types and local event kinds. Both are empty if the system is unknown. */
+  messages: readonly string[];
+  events: readonly string[];
+  /** True if nodes may also use types and kinds of their own. */
+  allowsUndeclaredNames?: boolean | undefined;
+  /** True if role names cannot be checked, because they depend on a configuration that has errors. */
+  areRolesUnknown: boolean;
+  host: unknown;
+}
+
+export function resolveStepTrigger(
+  document: ScenarioDocument,
+  names: KnownNames,
+  { when }: RawMap,
+  path: FieldPath,
+): FaultTrigger {
+  if (when === undefined) return { step: true };
+  return { step: true, when: resolveCondition(document, names, when as RawMap, [...path, 'when']) };
+}
+
+export function resolveTrigger(
+  document: ScenarioDocument,
+  names: KnownNames,
+  fault: Fault,
+  entry: RawMap,
+  path: FieldPath,
+): FaultTrigger | undefined {
+  if (entry.at !== undefined && entry.when !== undefined) {
+    document.report({
+      path: [...path, 'when'],
+      key: true,
+      message: 'the fault has both "at" and "when"',
+      expected: 'one of the two',
+    });
+    return undefined;
+  }
+  if (entry.at !== undefined) return { at: resolveDuration(document, [...path, 'at'], entry.at) };
+  if (entry.when === undefined && fault.generator !== undefined) return { at: 0 };
+  if (entry.when === undefined) {
+    const expected =
+      'at: 100ms (counted from the start of the workload), when: {message: TYPE, from: NODE, to: NODE, nth: 1}, or ' +
+      'when: {event: KIND, node: NODE, nth: 1}';
+    document.report({ path, message: 'the fault has no trigger', expected });
+    return undefined;
+  }
+  return { when: resolveCondition(document, names, entry.when as RawMap, [...path, 'when']) };
+}
+
+function resolveCondition(
+  document: ScenarioDocument,
+  names: KnownNames,
+  when: RawMap,
+  path: FieldPath,
+): FaultCondition {
+  const timeAt = (key: 'after' | 'since') =>
+    when[key] !== undefined && { [key]: resolveDuration(document, [...path, key], when[key]) };
+  const times = { ...timeAt('after'), ...timeAt('since') };
+  if (when.disk === undefined) return { ...resolveTriggerPattern(document, names, when, path), ...times };
+  rejectKeys(document, when, path, 'disk', ['event', 'message', 'from', 'to']);
+  return { disk: when.disk as DiskCall, ...resolveNodeAndNth(document, names, when, path), ...times };
+}
+
+/** Resolves a pattern that matches messages or local events, as in an `until` step. */
+export function resolveTriggerPattern(
+  document: ScenarioDocument,
+  names: KnownNames,
+  when: RawMap,
+  path: FieldPath,
+): TriggerPattern {
+  if (when.event !== undefined) return resolveEventTrigger(document, names, when, path);
+  if (when.node !== undefined) {
+    const message = `"node" selects the node that reports an event, but "${path.at(-1)}" has no "event"`;
+    document.report({
+      path: [...path, 'node'],
+      key: true,
+      message,
+      expected: 'event: KIND next to it, or "from" to select the sender of a message',
+    });
+  }
+  const pattern = resolveMessagePattern(document, names, when, path);
+  if (when.nth !== undefined && pattern.message === undefined) {
+    const message = `"nth" counts messages of one type, but "${path.at(-1)}" has no "message"`;
+    document.report({ path: [...path, 'nth'], key: true, message, expected: 'message: TYPE next to it' });
+  }
+  return { ...pattern, ...(when.nth !== undefined && { nth: when.nth as number }) };
+}
+
+function resolveEventTrigger(
+  document: ScenarioDocument,
+  names: KnownNames,
+  when: RawMap,
+  path: FieldPath,
+): TriggerPattern {
+  rejectKeys(document, when, path, 'event', ['message', 'from', 'to']);
+  const event = when.event as string;
+  if (!names.allowsUndeclaredNames && names.events.length > 0 && !names.events.includes(event)) {
+    document.report({ path: [...path, 'event'], ...unknownNameFields('local event', event, names.events) });
+  }
+  return { event, ...resolveNodeAndNth(document, names, when, path) };
+}
+
+/** Reports the first of `others` that is set beside `key`. */
+function rejectKeys(document: ScenarioDocument, when: RawMap, path: FieldPath, key: string, others: string[]): void {
+  const unexpected = others.find((other) => when[other] !== undefined);
+  if (unexpected === undefined) return;
+  document.report({
+    path: [...path, unexpected],
+    key: true,
+    message: `"${key}" and "${unexpected}" cannot be combined`,
+    expected: `either {${key}, node, nth} or {message, from, to, nth}`,
+  });
+}
+
+function resolveNodeAndNth(document: ScenarioDocument, names: KnownNames, when: RawMap, path: FieldPath) {
+  const node = when.node as string | undefined;
+  const nodes = [...names.nodes, ...(names.aliases ?? [])];
+  if (node !== undefined && !nodes.includes(node)) {
+    document.report({ path: [...path, 'node'], ...unknownParticipant('node', node, nodes) });
+  }
+  return { ...(node !== undefined && { node }), ...(when.nth !== undefined && { nth: when.nth as number }) };
+}
+
+export function resolveMessagePattern(
+  document: ScenarioDocument,
+  names: KnownNames,
+  raw: RawMap,
+  path: FieldPath,
+): MessagePattern {
+  const pattern: MessagePattern = {};
+  const participants = [...names.nodes, ...names.clients, ...(names.aliases ?? [])];
+  const valid = { message: names.allowsUndeclaredNames ? [] : names.messages, from: participants, to: participants };
+  for (const key of ['message', 'from', 'to'] as const) {
+    if (raw[key] === undefined) continue;
+    const word = raw[key] as string;
+    pattern[key] = word;
+    if (valid[key].length === 0 || valid[key].includes(word)) continue;
+    const corrected = names.messages.find((type) => type.toLowerCase() === word.toLowerCase());
+    if (key === 'message' && corrected !== undefined) {
+      pattern.message = corrected;
+      continue;
+    }
+    const noun = key === 'message' ? 'message type' : 'node or client';
+    document.report({ path: [...path, key], ...unknownParticipant(noun, word, valid[key]) });
+  }
+  return pattern;
+}
+
+function unknownParticipant(noun: string, word: string, valid: readonly string[]): Omit<FieldError, 'path'> {
+  const isRole = /^[\w-]+ of /.test(word);
+  return isRole
+    ? { message: `a pattern cannot name a role such as "${word}"`, expected: describeChoices(valid) }
+    : unknownNameFields(noun, word, valid);
+}

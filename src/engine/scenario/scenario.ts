@@ -1,0 +1,183 @@
+import type { KeyDistribution } from '../../runtime/clients/account-sampler.js';
+import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js';
+import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
+import type { DurationDistribution } from '../../runtime/node-api/duration.js';
+import type { ListedStall } from '../../runtime/node-api/stalls.js';
+import type { Transport } from '../../runtime/node-api/transport.js';
+import type { System } from '../../systems/api/system.js';
+import type { ReshardOptions } from '../../systems/reshard/problem.js';
+
+/** A validated scenario. Defaults are filled in, and durations are in nanoseconds. */
+export interface Scenario {
+  /** The title. */
+  name: string;
+  /** The source file, for messages. It is never written to a simulated history. */
+  file: string;
+  /** The system's name. */
+  system: string;
+  /** The system itself. It has functions, so a scenario goes to a worker through `toPortableScenario`. */
+  definition: System;
+  seed: number;
+  host: 'any' | 'sim' | 'nats';
+  nodes: PlannedNode[];
+  /** The external program that every client runs. If absent, the built-in clients are used. */
+  client?: { command: string[] };
+  /** The system's configuration, validated and with defaults filled in. */
+  config: Record<string, unknown>;
+  /** Exactly one of `workload` and `steps` is set. */
+  workload?: ScenarioWorkload;
+  steps?: ScenarioStep[];
+  /** Set while a live run is in progress. Its steps are not known yet, so this lists the clients that they may use. */
+  live?: { clients: string[]; hasAdmin: boolean };
+  /** The optional features that the nodes must support, such as `migration`. Absent if there are none. */
+  features?: string[];
+  finally?: ExpectedFinalState[];
+  /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
+  network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
+  faults: PlannedFault[];
+  /** If set, goroutines stall only as listed. Otherwise they stall at random. */
+  stalls?: ListedStall[];
+  outside?: OutsidePlan;
+  /** The checks to run. `named` is false for those that come from the spec's default list. */
+  checks: { name: string; options: Record<string, unknown>; named: boolean }[];
+  expect: ScenarioExpectation;
+  targets?: ScenarioTarget[];
+  limits: ScenarioLimits;
+  /** Set for the scenario of a history, which must generate the operations that it did then. See WORKLOAD_REVISION. */
+  workloadRevision?: number;
+  /** The document as parsed, for the history's header. */
+  source: unknown;
+}
+
+export interface PlannedNode {
+  id: string;
+  run: NodeRun;
+}
+
+/** What a node runs. `where` is the `line:column` of the command, if it comes from the scenario file. */
+export type NodeRun =
+  | { reference: true }
+  | { mutant: string }
+  | { command: string[]; transport?: Transport; where?: string };
+
+export interface ScenarioWorkload {
+  clients: number;
+  /** The total over all clients, after the warm-up. Exactly one of `operations` and `duration` is set. */
+  operations?: number;
+  /** How long operations start after the warm-up. */
+  duration?: number;
+  warmup?: number;
+  /** Operations per second over all clients. If absent, the workload is a closed loop. */
+  rate?: number;
+  /** With `rate`: whether the gaps between operations are drawn from the seed, which is the default, or equal. */
+  pace?: 'random' | 'even';
+  /** The share of all operations that are transfers between clusters. If it is set, so is `keys`. */
+  crossShard?: number;
+  keys?: KeyDistribution;
+  /** The relative weight of each operation, by name. */
+  mix: Record<string, number>;
+  /** The minimum and maximum amount of a generated operation. */
+  amount: [number, number];
+  /** How long a client pauses between operations. */
+  think: DurationDistribution;
+  /**
+   * `own`: client i always uses node i. `any`: each operation goes to a random node. `sticky`: all clients use one node
+   * of each cluster until it stops replying.
+   */
+  route: 'own' | 'any' | 'sticky';
+  /** Reshards while the clients keep running: `after` ns from the end of the warm-up, or after that many operations. */
+  reshard?: ReshardRequest & { at: { after: number } | { operations: number } };
+}
+
+export type ScenarioStep =
+  | OperationStep
+  | { together: OperationStep[] }
+  | { until: 'settled' }
+  | UntilStep
+  | ReshardingStep
+  | { wait: number }
+  /** Starts or ends the fault with this `PlannedFault.number`. */
+  | { disturb: 'begin' | 'end'; fault: number };
+
+/** A step that the client `admin` performs. If it `mustSucceed`, an account that did not move is an unmet expectation. */
+export type ReshardingStep = ({ move: MoveRequest } | { reshard: ReshardRequest }) & {
+  background?: boolean;
+  mustSucceed?: boolean;
+  /** line:column of the step, for messages. */
+  where: string;
+};
+
+export interface MoveRequest {
+  accounts: string[];
+  to: string;
+  /** If true, all clients learn the new owners at once. Otherwise they learn them from redirects. */
+  notifyClients?: boolean;
+}
+
+export interface ReshardRequest extends Omit<ReshardOptions, 'seed'>, Pick<MoveRequest, 'notifyClients'> {
+  /** How many of the most recent transfers the plan is based on. */
+  last?: number;
+  planOnly?: boolean;
+}
+
+/** Waits for a condition. If that is a role, the step may define aliases for its holder and for the other candidates. */
+export interface UntilStep {
+  until: WaitCondition;
+  as?: string;
+  others?: string[];
+}
+
+export interface OperationStep {
+  client: string;
+  at: string;
+  /** If true, `at` is contacted only if it is in the right cluster according to the client's placement map. */
+  isRouted?: true;
+  operation: string;
+  arguments: Record<string, unknown>;
+  /** The delay from the start of a `together` group. If the client is still busy then, the operation waits for it. */
+  after?: number;
+  /** If true, the next step starts without waiting for the operation. */
+  background?: boolean;
+  /** The step's name in messages. */
+  as?: string;
+  expect?: AllowedOutcome[];
+  /** line:column of the step, for messages. */
+  where: string;
+}
+
+/** An allowed outcome of a step: `ok`, `refused`, `fail` or `info`, or constraints on the fields of the result. */
+export type AllowedOutcome = { outcome: string } | { values: Record<string, ValueRule> };
+
+export type ValueRule =
+  | { equals: string | number | boolean }
+  | { between: [number, number] }
+  | { oneOf: (string | number)[] };
+
+/** Expected final balances by account. Accounts that are not listed may have any balance. */
+export interface ExpectedFinalState {
+  balances: Record<string, ValueRule>;
+  where: string;
+}
+
+export type ScenarioExpectation = { verdict: 'pass' | 'unknown' } | { fail: string[] };
+
+/** A figure that the run must reach. Availability must be at least `limit`, and the others must be below it. */
+export interface ScenarioTarget {
+  name: 'availability' | 'messagesPerOperation' | 'medianStableLatency' | 'maxStableLatency';
+  /** Latencies are in ms. */
+  limit: number;
+  where: string;
+}
+
+export interface ScenarioLimits {
+  /** The system counts as settled after this long without activity. */
+  quiet: number;
+  /** The maximum time that a run may take to settle, and that an `until` step waits. */
+  settle: number;
+  /** An operation without a reply after this long completes as `info`. */
+  timeout: number;
+  /** The maximum time that a node may take to reply to `init`. */
+  start: number;
+  /** How long the nodes keep running after all faults have healed, before the run may settle. */
+  recovery?: number;
+}

@@ -1,0 +1,131 @@
+import { DISK_CALLS } from '../../../runtime/node-api/machine-faults.js';
+import type { CompleteRegistries } from '../registries.js';
+import { embedSchema, type GrammarSchema, recordSchema, schemaRef } from './definitions.js';
+
+const participant: GrammarSchema = { title: 'node or client', type: 'string' };
+
+const pattern: Record<string, GrammarSchema> = {
+  message: { title: 'message type', type: 'string', description: 'The message type.' },
+  from: { ...participant, description: 'The sender of the message.' },
+  to: { ...participant, description: 'The receiver of the message.' },
+};
+
+/** The keys of a fault's `when` that an `until` step does not have. */
+const conditionKeys: Record<string, GrammarSchema> = {
+  disk: {
+    title: 'disk call',
+    enum: [...DISK_CALLS],
+    description:
+      'Triggers just after a node makes this call to its simulated disk. A sync has then begun, but not finished.',
+  },
+  after: { ...schemaRef('duration'), description: 'Starts the fault this long after the match. Default: at once.' },
+  since: {
+    ...schemaRef('duration'),
+    description: 'Ignores the matches before this time after the start of the workload.',
+  },
+};
+
+/** Returns the schema of a pattern that matches messages or local events. `byDefault` says which matches count. */
+export function triggerPatternSchema(byDefault: string, description: string, moreKeys = {}): GrammarSchema {
+  return recordSchema(
+    {
+      ...pattern,
+      event: {
+        title: 'local event',
+        type: 'string',
+        description: 'Triggers on a local event of this kind instead of a message.',
+      },
+      node: {
+        title: 'node',
+        type: 'string',
+        description: 'The node that reports the event or calls its disk. Default: any node.',
+      },
+      nth: {
+        description: `Triggers only on the nth match, counted from 1. Default: ${byDefault}.`,
+        type: 'integer',
+        minimum: 1,
+      },
+      ...moreKeys,
+    },
+    [],
+    description,
+  );
+}
+
+/** The keys that define when a fault starts. */
+const triggerKeys: Record<string, GrammarSchema> = {
+  at: { ...schemaRef('duration'), description: 'Starts the fault this long after the start of the workload.' },
+  when: triggerPatternSchema(
+    'every match',
+    'Starts the fault at a matching message, local event or disk call. Without "for", a fault such as delay or loss applies only ' +
+      'to the matching messages. With "for", it stays active for that duration and is not limited to them.',
+    conditionKeys,
+  ),
+};
+
+/** The keys that decide how long a fault lasts and which messages it affects. */
+const scopeKeys: Record<string, GrammarSchema> = {
+  for: { ...schemaRef('duration'), description: 'Ends the fault after this long. Default: when the workload ends.' },
+  only: recordSchema(pattern, [], 'Restricts the fault to matching messages.'),
+  stream: {
+    description:
+      "Selects the fault's random choices, so that they stay the same when other faults are removed. Default: the fault's position, counted from 1.",
+    type: 'integer',
+    minimum: 1,
+  },
+};
+
+const until = recordSchema(
+  {
+    event: { title: 'local event', type: 'string', description: 'The kind of the event.' },
+    node: { title: 'node', type: 'string', description: 'The node that reports the event. Default: any node.' },
+  },
+  ['event'],
+  'Ends the fault at the next matching local event, if that comes before "for" has passed.',
+);
+
+/** Returns the schema of `faults`. Each entry has one trigger (`at` or `when`) and one fault with its options. */
+export function faultsSchema(registries: CompleteRegistries): GrammarSchema {
+  const items = faultSchema(
+    registries,
+    { ...triggerKeys, ...scopeKeys, until },
+    '{at: 100ms, for: 50ms, partition: [[n1], [n2, n3]]}',
+  );
+  return {
+    description: 'The faults to inject, each with a trigger.',
+    type: 'array',
+    items,
+    examples: ['[{at: 100ms, for: 50ms, partition: [[n1], [n2, n3]]}]'],
+  };
+}
+
+/** Returns the schema of a fault that a step starts. */
+export function stepFaultSchema(registries: CompleteRegistries): GrammarSchema {
+  const when = triggerPatternSchema(
+    'the first',
+    'Postpones the fault until a matching message or local event, counted from this step. The next step does not wait.',
+    conditionKeys,
+  );
+  return faultSchema(registries, { when, ...scopeKeys }, '{partition: [[n1], [n2, n3]]}');
+}
+
+function faultSchema(
+  registries: CompleteRegistries,
+  timing: Record<string, GrammarSchema>,
+  example: string,
+): GrammarSchema {
+  return {
+    title: 'fault',
+    anyOf: Object.entries(registries.faults).map(([name, fault]) => {
+      const siblings = Object.fromEntries(
+        Object.entries(fault.siblings ?? {}).map(([key, schema]) => [key, embedSchema(schema)]),
+      );
+      const value = { ...embedSchema(fault.schema), description: fault.says };
+      return recordSchema({ [name]: value, ...siblings, ...timing }, [name], fault.says);
+    }),
+    examples: [example],
+  };
+}
+
+/** The keys that all faults share, as opposed to a fault's own options. */
+export const FAULT_TIMING_SCHEMAS = { ...triggerKeys, ...scopeKeys, until };

@@ -1,0 +1,141 @@
+import { BANK_LEVEL_NAMES } from '../../../history/bank-consistency.js';
+import type { CompleteRegistries } from '../registries.js';
+import { checksSchema, expectationSchema } from './checks.js';
+import { type GrammarSchema, recordSchema, SCHEMA_DEFINITIONS } from './definitions.js';
+import { faultsSchema, stepFaultSchema } from './faults.js';
+import { LIMITS_SCHEMA, NETWORK_SCHEMA } from './network.js';
+import { nodesSchema } from './nodes.js';
+import { OUTSIDE_SCHEMA } from './outside.js';
+import { STALLS_SCHEMA } from './stalls.js';
+import { FINALLY_SCHEMA, stepsSchema } from './steps.js';
+import { TARGETS_SCHEMA } from './targets.js';
+import { workloadSchema } from './workload.js';
+
+/**
+ * Returns the scenario language as one JSON Schema, for editors. System-specific sections are selected by if/then on
+ * `system`. Mutant names are not listed, because they change too often.
+ *
+ * Error reporting relies on two conventions: alternatives are listed under `anyOf`, and an alternative that is a map is
+ * identified by its first required key.
+ */
+export function editorSchema(registries: CompleteRegistries): GrammarSchema {
+  const systems = Object.keys(registries.systems);
+  const sectionsOf = (name: string | undefined): GrammarSchema => {
+    const { nodes: _mutants, ...rest } = sections(registries, name);
+    return rest;
+  };
+  const known = { required: ['system'], properties: { system: { enum: systems } } };
+  return {
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    title: 'Touchstone scenario',
+    ...topLevelSchema(
+      registries,
+      { ...SYSTEM_SECTIONS, nodes: nodesSchema(undefined) },
+      { anyOf: [{ enum: systems }, SYSTEM_PATH] },
+    ),
+    allOf: [
+      // biome-ignore lint/suspicious/noThenProperty: "then" is a JSON Schema keyword.
+      ...systems.map((name) => ({ if: whenSystemIs(name), then: { properties: sectionsOf(name) } })),
+      // biome-ignore lint/suspicious/noThenProperty: "then" is a JSON Schema keyword.
+      { if: { not: known }, then: { properties: sectionsOf(undefined) } },
+    ],
+    $defs: definitions(registries),
+  };
+}
+
+/** Returns the schema for one system. If `system` is undefined, system-specific sections are only checked for shape. */
+export function schemaForSystem(registries: CompleteRegistries, system: string | undefined): GrammarSchema {
+  return { ...topLevelSchema(registries, sections(registries, system)), $defs: definitions(registries) };
+}
+
+function definitions(registries: CompleteRegistries): Record<string, GrammarSchema> {
+  return { ...SCHEMA_DEFINITIONS, stepFault: stepFaultSchema(registries) };
+}
+
+type Sections = Record<'nodes' | keyof typeof SYSTEM_SECTIONS, GrammarSchema>;
+
+const SYSTEM_SECTIONS = {
+  config: { description: "The system's own settings; see specs/<system>/README.md." },
+  workload: { description: 'Randomly generated operations. A scenario has either workload or steps.' },
+  steps: { description: 'Scripted operations, run in order. A scenario has either workload or steps.' },
+};
+
+function topLevelSchema(
+  registries: CompleteRegistries,
+  sections: Sections,
+  system: GrammarSchema = { enum: Object.keys(registries.systems) },
+): GrammarSchema {
+  const properties = {
+    scenario: {
+      title: 'title',
+      description: 'A short title that says what the scenario tests. The default is the name of the file.',
+      type: 'string',
+      pattern: '^[^\\n]{1,200}$',
+      examples: ['slow replies'],
+    },
+    system: {
+      title: 'system',
+      description: 'The system under test: a built-in one, or the path of a system file, relative to the scenario.',
+      ...system,
+    },
+    seed: {
+      description: 'The seed for all random choices in the run.',
+      type: 'integer',
+      minimum: 0,
+      maximum: Number.MAX_SAFE_INTEGER,
+      default: 1,
+    },
+    host: {
+      description:
+        'Where the scenario can run: anywhere (any), only in the simulator (sim), or only on a broker (nats).',
+      enum: ['any', 'sim', 'nats'],
+      default: 'any',
+    },
+    ...sections,
+    consistency: {
+      title: 'consistency level',
+      description: 'For the system bank: the level that it guarantees. It selects the default checks.',
+      enum: Object.keys(BANK_LEVEL_NAMES),
+      default: 'linearizable',
+    },
+    finally: FINALLY_SCHEMA,
+    network: NETWORK_SCHEMA,
+    outside: OUTSIDE_SCHEMA,
+    faults: faultsSchema(registries),
+    stalls: STALLS_SCHEMA,
+    checks: checksSchema(registries),
+    expect: expectationSchema(registries),
+    targets: TARGETS_SCHEMA,
+    recorded: {
+      description:
+        'Whether the expect of each step is a result that was observed, rather than intended. Operations that never succeed then make the verdict unknown, as they do without expect.',
+      type: 'boolean',
+      default: false,
+    },
+    limits: LIMITS_SCHEMA,
+  };
+  return { ...recordSchema(properties, ['system']), patternProperties: { '^x-': EXTENSION_KEY } };
+}
+
+const SYSTEM_PATH: GrammarSchema = { type: 'string', pattern: '\\.(ya?ml|[cm]?js)$', examples: ['./my-system.yaml'] };
+
+const EXTENSION_KEY: GrammarSchema = {
+  title: 'x-NAME',
+  examples: ['x-NAME'],
+  description: 'Ignored. Use such keys to define YAML anchors.',
+};
+
+function whenSystemIs(name: string): GrammarSchema {
+  return { required: ['system'], properties: { system: { const: name } } };
+}
+
+/** Returns the schemas of the sections that depend on the system. */
+function sections(registries: CompleteRegistries, name: string | undefined): Sections {
+  const system = name === undefined ? undefined : registries.systems[name];
+  return {
+    nodes: nodesSchema(system && Object.keys(system.mutants)),
+    config: (system?.configSchema as GrammarSchema) ?? { type: 'object' },
+    workload: workloadSchema(system && Object.keys(system.operations)),
+    steps: stepsSchema(system),
+  };
+}

@@ -1,0 +1,163 @@
+import type { System } from '../../../systems/api/system.js';
+import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
+import { triggerPatternSchema } from './faults.js';
+import { MOVE_STEP, RESHARD_STEP } from './resharding.js';
+
+/** The outcomes that a step can expect. */
+export const STEP_OUTCOMES = ['ok', 'refused', 'fail', 'info'] as const;
+
+const values: GrammarSchema = {
+  description: 'Expected values of fields of the result.',
+  type: 'object',
+  minProperties: 1,
+  additionalProperties: schemaRef('valueRule'),
+};
+
+const outcome: GrammarSchema = {
+  description:
+    'ok: the operation succeeded. refused: it was refused for insufficient funds. fail: it definitely had no effect. ' +
+    'info: its effect is unknown.',
+  anyOf: [{ title: 'outcome', enum: STEP_OUTCOMES }, values],
+  examples: [...STEP_OUTCOMES, '{balance: 10}'],
+};
+
+const expected: GrammarSchema = {
+  description: 'The expected outcome (ok, refused, fail or info), expected fields of the result, or {anyOf: [...]}.',
+  anyOf: [{ title: 'outcome', enum: STEP_OUTCOMES }, recordSchema({ anyOf: listSchema(outcome) }, ['anyOf']), values],
+  examples: [...STEP_OUTCOMES, '{anyOf: [ok, refused]}', '{result: applied}', '{balance: {between: [10, 19]}}'],
+};
+
+/** Returns the schema of a step in which one client runs one operation. */
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+function operationStep(system: System<any> | undefined, more: Record<string, GrammarSchema> = {}): GrammarSchema {
+  const isGrouped = system?.groups !== undefined;
+  return recordSchema(
+    {
+      client: {
+        ...schemaRef('id'),
+        description: 'The client that runs the operation. Choose any name; a client keeps its session across steps.',
+      },
+      at: { title: 'node', type: 'string', description: AT_DESCRIPTIONS[Number(isGrouped)]! },
+      do: {
+        description: 'The operation and its arguments, as listed by "touchstone list operations SYSTEM".',
+        ...operation(system),
+      },
+      as: {
+        ...schemaRef('id'),
+        description: 'A name for this step. Error messages use it, and "heal" ends a fault by the name of its step.',
+      },
+      expect: expected,
+      ...more,
+    },
+    isGrouped ? ['client', 'do'] : ['client', 'at', 'do'],
+  );
+}
+
+const AT_DESCRIPTIONS = [
+  'The node that receives the request.',
+  'The node that receives the request. Default: a node that holds the account.',
+];
+
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+function operation(system: System<any> | undefined): GrammarSchema {
+  if (system === undefined) return { type: ['string', 'object'] };
+  const operations = Object.entries(system.operations);
+  return {
+    anyOf: [
+      { title: 'operation', enum: operations.map(([name]) => name) },
+      ...operations.map(([name, { says, arguments: schema }]) =>
+        recordSchema({ [name]: schema as GrammarSchema }, [name], says),
+      ),
+    ],
+  };
+}
+
+const after: GrammarSchema = {
+  ...schemaRef('duration'),
+  description:
+    'Delays the operation from the start of the group. If its client is still busy, it waits. Default: no delay.',
+};
+
+const background: GrammarSchema = {
+  type: 'boolean',
+  description: "Starts the next step without waiting for this operation. The client's next operation does wait for it.",
+};
+
+const untilStep = recordSchema(
+  {
+    until: {
+      description: 'settled, a role such as "leader of g1", or a pattern for a message or local event.',
+      anyOf: [
+        { title: 'condition', type: 'string' },
+        triggerPatternSchema('the first', 'A message or local event, counted from this step.'),
+      ],
+      examples: ['settled', 'leader of g1', '{message: TYPE, from: NODE}', '{event: KIND, node: NODE}'],
+    },
+    among: {
+      ...listSchema({ title: 'node', type: 'string' }),
+      uniqueItems: true,
+      description: 'Waits until one of these nodes holds the role. Default: all nodes that can hold it.',
+    },
+    as: { ...schemaRef('id'), description: 'An alias by which later steps can name the node that holds the role now.' },
+    others: { ...listSchema(schemaRef('id')), description: 'Aliases for the remaining nodes of "among", in order.' },
+  },
+  ['until'],
+  'Waits until the system has settled, a node holds a role, or a message or local event occurs.',
+);
+
+/** Returns the schema of `steps`. If `system` is undefined, any operation is accepted. */
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+export function stepsSchema(system: System<any> | undefined): GrammarSchema {
+  const operation = operationStep(system, { background });
+  const items = {
+    title: 'step',
+    anyOf: [
+      operation,
+      recordSchema(
+        { together: listSchema(operationStep(system, { after })) },
+        ['together'],
+        'Runs operations concurrently. The next step waits for all of them.',
+      ),
+      untilStep,
+      recordSchema({ wait: schemaRef('duration') }, ['wait'], 'Waits for this long.'),
+      recordSchema(
+        {
+          fault: schemaRef('stepFault'),
+          as: { ...schemaRef('id'), description: 'A name by which "heal" can end the fault.' },
+        },
+        ['fault'],
+        'Starts a fault. It lasts until a "heal" step ends it, or until the last step is done.',
+      ),
+      recordSchema({ heal: schemaRef('id') }, ['heal'], 'Ends the fault that an earlier step started under this name.'),
+      MOVE_STEP,
+      RESHARD_STEP,
+    ],
+    examples: [
+      '{client: c1, at: n1, do: OPERATION}',
+      '{together: [...]}',
+      '{until: settled}',
+      '{wait: 2s}',
+      '{fault: FAULT, as: NAME}',
+      '{heal: NAME}',
+    ],
+  };
+  return { ...listSchema(items), examples: ['[{client: c1, at: n1, do: OPERATION}]'] };
+}
+
+const state: GrammarSchema = recordSchema(
+  {
+    balances: {
+      description: 'The expected final balances by account. Accounts that are not listed may have any balance.',
+      type: 'object',
+      minProperties: 1,
+      additionalProperties: schemaRef('amountRule'),
+    },
+  },
+  ['balances'],
+);
+
+export const FINALLY_SCHEMA: GrammarSchema = {
+  description: 'The expected final state, or {anyOf: [...]} to allow several.',
+  anyOf: [state, recordSchema({ anyOf: listSchema(state) }, ['anyOf'], 'Any one of these states is accepted.')],
+  examples: ['{balances: {n1: 10}}', '{anyOf: [{balances: {n1: 10}}, {balances: {n1: 6}}]}'],
+};

@@ -1,0 +1,107 @@
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { type Checker, CheckerError } from '../../../../checkers/core/checker.js';
+import { adaptCustomChecker, type CustomChecker } from '../../../../checkers/core/custom-checker.js';
+import { CHECKERS, isReservedCheckerName } from '../../../../checkers/registry.js';
+import type { PromiseSpec, SystemSpec } from '../../../history/header.js';
+import type { System } from '../../../systems/api/system.js';
+import type { FieldPath } from '../validate/field-error.js';
+import type { SystemDocument } from './definition.js';
+import { findUnmetRequirement } from './requirements.js';
+import { requireKnownName } from './sections.js';
+import type { SystemFileSource } from './source.js';
+import { requireUserModule } from './user-code.js';
+
+type Options = Record<string, unknown>;
+type ListedChecker = Pick<Checker, 'name' | 'says' | 'rules' | 'needs' | 'evidence'>;
+
+/** These run for every system. They show that nodes respond, but not that the responses are right. */
+const BASIC_CHECKS = ['protocol', 'progress'];
+
+/** Compiles `checks` into the fields of a spec, and loads the system's own checkers. */
+export function compileChecks(
+  source: SystemFileSource,
+  { checks = ['default'] }: SystemDocument,
+  system: Pick<System, 'spec' | 'operations'>,
+  base: System | undefined,
+): Pick<SystemSpec, 'checks' | 'checkOptions' | 'promises'> & { checkers: CustomChecker[]; listed: string[] } {
+  const listed = new Map<string, ListedChecker>();
+  const checkOptions = { ...base?.spec.checkOptions };
+  const checkers: CustomChecker[] = [];
+  for (const [i, check] of checks.entries()) {
+    if (check === 'default') continue;
+    const path = ['checks', i];
+    const isOwn = typeof check === 'string' ? /[/\\]|\.[cm]?js$/.test(check) : 'check' in check || 'rules' in check;
+    const checker = isOwn
+      ? loadOwnChecker(source, check, path)
+      : findBuiltIn(check as string | Record<string, Options>, path);
+    if (checker === undefined) continue;
+    if (listed.has(checker.name))
+      source.report({ path, message: `the check "${checker.name}" is listed twice`, expected: 'each check once' });
+    listed.set(checker.name, checker);
+    if (isOwn) checkers.push(checker);
+  }
+
+  function findBuiltIn(check: string | Record<string, Options>, path: FieldPath): Checker | undefined {
+    const [name, options] = typeof check === 'string' ? [check] : Object.entries(check)[0]!;
+    if (!requireKnownName(source, 'checker', name, Object.keys(CHECKERS), path)) return undefined;
+    if (options !== undefined) checkOptions[name] = { ...checkOptions[name], ...options };
+    const unmet = findUnmetRequirement(name, checkOptions[name] ?? {}, system);
+    if (unmet !== undefined) source.report({ path, message: `${name} cannot check this system`, expected: unmet });
+    return CHECKERS[name];
+  }
+
+  const inherited = checks.includes('default') ? (base?.spec.checks ?? []) : [];
+  const names = [...new Set([...inherited, ...listed.keys(), ...BASIC_CHECKS])];
+  const promises = [...listed.values()]
+    .filter(({ name }) => !BASIC_CHECKS.includes(name) && !base?.spec.checks.includes(name))
+    .map((checker) => promiseOf(checker, Object.keys(system.operations)));
+  return {
+    checks: names,
+    checkOptions,
+    promises: [...(base?.spec.promises ?? []), ...promises],
+    checkers,
+    listed: [...listed.keys()],
+  };
+}
+
+/** A check that the file lists is a property of the system, so a run that cannot decide it does not pass. */
+function promiseOf(checker: ListedChecker, operations: string[]): PromiseSpec {
+  const { name, says, rules } = checker;
+  return {
+    says,
+    rules: Object.keys(rules).map((rule) => `${name}/${rule}`),
+    by: operations,
+    evidence: describeEvidence(checker),
+  };
+}
+
+/** These recognize operations by their names and fields. */
+const OPERATION_CHECKS = ['linearizability', 'serializability', 'set', 'counter', 'unique-ids', 'message-log'];
+
+/** Completes the sentence "This could be checked if". */
+function describeEvidence({ name, needs, evidence }: ListedChecker): string {
+  if (OPERATION_CHECKS.includes(name))
+    return 'the run has the operations and fields that this check expects (see docs/own-system.md)';
+  if (evidence !== undefined) return evidence;
+  if (!Object.hasOwn(CHECKERS, name)) return `the checker finds ${Object.values(needs).join(' and ')} in the history`;
+  return 'nodes report their local events and what they have received (see docs/own-system.md)';
+}
+
+function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPath): CustomChecker | undefined {
+  const file = typeof check === 'string' ? resolve(dirname(source.file), check) : undefined;
+  if (file !== undefined && !existsSync(file)) {
+    source.report({ path, message: `${check} does not exist`, expected: 'a path relative to the system file' });
+    return undefined;
+  }
+  const candidate = file === undefined ? check : requireUserModule(file);
+  try {
+    const { name } = adaptCustomChecker(candidate, file === undefined ? 'the checker' : String(check));
+    if (!isReservedCheckerName(name)) return candidate as CustomChecker;
+    source.report({ path, message: `"${name}" is the name of a built-in checker`, expected: 'another name' });
+  } catch (error) {
+    if (!(error instanceof CheckerError)) throw error;
+    source.report({ path, message: error.problem, expected: error.fields.join('; ') });
+  }
+  return undefined;
+}

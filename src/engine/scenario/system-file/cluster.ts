@@ -1,0 +1,118 @@
+import { statSync } from 'node:fs';
+import { dirname, isAbsolute, normalize, resolve } from 'node:path';
+import type { SystemSpec } from '../../../history/header.js';
+import { traitsOf } from '../../../history/traits.js';
+import { expandMemberTemplate, TemplateError } from '../../../runtime/node-api/member-template.js';
+import {
+  type Cluster,
+  type MemberGroupSection,
+  type MembersSection,
+  nameGroupMembers,
+} from '../../../runtime/node-api/members.js';
+import { compiledEntry } from '../../../support/package-root.js';
+import type { System } from '../../../systems/api/system.js';
+import type { FieldPath } from '../validate/field-error.js';
+import { suggestionField } from '../validate/unknown-name.js';
+import type { SystemDocument } from './definition.js';
+import type { SystemFileSource } from './source.js';
+
+const LEADER_EVENTS = {
+  lead: { says: "the adapter's `leader` function names this member", fields: { type: 'object' } },
+  resign: { says: "the adapter's `leader` function no longer names this member", fields: { type: 'object' } },
+};
+
+/**
+ * Compiles `members` and `adapter`, and adds the names of the members and the role `leader` to `spec`. Each node of such a
+ * system is a process that runs the adapter for the member of the same name.
+ */
+export function compileCluster(
+  source: SystemFileSource,
+  document: SystemDocument,
+  spec: SystemSpec,
+  configSchema: object,
+): Pick<System, 'cluster' | 'node'> {
+  const { members, adapter } = document;
+  const reject = (key: string, message: string, expected: string) => {
+    source.report({ path: [key], key: true, message, expected });
+    return {};
+  };
+  if (members === undefined && adapter === undefined) return {};
+  if (members === undefined)
+    return reject('adapter', 'an adapter needs "members"', 'members, or "node" and "outside" for a running server');
+  if (adapter === undefined) return reject('members', 'members need an adapter', 'adapter: ./FILE.mjs');
+  if (document.node !== undefined)
+    return reject('node', 'the adapter takes the place of "node"', 'either "node", or "members" and "adapter"');
+  if (traitsOf(spec).prescribesProtocol)
+    return reject('extends', `${document.extends} checks messages between nodes`, 'bank, or a workload such as lin-kv');
+  const folder = resolve(dirname(source.file));
+  if (statSync(resolve(folder, adapter), { throwIfNoEntry: false })?.isFile() !== true)
+    source.report({
+      path: ['adapter'],
+      message: `there is no file ${adapter}`,
+      expected: 'a path relative to the system file',
+    });
+  validateTemplates(source, members, configSchema);
+
+  const others = Object.entries(members.groups ?? {}).flatMap(([name, group]) => nameGroupMembers(name, group));
+  spec.members = { count: members.count ?? 1, others };
+  spec.roles = { ...spec.roles, leader: { gained: 'lead', lost: 'resign' } };
+  spec.events = { ...LEADER_EVENTS, ...spec.events };
+  return {
+    cluster: { members, adapter: resolve(folder, adapter), folder },
+    node: {
+      command: [process.execPath, compiledEntry('src/runtime/outside/cluster/adapter-main.ts')],
+      transport: 'stdio',
+    },
+  };
+}
+
+/** Expands every template for a made-up cluster, so that a mistake is reported with its position before anything starts. */
+function validateTemplates(source: SystemFileSource, members: MembersSection, configSchema: object): void {
+  const standIns = ({ ports }: MemberGroupSection, group: string) =>
+    [0, 1].map((index) => ({
+      name: `${group}${index}`,
+      index,
+      host: '',
+      ports: Object.fromEntries(ports.map((port) => [port, 0])),
+      dir: '',
+    }));
+  const groups = Object.entries(members.groups ?? {});
+  const cluster: Cluster = {
+    members: standIns(members, 'n'),
+    groups: Object.fromEntries(groups.map(([name, group]) => [name, standIns(group, name)])),
+    config: (configSchema as { properties: Record<string, unknown> }).properties,
+    password: '',
+  };
+
+  function validateGroup({ command, install = '', files = {} }: MemberGroupSection, path: FieldPath, name?: string) {
+    const member = (name === undefined ? cluster.members : cluster.groups[name]!)[0]!;
+    const validate = (template: string, ...keys: string[]) => {
+      try {
+        expandMemberTemplate(template, { member, cluster, folder: '' });
+      } catch (error) {
+        if (!(error instanceof TemplateError)) throw error;
+        const { message, unknown } = error;
+        const hint = unknown && {
+          expected: `one of ${unknown.known.join(', ')}. Write \\{ for a brace that is text`,
+          ...suggestionField(unknown.name, unknown.known),
+        };
+        source.report({ path: [...path, ...keys], message, ...hint });
+      }
+    };
+    validate(command, 'command');
+    validate(install, 'install');
+    for (const [file, template] of Object.entries(files)) {
+      validate(template, 'files', file);
+      if (isAbsolute(file) || /^\.\.?(\/|$)|\/$/.test(normalize(file)))
+        source.report({
+          path: [...path, 'files', file],
+          key: true,
+          message: `"${file}" is not a file in the member's folder`,
+          expected: 'a relative path such as server.conf',
+        });
+    }
+  }
+
+  validateGroup(members, ['members']);
+  for (const [name, group] of groups) validateGroup(group, ['members', 'groups', name], name);
+}

@@ -1,0 +1,178 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { NODE_KINDS } from '../../../history/event.js';
+import type { SystemSpec } from '../../../history/header.js';
+import { defineSystem } from '../../../systems/api/define-system.js';
+import type { System } from '../../../systems/api/system.js';
+import { compileChecks } from './checks.js';
+import { compileCluster } from './cluster.js';
+import { compileConfiguration } from './configuration.js';
+import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
+import { validateFieldSchema } from './field-schemas.js';
+import { compileFinalRead, compileSetup, listSetupRequests } from './harness-requests.js';
+import { compileOperations } from './operations.js';
+import { validateRenames } from './renames.js';
+import { linkSections } from './sections.js';
+import type { SystemFileSource } from './source.js';
+
+const NO_FAULTS = { loss: false, duplication: false, reordering: false, crashes: false };
+
+/** Compiles a document that matches its schema. The result is usable only if no error was reported meanwhile. */
+export function compileSystem(source: SystemFileSource, document: SystemDocument, base: System | undefined): System {
+  if (base === undefined && document.operations === undefined)
+    source.report({ path: [], message: '"operations" is missing', expected: 'operations, or "extends"' });
+  const definitions = Object.fromEntries(
+    Object.entries(document.operations ?? {}).map(([name, one]) => [name, one ?? {}]),
+  );
+  const hasAccounts = base !== undefined || document.accounts !== undefined;
+  const own = compileOperations({ source, hasAccounts }, definitions);
+  const operations = { ...base?.operations, ...own.operations };
+  const spec = compileSpec(source, document, base?.spec, own.messages);
+  linkSections(source, document, spec, Object.keys(operations));
+  const { checkers, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
+  validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
+
+  const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
+    name,
+    Number(feature === undefined),
+  ]);
+  const ownMix = Object.entries(definitions).map(([name, { weight = 1 }]) => [name, weight]);
+  const mix = { ...(base?.defaultMix ?? Object.fromEntries(inheritedMix)), ...Object.fromEntries(ownMix) };
+  const defaultMix = Object.fromEntries(Object.entries<number>(mix).filter(([, weight]) => weight > 0));
+  if (ownMix.length > 0 && Object.keys(defaultMix).length === 0)
+    source.report({ path: ['operations'], key: true, message: 'every weight is 0', expected: 'a positive weight' });
+
+  const folder = dirname(source.file);
+  const scenarios = document.scenarios && resolve(folder, document.scenarios);
+  if (scenarios && !statSync(scenarios, { throwIfNoEntry: false })?.isDirectory())
+    source.report({
+      path: ['scenarios'],
+      message: `there is no folder ${document.scenarios}`,
+      expected: 'a path relative to the system file',
+    });
+  const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks });
+  const setup = compileSetup(source, document, operations, checks);
+  const configuration = compileConfiguration(source, document, base);
+  const cluster = compileCluster(source, document, spec, configuration.configSchema);
+  return defineSystem({
+    ...base,
+    ...configuration,
+    ...cluster,
+    name: document.name,
+    says: document.description ?? base?.says ?? document.name,
+    spec: { ...spec, ...checks },
+    operations,
+    defaultMix,
+    checkers,
+    ...(base?.isDefaultCheck && {
+      isDefaultCheck: (name, config) => listed.includes(name) || base.isDefaultCheck!(name, config),
+    }),
+    ...(document.node && { node: resolveNodeCommand(document.node, folder) }),
+    ...(document.program && { program: document.program, mutants: {} }),
+    ...(scenarios && { scenarios }),
+    // The faults of the reference scenarios would hit only the adapters of an outside system, and are too short for real servers.
+    ...(base && !scenarios && !document.outside && !document.members && { inheritsScenariosOf: base.name }),
+    ...(document.outside && { outside: { ...document.outside, folder } }),
+    ...(finalRead && { finalRead }),
+    ...(setup && { setup }),
+  });
+}
+
+/** Makes the words that name a file in `folder` absolute, so that the command works from any directory. */
+export function resolveNodeCommand(node: NonNullable<System['node']>, folder: string): NonNullable<System['node']> {
+  const isFile = (path: string) => existsSync(path) && statSync(path).isFile();
+  const command = node.command.map((word) => (isFile(resolve(folder, word)) ? resolve(folder, word) : word));
+  return {
+    ...node,
+    command: needsGoDirectory(node.command, folder) ? command.toSpliced(2, 0, '-C', resolve(folder)) : command,
+  };
+}
+
+/** Go finds a package and its module from the current directory, so an absolute path would not do. */
+function needsGoDirectory([program = '', verb, ...words]: readonly string[], folder: string): boolean {
+  if (
+    basename(program) !== 'go' ||
+    verb !== 'run' ||
+    /^--?C\b/.test(words[0] ?? '') ||
+    resolve(folder) === process.cwd()
+  )
+    return false;
+  const isPackage = (path: string) =>
+    existsSync(path) && statSync(path).isDirectory() && readdirSync(path).some((name) => name.endsWith('.go'));
+  return (
+    existsSync(resolve(folder, 'go.mod')) || words.some((word) => /^\./.test(word) && isPackage(resolve(folder, word)))
+  );
+}
+
+function compileSpec(
+  source: SystemFileSource,
+  document: SystemDocument,
+  base: SystemSpec | undefined,
+  clientMessages: SystemSpec['messages'],
+): SystemSpec {
+  const sections = SPEC_SECTIONS.filter((name) => document[name] !== undefined).map((name) => [name, document[name]]);
+  const paths = [
+    ...sections.map(([name]) => [name as string]),
+    ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
+    ...(document.setup === undefined ? [] : [['setup']]),
+  ];
+  const replyPlaces = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
+    one?.replyType ? [[`replyType.${one.replyType}`, source.locate(['operations', name, 'replyType'])]] : [],
+  );
+  const renames = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
+    one?.rename ? [[name, one.rename] as const] : [],
+  );
+  const errorResults = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
+    one?.errors ? [[name, one.errors] as const] : [],
+  );
+  const spec: SystemSpec = {
+    observation: 'balance-only',
+    background: [],
+    checks: [],
+    ...base,
+    ...Object.fromEntries(sections),
+    name: document.name,
+    definedAt: Object.fromEntries([...paths.map((path) => [path.join('.'), source.locate(path)]), ...replyPlaces]),
+    ...(renames.length > 0 && { renames: Object.fromEntries(renames) }),
+    ...(errorResults.length > 0 && { errorResults: Object.fromEntries(errorResults) }),
+    ...(Array.isArray(document.setup) && { setup: listSetupRequests(document.setup) }),
+    messages: { ...base?.messages, ...clientMessages },
+    events: { ...base?.events },
+    tolerates: { ...NO_FAULTS, ...base?.tolerates, ...document.tolerates },
+  };
+  const { messages, events = {} } = document;
+  if (base === undefined) spec.open = true;
+  if (messages === 'open' && !spec.open)
+    source.report({
+      path: ['messages'],
+      message: `the checks of ${base!.name} need its own protocol, so its messages cannot be open`,
+      expected: 'a map of the messages that you add, or "extends: bank"',
+    });
+  if (typeof messages === 'object' && spec.open) spec.listsAllMessages = true;
+  for (const [type, message] of Object.entries(typeof messages === 'object' ? messages : {})) {
+    const { description: says = type, fields: body = {} } = message ?? {};
+    validateFieldSchema(source, body, ['messages', type, 'fields']);
+    if (Object.hasOwn(clientMessages, type))
+      source.report({
+        path: ['messages', type],
+        key: true,
+        message: `${type} belongs to an operation`,
+        expected: 'only messages between nodes',
+      });
+    spec.messages[type] = { says, from: 'node', to: 'node', body };
+  }
+  const entries = Array.isArray(events) ? events.map((kind) => [kind, null] as const) : Object.entries(events);
+  for (const [i, [kind, event]] of entries.entries()) {
+    const { description: says = kind, fields = {} } = event ?? {};
+    validateFieldSchema(source, fields, ['events', kind, 'fields']);
+    if (Object.values<string>(NODE_KINDS).includes(kind))
+      source.report({
+        path: ['events', Array.isArray(events) ? i : kind],
+        key: true,
+        message: `Touchstone itself defines the event "${kind}"`,
+        expected: 'another name',
+      });
+    spec.events[kind] = { says, fields };
+  }
+  return spec;
+}

@@ -1,0 +1,59 @@
+import type { System } from '../../../systems/api/system.js';
+import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
+import type { SystemDocument } from './definition.js';
+import type { SystemFileSource } from './source.js';
+
+type Fields = Record<string, unknown>;
+
+const BALANCES_SCHEMA = {
+  description: 'The initial balance of each account.',
+  type: 'object',
+  additionalProperties: { type: 'integer', minimum: 0 },
+};
+
+/** The keys by which built-in systems choose their accounts. A scenario that sets one overrides the file's `accounts`. */
+const ACCOUNT_KEYS = ['balances', 'accounts', 'initialBalance'];
+
+/** Compiles `config` and `accounts`. Keys that the extended system knows go through its own validation and defaults. */
+export function compileConfiguration(
+  source: SystemFileSource,
+  { config: defaults = {}, accounts }: SystemDocument,
+  base: System | undefined,
+): Pick<System, 'configSchema' | 'configure' | 'accounts'> {
+  const { properties: inherited = {} } = (base?.configSchema ?? {}) as { properties?: Record<string, GrammarSchema> };
+  const isInherited = (key: string) => Object.hasOwn(inherited, key);
+  const pick = (config: Fields, inheritedKeys: boolean) =>
+    Object.fromEntries(Object.entries(config).filter(([key]) => isInherited(key) === inheritedKeys));
+  for (const [key, value] of Object.entries(pick(defaults, true)))
+    source.validate(inherited[key]!, value, ['config', key]);
+  if (accounts !== undefined && base !== undefined && !isInherited('balances'))
+    source.report({ path: ['accounts'], key: true, message: `${base.name} takes its accounts from "config"` });
+  if (accounts?.perNode !== undefined && Object.keys(accounts).length > 1)
+    source.report({
+      path: ['accounts', 'perNode'],
+      key: true,
+      message: '"perNode" cannot be combined with named accounts',
+    });
+
+  const own = Object.entries(pick(defaults, false)).map(([key, value]) => [key, schemaOfDefault(value)]);
+  const balancesOf = (nodes: readonly string[]) =>
+    accounts?.perNode === undefined ? accounts : Object.fromEntries(nodes.map((node) => [node, accounts.perNode]));
+  return {
+    configSchema: recordSchema(
+      { ...(accounts && { balances: BALANCES_SCHEMA }), ...Object.fromEntries(own), ...inherited },
+      [],
+    ),
+    configure(given, nodes) {
+      const isOverridden = ACCOUNT_KEYS.some((key) => key in given && (base !== undefined || key === 'balances'));
+      const config = { ...defaults, ...(accounts && !isOverridden && { balances: balancesOf(nodes) }), ...given };
+      return { ...pick(config, false), ...base?.configure(pick(config, true), nodes) };
+    },
+    accounts:
+      base?.accounts ?? ((config) => (accounts === undefined ? {} : (config.balances as Record<string, number>))),
+  };
+}
+
+/** A scenario may replace a default with any value of the same type. A default of null allows any value. */
+function schemaOfDefault(value: unknown): GrammarSchema {
+  return value === null ? {} : { type: Array.isArray(value) ? 'array' : typeof value, default: value };
+}

@@ -1,0 +1,86 @@
+import type { CustomChecker } from '../../../../checkers/core/custom-checker.js';
+import type { Conditions, SystemSpec } from '../../../history/header.js';
+import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
+import type { MembersSection } from '../../../runtime/node-api/members.js';
+import type { Body } from '../../../runtime/node-api/message.js';
+import type { System } from '../../../systems/api/system.js';
+
+type Fields = Record<string, unknown>;
+
+/** The sections of a spec that a system file may set. */
+export const SPEC_SECTIONS = [
+  'mutualExclusion',
+  'lamportClock',
+  'delivery',
+  'transit',
+  'snapshots',
+  'postings',
+  'hashChain',
+  'recency',
+  'totals',
+  'changes',
+  'roles',
+] as const;
+
+/** The content of a system file. Only a JavaScript file can use the functions. See docs/own-system.md. */
+export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[number]> {
+  name: string;
+  description?: string;
+  extends?: string;
+  node?: { command: string[]; transport?: 'nats' | 'stdio' };
+  /** Nodes that run inside Touchstone, in place of `node`. */
+  program?: System['program'];
+  config?: Fields;
+  accounts?: Record<string, number>;
+  operations?: Record<string, OperationDefinition | null>;
+  finalRead?: string | string[];
+  setup?: (string | Record<string, Fields>)[] | System['setup'];
+  messages?: 'open' | Record<string, MessageDefinition | null>;
+  events?: string[] | Record<string, { description?: string; fields?: object } | null>;
+  tolerates?: Partial<Conditions>;
+  checks?: (string | Record<string, Fields> | CustomChecker)[];
+  scenarios?: string;
+  outside?: System['outside'];
+  members?: MembersSection;
+  /** The path of a module that exports an `Adapter`. */
+  adapter?: string;
+}
+
+export interface OperationDefinition {
+  description?: string;
+  /** A generator for each argument, or a function that returns all arguments. */
+  args?: Fields | ((context: ArgumentContext) => Fields);
+  weight?: number;
+  /** The type of the request, or a function that builds its body. */
+  request?: string | ((args: Fields, context: { tx: string; memory: SessionMemory }) => Body);
+  replyType?: string;
+  reply?: object;
+  rename?: Record<string, string>;
+  errors?: Record<string, Fields>;
+  /** Converts the fields of a reply to the result that is recorded. */
+  result?(reply: Fields, context: { memory: SessionMemory }): Fields;
+  program?: ClientProgram['program'];
+}
+
+export interface MessageDefinition {
+  description?: string;
+  fields?: object;
+}
+
+/** What a function that generates arguments receives. It must take all its randomness from here. */
+export interface ArgumentContext {
+  /** The number of the operation within the run, from 0. */
+  ordinal: number;
+  client: string;
+  /** The node that the request goes to. */
+  at: string;
+  nodes: readonly string[];
+  accounts: readonly string[];
+  /** Returns a number in [0, 1). */
+  random(): number;
+  /** Returns an integer from `low` to `high`, inclusive. */
+  int(low: number, high: number): number;
+  oneOf<Value>(values: readonly Value[]): Value;
+  /** Returns a positive integer that no other call in the run returns. */
+  unique(): number;
+}

@@ -1,0 +1,119 @@
+import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
+import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
+import type { SystemSpec } from '../../../history/header.js';
+import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
+import type { EndedOperation, SetupRequest, System } from '../../../systems/api/system.js';
+import { distinctKeys } from '../../../systems/maelstrom/key-pool.js';
+import type { GrammarSchema } from '../schema/definitions.js';
+import type { FieldPath } from '../validate/field-error.js';
+import type { SystemDocument } from './definition.js';
+import { requireKnownName } from './sections.js';
+import type { SystemFileSource } from './source.js';
+import { guardUserFunction, SETUP_REQUESTS } from './user-code.js';
+
+type Operations = System['operations'];
+type Checks = Pick<SystemSpec, 'checks' | 'checkOptions'>;
+
+/** Compiles `finalRead`. Returns undefined if the document has none. */
+export function compileFinalRead(
+  source: SystemFileSource,
+  { finalRead }: SystemDocument,
+  operations: Operations,
+  spec: SystemSpec,
+): System['finalRead'] {
+  if (finalRead === undefined) return undefined;
+  if (!spec.open)
+    source.report({ path: ['finalRead'], key: true, message: 'the extended system has its own final read' });
+  const names = [finalRead].flat();
+  const isKeyed = names.length === 1 && requiredArgumentsOf(operations[names[0]!]).join() === 'key';
+  if (isKeyed) return { operations: names, requestsFor: (ended) => readUsedKeys(names[0]!, ended) };
+  for (const [i, name] of names.entries()) {
+    const path = typeof finalRead === 'string' ? ['finalRead'] : ['finalRead', i];
+    if (!requireKnownName(source, 'operation', name, Object.keys(operations), path)) continue;
+    const required = requiredArgumentsOf(operations[name]);
+    if (required.length > 0)
+      source.report({
+        path,
+        message: `a final read gets no arguments, but ${name} needs ${required.join(' and ')}`,
+        expected: 'operations that return the whole state, or a single one whose only argument is "key"',
+      });
+  }
+  // Replicas of a set may list the same elements in different orders.
+  return { operations: names, ...(spec.checks.includes('set') && { comparable: withSortedLists }) };
+}
+
+function requiredArgumentsOf(operation: Operations[string] | undefined): string[] {
+  return (operation?.arguments as { required?: string[] } | undefined)?.required ?? [];
+}
+
+function readUsedKeys(operation: string, ended: readonly EndedOperation[]): SetupRequest[] {
+  return distinctKeys(ended.map(({ arguments: { key } }) => key)).map((key) => ({ operation, arguments: { key } }));
+}
+
+function withSortedLists(result: Record<string, unknown>): unknown {
+  const sorted = (value: unknown) => (Array.isArray(value) ? value.map((one) => JSON.stringify(one)).sort() : value);
+  return Object.fromEntries(Object.entries(result).map(([key, value]) => [key, sorted(value)]));
+}
+
+/** Compiles `setup`. Returns undefined if the document has none. */
+export function compileSetup(
+  source: SystemFileSource,
+  { setup }: SystemDocument,
+  operations: Operations,
+  checks: Checks,
+): System['setup'] {
+  if (setup === undefined) return undefined;
+  if (typeof setup === 'function') return guardSetup(source.file, setup, operations);
+  const requests = listSetupRequests(setup);
+  for (const [i, { operation, arguments: args }] of requests.entries()) {
+    const path: FieldPath = ['setup', i];
+    if (requireKnownName(source, 'operation', operation, Object.keys(operations), path)) {
+      if ('program' in operations[operation]!)
+        source.report({
+          path,
+          message: `${operation} is not a single request`,
+          expected: 'an operation without "errors" or "program"',
+        });
+      else source.validate(operations[operation]!.arguments as GrammarSchema, args, [...path, operation]);
+    }
+    const misled = findMisledCheck(checks, operation, args);
+    if (misled !== undefined)
+      source.report({
+        path,
+        message: `${misled} does not see the effect of this ${operation}, and would blame the node for it`,
+        expected: `a setup that leaves the checked state alone; let a step of the scenario perform the ${operation}`,
+      });
+  }
+  return () => requests;
+}
+
+export function listSetupRequests(entries: Extract<SystemDocument['setup'], readonly unknown[]>) {
+  return entries.map((entry) => {
+    const [operation, args] = typeof entry === 'string' ? [entry, {}] : Object.entries(entry)[0]!;
+    return { operation, arguments: args };
+  });
+}
+
+/** Finds a check whose initial state the request changes. One with a `key` may write a key that no client uses. */
+function findMisledCheck({ checks, checkOptions }: Checks, operation: string, args: object): string | undefined {
+  if ('key' in args || !isUpdate({ ...args, do: operation })) return undefined;
+  return checks.find((name) => {
+    const options = checkOptions?.[name] ?? {};
+    return operationsReadBy({ name, options }).get(operation)?.args !== undefined;
+  });
+}
+
+/** Wraps a user's `setup` function, so that an exception or an unusable request becomes a SystemFileError. */
+export function guardSetup(file: string, setup: NonNullable<System['setup']>, operations: Operations): System['setup'] {
+  const guarded = guardUserFunction(file, 'setup', setup, SETUP_REQUESTS);
+  return (...args) => {
+    const requests = guarded(...args);
+    const invalid = requests.find(
+      ({ operation }) => !Object.hasOwn(operations, operation) || 'program' in operations[operation]!,
+    );
+    if (invalid === undefined) return requests;
+    throw new SystemFileError(
+      `${file}: setup returned "${invalid.operation}", which is not a single-request operation`,
+    );
+  };
+}

@@ -1,0 +1,173 @@
+import type { MessageSpec } from '../../../history/header.js';
+import type {
+  ClientOperation,
+  ClientProgram,
+  OperationCoroutine,
+  SingleRequestOperation,
+} from '../../../runtime/clients/operation.js';
+import { TX_ARGUMENT } from '../../../runtime/clients/operation-builders.js';
+import type { Body } from '../../../runtime/node-api/message.js';
+import { recordSchema } from '../schema/definitions.js';
+import { guardClientProgram } from './client-program.js';
+import type { OperationDefinition } from './definition.js';
+import { validateFieldSchema } from './field-schemas.js';
+import {
+  compileGenerator,
+  functionGenerator,
+  type GeneratorScope,
+  mapGenerator,
+  startGeneration,
+} from './generators.js';
+import { isPlainMap, type SystemFileSource } from './source.js';
+import { guardUserFunction, isExactJsonValue, JSON_OBJECT, MESSAGE_BODY } from './user-code.js';
+
+type Fields = Record<string, unknown>;
+
+/** The fields that Touchstone itself sets in a request or in the record of an invocation. */
+const RESERVED_ARGUMENTS = ['type', 'msg_id', 'in_reply_to', 'do', 'at', 'intended'];
+
+const RESERVED_TYPES = ['init', 'init_ok', 'error'];
+
+/** Compiles the operations of a system file, and returns them with the specs of their requests and replies. */
+export function compileOperations(scope: GeneratorScope, definitions: Record<string, OperationDefinition>) {
+  const { source } = scope;
+  const compiled = Object.entries(definitions).map(([name, definition]) => ({
+    name,
+    definition,
+    args: compileArguments(scope, name, definition),
+  }));
+  const stride = compiled.reduce((max, { args }) => Math.max(max, args.generator.uniques), 1);
+  const operations: Record<string, ClientOperation> = {};
+  const messages: Record<string, MessageSpec> = {};
+  for (const { name, definition, args } of compiled) {
+    const { description: says = `send a ${name} request`, reply = {}, program } = definition;
+    const [request, replyType] = messageTypesOf(name, definition);
+    const reserved = [request, replyType].find((type) => RESERVED_TYPES.includes(type));
+    const report = (message: string, expected: string) =>
+      source.report({ path: ['operations', name], key: true, message, expected });
+    if (reserved !== undefined) report(`Touchstone itself uses the message type "${reserved}"`, 'another name');
+    if (!/^[A-Za-z][\w-]*$/.test(name) || name in Object.prototype)
+      report(
+        'this is not a valid name for an operation',
+        'letters, digits, "_" and "-"; "request" can be any message type',
+      );
+    validateFieldSchema(source, reply, ['operations', name, 'reply']);
+    if (Object.hasOwn(messages, replyType) && messages[replyType]!.answers !== request)
+      source.report({
+        path: ['operations', name, 'replyType'],
+        message: `${replyType} is already the reply to ${messages[replyType]!.answers}`,
+        expected: 'a different reply type for each request type',
+      });
+    const body = { type: 'object', ...reply };
+    // Operations that share a request type also share its reply type.
+    const earlier = Object.hasOwn(messages, replyType) ? messages[replyType]!.body : undefined;
+    // Nodes may forward a request to each other, and return the reply.
+    messages[request] = { says, from: 'any', to: 'node', body: {} };
+    messages[replyType] = {
+      says: `the reply to ${request}`,
+      from: 'node',
+      to: 'any',
+      answers: request,
+      body: earlier === undefined ? body : { anyOf: [earlier, body] },
+    };
+    const exchange = compileExchange(source, name, definition, args);
+    operations[name] = {
+      says,
+      arguments: args.schema,
+      draw: (context) => args.generator.generate(startGeneration(context, stride)) as Fields,
+      ...(program !== undefined
+        ? { program: guardClientProgram(source.file, `operations.${name}.program`, program) }
+        : definition.errors === undefined
+          ? exchange
+          : { program: withErrorResults(exchange, definition.errors) }),
+    };
+  }
+  return { operations, messages };
+}
+
+function messageTypesOf(name: string, { request, replyType }: OperationDefinition): [request: string, reply: string] {
+  const type = typeof request === 'string' ? request : name;
+  return [type, replyType ?? `${type}_ok`];
+}
+
+function compileArguments(scope: GeneratorScope, name: string, { args = {} }: OperationDefinition) {
+  const path = ['operations', name, 'args'];
+  if (typeof args === 'function') {
+    const isValid = (value: unknown) =>
+      JSON_OBJECT.isValid(value) &&
+      isExactJsonValue(value) &&
+      !RESERVED_ARGUMENTS.some((key) => key in (value as object));
+    const expected = `${JSON_OBJECT.expected} (no function, undefined or NaN) without the keys ${RESERVED_ARGUMENTS.join(', ')}`;
+    const generator = functionGenerator(scope.source, path, args, { isValid, expected });
+    return { generator, schema: { type: 'object' }, txNames: [], constants: {} };
+  }
+  const entries = Object.entries(args);
+  for (const [key] of entries.filter(([key]) => RESERVED_ARGUMENTS.includes(key)))
+    scope.source.report({
+      path: [...path, key],
+      key: true,
+      message: `an argument cannot be named "${key}", because Touchstone sets that field`,
+      expected: 'another name',
+    });
+  const txNames = entries.filter(([, raw]) => raw === 'tx').map(([key]) => key);
+  const generators = entries
+    .filter(([, raw]) => raw !== 'tx')
+    .map(([key, raw]) => [key, compileGenerator(scope, raw, [...path, key])] as const);
+  const constants = Object.fromEntries(
+    entries.flatMap(([key, raw]) => {
+      if (isPlainMap(raw)) return 'const' in raw ? [[key, raw.const]] : [];
+      return typeof raw === 'string' || typeof raw === 'function' ? [] : [[key, raw]];
+    }),
+  ) as Fields;
+  const properties = Object.fromEntries([
+    ...generators.map(([key, { schema }]) => [key, schema]),
+    ...txNames.map((key) => [key, TX_ARGUMENT]),
+  ]);
+  const required = generators.map(([key]) => key).filter((key) => !Object.hasOwn(constants, key));
+  return { generator: mapGenerator(generators), schema: recordSchema(properties, required), txNames, constants };
+}
+
+type Exchange = Pick<SingleRequestOperation, 'request' | 'outcome'>;
+
+function compileExchange(
+  { file }: SystemFileSource,
+  name: string,
+  definition: OperationDefinition,
+  { txNames, constants }: { txNames: readonly string[]; constants: Fields },
+): Exchange {
+  const [type, replyType] = messageTypesOf(name, definition);
+  const toWire = new Map(Object.entries(definition.rename ?? {}));
+  const fromWire = new Map([...toWire].map(([own, wire]) => [wire, own]));
+  const buildRequest =
+    typeof definition.request === 'function'
+      ? guardUserFunction(file, `operations.${name}.request`, definition.request, MESSAGE_BODY)
+      : (args: Fields): Body => ({ ...renameKeys(args, toWire), type });
+  const buildResult =
+    definition.result === undefined
+      ? (reply: Fields) => renameKeys(reply, fromWire)
+      : guardUserFunction(file, `operations.${name}.result`, definition.result, JSON_OBJECT);
+  return {
+    request(args, tx, memory) {
+      const txs = Object.fromEntries(txNames.map((key) => [key, tx]));
+      return buildRequest({ ...constants, ...txs, ...args }, { tx, memory });
+    },
+    outcome: ({ type: actual, msg_id: _msgId, in_reply_to: _inReplyTo, ...fields }, memory) =>
+      actual === replyType ? { result: buildResult(fields, { memory }) } : undefined,
+  };
+}
+
+function renameKeys(fields: Fields, names: ReadonlyMap<string, string>): Fields {
+  if (names.size === 0) return fields;
+  return Object.fromEntries(Object.entries(fields).map(([key, value]) => [names.get(key) ?? key, value]));
+}
+
+/** An error such as "key does not exist" is an observation, which checkers would miss if the operation just failed. */
+function withErrorResults({ request, outcome }: Exchange, results: Record<string, Fields>): ClientProgram['program'] {
+  return function* (args, { at, tx, memory }): OperationCoroutine {
+    const reply = yield { ask: [{ to: at, body: request(args, tx, memory) }] };
+    const { body } = reply!;
+    if (body.type !== 'error') return outcome(body, memory);
+    const code = String(body.code);
+    return Object.hasOwn(results, code) ? { result: results[code]! } : undefined;
+  };
+}

@@ -1,0 +1,226 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import type { CompleteRegistries } from '../registries.js';
+import { embedSchema, type GrammarSchema, listSchema, recordSchema, schemaRef } from '../schema/definitions.js';
+import { MEMBERS_SCHEMA } from '../schema/members.js';
+import { OUTSIDE_SCHEMA } from '../schema/outside.js';
+import { SPEC_SECTIONS } from './definition.js';
+import { generatorSchema } from './generator-schema.js';
+
+type Registries = Pick<CompleteRegistries, 'checkers' | 'systems'>;
+
+const text = (description: string): GrammarSchema => ({ description, type: 'string', minLength: 1 });
+const mapOf = (values: GrammarSchema, description: string): GrammarSchema => ({
+  description,
+  type: 'object',
+  additionalProperties: values,
+});
+const jsonSchema = (description: string): GrammarSchema => ({
+  description,
+  type: 'object',
+  examples: ['{required: [value], properties: {value: {type: integer}}}'],
+});
+/** A YAML key without a value is null. */
+const orEmpty = (record: GrammarSchema): GrammarSchema => ({ ...record, type: ['object', 'null'] });
+
+function operationSchema(generator: GrammarSchema): GrammarSchema {
+  const properties = {
+    description: text('A one-line description of the operation.'),
+    args: mapOf(generator, 'A generator for each argument. The arguments are the fields of the request.'),
+    weight: {
+      description: 'The relative frequency in a workload without `mix`. Use 0 for operations of `setup` and of steps.',
+      type: 'number',
+      minimum: 0,
+      default: 1,
+    },
+    request: text("The message type of the request. The default is the operation's name."),
+    replyType: text('The message type of the reply. The default is the type of the request, followed by `_ok`.'),
+    reply: jsonSchema("The JSON Schema of the reply's fields, under the names that the node uses."),
+    rename: mapOf(
+      { type: 'string' },
+      "Maps the name of an argument or result to the name of its field in the node's messages.",
+    ),
+    errors: {
+      description: 'Maps an error code to the result that it stands for, as in `{20: {value: null}}`.',
+      type: 'object',
+      additionalProperties: false,
+      patternProperties: {
+        '^[0-9]+$': { title: 'an error code', examples: ['CODE'], description: 'The result.', type: 'object' },
+      },
+    },
+  };
+  return orEmpty(recordSchema(properties, []));
+}
+
+function checksSchema({ checkers }: Registries): GrammarSchema {
+  const withOptions = Object.entries(checkers).map(([name, { options }]) =>
+    recordSchema({ [name]: options === undefined ? recordSchema({}, []) : embedSchema(options) }, [name]),
+  );
+  const name = { type: 'string', examples: [...Object.keys(checkers), 'default', './my-checker.js'] };
+  return {
+    description:
+      'The checks that run by default: a checker name, {name: options}, or the path of your own checker. "default" stands for the checks of the system in "extends". protocol and progress always run.',
+    ...listSchema({ title: 'check', anyOf: [name, ...withOptions] }),
+    examples: ['[mutual-exclusion, {linearizability: {model: register}}, ./my-checker.js]'],
+  };
+}
+
+export const SYSTEM_NAME_SCHEMA = {
+  title: 'name',
+  description: 'The name of the system: lower-case letters, digits and hyphens.',
+  type: 'string',
+  pattern: '^[a-z][a-z0-9-]{0,63}$',
+  examples: ['lock-service'],
+};
+
+export const SYSTEM_NODE_SCHEMA = recordSchema(
+  {
+    command: {
+      ...listSchema({ type: 'string' }),
+      description:
+        'The program and its arguments. A word that names a file next to the system file refers to that file.',
+      examples: ['[python3, my_node.py]'],
+    },
+    transport: { description: 'How the node sends and receives messages.', enum: ['nats', 'stdio'], default: 'nats' },
+  },
+  ['command'],
+  'The program that nodes run, unless the scenario or `--node` names another.',
+);
+
+const MESSAGE_SCHEMA = orEmpty(
+  recordSchema(
+    {
+      description: text('A one-line description of the message.'),
+      fields: jsonSchema("The JSON Schema of the message's fields."),
+    },
+    [],
+  ),
+);
+
+const EVENT_SCHEMA = orEmpty(
+  recordSchema(
+    {
+      description: text('A one-line description of the event.'),
+      fields: jsonSchema("The JSON Schema of the event's fields. The fields that a checker needs are added to it."),
+    },
+    [],
+  ),
+);
+
+const tolerated = (description: string) => ({ description, type: 'boolean', default: false });
+
+const TOLERATES_SCHEMA = recordSchema(
+  {
+    loss: tolerated('Messages may be lost.'),
+    duplication: tolerated('Messages may be delivered more than once.'),
+    reordering: tolerated('Messages may be delivered out of order.'),
+    crashes: tolerated('Nodes may crash.'),
+  },
+  [],
+  'The faults under which the system still makes progress and converges. Generated scenarios have only these. In a scenario file, safety is checked under all faults.',
+);
+
+/** The schema of a history accepts any value for some keys, so that it can read every old history. */
+const STRICTER: Readonly<Record<string, GrammarSchema>> = {
+  transit: { required: ['message', 'debit', 'credit'] },
+  snapshots: { required: ['begin', 'marker', 'record', 'channel'] },
+  'snapshots.script': { required: ['send', 'receive', 'drain'] },
+  delivery: { required: ['order', 'messages'] },
+  'delivery.order': { enum: ['fifo', 'causal', 'total'] },
+  'delivery.messages': listSchema({ type: 'string' }),
+  'delivery.id': listSchema({ type: 'string' }),
+  totals: { required: ['read', 'transfer'] },
+  'hashChain.profile': { enum: ['netstring', 'concatenation'] },
+};
+
+function tighten(schema: GrammarSchema, path: string): GrammarSchema {
+  const { properties, additionalProperties: values } = schema as Record<string, Record<string, GrammarSchema>>;
+  const stricter = { ...schema, ...STRICTER[path] };
+  if (values?.properties !== undefined) return { ...stricter, additionalProperties: tighten(values, `${path}.*`) };
+  if (properties === undefined) return 'enum' in stricter ? stricter : { type: 'string', ...stricter };
+  const children = Object.entries(properties).map(([key, child]) => [key, tighten(child, `${path}.${key}`)]);
+  return { ...stricter, type: 'object', additionalProperties: false, properties: Object.fromEntries(children) };
+}
+
+/** Returns the schemas of the sections that a system file shares with spec.json. */
+function sectionSchemas(): Record<string, GrammarSchema> {
+  const { $defs } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs', 'history.schema.json'), 'utf8'));
+  return Object.fromEntries(SPEC_SECTIONS.map((name) => [name, tighten($defs.spec.properties[name], name)]));
+}
+
+/** Returns the schema of a system file whose generators have the schema `generator`. */
+export function systemFileSchema(registries: Registries, generator: GrammarSchema = {}): GrammarSchema {
+  const properties = {
+    name: SYSTEM_NAME_SCHEMA,
+    description: text('A one-line description of the system.'),
+    extends: {
+      title: 'system',
+      description:
+        'A built-in system. Its operations, messages, events, sections and checks apply unless they are replaced here.',
+      enum: Object.keys(registries.systems),
+    },
+    node: SYSTEM_NODE_SCHEMA,
+    config: {
+      description: 'The settings that nodes receive in `init`, with their defaults. A scenario may override them.',
+      type: 'object',
+    },
+    accounts: mapOf(
+      { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
+      'The initial balance of each account, or `{perNode: BALANCE}` for one account per node, named after it. Nodes receive them as `config.balances`.',
+    ),
+    operations: { ...mapOf(operationSchema(generator), 'The operations of clients, by name.'), minProperties: 1 },
+    setup: {
+      description: 'The requests that a node gets after each `init`, each as OPERATION or {OPERATION: ARGUMENTS}.',
+      ...listSchema({
+        anyOf: [
+          { type: 'string' },
+          { type: 'object', additionalProperties: { type: 'object' }, minProperties: 1, maxProperties: 1 },
+        ],
+      }),
+    },
+    finalRead: {
+      description:
+        'The operations that read the state of every node at the end, until all nodes agree. They get no generated arguments. A single operation whose only argument is "key" reads each key that the clients used.',
+      anyOf: [{ type: 'string' }, listSchema({ type: 'string' })],
+    },
+    messages: {
+      description:
+        'The messages between nodes, by type. Other types are then protocol violations. With `open`, any message is allowed.',
+      anyOf: [{ enum: ['open'] }, { type: 'object', additionalProperties: MESSAGE_SCHEMA }],
+      default: 'open',
+    },
+    events: {
+      description: 'The local events that the other sections refer to, as a list of kinds or a map by kind.',
+      anyOf: [listSchema({ type: 'string' }), { type: 'object', additionalProperties: EVENT_SCHEMA }],
+    },
+    tolerates: TOLERATES_SCHEMA,
+    checks: checksSchema(registries),
+    members: MEMBERS_SCHEMA,
+    adapter: text('The JavaScript module that connects clients to the members, relative to this file.'),
+    outside: OUTSIDE_SCHEMA,
+    scenarios: {
+      ...text('The folder of the scenarios that `conform` runs, relative to this file.'),
+      default: 'scenarios',
+    },
+    ...sectionSchemas(),
+  };
+  const extension = {
+    title: 'x-NAME',
+    examples: ['x-NAME'],
+    description: 'Ignored. Use such keys to define YAML anchors.',
+  };
+  return { ...recordSchema(properties, ['name']), patternProperties: { '^x-': extension } };
+}
+
+/** Returns the content of specs/system.schema.json, which editors use for completion and validation. */
+export function systemEditorSchema(registries: Registries): GrammarSchema {
+  return {
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    $comment:
+      'Generated from src/engine/scenario/system-file by: UPDATE_GOLDEN=1 npx jest system-file/schema && npm run lint',
+    title: 'Touchstone system file',
+    ...systemFileSchema(registries, schemaRef('generator')),
+    $defs: { generator: generatorSchema(schemaRef('generator')) },
+  };
+}

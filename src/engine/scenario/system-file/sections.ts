@@ -1,0 +1,132 @@
+import type { MutualExclusionSpec, SystemSpec } from '../../../history/header.js';
+import { readSystemSpec } from '../../../systems/spec-file.js';
+import type { FieldPath } from '../validate/field-error.js';
+import { unknownNameFields } from '../validate/unknown-name.js';
+import type { SystemDocument } from './definition.js';
+import { mergeFieldSchemas } from './field-schemas.js';
+import type { SystemFileSource } from './source.js';
+
+type Noun = 'event' | 'message' | 'operation';
+
+/** What the names in each section refer to. `*` stands for every key of a map. */
+const REFERENCES: Readonly<Record<Noun, readonly string[]>> = {
+  event: [
+    ...['request', 'enter', 'leave', 'guards.events'].map((key) => `mutualExclusion.${key}`),
+    ...['record', 'channel', 'join'].map((key) => `snapshots.${key}`),
+    'lamportClock.ticks',
+    'lamportClock.receives',
+    'delivery.deliver',
+    'transit.debit',
+    'transit.credit',
+    'postings.*',
+    'hashChain.append',
+    'roles.*.*',
+  ],
+  message: [
+    ...['messages.*', 'guards.messages'].map((key) => `mutualExclusion.${key}`),
+    'delivery.messages',
+    'transit.message',
+    'snapshots.begin',
+    'snapshots.marker',
+  ],
+  operation: ['snapshots.collect', 'snapshots.script.*', 'recency.*', 'totals.*'],
+};
+
+/** For a section whose events have fixed fields: a built-in system whose spec defines those fields. */
+const FIELD_TEMPLATES: Readonly<Record<string, string>> = {
+  transit: 'snapshot-bank',
+  snapshots: 'snapshot-bank',
+  postings: 'paxos-bank',
+  hashChain: 'mutex-ledger',
+};
+
+/** Returns every string that `pattern` selects, with its path. A list stands for its elements. */
+function namesAt(
+  value: unknown,
+  pattern: readonly string[],
+  path: FieldPath = [],
+): { name: string; path: FieldPath }[] {
+  if (typeof value === 'string') return [{ name: value, path }];
+  if (Array.isArray(value)) return value.flatMap((part, i) => namesAt(part, pattern, [...path, i]));
+  return Object.entries(value ?? {})
+    .filter(([key]) => pattern[0] === '*' || pattern[0] === key)
+    .flatMap(([key, part]) => namesAt(part, pattern.slice(1), [...path, key]));
+}
+
+/** Reports a name that is not among `known`. Returns true if it is. */
+export function requireKnownName(
+  source: SystemFileSource,
+  noun: string,
+  name: string,
+  known: readonly string[],
+  path: FieldPath,
+): boolean {
+  if (known.includes(name)) return true;
+  const error = unknownNameFields(noun, name, known);
+  source.report({ path, ...error, ...(known.length === 0 && { expected: `a name that is listed under "${noun}s"` }) });
+  return false;
+}
+
+/**
+ * Checks the names in the sections that map a system to the checkers, and adds the fields that those checkers read to the
+ * schemas in `spec`. An event that lacks one is then reported as malformed, instead of being misread.
+ */
+export function linkSections(
+  source: SystemFileSource,
+  document: SystemDocument,
+  spec: SystemSpec,
+  operations: readonly string[],
+): void {
+  const known = { event: Object.keys(spec.events), message: Object.keys(spec.messages), operation: operations };
+  for (const [noun, patterns] of Object.entries(REFERENCES) as [Noun, string[]][]) {
+    for (const { name, path } of patterns.flatMap((pattern) => namesAt(document, pattern.split('.')))) {
+      const isOpenMessage = noun === 'message' && spec.open && !spec.listsAllMessages && path[1] !== 'begin';
+      if (isOpenMessage || requireKnownName(source, noun, name, known[noun], path))
+        requireFields(spec, noun, name, path);
+    }
+  }
+  for (const name of Object.keys(document.changes ?? {}))
+    requireKnownName(source, 'operation', name, operations, ['changes', name]);
+  if (document.transit !== undefined && document.extends === undefined && document.accounts?.perNode === undefined)
+    source.report({
+      path: ['transit'],
+      key: true,
+      message: 'money in transit needs one account per node',
+      expected: 'accounts: {perNode: BALANCE}',
+    });
+  if (document.mutualExclusion !== undefined) linkMutualExclusion(source, document.mutualExclusion, spec);
+}
+
+function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionSpec, spec: SystemSpec): void {
+  const { events } = spec;
+  const { order, messages, request, enter, leave, key, guards } = section;
+  const replyTypes = Object.keys(spec.messages).filter((type) => spec.messages[type]!.answers !== undefined);
+  for (const [i, type] of (guards?.answers ?? []).entries())
+    requireKnownName(source, 'reply type', type, replyTypes, ['mutualExclusion', 'guards', 'answers', i]);
+  const needed = { required: key === undefined ? [] : [key], properties: { request: { type: 'integer' } } };
+  const kinds = [request, enter, leave].filter((kind) => kind !== undefined);
+  for (const kind of kinds.filter((one) => Object.hasOwn(events, one)))
+    events[kind] = { ...events[kind]!, fields: mergeFieldSchemas(needed, events[kind]!.fields) };
+  if (new Set(kinds).size < kinds.length)
+    source.report({ path: ['mutualExclusion'], message: 'request, enter and leave must be different events' });
+  if (order !== undefined && (messages === undefined || request === undefined || key !== undefined))
+    source.report({
+      path: ['mutualExclusion', 'order'],
+      message: 'the order of requests can be checked only with "request" and "messages", and without "key"',
+    });
+}
+
+function requireFields(spec: SystemSpec, noun: Noun, name: string, [section, key]: FieldPath): void {
+  const system = FIELD_TEMPLATES[section!];
+  if (system === undefined || noun === 'operation' || key === 'begin') return;
+  const template = readSystemSpec(system);
+  const original = (template as unknown as Record<string, Record<string, string>>)[section!]![key!]!;
+  if (noun === 'event') {
+    const { says, fields } = spec.events[name]!;
+    spec.events[name] = { says, fields: mergeFieldSchemas(template.events[original]!.fields, fields) };
+  } else {
+    const message = template.messages[original]!;
+    const own = Object.hasOwn(spec.messages, name) ? spec.messages[name] : undefined;
+    spec.messages[name] = { ...message, ...own, body: mergeFieldSchemas(message.body, own?.body) };
+  }
+}

@@ -1,0 +1,234 @@
+import { UserError } from '../../support/user-error.js';
+import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
+
+/**
+ * The interface that every fault implements. Each fault has its own file and an entry in registry.ts. Faults are pure:
+ * they return decisions and actions, and the relay applies them.
+ */
+
+/** The properties of an in-flight message that a fault can see. */
+export interface MessageInfo {
+  from: string;
+  to: string;
+  /** The body's type, or '' if the payload is not a message. */
+  type: string;
+  /** The message's position on its link, from 1. It keys every random choice about the message. */
+  nth: number;
+}
+
+/**
+ * What a fault does to one message. When faults overlap, drop overrides hold, hold overrides delay, and delays add up.
+ */
+export interface FaultDecision {
+  /** The message is never delivered. */
+  drop?: boolean;
+  /** The message is held until the fault ends. */
+  hold?: boolean;
+  /** Added latency, in ns. */
+  delay?: number;
+  /** The number of extra copies to deliver. */
+  copies?: number;
+  /** How much later than the original the copies arrive, in ns. Later messages overtake them. */
+  copyDelay?: number;
+  /** The message is exempt from its link's FIFO order. */
+  overtake?: boolean;
+}
+
+/** One kind of fault. `Options` is its parsed configuration, which is also recorded in the history. */
+export interface Fault<Options = unknown> {
+  name: string;
+  /** A one-line description of the fault and its options, for `touchstone list` and the reference manual. */
+  says: string;
+  /** JSON Schema of the value under the fault's name in a scenario. */
+  schema: object;
+  /** JSON Schemas of the options that may appear next to the fault's name, by key. */
+  siblings?: Record<string, object>;
+  /**
+   * True if the fault stays active once triggered, as a partition does. If false, a fault that is triggered by a message
+   * and has no duration affects only that message.
+   */
+  lasting: boolean;
+  /** Parses a value that has passed `schema`, converting durations to ns. Throws FaultError if it is invalid. */
+  resolve(value: unknown, siblings: Record<string, unknown>, targets: FaultTargets): Options;
+  /** Decides what happens to a message while the fault is active. `random` is in [0, 1), keyed by fault and message. */
+  decide(options: Options, message: MessageInfo, random: (purpose: string) => number): FaultDecision | undefined;
+  /** Resolves roles and random choices when the fault begins. Returns undefined if no node holds a named role. */
+  bind?(options: Options, context: FaultStartContext): Options | undefined;
+  /** Returns the actions to apply to nodes when the fault begins and when it ends. */
+  actions?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
+  /** Returns what the fault does to a system outside the run. */
+  outside?(options: Options): OutsideAction;
+  /** Returns what the fault does to the members of a cluster. It then spares their adapters, whatever `actions` says. */
+  onMembers?(options: Options, members: readonly string[]): MemberAction | undefined;
+  /** Returns the hosts that cannot inject the fault. Omitted if every host can. */
+  unsupported?(options: Options): UnsupportedHosts;
+  /** Returns a random instance as a scenario entry, such as `{crash: 'n2'}`. `random` and `nemesis` require this. */
+  sample?(targets: FaultTargets, random: (purpose: string) => number): Record<string, unknown>;
+  /** Set if the fault generates other faults while it is active. */
+  generator?: FaultGenerator<Options>;
+  /** Returns the guarantees of the network and the nodes that the fault breaks. */
+  breaks(options: Options): BrokenGuarantees;
+}
+
+/**
+ * Why a host cannot inject a fault, as a lowercase clause. `sim` is the simulator, `nats` is any broker, and `server`
+ * is any broker other than the embedded one.
+ */
+export type UnsupportedHosts = Partial<Record<'sim' | 'nats' | 'server', string>>;
+
+export interface BrokenGuarantees {
+  loss?: boolean;
+  duplication?: boolean;
+  reordering?: boolean;
+  crashes?: boolean;
+}
+
+/** What a fault can look up at the moment it begins. */
+export interface FaultStartContext {
+  /** Returns the node itself or, for a role, the node that currently holds it. */
+  resolveNode(nodeOrRole: string): string | undefined;
+  /** Returns the nodes that can hold a role: those of its cluster, or else all. */
+  candidatesOf(nodeOrRole: string): readonly string[];
+  /** Returns a number in [0, 1), keyed by the fault and by the number of times it has begun. */
+  random(purpose: string): number;
+}
+
+export interface FaultGenerator<Options> {
+  /** Returns the time from the start of the `previous` generated fault, if there is one, until the next, in ns. */
+  interval(options: Options, random: (purpose: string) => number, previous?: GeneratedFault): number;
+  /** Generates the next fault. */
+  next(options: Options, targets: FaultTargets, random: (purpose: string) => number): GeneratedFault;
+}
+
+export interface GeneratedFault {
+  /** The fault as a scenario entry. */
+  entry: Record<string, unknown>;
+  fault: string;
+  options: unknown;
+  /** Duration in ns. */
+  lasts: number;
+}
+
+/**
+ * An action on a node or its machine. A killed node keeps only its disk, and a paused node keeps all its state. `kill`
+ * and `start` also apply to clients.
+ */
+export type NodeAction =
+  | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string }
+  /** An undefined `skew` restores the correct time. */
+  | { do: 'clock'; node: string; skew: ClockSkew | undefined }
+  | { do: 'disk'; node: string; faults: DiskFaults }
+  /** Closes every node's connection to the broker. */
+  | { do: 'cut' };
+
+/** A fault of an outside system. `name` is that of the user's fault for `command`, and otherwise that of a proxy. */
+export interface OutsideAction {
+  kind: 'command' | 'cut' | 'stall' | 'lose-reply';
+  name: string;
+  after?: string;
+  every?: number;
+}
+
+/** A fault of the members of a cluster. */
+export type MemberAction =
+  | { kind: 'crash' | 'pause' | 'power-loss'; members: readonly string[] }
+  | { kind: 'partition'; links: (readonly [from: string, to: string])[] };
+
+/** The names that a fault may refer to. */
+export interface FaultTargets {
+  /** In a cluster, these include the members that serve no clients. */
+  nodes: readonly string[];
+  clients: readonly string[];
+  /** The system's roles, such as `leader`, and the other targets that are resolved when a fault begins. */
+  roles?: readonly string[];
+  /** Names that earlier steps have given to nodes. They are replaced by those nodes before the fault begins. */
+  aliases?: readonly string[];
+  /** The names under `outside.faults` and `outside.proxies`. */
+  outside?: { faults: readonly string[]; proxies: readonly string[]; hasMembers?: boolean } | undefined;
+  /** Whether a partition drops messages by default, as Maelstrom's do. */
+  partitionsDrop?: boolean | undefined;
+}
+
+/** A fault entry is invalid for this scenario. The message states what was expected. */
+export class FaultError extends UserError {
+  constructor(
+    message: string,
+    /** Path of the offending value, relative to the fault's entry. */
+    readonly path: readonly (string | number)[] = [],
+    /** The unknown name and the valid ones, for a "did you mean" suggestion. */
+    readonly unknown?: { name: string; known: readonly string[] },
+  ) {
+    super(message);
+    this.name = 'FaultError';
+  }
+}
+
+/** A fault entry of a scenario, parsed and validated. */
+export interface PlannedFault {
+  /** Position among the scenario's faults, from 1. */
+  number: number;
+  /** Selects the fault's random choices. The default is `number`. */
+  stream?: number;
+  fault: string;
+  options: unknown;
+  trigger: FaultTrigger;
+  /**
+   * Duration in ns. If omitted, the fault is active until the workload ends, or affects one message (see `lasting`).
+   */
+  lasts?: number;
+  /** Ends the fault before `lasts` has passed, at the next local event that matches. */
+  until?: EventPattern;
+  /** Restricts the fault to matching messages. The default is all messages between nodes. */
+  only?: MessagePattern;
+  /** The scenario entry that reproduces the fault at a fixed time. Set if its start time is not known in advance. */
+  entry?: Record<string, unknown>;
+}
+
+/**
+ * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message, event or disk call.
+ * `step` means that a scenario step begins the fault, at once or at the next match of `when`, and another may end it.
+ */
+export type FaultTrigger = { at: number } | { when: FaultCondition } | { step: true; when?: FaultCondition };
+
+/**
+ * The value of `when`. The fault begins `after` ns later, and by default at once. Matches in the first `since` ns of the
+ * workload do not count.
+ */
+export type FaultCondition = (TriggerPattern | (DiskPattern & { nth?: number })) & { after?: number; since?: number };
+
+/** Matches messages or local events. With `nth`, only that match counts. The first is 1. */
+export type TriggerPattern = (MessagePattern | EventPattern) & { nth?: number };
+
+/** What a step can wait for: that one of some nodes holds a role, or that a message is sent or an event reported. */
+export type WaitCondition = { role: string; among: readonly string[] } | { pattern: TriggerPattern };
+
+/** Matches a local event by its kind. */
+export interface EventPattern {
+  event: string;
+  /** The default is any node. */
+  node?: string;
+}
+
+/** Matches a call to a simulated disk. */
+export interface DiskPattern {
+  disk: DiskCall;
+  /** The default is any node. */
+  node?: string;
+}
+
+/** Matches a message by its type, sender and receiver. An omitted field matches anything. */
+export interface MessagePattern {
+  message?: string;
+  from?: string;
+  to?: string;
+}
+
+export function matchesMessage(pattern: MessagePattern | undefined, message: MessageInfo): boolean {
+  if (pattern?.message !== undefined && pattern.message !== message.type) return false;
+  if (pattern?.from !== undefined && pattern.from !== message.from) return false;
+  return pattern?.to === undefined || pattern.to === message.to;
+}
+
+export function matchesEvent(pattern: FaultCondition, node: string, kind: string): boolean {
+  return 'event' in pattern && pattern.event === kind && (pattern.node ?? node) === node;
+}

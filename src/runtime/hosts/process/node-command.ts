@@ -1,0 +1,15 @@
+import { compiledEntry } from '../../../support/package-root.js';
+import type { Transport } from '../../node-api/transport.js';
+
+/** The program that a node runs: the reference implementation, a mutant, or the user's command. */
+export type NodeCommand =
+  | { reference: true }
+  | { mutant: string }
+  | { command: readonly string[]; transport?: Transport };
+
+/** Returns the program and arguments that start a node. Built-in programs run through child.ts. */
+export function nodeCommandLine(node: NodeCommand, system: string): readonly string[] {
+  if ('command' in node) return node.command;
+  const entry = compiledEntry('src/engine/run/child.ts');
+  return [process.execPath, entry, system, 'mutant' in node ? `mutant:${node.mutant}` : 'reference'];
+}

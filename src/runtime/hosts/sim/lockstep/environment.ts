@@ -1,0 +1,84 @@
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { PACKAGE_ROOT } from '../../../../support/package-root.js';
+import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
+import type { Transport } from '../../../node-api/transport.js';
+import { inheritedEnvironment } from '../../process/node-process.js';
+import { stdioVariables } from '../../stdio/environment.js';
+import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
+
+/** How to start the user's program so that it loads a link. */
+export interface LinkCommand {
+  /** Program and arguments. */
+  command: readonly string[];
+  transport: Transport;
+  cwd: string;
+  environment: Record<string, string>;
+  /** Set if the WASI link runs the program. It is what is started in place of `command`. */
+  wasi?: WasiLaunch;
+  /** Identifies all of the above. A process can be reused only for the same key. */
+  key: string;
+}
+
+type SharedSettings = Omit<LinkCommand, 'command' | 'transport'>;
+
+const PYTHON_LINK = join(PACKAGE_ROOT, 'links', 'python');
+const NODE_LINK = join(PACKAGE_ROOT, 'dist', 'links', 'node', 'preload.mjs');
+/** The flags without which Node.js cannot load the link. */
+export const NODE_LINK_FLAGS = ['--experimental-vm-modules', '--experimental-import-meta-resolve'];
+
+/** Returns a function that prepares commands. It captures the environment once, because reading it is slow. */
+export function createLinkCommandFactory(): (command: readonly string[], transport?: Transport) => LinkCommand {
+  let shared: SharedSettings | undefined;
+  return (command, transport = 'nats') => {
+    shared ??= captureEnvironment();
+    const wasi = findWasiLaunch(command, transport);
+    const key = JSON.stringify(wasi ? [command, wasi] : command) + transport + shared.key;
+    return { ...shared, command, transport, ...(wasi && { wasi }), key };
+  };
+}
+
+/** Returns the current directory and environment, with the variables that make Python and Node.js load our links. */
+function captureEnvironment(): SharedSettings {
+  const inherited = Object.fromEntries(Object.entries(inheritedEnvironment()).filter((entry) => !isNatsLogin(entry)));
+  const preload = `${NODE_LINK_FLAGS.join(' ')} --trace-sigint --import=${pathToFileURL(NODE_LINK)}`;
+  const environment = {
+    ...inherited,
+    PYTHONPATH: [PYTHON_LINK, inherited.PYTHONPATH].filter(Boolean).join(delimiter),
+    PYTHONHASHSEED: '0',
+    // Otherwise Python would write __pycache__ into this package. The link keeps compiled code in memory.
+    PYTHONDONTWRITEBYTECODE: '1',
+    NODE_OPTIONS: [inherited.NODE_OPTIONS, preload].filter(Boolean).join(' '),
+    TZ: 'UTC',
+  };
+  const cwd = process.cwd();
+  return { cwd, environment, key: JSON.stringify([cwd, environment]) };
+}
+
+/** A simulated program reaches no server, so it does not need the login for the workers' queue, and might print it. */
+function isNatsLogin([name, value]: [string, string]): boolean {
+  return /^NATS_(USER|PASSWORD|TOKEN|CREDS|NKEY|CERT|KEY)$/.test(name) || (name === 'NATS_URL' && value.includes('@'));
+}
+
+/** Returns the node protocol's variables that are the same for all incarnations that a process serves. */
+export function processVariables(transport: Transport, dataFolder: string): Record<string, string> {
+  if (transport === 'stdio') return stdioVariables(dataFolder);
+  return {
+    TOUCHSTONE_IN: inSubject('sim', 'self', 1),
+    TOUCHSTONE_OUT: outSubject('sim', 'self', 1),
+    TOUCHSTONE_EVENTS: eventSubject('sim', 'self', 1),
+    TOUCHSTONE_DATA_DIR: dataFolder,
+  };
+}
+
+/** Without a URL, a real NATS client would connect to its default broker. No client can parse this one. */
+export const UNLINKED_NATS_URL = 'nats://[simulated';
+
+/** Returns the variables that a link sets for an incarnation. Programs may parse the URL, but the link ignores it. */
+export function incarnationVariables(transport: Transport, node: string, dataFolder: string): Record<string, string> {
+  return {
+    ...processVariables(transport, dataFolder),
+    TOUCHSTONE_NODE: node,
+    ...(transport === 'nats' && { TOUCHSTONE_NATS_URL: 'nats://simulated.invalid:4222' }),
+  };
+}

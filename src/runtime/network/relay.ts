@@ -1,0 +1,179 @@
+import type { ScopedRole } from '../../history/groups.js';
+import type { LazyJson } from '../../history/json/lazy-json.js';
+import { type SystemTraits, traitsOf } from '../../history/traits.js';
+import type { FaultTargets, NodeAction, PlannedFault } from '../faults/fault.js';
+import type { OutsideFaults } from '../faults/outside-plan.js';
+import type { Envelope } from '../node-api/envelope.js';
+import type { Timer } from '../node-api/program.js';
+import { type ConditionWatcher, createConditionWatcher } from './conditions.js';
+import { createFaultInjector, type FaultInjector } from './fault-injector.js';
+import { createPublicationIntake } from './intake.js';
+import type { BaselineNetwork } from './link-conditions.js';
+import type { OrderClaims } from './publication.js';
+import { createReceivers, type ReceiverOptions, type Receivers } from './receivers.js';
+import { createRoleTracker } from './roles.js';
+import { createPacketRouter } from './router.js';
+import { startService } from './services/service-host.js';
+
+export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'services'> {
+  seed: number;
+  clients: readonly string[];
+  network: BaselineNetwork;
+  faults: readonly PlannedFault[];
+  /** Must be true if `addFault` will be called. */
+  mayAddFaults?: boolean;
+  /** Both are set if the scenario has an outside system. */
+  outside?: OutsideFaults | undefined;
+  outsideTargets?: FaultTargets['outside'];
+  /** The members of a cluster that serve no clients. Faults treat them as nodes. */
+  otherMembers?: readonly string[] | undefined;
+  /** Message types, such as heartbeats, that do not keep the system from settling. */
+  background: readonly string[];
+  traits?: SystemTraits;
+  /** The message types that the system's spec defines. If absent, no type is unknown. */
+  knownTypes?: ReadonlySet<string>;
+  /** The roles that faults may name in place of a node. */
+  roles?: Readonly<Record<string, ScopedRole>>;
+  schedule(time: number, action: () => void): Timer;
+  /**
+   * Applies a fault's action to a node or client. `immediately` means at exactly this point in the node's execution, rather
+   * than shortly after. `permanent` means that the fault has no duration and ends only when all faults heal.
+   */
+  applyFault(action: NodeAction, immediately: boolean, permanent: boolean): void;
+}
+
+/**
+ * The harness's message router. On every host, each message passes through three stages:
+ *
+ *     intake.ts      validates and records it
+ *     router.ts      applies network conditions and faults, and preserves each link's order
+ *     receivers.ts   delivers it, or holds or drops it if the receiver is not up
+ *
+ * The relay has no side effects of its own. The clock, seed, recorder and delivery are passed in, so it is deterministic.
+ */
+export interface Relay
+  extends Pick<Receivers, 'started' | 'ready' | 'stopped'>,
+    Pick<FaultInjector, 'step' | 'addFault' | 'whenSteady' | 'onDiskCall'>,
+    Pick<ConditionWatcher, 'watch'> {
+  /** Sends a message. */
+  publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
+  /** Records a local event, which may trigger faults. */
+  report(node: string, incarnation: number, payload: Uint8Array | LazyJson, order: OrderClaims): void;
+  /** Schedules the timed faults. Their start times are relative to this call. */
+  startFaults(): void;
+  /** Ends all faults and prevents new ones. */
+  heal(): void;
+  /** Returns true if no fault is active and no message with a long delay is in flight. */
+  isUndisturbed(): boolean;
+  /** Returns the number of messages in flight or held, excluding background messages on the links. */
+  inFlight(): number;
+  /** Returns when a message other than a background message was last sent or delivered, in ns. */
+  lastActivity(): number;
+  /** Returns how many such messages have been sent so far, excluding those from and to the harness. */
+  activityCount(): number;
+  /** Returns when a node last sent a message of an unknown type, in ns, or -1 if none has. */
+  lastUnknownType(): number;
+}
+
+/** A message that is still this many ns from arriving may explain why a node does not respond. */
+const LONG_DELAY = 1e9;
+
+export function createRelay(options: RelayOptions): Relay {
+  const { seed, nodes, clients, now, schedule, record, traits = traitsOf(undefined) } = options;
+  const { harness, services } = traits;
+  const participants = [...nodes, ...clients, ...services, harness];
+  const targetNodes = [...nodes, ...(options.otherMembers ?? [])];
+  const roles = createRoleTracker(options.roles ?? {}, targetNodes);
+  const isNode = new Set(nodes);
+  const injector = createFaultInjector(options.faults, seed, {
+    now,
+    schedule,
+    record,
+    targets: { nodes: targetNodes, clients, outside: options.outsideTargets, partitionsDrop: traits.partitionsDrop },
+    outside: options.outside,
+    roles,
+    onFaultEnd: () => router.resume(),
+    apply: options.applyFault,
+  });
+  const watcher = createConditionWatcher(roles);
+  const intake = createPublicationIntake({ participants, nodes, background: options.background, traits, now, record });
+  const serviceHandlers = new Map(
+    services.map((name) => [name, startService(name, seed, (to, reply) => relay.publish(name, 1, to, reply, {}))]),
+  );
+  const receivers = createReceivers(participants, {
+    nodes,
+    harness,
+    services,
+    processClients: options.processClients,
+    now,
+    record,
+    requestingIncarnation: options.requestingIncarnation,
+    deliver(to, incarnation, delivery, payload, from) {
+      if (isNode.has(from) && isNode.has(to)) roles.onDelivery(from, to);
+      const service = serviceHandlers.get(to);
+      if (service === undefined) options.deliver(to, incarnation, delivery, payload, from);
+      else service(payload);
+    },
+  });
+  for (const name of services) receivers.started(name, 1);
+  const router = createPacketRouter({
+    seed,
+    nodes,
+    harness,
+    services,
+    participants,
+    network: options.network,
+    injector: options.faults.length > 0 || options.mayAddFaults ? injector : undefined,
+    receivers,
+    now,
+    schedule,
+  });
+  /** The time of the last publication that counts as activity. */
+  let lastPublication = 0;
+  let activityCount = 0;
+  let lastUnknownType = -1;
+
+  const relay: Relay = {
+    started: receivers.started,
+    ready: receivers.ready,
+    stopped(participant) {
+      roles.nodeStopped(participant);
+      receivers.stopped(participant);
+    },
+    publish(from, incarnation, to, payload, order) {
+      const packet = intake.acceptMessage(from, incarnation, to, payload, order);
+      if (packet === undefined) return;
+      // Retries to a participant that is down may continue forever, so they do not count as activity.
+      if (!packet.isBackground && !receivers.isDown(to)) {
+        lastPublication = packet.due;
+        if (from !== harness && to !== harness) activityCount++;
+      }
+      if (options.knownTypes?.has(packet.type) === false && nodes.includes(from)) lastUnknownType = packet.due;
+      if (services.length > 0 && to !== harness) receivers.admitServers(from);
+      router.route(packet);
+      watcher.onSend(packet);
+    },
+    report(node, incarnation, payload, order) {
+      const kind = intake.acceptEvent(node, incarnation, payload, order);
+      if (kind === undefined) return;
+      // A new leader has recovery work to do, and in a one-node cluster no message would reveal that.
+      if (roles.beforeEvent(node, kind)) lastPublication = now();
+      injector.onReport(node, kind);
+      roles.afterEvent(node, kind);
+      watcher.onReport(node, kind);
+    },
+    startFaults: injector.start,
+    heal: injector.heal,
+    step: injector.step,
+    whenSteady: injector.whenSteady,
+    addFault: injector.addFault,
+    onDiskCall: injector.onDiskCall,
+    watch: watcher.watch,
+    isUndisturbed: () => !injector.isAnyActive() && router.latestDue() < now() + LONG_DELAY,
+    inFlight: () => router.inFlight() + receivers.heldCount(),
+    lastActivity: () => Math.max(lastPublication, receivers.lastDelivery()),
+    activityCount: () => activityCount,
+    lastUnknownType: () => lastUnknownType,
+  };
+  return relay;
+}

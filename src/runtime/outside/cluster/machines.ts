@@ -1,0 +1,121 @@
+import { randomBytes } from 'node:crypto';
+import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
+import type { MembersPlan } from '../../faults/outside-plan.js';
+import type { NodeExtras } from '../../hosts/process/node-launcher.js';
+import { inheritedEnvironment } from '../../hosts/process/node-process.js';
+import { type Cluster, nameGroupMembers } from '../../node-api/members.js';
+import { listClusterSecrets } from '../variables.js';
+import type { AdapterSettings } from './adapter-main.js';
+import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
+import { UNPRIVILEGED_ID } from './member-process.js';
+import { createMemberServer, type MemberServer } from './member-server.js';
+import { type ClusterNetwork, openLoopbackNetwork, openNamespaceNetwork } from './network.js';
+import { clusterSearchPath } from './requirements.js';
+
+/** The machines of a cluster: its network, and each member's server and disk. No server has been started. */
+export interface ClusterMachines {
+  cluster: Cluster;
+  network: ClusterNetwork;
+  servers: MemberServer[];
+  /** What a process needs to run the adapter. */
+  forAdapters: NodeExtras;
+  /** Returns the first mistake that a process of the adapter has reported. */
+  findAdapterMistake(): string | undefined;
+  /** Installs the servers and mounts their disks. Returns the disks by member. */
+  install(timeoutMs: number): Promise<Map<string, LossyDisk>>;
+}
+
+export interface MachineOptions {
+  hasNamespaces: boolean;
+  hasLossyDisks: boolean;
+  requestTimeoutMs: number;
+  /** The fields that a reply must have, by its type. */
+  replyFields: Record<string, string[]>;
+  config: Record<string, unknown>;
+  /** The run's folder. */
+  logFolder: string;
+  now(): number;
+  onExit(member: string, why: string): void;
+  /** Registers a step of the cleanup. Later steps run first. */
+  defer(cleanup: () => unknown): void;
+}
+
+/** A proxy of the user's network cannot reach the members. */
+const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
+
+export async function createClusterMachines(plan: MembersPlan, options: MachineOptions): Promise<ClusterMachines> {
+  const { hasNamespaces, hasLossyDisks, requestTimeoutMs, replyFields, config, defer } = options;
+  const { members: section, adapter } = plan;
+  // Data folders are large and may hold the password, so they stay out of the run's folder.
+  const folder = mkdtempSync(resolve(tmpdir(), 'touchstone-cluster-'));
+  guardFolder(folder);
+  defer(() => removeGuardedFolder(folder));
+  const owner = section.nonRoot === true && !hasNamespaces && process.getuid?.() === 0 ? UNPRIVILEGED_ID : undefined;
+  if (owner !== undefined) chmodSync(folder, 0o711);
+
+  const planned = [
+    ...plan.nodes.map((name, index) => ({ name, index, group: section, groupName: undefined })),
+    ...Object.entries(section.groups ?? {}).flatMap(([groupName, group]) =>
+      nameGroupMembers(groupName, group).map((name, index) => ({ name, index, group, groupName })),
+    ),
+  ];
+  const portNames = planned.map(({ group }) => group.ports);
+  const network = await (hasNamespaces ? openNamespaceNetwork(portNames, folder) : openLoopbackNetwork(portNames));
+  defer(network.close);
+  const members = planned.map(({ name, index }, i) => {
+    const { host, ports } = network.places[i]!;
+    return { name, index, host, ports, dir: join(folder, name) };
+  });
+  const membersOf = (groupName?: string) => members.filter((_, i) => planned[i]!.groupName === groupName);
+  const cluster: Cluster = {
+    members: membersOf(),
+    groups: Object.fromEntries(Object.keys(section.groups ?? {}).map((name) => [name, membersOf(name)])),
+    config,
+    password: randomBytes(16).toString('hex'),
+  };
+  const settingsFile = join(folder, 'adapter.json');
+  const mistakesFile = join(folder, 'adapter-mistakes.txt');
+  const settings: AdapterSettings = { adapter, cluster, requestTimeoutMs, replyFields, mistakesFile };
+  writeFileSync(mistakesFile, '', { mode: 0o600 });
+  writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
+
+  const environment = { ...NO_PROXY, PATH: clusterSearchPath(plan) };
+  const secrets = listClusterSecrets(cluster.password);
+  const disks = new Map<string, LossyDisk>();
+  defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
+  const servers = members.map((member, i) =>
+    createMemberServer({
+      ...options,
+      group: planned[i]!.group,
+      scope: { member, cluster, folder: plan.folder },
+      prefix: network.places[i]!.prefix,
+      environment: { ...inheritedEnvironment(), ...environment },
+      owner,
+      secrets,
+      onExit: (why) => options.onExit(member.name, why),
+    }),
+  );
+  defer(() => Promise.all(servers.map((server) => server.close())));
+
+  return {
+    cluster,
+    network,
+    servers,
+    forAdapters: {
+      environment: { ...environment, TOUCHSTONE_CLUSTER: settingsFile },
+      secrets,
+      prefix: network.clientPrefix,
+    },
+    findAdapterMistake: () => /^.+(?=\n)/.exec(readFileSync(mistakesFile, 'utf8'))?.[0],
+    async install(timeoutMs) {
+      await Promise.all(servers.map((server) => server.install(timeoutMs)));
+      if (!hasLossyDisks) return disks;
+      const program = await buildLossyDisk(folder);
+      for (const { name, dir } of members) disks.set(name, await mountLossyDisk(program, dir, network.mountPrefix!));
+      return disks;
+    },
+  };
+}

@@ -1,0 +1,154 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import type { Writable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { groupByKey } from '../../../support/collections.js';
+import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
+import { spawnWithPipes } from '../../hosts/process/pipes.js';
+
+/** One execution of a member's command, with all the processes that it starts. */
+export interface MemberProcess {
+  /** Resolves with the exit code when the processes have ended and their output has been read. */
+  exited: Promise<number | null>;
+  signal(name: NodeJS.Signals): void;
+  kill(): Promise<void>;
+}
+
+export interface MemberProcessOptions {
+  /** Empty, or the words that enter the member's network namespace. */
+  prefix: readonly string[];
+  dir: string;
+  environment: Record<string, string>;
+  /** The user and group to run as, if not the current ones. */
+  owner: number | undefined;
+  output: Writable;
+}
+
+/** The ID of the account `nobody` and of its group. */
+export const UNPRIVILEGED_ID = 65534;
+
+/** The outer shell stays, so that there is a parent that outlives the server and reaps its orphans. */
+const RUN = `cd "$1" && /bin/sh -c 'exec /bin/sh -c "$0" 2>&1' "$0"; exit $?`;
+const KILL_INTERVAL_MS = 20;
+/** How long to wait for the rest of the output, if a process that left the tree holds the pipe open. */
+const DRAIN_TIMEOUT_MS = 500;
+
+/**
+ * A member in a network namespace also gets its own processes and shared memory, so that a crash leaves nothing of it behind.
+ * It gives up the namespace's root, which some servers refuse.
+ */
+function isolate(prefix: readonly string[]): string[] {
+  if (prefix.length === 0) return [];
+  const user = `--map-user=${process.getuid!() || UNPRIVILEGED_ID} --map-group=${process.getgid!() || UNPRIVILEGED_ID}`;
+  // The member's folder may itself be in /dev/shm.
+  const setup = `case $5 in /dev/shm/*) ;; *) mount -t tmpfs tmpfs /dev/shm 2>/dev/null ;; esac; exec unshare --user ${user} "$@"`;
+  return [...prefix, 'unshare', '--pid', '--kill-child', '--mount-proc', '--ipc', '/bin/sh', '-c', setup, 'sh'];
+}
+
+export function startMemberProcess(command: string, options: MemberProcessOptions): MemberProcess {
+  const { prefix, dir, environment, owner, output } = options;
+  const [program, ...args] = [...isolate(prefix), '/bin/sh', '-c', RUN, command, dir];
+  const { child, streams } = spawnWithPipes(program!, args, {
+    cwd: '/',
+    detached: true,
+    env: environment,
+    ...(owner !== undefined && { uid: owner, gid: owner }),
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const [stdout, stderr] = [streams[1]!, streams[2]!];
+  const root = child.pid;
+  let isKilled = false;
+  /** A stopped process cannot notice that its parent has died, and it may lead a group of its own. */
+  const stopped = new Set<number>();
+  let hasExited = root === undefined;
+  if (root !== undefined) guardGroup(root);
+  const drained = new Promise((resolve) => stdout.on('error', () => {}).on('close', resolve));
+  stdout.on('data', (chunk) => output.write(chunk));
+  // Only the wrapper processes write to stderr. Their messages about a deliberate kill are omitted.
+  stderr.on('error', () => {}).on('data', (chunk) => isKilled || output.write(chunk));
+
+  const exited = new Promise<number | null>((resolve) => {
+    child.on('exit', resolve).on('error', (error) => {
+      output.write(`${error.message}\n`);
+      resolve(null);
+    });
+  }).then(async (code) => {
+    hasExited = true;
+    if (root !== undefined) {
+      signalGroup(root, 'SIGKILL');
+      releaseGroup(root);
+      for (const pid of stopped) signalGroup(pid, 'SIGKILL');
+      releaseStopped();
+    }
+    await Promise.race([drained, sleep(DRAIN_TIMEOUT_MS, undefined, { ref: false })]);
+    stdout.destroy();
+    stderr.destroy();
+    return code;
+  });
+
+  function signal(name: NodeJS.Signals): void {
+    if (hasExited) return;
+    const isStop = name === 'SIGSTOP';
+    isKilled ||= !isStop && name !== 'SIGCONT';
+    // The root must keep running to report the exit. It is stopped only so that it cannot start the server during a pause.
+    signalGroup(root!, isStop ? 'SIGSTOP' : 'SIGCONT');
+    for (const pid of listDescendants(root!)) {
+      if (isStop) {
+        stopped.add(pid);
+        guardGroup(pid);
+      }
+      try {
+        process.kill(pid, name);
+      } catch {
+        // The process has already exited.
+      }
+    }
+    if (!isStop) releaseStopped();
+  }
+
+  function releaseStopped(): void {
+    for (const pid of stopped) releaseGroup(pid);
+    stopped.clear();
+  }
+
+  return {
+    exited,
+    signal,
+    async kill() {
+      // A server that is still starting may have escaped one round.
+      while (!hasExited) {
+        signal('SIGKILL');
+        await Promise.race([exited, sleep(KILL_INTERVAL_MS)]);
+      }
+      await exited;
+    },
+  };
+}
+
+/** Returns parents before their children. A process group would not do, because PostgreSQL's backends leave theirs. */
+function listDescendants(root: number): number[] {
+  const children = groupByKey(listProcesses(), ({ parent }) => parent);
+  const found = [root];
+  for (const pid of found) found.push(...(children.get(pid) ?? []).map((child) => child.pid));
+  return found.slice(1);
+}
+
+function listProcesses(): { pid: number; parent: number }[] {
+  if (process.platform !== 'linux') {
+    const table = execFileSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'utf8' });
+    return [...table.matchAll(/(\d+) +(\d+)/g)].map(([, pid, parent]) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+    }));
+  }
+  return readdirSync('/proc').flatMap((entry) => {
+    if (!/^\d+$/.test(entry)) return [];
+    try {
+      const stat = readFileSync(`/proc/${entry}/stat`, 'latin1');
+      return { pid: Number(entry), parent: Number(stat.slice(stat.lastIndexOf(')')).split(' ')[2]) };
+    } catch {
+      // The process has exited since the folder was listed.
+      return [];
+    }
+  });
+}

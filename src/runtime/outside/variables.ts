@@ -1,0 +1,96 @@
+import { readFileSync } from 'node:fs';
+import { findPasswords, isSecretName } from '../../support/redact.js';
+import type { OutsidePlan } from '../faults/outside-plan.js';
+import { inheritedEnvironment } from '../hosts/process/node-process.js';
+
+/** The variables that commands and nodes get in addition to the environment of this process. */
+export interface OutsideVariables {
+  /** Returns all variables, except the entries of `environment` that refer to one that is not set yet. */
+  values(): Record<string, string>;
+  /** Replaces `$NAME`, `${NAME}` and `$$`. Returns undefined if a variable is not set. */
+  expand(text: string): string | undefined;
+  /** Reads the file that commands append to. Returns the number of its first malformed line, if any. */
+  reload(): number | undefined;
+  /** Returns the passwords that logs must not show. */
+  secrets(): string[];
+}
+
+const REFERENCE = /\$(?:\$|\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
+
+/** A variable in `file` overrides one in the plan, which overrides one in the environment of this process. */
+export function createOutsideVariables(
+  plan: OutsidePlan,
+  builtIn: Record<string, string>,
+  file: string,
+): OutsideVariables {
+  const inherited = inheritedEnvironment();
+  let fromFile: Record<string, string> = {};
+
+  function values(): Record<string, string> {
+    const declared: Record<string, string> = {};
+    for (const [name, text] of Object.entries(plan.environment)) {
+      const value = expandWith({ ...inherited, ...declared, ...fromFile, ...builtIn }, text);
+      if (value !== undefined) declared[name] = value;
+    }
+    return { ...declared, ...fromFile, ...builtIn };
+  }
+
+  return {
+    values,
+    expand: (text) => expandWith({ ...inherited, ...values() }, text),
+    reload() {
+      const lines = readIfPresent(file).split('\n');
+      const matches = lines.map((line) => /^([A-Za-z_]\w*)=([^\0]*)$/.exec(line));
+      fromFile = Object.fromEntries(matches.flatMap((match) => (match === null ? [] : [[match[1], match[2]]])));
+      const malformed = lines.findIndex((line, i) => line !== '' && matches[i] === null);
+      return malformed < 0 ? undefined : malformed + 1;
+    },
+    secrets() {
+      const faults = Object.values(plan.faults).flatMap(({ begin, end }) => [begin, end]);
+      const commands = [plan.setup, plan.teardown, ...faults].map((command) => command?.text ?? '');
+      const found = [
+        ...listInheritedSecrets(),
+        ...Object.entries(values()).flatMap(secretsOfVariable),
+        ...commands.flatMap(findPasswords),
+      ];
+      return [...new Set(found)].filter((secret) => secret !== '');
+    },
+  };
+}
+
+/** An unrelated variable such as USE_KEY=1 must not mask every digit 1. */
+const isPlausibleSecret = (text: string) => text.length >= 4;
+
+/** Returns what the output of a cluster and of its adapter must not show. */
+export function listClusterSecrets(password: string): string[] {
+  return [password, ...listInheritedSecrets().filter(isPlausibleSecret)];
+}
+
+function listInheritedSecrets(): string[] {
+  const plausible = Object.entries(inheritedEnvironment()).filter(([, value]) => isPlausibleSecret(value));
+  return plausible.flatMap(secretsOfVariable);
+}
+
+function secretsOfVariable([name, value]: [string, string]): string[] {
+  return isSecretName(name) ? [value] : findPasswords(value);
+}
+
+function expandWith(variables: Record<string, string>, text: string): string | undefined {
+  let isComplete = true;
+  const expanded = text.replace(REFERENCE, (_, braced?: string, bare?: string) => {
+    const name = braced ?? bare;
+    if (name === undefined) return '$';
+    isComplete &&= Object.hasOwn(variables, name);
+    return variables[name] ?? '';
+  });
+  return isComplete ? expanded : undefined;
+}
+
+function readIfPresent(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    // A command has removed the file, and with it all its variables.
+    return '';
+  }
+}

@@ -1,0 +1,180 @@
+import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
+import type { Group, Header, SystemSpec } from '../../history/header.js';
+import type { ClientOperation } from '../../runtime/clients/operation.js';
+import type { ClusterDefinition } from '../../runtime/node-api/members.js';
+import type { NodeProgram } from '../../runtime/node-api/program.js';
+import { UserError } from '../../support/user-error.js';
+import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings, OutputWarning } from './assignment.js';
+import type { Prompt } from './prompt.js';
+
+/** A system under test, built in or the user's. `defineSystem` creates one from the fields that have no default. */
+export interface System<Config = Record<string, unknown>> {
+  name: string;
+  /** A one-line description. */
+  says: string;
+  /** specs/<system>/spec.json. */
+  spec: SystemSpec;
+  /** JSON Schema of `config` in a scenario. */
+  configSchema: object;
+  /** Fills in defaults. Throws ConfigError if the values are inconsistent. */
+  configure(config: Record<string, unknown>, nodes: readonly string[]): Config;
+  /** Returns the initial balance of every account. */
+  accounts(config: Config, nodes: readonly string[]): Record<string, number>;
+  /** Returns the nodes and accounts of each cluster, by cluster name. Absent if the system is not sharded. */
+  groups?(config: Config, nodes: readonly string[]): Record<string, Group>;
+  /**
+   * Returns how long all nodes can be idle, in ms, before one acts on a timer. Absent if that time is too short to
+   * matter.
+   */
+  maxIdleMs?(config: Config): number;
+  /** The reference implementation. It runs in the simulator and as a process. */
+  program?: NodeProgram<Config>;
+  /** The command for nodes that have no `run`. It takes precedence over `program`, which `run: reference` selects. */
+  node?: { command: string[]; transport?: 'nats' | 'stdio' };
+  /** The system's own checkers. Scenarios name them like built-in ones. */
+  checkers?: readonly CustomChecker[];
+  /** The absolute path of the file that defines the system. Other processes load the system from it. */
+  file?: string;
+  /** The commands and proxies that every scenario of the system gets. By default, the commands run in the folder of `file`. */
+  outside?: OutsideSection & { folder?: string };
+  /** The real servers that Touchstone starts for each run. `spec.members` must describe them. */
+  cluster?: ClusterDefinition;
+  /** The folder with the scenarios that `conform` runs. The default is `scenarios`, beside `file`. */
+  scenarios?: string;
+  /** The built-in system whose reference scenarios `conform` runs too. */
+  inheritsScenariosOf?: string;
+  mutants: Record<string, Mutant<Config>>;
+  operations: Record<string, ClientOperation>;
+  /**
+   * Returns the requests that each incarnation of a node gets after `init` and before any other message. They must be
+   * single-request operations. They are not recorded as operations, so checkers do not see their effects.
+   */
+  setup?(node: string, config: Config, nodes: readonly string[]): SetupRequest[];
+  /** Replaces `dump` and `outcome` at the end of a run. Without it, a system with an open spec has no final reads. */
+  finalRead?: FinalRead;
+  /** The relative weights of the operations in a workload without `mix`. If absent, all are equally likely. */
+  defaultMix?: Record<string, number>;
+  /** The number of clients of a workload that does not say. The default is one per node. */
+  defaultClients?: number | ((nodeCount: number) => number);
+  /** What generated scenarios choose from. The default is three or five nodes, with the default configuration and mix. */
+  searchSetups?: readonly SearchSetup[];
+  /** Returns default options of checkers that depend on the configuration. They override `spec.checkOptions`. */
+  checkOptionsFor?(config: Config): SystemSpec['checkOptions'];
+  /** Returns whether a check in `spec.checks` applies to this configuration. By default all of them do. */
+  isDefaultCheck?(name: string, config: Config): boolean;
+  /** For a workload with `reads`: the operation that reads a balance, and the relative weights of the rest. */
+  standardMix?: { read: string; others: Record<string, number> };
+  /**
+   * Parses an assignment input file. Each returned part is a separate run from the initial state. Throws
+   * AssignmentInputError. Absent if the system has no input format.
+   */
+  readInput?(text: string, file: string, settings?: InputSettings): AssignmentInput[];
+  /** The assignment's commands at a prompt. They go through the same parser as its input files. */
+  prompt?: Prompt;
+  /** Creates the printer for assignment output. Absent if the system has no output format. */
+  createPrinter?(config: Config, nodes: readonly string[], host?: Header['host']): AssignmentPrinter;
+  /**
+   * Converts the output of a user's program for an assignment input to the lines of an unsealed history, header first. The
+   * history contains only what is visible from outside. Deviations from the assignment's format become `misprint` events,
+   * `warn` is called for ignored content, and `onCompared` with the number of printed values that the history contains, and
+   * the lines of a draft pattern file. If a result that the input requires was not found, the verdict is unknown. Throws AssignmentInputError if the output cannot be parsed at all.
+   */
+  readOutput?(
+    input: AssignmentFile,
+    outputs: readonly AssignmentFile[],
+    warn?: OutputWarning,
+    onCompared?: (values: number, draft?: readonly string[]) => void,
+    settings?: InputSettings,
+  ): string[];
+}
+
+/** A cluster and the kind of load that suits it. Few accounts and low thresholds make a short run reach more of a node's code. */
+export interface SearchSetup {
+  nodes: number;
+  /** As in a scenario. */
+  config?: Record<string, unknown>;
+  mix?: Record<string, number>;
+  amount?: [number, number];
+  /** Whether a client may contact another node for each operation. */
+  anyNode?: boolean;
+  /** The types of request that a node must recognize if it receives them again. */
+  idempotent?: readonly string[];
+  /** Whether the nodes must work with wrong clocks. */
+  skew?: boolean;
+  /** How often it is chosen. The default is 1. */
+  weight?: number;
+}
+
+export interface SetupRequest {
+  operation: string;
+  arguments: Record<string, unknown>;
+}
+
+/** The operations that the harness performs on every node after all faults have ended, until the nodes agree. */
+export interface FinalRead {
+  /**
+   * The operations that read the state. They get no arguments, unless a function below supplies them. One that has a
+   * `feature` goes only to the nodes that support it.
+   */
+  operations: readonly string[];
+  /** Returns the part of a result on which all nodes must agree. The default is all of it. */
+  comparable?(result: Record<string, unknown>): unknown;
+  /**
+   * Returns false if a result lacks the effect of an operation. The reads are then repeated even if all nodes agree, because
+   * they may all be behind.
+   */
+  isComplete?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
+  /** For a state that takes many requests to read. Each node gets its own reader, which chooses the arguments. */
+  createCatchUpReader?(ended: readonly EndedOperation[], workloadRevision?: number): CatchUpReader;
+  /** For a state of independent keys: returns requests that read every key that was used. Nodes need not agree on them. */
+  requestsFor?(ended: readonly EndedOperation[]): SetupRequest[];
+}
+
+/** Reads one node until it has returned everything that the workload's clients know of. */
+export interface CatchUpReader {
+  /** Returns the requests of the next round, or none if the node has caught up. `isLast` means that time is up. */
+  requests(isLast: boolean): { operation: string; arguments: Record<string, unknown> }[];
+  /** Takes the result of a request. Returns true if it had anything new. */
+  advance(result: Record<string, unknown>): boolean;
+}
+
+/** An operation of the workload, and how it ended. */
+export interface EndedOperation {
+  name: string;
+  arguments: Record<string, unknown>;
+  kind: 'ok' | 'fail' | 'info';
+  result: Record<string, unknown>;
+}
+
+/** The reference implementation with a planted bug. */
+export interface Mutant<Config = Record<string, unknown>> {
+  program: NodeProgram<Config>;
+  /** The change to the reference, in the format of `applyMutantDiff`. Absent if the mutant is a separate program. */
+  diff?: string;
+  /** A one-line description of the bug. */
+  bug: string;
+  /** Exactly the rules that the mutant's scenario violates, as checker/rule. */
+  kills: readonly string[];
+}
+
+/** An invalid system configuration. `path` locates the offending value within `config`. */
+export class ConfigError extends UserError {
+  constructor(
+    message: string,
+    readonly path: readonly (string | number)[] = [],
+  ) {
+    super(message);
+    this.name = 'ConfigError';
+  }
+}
+
+/** A system that runs outside Touchstone, as written under `outside` in a scenario. See docs/outside.md. */
+export interface OutsideSection {
+  setup?: string;
+  teardown?: string;
+  environment?: Record<string, string | number | boolean>;
+  proxies?: Record<string, string>;
+  faults?: Record<string, { begin: string; end?: string }>;
+  timeout?: string;
+  parallel?: boolean;
+}
