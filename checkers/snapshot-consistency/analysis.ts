@@ -108,9 +108,9 @@ export interface SnapshotPart {
 }
 
 /** One channel in one snapshot. */
-export type SnapshotLink = ReturnType<typeof createLink>;
+export type ChannelState = ReturnType<typeof createChannelState>;
 
-function createLink(channel: SnapshotChannel, from: SnapshotPart, to: SnapshotPart) {
+function createChannelState(channel: SnapshotChannel, from: SnapshotPart, to: SnapshotPart) {
   return {
     channel,
     from,
@@ -153,13 +153,13 @@ function createSnapshot(
     last: -1,
     isAccepted: false,
     parts,
-    links: channels.map((channel) => createLink(channel, parts[channel.from.at], parts[channel.to.at])),
+    channelStates: channels.map((channel) => createChannelState(channel, parts[channel.from.at], parts[channel.to.at])),
     /** Actions that a node performed twice, with both events. `action` is the text of the steps. */
     duplicates: [] as {
       rule: 'once' | 'marker';
       summary: Diagnosis[0];
       action: string;
-      link?: SnapshotLink;
+      channelState?: ChannelState;
       first: number;
       row: number;
     }[],
@@ -253,7 +253,7 @@ export function mayNotHaveJoined({ spec }: SnapshotAnalysis, { joined }: Snapsho
 /** Returns the indices of the transfers that cross the cut on a channel. Both ends must have recorded. */
 export function transfersCrossingCut(
   { lost }: SnapshotAnalysis,
-  { channel, to, consumed, sent: before }: SnapshotLink,
+  { channel, to, consumed, sent: before }: ChannelState,
 ): number[] {
   const { sent, consumedAt } = channel;
   const crossing: number[] = [];
@@ -291,9 +291,9 @@ export function createSnapshotContext(
 ) {
   const { members, unclear } = membersOf(analysis, snapshot);
   const includesAllNodes = members.length === snapshot.parts.length;
-  const isMember = ({ from, to }: SnapshotLink) =>
+  const isMember = ({ from, to }: ChannelState) =>
     from !== to && (includesAllNodes || (members.includes(from) && members.includes(to)));
-  const links = snapshot.links.filter(isMember);
+  const channelStates = snapshot.channelStates.filter(isMember);
   const problems: { rule: string; summary: Diagnosis[0]; steps: ViolationStep[] }[] = [];
   return {
     analysis,
@@ -304,9 +304,9 @@ export function createSnapshotContext(
     /** If membership is uncertain: the reason. */
     unclear,
     /** The channels between members. */
-    links,
+    channelStates,
     /** True if every member's state and every channel was recorded. */
-    isComplete: members.every(({ record }) => record !== undefined) && links.every(({ closed }) => closed >= 0),
+    isComplete: members.every(({ record }) => record !== undefined) && channelStates.every(({ closed }) => closed >= 0),
     /** Candidate violations. They count only if the run kept the algorithm's assumptions. */
     problems,
     report: (rule: string, summary: Diagnosis[0], ...steps: ViolationStep[]) =>

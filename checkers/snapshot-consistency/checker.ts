@@ -5,18 +5,18 @@ import { type Checker, type Findings, livenessRules, safetyRules } from '../core
 import { createFindings, type FindingsBuilder, unsupportedFindings } from '../core/findings.js';
 import { formatBrokenAssumption } from '../core/preconditions.js';
 import {
+  type ChannelState,
   createSnapshotContext,
   mayNotHaveJoined,
   type ObservedSnapshot,
   type SnapshotAnalysis,
-  type SnapshotLink,
   type SnapshotNode,
   type SnapshotPart,
   transfersCrossingCut,
 } from './analysis.js';
 import { checkCollected, checkSnapshotTotal, readCollected } from './collected.js';
 import { readSnapshots } from './read-snapshots.js';
-import { checkRecordedStates, checkRecordTiming, checkSnapshotCompletes, checkSnapshotLinks } from './recorded.js';
+import { checkChannelStates, checkRecordedStates, checkRecordTiming, checkSnapshotCompletes } from './recorded.js';
 import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
 
 /**
@@ -110,9 +110,9 @@ const RULES_NEEDING_JOINS = ['marker', 'complete'];
 function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, findings: FindingsBuilder): void {
   const { counts, history } = analysis;
   const context = createSnapshotContext(analysis, snapshot, findings);
-  const { members, links, isComplete, problems, unclear } = context;
+  const { members, channelStates, isComplete, problems, unclear } = context;
   for (const part of snapshot.parts) if (part.record !== undefined) checkRecordTiming(context, part);
-  checkSnapshotLinks(context);
+  checkChannelStates(context);
   checkRecordedStates(context);
   checkCollected(context);
   if (!isComplete && !members.some((part) => mayHaveEnded(analysis, snapshot, part))) checkSnapshotCompletes(context);
@@ -125,8 +125,9 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
       `${unplaced.name} never reported the local event "${analysis.spec.join}"`,
     );
   checkSnapshotTotal(context);
-  for (const link of isComplete ? links : [])
-    if (link.sent > link.consumed) counts.crossed += transfersCrossingCut(analysis, link).length;
+  for (const channelState of isComplete ? channelStates : [])
+    if (channelState.sent > channelState.consumed)
+      counts.crossed += transfersCrossingCut(analysis, channelState).length;
 
   const { settled } = runMilestonesOf(history);
   const until = isComplete ? snapshot.last : settled < 0 ? history.length : settled;
@@ -138,14 +139,14 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
 }
 
 /** Returns true if the node may have completed the snapshot without reporting it, or may not be a member. */
-function mayHaveEnded(analysis: SnapshotAnalysis, { links }: ObservedSnapshot, part: SnapshotPart): boolean {
+function mayHaveEnded(analysis: SnapshotAnalysis, { channelStates }: ObservedSnapshot, part: SnapshotPart): boolean {
   const { node, record, rejectedAt } = part;
   if (node.isSilent) return true;
   if (record === undefined) return mayNotHaveJoined(analysis, node);
   // A node that rejects a collect request after all its markers have arrived has provably not completed.
-  const isWaiting = ({ from, to, markerArrival }: SnapshotLink) =>
+  const isWaiting = ({ from, to, markerArrival }: ChannelState) =>
     to === part && from !== part && (markerArrival < 0 || markerArrival > rejectedAt);
-  return node.omitsChannels && links.some(isWaiting);
+  return node.omitsChannels && channelStates.some(isWaiting);
 }
 
 const CONTENT_RULES = ['cut', 'channel', 'total', 'complete'];

@@ -97,7 +97,7 @@ type Collected = ObservedSnapshot['collected'][number];
 function recordedOf({ analysis: { nodes }, snapshot }: SnapshotContext, { part, row }: Collected, from: string) {
   const sender = nodes.find(({ name }) => name === from);
   if (sender === undefined) return { amount: 'nothing, because that channel does not exist', row: part.record!.row };
-  const { closed, amount } = snapshot.links[sender.at * nodes.length + part.node.at];
+  const { closed, amount } = snapshot.channelStates[sender.at * nodes.length + part.node.at];
   return closed >= 0 && closed < row ? { amount: `${amount}`, row: closed } : undefined;
 }
 
@@ -129,7 +129,7 @@ export function checkSnapshotTotal({
   analysis,
   snapshot,
   members,
-  links,
+  channelStates,
   isComplete,
   findings,
   problems,
@@ -143,7 +143,7 @@ export function checkSnapshotTotal({
   if (Number.isNaN(initial)) return findings.unjudged('total', 'unsupported', "a node's initial balance is unknown");
   if (problems.some(({ rule }) => RULES_AFFECTING_TOTAL.includes(rule))) return;
   const total = isComplete
-    ? sum(members.map(({ record }) => record!.balance)) + sum(links.map(({ amount }) => amount))
+    ? sum(members.map(({ record }) => record!.balance)) + sum(channelStates.map(({ amount }) => amount))
     : sum(collected.flatMap(({ balance, channels }) => [balance, ...channels.map(({ amount }) => amount)]));
   if (total === initial) return;
   const summary = `the states and channels of snapshot ${snapshot.name} add up to ${total}. Expected the initial total, ${initial}.`;

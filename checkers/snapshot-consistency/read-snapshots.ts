@@ -5,11 +5,11 @@ import type { History } from '../../src/history/history.js';
 import { parseIntegerAt } from '../../src/history/json/field-scanner.js';
 import { consumptionOf } from '../analysis/consumption.js';
 import {
+  type ChannelState,
   createSnapshotAnalysis,
   type ObservedSnapshot,
   type SnapshotAnalysis,
   type SnapshotChannel,
-  type SnapshotLink,
   type SnapshotNode,
   type SnapshotPart,
   snapshotNamedAt,
@@ -53,8 +53,8 @@ function channelAt(
   return from === undefined || to === undefined ? undefined : channels[from.at * nodes.length + to.at];
 }
 
-function linkOf({ links, parts }: ObservedSnapshot, { from, to }: SnapshotChannel): SnapshotLink {
-  return links[from.at * parts.length + to.at];
+function channelStateOf({ channelStates, parts }: ObservedSnapshot, { from, to }: SnapshotChannel): ChannelState {
+  return channelStates[from.at * parts.length + to.at];
 }
 
 function onSend(analysis: SnapshotAnalysis, row: number): void {
@@ -99,17 +99,17 @@ function onSend(analysis: SnapshotAnalysis, row: number): void {
     return;
   }
   counts.markers++;
-  const link = linkOf(snapshot, channel!);
-  if (link.marker < 0) link.marker = row;
+  const channelState = channelStateOf(snapshot, channel!);
+  if (channelState.marker < 0) channelState.marker = row;
   else {
-    const [from, to] = [link.from.node.name, link.to.node.name];
+    const [from, to] = [channelState.from.node.name, channelState.to.node.name];
     const summary = `${from} sent its marker for snapshot ${snapshot.name} to ${to} twice.`;
     snapshot.duplicates.push({
       rule: 'marker',
       summary,
       action: `${from} sends its marker to ${to}`,
-      link,
-      first: link.marker,
+      channelState,
+      first: channelState.marker,
       row,
     });
   }
@@ -195,9 +195,9 @@ function onMarkerConsumed(
   row: number,
   channel: SnapshotChannel,
 ): void {
-  const link = linkOf(snapshots[indexOfSend[sent]], channel);
-  if (link.markerArrival < 0) link.markerArrival = row;
-  link.to.firstMarker ??= { row, transferCount: channel.to.transferCount };
+  const channelState = channelStateOf(snapshots[indexOfSend[sent]], channel);
+  if (channelState.markerArrival < 0) channelState.markerArrival = row;
+  channelState.to.firstMarker ??= { row, transferCount: channel.to.transferCount };
 }
 
 function onRecord(analysis: SnapshotAnalysis, row: number): void {
@@ -225,9 +225,9 @@ function onRecord(analysis: SnapshotAnalysis, row: number): void {
     if (other === node.at) continue;
     const outward = node.at * nodes.length + other;
     const inward = other * nodes.length + node.at;
-    snapshot.links[outward].sent = channels[outward].sent.length;
-    snapshot.links[inward].consumed = channels[inward].done;
-    snapshot.links[inward].delivered = channels[inward].delivered;
+    snapshot.channelStates[outward].sent = channels[outward].sent.length;
+    snapshot.channelStates[inward].consumed = channels[inward].done;
+    snapshot.channelStates[inward].delivered = channels[inward].delivered;
   }
 }
 
@@ -242,17 +242,17 @@ function onChannel(analysis: SnapshotAnalysis, row: number): void {
   const from = (senderNodes[sender] ??= nodes[analysis.history.header.nodes.indexOf(senders.list[sender])]);
   if (snapshot === undefined || from === undefined) return noteMalformed(analysis, node, row);
   snapshot.last = row;
-  const link = snapshot.links[from.at * nodes.length + node.at];
-  if (link.closed >= 0) {
+  const channelState = snapshot.channelStates[from.at * nodes.length + node.at];
+  if (channelState.closed >= 0) {
     const summary = `${node.name} recorded the channel from ${from.name} twice for snapshot ${snapshot.name}.`;
     const action = `${node.name} records the channel from ${from.name}`;
-    return void snapshot.duplicates.push({ rule: 'once', summary, action, first: link.closed, row });
+    return void snapshot.duplicates.push({ rule: 'once', summary, action, first: channelState.closed, row });
   }
-  link.closed = row;
-  link.amount = parseIntegerAt(closed.bytes(), closed.offsets[2]);
+  channelState.closed = row;
+  channelState.amount = parseIntegerAt(closed.bytes(), closed.offsets[2]);
   const list = closed.offsets[3];
-  link.isEmpty = list >= 0 && closed.bytes()[list + 1] === END_OF_LIST;
-  notePart(snapshot, link.to, row);
+  channelState.isEmpty = list >= 0 && closed.bytes()[list + 1] === END_OF_LIST;
+  notePart(snapshot, channelState.to, row);
 }
 
 /** Counts one recording. A node has completed a snapshot once it has recorded its state and every incoming channel. */

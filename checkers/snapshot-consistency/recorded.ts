@@ -7,16 +7,16 @@ import { formatTransfer } from '../analysis/transfer-requests.js';
 import { nameCause, nameLikelyCause, step } from '../core/findings.js';
 import { NOT_SETTLED } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
-import type { SnapshotAnalysis, SnapshotContext, SnapshotLink, SnapshotNode, SnapshotPart } from './analysis.js';
+import type { ChannelState, SnapshotAnalysis, SnapshotContext, SnapshotNode, SnapshotPart } from './analysis.js';
 import { formatChannelTransfer, mayNotHaveJoined, transfersCrossingCut } from './analysis.js';
 
 /** Rule `cut`: the receiver must not consume, before recording, a transfer that was sent after the sender recorded. */
-function checkCut({ analysis, snapshot, report }: SnapshotContext, link: SnapshotLink): void {
-  if (link.sent < 0 || link.sent >= link.delivered) return;
-  const { from, to, channel } = link;
+function checkCut({ analysis, snapshot, report }: SnapshotContext, channelState: ChannelState): void {
+  if (channelState.sent < 0 || channelState.sent >= channelState.delivered) return;
+  const { from, to, channel } = channelState;
   const { sent, consumedAt } = channel;
   const { row } = to.record!;
-  for (let index = link.sent; index < link.delivered; index++) {
+  for (let index = channelState.sent; index < channelState.delivered; index++) {
     if (consumedAt[index] < 0 || consumedAt[index] > row || analysis.lost.has(sent[index])) continue;
     const state = `the state that ${to.node.name} recorded for snapshot ${snapshot.name}`;
     report(
@@ -35,7 +35,7 @@ function recordStep({ node, record }: Pick<SnapshotPart, 'node' | 'record'>): Vi
 }
 
 /** Returns true if it is unknown how many of a channel's transfers the receiver had consumed when it recorded. */
-function isAmbiguous({ to, delivered, consumed }: SnapshotLink): boolean {
+function isAmbiguous({ to, delivered, consumed }: ChannelState): boolean {
   return !to.node.isExact && delivered > consumed;
 }
 
@@ -43,7 +43,7 @@ function isAmbiguous({ to, delivered, consumed }: SnapshotLink): boolean {
 export function checkRecordedStates(context: SnapshotContext): void {
   const { snapshot, findings, report } = context;
   const allExact = snapshot.parts.every(({ node }) => node.isExact);
-  const ambiguous = allExact ? [] : snapshot.links.filter(isAmbiguous);
+  const ambiguous = allExact ? [] : snapshot.channelStates.filter(isAmbiguous);
   if (ambiguous.some(({ sent, delivered }) => sent >= 0 && delivered > sent))
     findings.unjudged(
       'cut',
@@ -98,7 +98,7 @@ function findStateCause(
     };
   }
   let nearest = { distance: CAUSE_SEARCH_WINDOW, why: '', steps: [] as ViolationStep[] };
-  for (const { channel, from, to, sent: before, consumed } of snapshot.links) {
+  for (const { channel, from, to, sent: before, consumed } of snapshot.channelStates) {
     if ((from === part) === (to === part)) continue;
     const { sent, amounts } = channel;
     const cut = to === part ? consumed : before;
@@ -149,13 +149,13 @@ function findUnbackedPostings(
  * Rule `channel`: a channel's recording must contain exactly the transfers that cross the cut, that is, those sent
  * before the sender recorded and consumed after the receiver recorded.
  */
-function checkChannelContent(context: SnapshotContext, link: SnapshotLink): void {
+function checkChannelContent(context: SnapshotContext, channelState: ChannelState): void {
   const { analysis, snapshot } = context;
   const { history, closed } = analysis;
-  const { channel, amount, from, to } = link;
-  if (link.sent < 0 || link.consumed < 0 || isAmbiguous(link)) return;
+  const { channel, amount, from, to } = channelState;
+  if (channelState.sent < 0 || channelState.consumed < 0 || isAmbiguous(channelState)) return;
   // Fast path: most channels are empty.
-  if (link.sent <= link.consumed && amount === 0 && link.isEmpty) return;
+  if (channelState.sent <= channelState.consumed && amount === 0 && channelState.isEmpty) return;
   const { sent, amounts, consumedAt } = channel;
   const reportChannel = (problem: string, transfer = -1) =>
     context.report(
@@ -164,12 +164,12 @@ function checkChannelContent(context: SnapshotContext, link: SnapshotLink): void
       recordStep(from),
       recordStep(to),
       step(`${from.node.name} sends the transfer`, transfer),
-      step(`${to.node.name} records the channel from ${from.node.name}`, link.closed),
+      step(`${to.node.name} records the channel from ${from.node.name}`, channelState.closed),
     );
   const order = (index: number) => (consumedAt[index] < 0 ? Number.MAX_SAFE_INTEGER : consumedAt[index]);
-  const indices = transfersCrossingCut(analysis, link).sort((a, b) => order(a) - order(b) || a - b);
+  const indices = transfersCrossingCut(analysis, channelState).sort((a, b) => order(a) - order(b) || a - b);
   const expected = sum(indices.map((index) => amounts[index]));
-  closed.scan(link.closed);
+  closed.scan(channelState.closed);
   const list = parseValueAt(closed.bytes(), closed.offsets[3]);
   if (!Array.isArray(list)) {
     if (amount !== expected)
@@ -189,7 +189,7 @@ function checkChannelContent(context: SnapshotContext, link: SnapshotLink): void
     reportChannel(`is missing ${transfer}, which was in flight${more(missing.length)}`, sent[missing[0]]);
   }
   if (unmatched.length > 0) {
-    const { why, row } = whyNotInChannel(context, link, unmatched[0], indices);
+    const { why, row } = whyNotInChannel(context, channelState, unmatched[0], indices);
     reportChannel(`contains transfer ${unmatched[0]}${why}${more(unmatched.length)}`, row);
   }
   if (missing.length + unmatched.length > 0) return;
@@ -207,19 +207,19 @@ function checkChannelContent(context: SnapshotContext, link: SnapshotLink): void
  */
 function whyNotInChannel(
   { analysis: { history } }: SnapshotContext,
-  link: SnapshotLink,
+  channelState: ChannelState,
   name: unknown,
   crossing: readonly number[],
 ) {
-  const { sent, indicesByTx: indices, from, to } = link.channel;
+  const { sent, indicesByTx: indices, from, to } = channelState.channel;
   if (indices.size === 0)
     for (const [index, row] of sent.entries())
       getOrCreate(indices, history.txName(history.tx[row]), () => []).push(index);
-  const index = indices.get(name)?.findLast((at) => sent[at] < link.closed);
+  const index = indices.get(name)?.findLast((at) => sent[at] < channelState.closed);
   if (index === undefined) return { why: ', which was never sent on that channel', row: -1 };
   if (crossing.includes(index)) return { why: ' twice, but it was in flight only once', row: -1 };
   const why =
-    index >= link.sent
+    index >= channelState.sent
       ? `, which ${from.name} sent after recording its own state`
       : `, which ${to.name} had consumed before recording its state`;
   return { why, row: sent[index] };
@@ -267,31 +267,34 @@ export function checkRecordTiming(
  * (`marker`). The receiver must stop recording the channel only after that marker (`closing`), and record everything
  * once (`once`). A channel's content is checked only if its marker was correct.
  */
-export function checkSnapshotLinks(context: SnapshotContext): void {
+export function checkChannelStates(context: SnapshotContext): void {
   const { snapshot, report } = context;
-  const badMarkers = new Set<SnapshotLink>();
-  for (const { rule, summary, action, link, first, row } of snapshot.duplicates) {
+  const badMarkers = new Set<ChannelState>();
+  for (const { rule, summary, action, channelState, first, row } of snapshot.duplicates) {
     report(rule, summary, step(action, first), step(`${action} again`, row));
-    if (link !== undefined && row < link.closed) badMarkers.add(link);
+    if (channelState !== undefined && row < channelState.closed) badMarkers.add(channelState);
   }
-  for (const link of snapshot.links) {
-    checkCut(context, link);
-    if (!checkMarker(context, link)) badMarkers.add(link);
-    const { from, to, closed, markerArrival } = link;
+  for (const channelState of snapshot.channelStates) {
+    checkCut(context, channelState);
+    if (!checkMarker(context, channelState)) badMarkers.add(channelState);
+    const { from, to, closed, markerArrival } = channelState;
     if (closed < 0) continue;
     if (markerArrival < 0 || markerArrival > closed) {
       const channel = `the channel from ${from.node.name} for snapshot ${snapshot.name}`;
       const summary = `${to.node.name} stopped recording ${channel} before ${from.node.name}'s marker had arrived.`;
       report('closing', summary, step(`${to.node.name} stops recording the channel from ${from.node.name}`, closed));
-    } else if (!badMarkers.has(link)) checkChannelContent(context, link);
+    } else if (!badMarkers.has(channelState)) checkChannelContent(context, channelState);
   }
 }
 
 /** Rule `marker`, for one channel. Returns false if the marker is misplaced or provably missing. */
-function checkMarker({ analysis, snapshot, links, report }: SnapshotContext, link: SnapshotLink): boolean {
-  const { from, to, marker, channel } = link;
+function checkMarker(
+  { analysis, snapshot, channelStates, report }: SnapshotContext,
+  channelState: ChannelState,
+): boolean {
+  const { from, to, marker, channel } = channelState;
   const { node, record } = from;
-  const next: number | undefined = channel.sent[Math.max(link.sent, 0)];
+  const next: number | undefined = channel.sent[Math.max(channelState.sent, 0)];
   const transferStep = step(`${node.name} sends a transfer to ${to.node.name}`, next);
   if (marker >= 0 && (record === undefined || record.row > marker)) {
     const summary = `${node.name} sent its marker for snapshot ${snapshot.name} to ${to.node.name} before recording its state.`;
@@ -301,7 +304,7 @@ function checkMarker({ analysis, snapshot, links, report }: SnapshotContext, lin
   }
   if (record === undefined || (marker >= 0 && !(next <= marker))) return true;
   if (marker >= 0) {
-    const transfer = formatChannelTransfer(analysis, channel, link.sent);
+    const transfer = formatChannelTransfer(analysis, channel, channelState.sent);
     const summary = `${node.name} sent ${transfer} after recording its state for snapshot ${snapshot.name}, but before sending its marker to ${to.node.name}.`;
     report(
       'marker',
@@ -315,8 +318,9 @@ function checkMarker({ analysis, snapshot, links, report }: SnapshotContext, lin
   // A marker is provably missing once the node has sent another transfer on the channel, or the system has settled.
   const { settled } = runMilestonesOf(analysis.history);
   const isCertain = next !== undefined || (settled >= 0 && record.row <= settled);
-  if (!isCertain || mayNotHaveJoined(analysis, to.node) || !links.includes(link)) return true;
-  const instead = next === undefined ? '' : ` It sent ${formatChannelTransfer(analysis, channel, link.sent)} instead.`;
+  if (!isCertain || mayNotHaveJoined(analysis, to.node) || !channelStates.includes(channelState)) return true;
+  const instead =
+    next === undefined ? '' : ` It sent ${formatChannelTransfer(analysis, channel, channelState.sent)} instead.`;
   const proof = next === undefined ? step('the system settles', settled) : transferStep;
   const summary = `${node.name} recorded its state for snapshot ${snapshot.name}, but sent no marker to ${to.node.name}.${instead}`;
   report('marker', summary, recordStep(from), proof);
@@ -328,7 +332,7 @@ export function checkSnapshotCompletes({
   analysis,
   snapshot,
   members,
-  links,
+  channelStates,
   findings,
   problems,
   report,
@@ -343,7 +347,7 @@ export function checkSnapshotCompletes({
   // A marker violation already explains why a channel's recording never ended.
   if (problems.some(({ rule }) => rule === 'marker')) return;
   // A node may leave messages waiting until a client commands it to consume them.
-  const waiting = snapshot.links.find(
+  const waiting = snapshot.channelStates.find(
     ({ marker, markerArrival, to }) => analysis.delivered[marker] === 1 && markerArrival < 0 && to.node.defersMessages,
   );
   if (waiting !== undefined) {
@@ -357,7 +361,7 @@ export function checkSnapshotCompletes({
     return findings.unjudged('complete', 'ambiguous', why);
   }
   const idle = members.find(({ record }) => record === undefined);
-  const unclosed = links.filter(({ closed }) => closed < 0);
+  const unclosed = channelStates.filter(({ closed }) => closed < 0);
   // Once the marker has arrived, only a refusal to return the snapshot shows that the node is still recording.
   const open = unclosed.find(({ markerArrival, to }) => markerArrival < 0 || markerArrival < to.rejectedAt);
   if (idle === undefined && open === undefined) {

@@ -1,5 +1,5 @@
 import { formatIncarnation } from '../../checkers/analysis/incarnations.js';
-import { findUnmetExpectations, stallReason } from '../engine/run/expectations.js';
+import { findUnmetExpectations, stuckReason } from '../engine/run/expectations.js';
 import { parseRecordedScenario } from '../engine/run/open-scenario.js';
 import { standInSystemOf } from '../engine/run/recorded-system.js';
 import type { UnmetExpectation } from '../engine/run/result.js';
@@ -92,5 +92,5 @@ export function earlyStopReason(history: History): string | undefined {
     // An `unsettled` event without a reason means only that settling timed out, which is not an early end.
     if (why !== '') return `the run ended early: ${why}`;
   }
-  return history.ending === 'torn' ? 'the history is truncated' : stallReason(history);
+  return history.ending === 'torn' ? 'the history is truncated' : stuckReason(history);
 }

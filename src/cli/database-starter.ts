@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import { openSystemFile } from '../engine/run/open-system.js';
-import { findMissingServer } from '../runtime/outside/cluster/requirements.js';
+import { findMissingServer } from '../runtime/outside/members/requirements.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 
 /** The folders of examples/databases. */

@@ -68,7 +68,7 @@ export function randomMigrationScenario(seed: number): Scenario {
     for: `${between(1, 600)}ms`,
   };
   // Long enough for a rollback, at any step before the decision.
-  const stalledMigration = {
+  const delayedMigration = {
     at: `${between(100, 600)}ms`,
     for: `${between(5, 25) * patienceMs}ms`,
     loss: 1,
@@ -97,7 +97,7 @@ export function randomMigrationScenario(seed: number): Scenario {
       think: { uniform: ['0ms', '100ms'] },
     },
     network: { delay: { exponential: pick('1ms', '5ms') }, order: pick('fifo', 'any') },
-    faults: [...faults, leaderCrash, ...pick([], [stalledMigration])],
+    faults: [...faults, leaderCrash, ...pick([], [delayedMigration])],
     limits: { timeout: '30s', settle: '120s' },
   };
   return parseScenario(JSON.stringify(scenario), 'migration', SCENARIO_CONTEXT);

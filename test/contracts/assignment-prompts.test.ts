@@ -8,7 +8,7 @@ import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 import { openLiveRun } from '../../src/engine/run/live/live-run.js';
 import { parseLiveScenario } from '../../src/engine/run/live/live-scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { AssignmentInputError, type ClusterSetup } from '../../src/systems/api/assignment.js';
+import { AssignmentInputError, type DeploymentSetup } from '../../src/systems/api/assignment.js';
 import type { PromptAction } from '../../src/systems/api/prompt.js';
 
 const out = mkdtempSync(join(tmpdir(), 'assignment-prompts-'));
@@ -22,7 +22,7 @@ const readGoldenOutput = (name: string, file: string) => readGolden(name, file.r
 async function perform(name: string, actions: readonly PromptAction[]): Promise<string[]> {
   const system = SYSTEMS[name]!;
   const lines: string[] = [];
-  async function start({ nodes, config }: ClusterSetup) {
+  async function start({ nodes, config }: DeploymentSetup) {
     const scenario = parseLiveScenario({ scenario: name, system: name, nodes: { count: nodes.length }, config }, name);
     const output = createCommandOutput(nodes, system.createPrinter!(scenario.config, nodes, 'sim'));
     return {
@@ -39,7 +39,7 @@ async function perform(name: string, actions: readonly PromptAction[]): Promise<
       live = await start(action.restart);
     }
     for (const command of action.commands) {
-      live ??= await start(firstClusterOf(name));
+      live ??= await start(firstDeploymentOf(name));
       const step = assignmentStep(live.nodes, command);
       if (step !== undefined) await live.run.execute(step);
       const history = 'needsHistory' in command ? await live.run.history() : undefined;
@@ -57,13 +57,13 @@ function examplesOf(name: string): string[] {
 }
 
 /** The final reads of paxos-bank's 9,000 accounts would take most of the time. */
-function firstClusterOf(name: string): ClusterSetup {
-  const { defaultCluster } = SYSTEMS[name]!.prompt!;
-  return name === 'paxos-bank' ? { ...defaultCluster, config: { items: 600 } } : defaultCluster;
+function firstDeploymentOf(name: string): DeploymentSetup {
+  const { defaultDeployment } = SYSTEMS[name]!.prompt!;
+  return name === 'paxos-bank' ? { ...defaultDeployment, config: { items: 600 } } : defaultDeployment;
 }
 
 function openReader(name: string) {
-  return SYSTEMS[name]!.prompt!.open(firstClusterOf(name));
+  return SYSTEMS[name]!.prompt!.open(firstDeploymentOf(name));
 }
 
 function type(name: string, lines: readonly string[]): Promise<string[]> {
@@ -85,7 +85,7 @@ describe.each(Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.prompt !== un
   test.each(inputs)('loading %s prints the same as running the file', async (file) => {
     const prompt = SYSTEMS[name]!.prompt!;
     const actions = prompt
-      .open(prompt.defaultCluster)
+      .open(prompt.defaultDeployment)
       .load(readGolden(name, file), file)
       .map((set) => set.start());
     // The counters per node, which are indented, depend on the timing of heartbeats.

@@ -110,7 +110,7 @@ export const BANS: readonly Ban[] = [
         'src/cli',
         'src/engine/run/child.ts',
         'src/runtime/hosts/process',
-        'src/runtime/outside/cluster/adapter-main.ts',
+        'src/runtime/outside/members/adapter-main.ts',
         'src/support/user-code-guards.ts',
         'test/campaigns',
       ],
@@ -142,7 +142,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
   'js-yaml': ['src/engine/scenario'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
-  tinyglobby: ['src/app', 'src/cli/database-starter.ts', 'src/runtime/outside/cluster/requirements.ts'],
+  tinyglobby: ['src/app', 'src/cli/database-starter.ts', 'src/runtime/outside/members/requirements.ts'],
   'playwright-core': ['bench'],
   nats: ['src/app/distributed/queue', 'src/runtime/nats/client.ts'],
 };

@@ -6,7 +6,7 @@ import { parseScenario } from '../../engine/scenario/parse.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../engine/scenario/scenario-error.js';
 import type { System } from '../../systems/api/system.js';
-import { applyClusterFlags, flagProblemError, parseMapFlag } from '../options/cluster-settings.js';
+import { applyDeploymentFlags, flagProblemError, parseMapFlag } from '../options/deployment-settings.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 import type { BenchFlags } from './bench-flags.js';
@@ -39,7 +39,7 @@ export function buildBenchScenario(nameOrPath: string, flags: BenchFlags): Scena
   const base = {
     scenario: `${systemName} benchmark (${presetNameOf(flags)})`,
     system: systemReference(system),
-    ...applyClusterFlags(defaultCount, defaults, flags),
+    ...applyDeploymentFlags(defaultCount, defaults, flags),
   };
 
   // The workload depends on the number of clusters, which only a resolved configuration shows.

@@ -65,7 +65,7 @@ export function findBottlenecks(first: LoadSample, last: LoadSample): string[] {
 }
 
 /** Warns if the run recorded that its processes waited for a CPU. This also detects the CPU limit of a container. */
-export function findStalls(history: History): string[] {
+export function findMachineLag(history: History): string[] {
   const done = history.kind.lastIndexOf(history.kindOf('run', 'done'), history.length - 1);
   const why = done < 0 ? '' : history.why(done);
   return why === '' ? [] : [`${why}; the latencies include such stalls`];

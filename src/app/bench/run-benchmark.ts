@@ -20,7 +20,7 @@ import { type RunHooks, rerunArguments } from '../run/run-one.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { buildBenchScenario } from './build-scenario.js';
 import { type BenchGates, findUnmetGates, parseGateFlags } from './gates.js';
-import { createBenchProgress, findBottlenecks, findStalls, type LoadSample, sampleLoad } from './monitor.js';
+import { createBenchProgress, findBottlenecks, findMachineLag, type LoadSample, sampleLoad } from './monitor.js';
 
 /** A benchmark that has been validated and can be run. */
 export interface Benchmark {
@@ -108,7 +108,7 @@ function observeBenchmark(gates: BenchGates, warmupNs: number, again: readonly s
         again,
         asExpected: report.asExpected && unmet.length === 0,
         unmet: [...report.unmet, ...unmet],
-        remarks: [...(report.remarks ?? []), ...bottlenecks, ...findStalls(log)],
+        remarks: [...(report.remarks ?? []), ...bottlenecks, ...findMachineLag(log)],
         metrics: flattenBenchmarkFigures(figures),
       };
     },

@@ -35,7 +35,7 @@ export async function exploreOnBrokers(
 ): Promise<Exploration> {
   const { outside } = planned.scenario;
   // One cluster keeps several cores busy.
-  const defaultJobs = outside?.parallel === false || outside?.cluster !== undefined ? 1 : availableParallelism();
+  const defaultJobs = outside?.parallel === false || outside?.members !== undefined ? 1 : availableParallelism();
   const { firstSeed, seeds, jobs = defaultJobs, signal } = options;
   const collector = createExplorationCollector(options);
   // The exploration shows its own progress.

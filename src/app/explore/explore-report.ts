@@ -287,7 +287,7 @@ export function rerunSeedCommand(report: ExploreReport, seed: number): string {
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
   const { scenario, hostChoice, flags, program } = report;
-  const needsBroker = hostChoice.kind === 'nats' && scenario.outside?.cluster === undefined;
+  const needsBroker = hostChoice.kind === 'nats' && scenario.outside?.members === undefined;
   const host = needsBroker ? ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'] : [];
   const seeds = ['--first-seed', String(first), '--seeds', String(count)];
   const search =

@@ -120,13 +120,13 @@ export async function explorePlanned(
 
 /** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
 export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
-  const isCluster = scenario.outside?.cluster !== undefined;
-  if (isCluster && request.shrink === true)
+  const hasMembers = scenario.outside?.members !== undefined;
+  if (hasMembers && request.shrink === true)
     throw new UsageError(
       (nameOf) =>
         `a run of real servers cannot be repeated exactly, so it cannot be shrunk. Remove ${nameOf('--shrink')}.`,
     );
-  const sim = request.nats === undefined && !isCluster;
+  const sim = request.nats === undefined && !hasMembers;
   if (sim && scenario.host === 'nats')
     throw new UsageError(
       (nameOf) =>

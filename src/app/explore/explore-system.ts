@@ -7,13 +7,13 @@ import { usesStdio } from '../../runtime/node-api/transport.js';
 import type { SearchSetup, System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
-import { applyClusterFlags, flagProblemError } from '../options/cluster-settings.js';
+import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
 import { saveScenarioDocument } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
-import { exploreCluster } from './explore-cluster.js';
+import { exploreMembers } from './explore-members.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
 
 /**
@@ -27,7 +27,7 @@ export async function exploreSystem(
   hooks: ExploreHooks = {},
 ): Promise<ExploredScenario> {
   const system = resolveSystemArgument(nameOrPath);
-  if (system.cluster !== undefined) return exploreCluster(system, nameOrPath, given, context, hooks);
+  if (system.cluster !== undefined) return exploreMembers(system, nameOrPath, given, context, hooks);
   ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
   const unplanned = withMutant({ ...createPilotScenario(system, setups[0]!), file: nameOrPath }, given.mutant);
@@ -106,7 +106,7 @@ function notSimulableError(message: string): UsageError {
 function restrictSetups(system: System, request: RunRequest): readonly SearchSetup[] {
   const all = searchSetupsOf(system);
   const adjust = (setup: SearchSetup): SearchSetup => {
-    const { nodes, config } = applyClusterFlags(setup.nodes, setup.config ?? {}, request);
+    const { nodes, config } = applyDeploymentFlags(setup.nodes, setup.config ?? {}, request);
     return { ...setup, nodes: nodes.count, ...(Object.keys(config).length > 0 && { config }) };
   };
   const adjusted = all.map(adjust);

@@ -1,4 +1,4 @@
-import type { ClusterSetup } from '../../systems/api/assignment.js';
+import type { DeploymentSetup } from '../../systems/api/assignment.js';
 import type { Prompt, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { resolveBranchConfig } from '../../systems/branch-bank/config.js';
 import { formatMinorUnits, normalizeAmount, parseMinorUnits } from '../decimal.js';
@@ -42,18 +42,18 @@ const PROPAGATION_NS = 150e6;
 /** The assignment has no prompt. A typed line is converted to an event of an input file, and parsed as one. */
 export const BRANCH_PROMPT: Prompt = {
   commands: COMMANDS,
-  defaultCluster: { nodes: numberedNodes(3), config: {} },
+  defaultDeployment: { nodes: numberedNodes(3), config: {} },
   open: createReader,
 };
 
-function createReader(first: ClusterSetup): PromptReader {
+function createReader(first: DeploymentSetup): PromptReader {
   let cluster = first;
   /** The ID of each client's customer, in the order c1, c2, ... */
   let customers = customersOf(cluster);
   /** The customer whose write may not have reached every branch yet. */
   let lastWriter: number | undefined;
 
-  function restart(next: ClusterSetup): ClusterSetup {
+  function restart(next: DeploymentSetup): DeploymentSetup {
     cluster = next;
     customers = customersOf(cluster);
     lastWriter = undefined;
@@ -89,11 +89,11 @@ function createReader(first: ClusterSetup): PromptReader {
   };
 }
 
-function customersOf({ config }: ClusterSetup): number[] {
+function customersOf({ config }: DeploymentSetup): number[] {
   return [...(resolveBranchConfig(config).original?.customers ?? [])];
 }
 
-function parseRequest([word, ...args]: string[], { nodes, config }: ClusterSetup) {
+function parseRequest([word, ...args]: string[], { nodes, config }: DeploymentSetup) {
   const command = findPromptCommand(COMMANDS, word!);
   const { decimals, original } = resolveBranchConfig(config);
   const branches = original?.branches ?? nodes.map((_node, i) => i + 1);

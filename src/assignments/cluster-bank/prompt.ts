@@ -1,4 +1,4 @@
-import type { AssignmentCommand, ClusterSetup } from '../../systems/api/assignment.js';
+import type { AssignmentCommand, DeploymentSetup } from '../../systems/api/assignment.js';
 import type { Prompt, PromptAction, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { clusterBankBalances, configureClusterBank } from '../../systems/cluster-bank/config.js';
 import { numberedNodes } from '../numbered-nodes.js';
@@ -27,7 +27,7 @@ export function createClusterPrompt(variant: AssignmentVariant): Prompt {
   const commands = [...CLUSTER_PROMPT_COMMANDS, ...(variant.canReshard ? RESHARD_PROMPT_COMMANDS : [])];
   return {
     commands,
-    defaultCluster: { nodes: numberedNodes(9), config: { items: variant.items } },
+    defaultDeployment: { nodes: numberedNodes(9), config: { items: variant.items } },
     countNodes: countBankNodes,
     hasSets: true,
     open: (cluster) => createReader(variant, commands, cluster),
@@ -37,13 +37,13 @@ export function createClusterPrompt(variant: AssignmentVariant): Prompt {
 function createReader(
   variant: AssignmentVariant,
   commands: readonly PromptCommand[],
-  first: ClusterSetup,
+  first: DeploymentSetup,
 ): PromptReader {
   let cluster = first;
   let bank = layoutOf(cluster);
   let translator = createClusterTranslator(variant, bank);
 
-  function restart(next: ClusterSetup, hasLetters = bank.hasLetters): PromptAction {
+  function restart(next: DeploymentSetup, hasLetters = bank.hasLetters): PromptAction {
     cluster = next;
     bank = { ...layoutOf(cluster), hasLetters };
     translator = createClusterTranslator(variant, bank);
@@ -95,7 +95,7 @@ function createReader(
   };
 }
 
-function layoutOf({ nodes, config }: ClusterSetup): BankLayout {
+function layoutOf({ nodes, config }: DeploymentSetup): BankLayout {
   const resolved = configureClusterBank(config, nodes);
   const items = Object.keys(clusterBankBalances(resolved)).length;
   const clusters = Object.keys(resolved.groups).length;

@@ -8,7 +8,7 @@ import type { InputCommand } from './input-parser.js';
 import type { ClusterOutputLine, TransferOutputLine as TransferLine } from './output-line.js';
 import type { PossibleOwners } from './possible-owners.js';
 import type { BatchTransfer, ReplicaProgress } from './replica-progress.js';
-import { type AttemptedTransfer, createStallDetector } from './stalled-transfers.js';
+import { type AttemptedTransfer, createStuckTransferDetector } from './stuck-transfers.js';
 
 export type InputTransfer = Extract<InputCommand, { kind: 'transfer' }>;
 
@@ -59,7 +59,7 @@ export function createTransferRecorder(
   onTransfer: (transfer: TransferTuple, hasFailed: boolean) => void,
 ): TransferRecorder {
   const { tick, addOperation, reportError, accountName } = history;
-  const stalls = createStallDetector(progress, history, bank.initialBalance);
+  const stuckTransfers = createStuckTransferDetector(progress, history, bank.initialBalance);
   /** The accounts of cross-cluster transfers since the last pause. Their clusters may still hold the locks. */
   const settling = new Set<string>();
   let applied: TransferTuple[] = [];
@@ -95,7 +95,7 @@ export function createTransferRecorder(
       lateCommits.clear();
       blocked.clear();
     },
-    checkProgress: () => stalls.finish(balances.showsOnlyInitialBalances()),
+    checkProgress: () => stuckTransfers.finish(balances.showsOnlyInitialBalances()),
     startSet(given) {
       contacts = given ?? [];
       balances.startSet();
@@ -186,7 +186,7 @@ export function createTransferRecorder(
       }
       progress.addBatch(effects, from);
       balances.noteChanges(effects.filter(({ effect }) => effect !== 'pending').flatMap(({ from, to }) => [from, to]));
-      stalls.addBatch(attempts);
+      stuckTransfers.addBatch(attempts);
       for (const { from, to } of transfers.filter(mayCrossClusters)) settling.add(from).add(to);
       tick();
     },

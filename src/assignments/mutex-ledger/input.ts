@@ -2,7 +2,7 @@ import {
   type AssignmentCommand,
   type AssignmentInput,
   AssignmentInputError,
-  type ClusterSetup,
+  type DeploymentSetup,
   type InputSettings,
 } from '../../systems/api/assignment.js';
 import type { PromptAction } from '../../systems/api/prompt.js';
@@ -18,7 +18,7 @@ const MAX_CLIENTS = 100;
 const DEFAULT_BALANCE = 1000;
 
 /** Three clients with $10 each. */
-export const DEFAULT_LEDGER_CLUSTER: ClusterSetup = {
+export const DEFAULT_LEDGER_DEPLOYMENT: DeploymentSetup = {
   nodes: numberedNodes(3),
   config: { initialBalance: DEFAULT_BALANCE, decimals: DECIMALS },
 };
@@ -56,7 +56,7 @@ export interface LedgerScriptLine {
 export function readLedgerInput(text: string, file: string, settings: InputSettings = {}): AssignmentInput {
   if ((settings.decimals ?? DECIMALS) !== DECIMALS)
     throw new AssignmentInputError(file, 1, 'a script has dollars and cents, so "decimals" cannot be changed');
-  let cluster = { ...DEFAULT_LEDGER_CLUSTER, nodes: numberedNodes(countLedgerNodes(settings)) };
+  let cluster = { ...DEFAULT_LEDGER_DEPLOYMENT, nodes: numberedNodes(countLedgerNodes(settings)) };
   const commands: AssignmentCommand[] = [];
   for (const line of splitLines(text, file)) {
     const [command] = line.words;
@@ -79,7 +79,7 @@ export function readLedgerInput(text: string, file: string, settings: InputSetti
 export function countLedgerNodes({ initialBalance }: InputSettings): number {
   return isPerClient(initialBalance)
     ? Math.max(1, Object.keys(initialBalance).length)
-    : DEFAULT_LEDGER_CLUSTER.nodes.length;
+    : DEFAULT_LEDGER_DEPLOYMENT.nodes.length;
 }
 
 function isPerClient(initialBalance: unknown): initialBalance is Record<string, number> {
@@ -93,7 +93,7 @@ function balancesOf(nodes: readonly string[], initialBalance: unknown): Record<s
 }
 
 /** Parses one line, which has at least one word. `clients` and `initial balance` return a changed cluster. */
-export function parseLedgerLine(line: LedgerScriptLine, { nodes, config }: ClusterSetup): PromptAction {
+export function parseLedgerLine(line: LedgerScriptLine, { nodes, config }: DeploymentSetup): PromptAction {
   const [command, ...rest] = line.words;
   const decimals = Number(config.decimals ?? 0);
   switch (command) {
@@ -218,7 +218,7 @@ function parseClientCount(line: LedgerScriptLine, args: string[]): number {
 function parseInitialBalance(
   line: LedgerScriptLine,
   args: string[],
-  { nodes, config }: ClusterSetup,
+  { nodes, config }: DeploymentSetup,
   decimals: number,
 ) {
   const client = /^\d+$/.test(args[0] ?? '') && args.length > 1 ? parseClient(line, args[0], nodes.length) : undefined;

@@ -1,9 +1,9 @@
-import type { AssignmentCommand, ClusterSetup } from '../../systems/api/assignment.js';
+import type { AssignmentCommand, DeploymentSetup } from '../../systems/api/assignment.js';
 import type { Prompt, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { findPromptCommand, markTyped, PROMPT_FILE, promptUsageError } from '../prompt-line.js';
 import {
   countLedgerNodes,
-  DEFAULT_LEDGER_CLUSTER,
+  DEFAULT_LEDGER_DEPLOYMENT,
   parseLedgerLine,
   readLedgerInput,
   splitLedgerWords,
@@ -68,12 +68,12 @@ const TABLE_ALIAS = /(?<=^|:)\s*(?:balance\s*)?table\b/i;
 /** A typed line is parsed as a line of a script. */
 export const LEDGER_PROMPT: Prompt = {
   commands: COMMANDS,
-  defaultCluster: DEFAULT_LEDGER_CLUSTER,
+  defaultDeployment: DEFAULT_LEDGER_DEPLOYMENT,
   countNodes: countLedgerNodes,
   open: createReader,
 };
 
-function createReader(first: ClusterSetup): PromptReader {
+function createReader(first: DeploymentSetup): PromptReader {
   let cluster = first;
   return {
     parse(line) {
@@ -88,7 +88,7 @@ function createReader(first: ClusterSetup): PromptReader {
     load(text, file) {
       // Balances that the session started with are a setting, unless they are the default or in other units.
       const { initialBalance, decimals } = first.config;
-      const usual = DEFAULT_LEDGER_CLUSTER.config;
+      const usual = DEFAULT_LEDGER_DEPLOYMENT.config;
       const isSetting = initialBalance !== usual.initialBalance && decimals === usual.decimals;
       const { nodes, config, commands } = readLedgerInput(text, file, isSetting ? { initialBalance } : {});
       const start = () => {

@@ -1,4 +1,4 @@
-import type { AssignmentCommand, AssignmentInput, ClusterSetup } from '../../systems/api/assignment.js';
+import type { AssignmentCommand, AssignmentInput, DeploymentSetup } from '../../systems/api/assignment.js';
 import { parseSnapshotScript, type SnapshotCommand } from './script.js';
 
 /**
@@ -7,17 +7,17 @@ import { parseSnapshotScript, type SnapshotCommand } from './script.js';
  */
 export function readSnapshotInput(text: string, file: string): AssignmentInput {
   const commands = parseSnapshotScript(text, file);
-  const { ids, cluster } = clusterOfSnapshotScript(commands);
+  const { ids, cluster } = deploymentOfSnapshotScript(commands);
   return { ...cluster, commands: commands.flatMap(createSnapshotTranslator(ids)) };
 }
 
 /** Returns the cluster that a script's CreateNode commands describe, and the node for each of its numbers. */
-export function clusterOfSnapshotScript(commands: readonly SnapshotCommand[]) {
+export function deploymentOfSnapshotScript(commands: readonly SnapshotCommand[]) {
   const created = commands.flatMap((step) => (step.command === 'CreateNode' ? [step] : []));
   created.sort((a, b) => a.node - b.node);
   const ids = new Map(created.map(({ node }, index) => [node, `n${index + 1}`]));
   const nodes = [...ids.values()];
-  const cluster: ClusterSetup = {
+  const cluster: DeploymentSetup = {
     nodes,
     config: {
       manual: true,

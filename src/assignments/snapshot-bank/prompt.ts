@@ -1,4 +1,4 @@
-import type { ClusterSetup } from '../../systems/api/assignment.js';
+import type { DeploymentSetup } from '../../systems/api/assignment.js';
 import type { Prompt, PromptAction, PromptCommand, PromptReader } from '../../systems/api/prompt.js';
 import { resolveSnapshotConfig } from '../../systems/snapshot-bank/config.js';
 import { numberedNodes } from '../numbered-nodes.js';
@@ -10,7 +10,7 @@ import {
   promptUsageError,
   splitScriptWords,
 } from '../prompt-line.js';
-import { clusterOfSnapshotScript, createSnapshotTranslator } from './input.js';
+import { createSnapshotTranslator, deploymentOfSnapshotScript } from './input.js';
 import {
   createSnapshotScriptState,
   parseSnapshotLine,
@@ -55,13 +55,13 @@ function scriptCommand(name: SnapshotCommand['command'], args: string, descripti
  */
 export const SNAPSHOT_PROMPT: Prompt = {
   commands: COMMANDS,
-  defaultCluster: { nodes: numberedNodes(3), config: { manual: true } },
+  defaultDeployment: { nodes: numberedNodes(3), config: { manual: true } },
   open: createReader,
 };
 
 /** A running bank. */
 interface Bank {
-  cluster: ClusterSetup;
+  cluster: DeploymentSetup;
   /** The node for each number. */
   ids: ReadonlyMap<number, string>;
   /** The nodes that are members once `creations` have run. */
@@ -71,14 +71,14 @@ interface Bank {
   translate: ReturnType<typeof createSnapshotTranslator>;
 }
 
-function createReader(first: ClusterSetup): PromptReader {
+function createReader(first: DeploymentSetup): PromptReader {
   let bank = openBank(first, []);
   let state = initialStateOf(bank);
   /** The CreateNode commands of a bank that has not started yet. */
   let planned: SnapshotCommand[] | undefined;
   let isUnused = true;
 
-  function restart(cluster: ClusterSetup, script: readonly SnapshotCommand[]): PromptAction {
+  function restart(cluster: DeploymentSetup, script: readonly SnapshotCommand[]): PromptAction {
     bank = openBank(
       cluster,
       script.filter(({ command }) => command === 'CreateNode'),
@@ -90,7 +90,7 @@ function createReader(first: ClusterSetup): PromptReader {
   /** Starts the planned bank, if there is one. */
   function prepareBank(): PromptAction {
     isUnused = false;
-    return planned === undefined ? { commands: [] } : restart(clusterOfSnapshotScript(planned).cluster, planned);
+    return planned === undefined ? { commands: [] } : restart(deploymentOfSnapshotScript(planned).cluster, planned);
   }
 
   /** Parses against a copy of the state, so that an invalid line changes nothing. */
@@ -138,7 +138,7 @@ function createReader(first: ClusterSetup): PromptReader {
       const start = () => {
         state = finalState;
         isUnused = false;
-        return restart(clusterOfSnapshotScript(script).cluster, script);
+        return restart(deploymentOfSnapshotScript(script).cluster, script);
       };
       return [{ name: '1', size: script.length, start }];
     },
@@ -150,7 +150,7 @@ function createReader(first: ClusterSetup): PromptReader {
   };
 }
 
-function openBank(cluster: ClusterSetup, creations: readonly SnapshotCommand[]): Bank {
+function openBank(cluster: DeploymentSetup, creations: readonly SnapshotCommand[]): Bank {
   const { labels, late } = resolveSnapshotConfig(cluster.config, cluster.nodes);
   const ids = new Map(cluster.nodes.map((node) => [labels[node]!, node]));
   const joined = cluster.nodes.filter((node) => !late.includes(node));

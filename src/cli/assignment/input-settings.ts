@@ -1,4 +1,4 @@
-import { applyClusterFlags, flagProblemError } from '../../app/options/cluster-settings.js';
+import { applyDeploymentFlags, flagProblemError } from '../../app/options/deployment-settings.js';
 import { formatOptions } from '../../app/options/run-request.js';
 import { UsageError } from '../../app/usage-error.js';
 import { parseLiveScenario } from '../../engine/run/live/live-scenario.js';
@@ -42,7 +42,7 @@ function parseConfig(system: System, flags: InputSettingFlags): InputSettings {
   if (flags.config === undefined) return {};
   if (system.prompt?.countNodes === undefined)
     throw new UsageError(`--config cannot be used with inputs of ${system.name}, because they describe their cluster.`);
-  const { config } = applyClusterFlags(1, {}, { config: flags.config });
+  const { config } = applyDeploymentFlags(1, {}, { config: flags.config });
   const nodes = { count: system.prompt.countNodes(config) };
   try {
     parseLiveScenario({ scenario: '--config', system: system.name, nodes, config }, '--config');

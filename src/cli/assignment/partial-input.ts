@@ -42,7 +42,7 @@ export function readPartialInput(
 function endsWithExit({ prompt }: InputSystem, text: string): boolean {
   const line = text.trimEnd().split('\n').at(-1)!;
   try {
-    return prompt?.open(prompt.defaultCluster).parse(line).isEnd === true;
+    return prompt?.open(prompt.defaultDeployment).parse(line).isEnd === true;
   } catch (error) {
     if (error instanceof AssignmentInputError) return false;
     throw error;

@@ -1,5 +1,5 @@
 import { EXIT, worstExitCode } from '../../app/exit-code.js';
-import { openLiveCluster } from '../../app/live/live-cluster.js';
+import { openLiveDeployment } from '../../app/live/live-deployment.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { formatOptions } from '../../app/options/run-request.js';
 import { planRuns } from '../../app/run/plan-runs.js';
@@ -49,9 +49,9 @@ interface InputStream {
 async function runPart(stream: InputStream, index: number): Promise<boolean> {
   const { system, input, console, signal } = stream;
   const settings = parseInputSettings(system, stream.request);
-  let cluster: PartCluster | undefined;
+  let deployment: PartDeployment | undefined;
   let executed: AssignmentInput | undefined;
-  /** The number of output lines so far. A new cluster does not repeat them. */
+  /** The number of output lines so far. A new deployment does not repeat them. */
   let printed = 0;
   try {
     while (!signal.aborted) {
@@ -61,27 +61,27 @@ async function runPart(stream: InputStream, index: number): Promise<boolean> {
       if (part !== undefined && part.commands.length > 0) {
         let commands = executed && findNewCommands(executed, part);
         if (commands === undefined) {
-          if (cluster !== undefined) console.err(RESTART_NOTICE);
-          await cluster?.close();
+          if (deployment !== undefined) console.err(RESTART_NOTICE);
+          await deployment?.close();
           let lineCount = 0;
-          cluster = await openPartCluster(stream, part, index, (line) => {
+          deployment = await openPartDeployment(stream, part, index, (line) => {
             if (++lineCount > printed) console.out(`${escapeTerminal(line)}\n`);
             printed = Math.max(printed, lineCount);
           });
           commands = part.commands;
         }
-        for (const command of commands) await cluster!.execute(command);
+        for (const command of commands) await deployment!.execute(command);
         executed = part;
       }
       if (isComplete || parts.length > index + 1) return parts.length > index + 1;
-      await input.waitForMore(cluster?.endSignal ?? signal);
-      if (cluster?.endSignal.aborted) break;
+      await input.waitForMore(deployment?.endSignal ?? signal);
+      if (deployment?.endSignal.aborted) break;
     }
   } catch (error) {
     // The report says why.
     if (!(error instanceof RunEndedError)) throw error;
   } finally {
-    await cluster?.close();
+    await deployment?.close();
     if (executed?.warning !== undefined) console.err(`Note: ${executed.warning}.\n`);
   }
   return false;
@@ -90,7 +90,7 @@ async function runPart(stream: InputStream, index: number): Promise<boolean> {
 const RESTART_NOTICE =
   'The latest input changes the cluster, so the commands so far are run again on a new one. The report of the old one follows.\n';
 
-interface PartCluster {
+interface PartDeployment {
   /** Runs a command and prints its output. Throws RunEndedError. */
   execute(command: AssignmentCommand): Promise<void>;
   /** Aborted when the run has ended or been interrupted. */
@@ -99,32 +99,32 @@ interface PartCluster {
   close(): Promise<void>;
 }
 
-async function openPartCluster(
+async function openPartDeployment(
   { system, request, reports, console, signal }: InputStream,
   { nodes, config }: AssignmentInput,
   index: number,
   print: (line: string) => void,
-): Promise<PartCluster> {
+): Promise<PartDeployment> {
   const title = `${system.name} from ${STANDARD_INPUT}${index === 0 ? '' : `, part ${index + 1}`}`;
   const document = { scenario: title, system: system.name, nodes: { count: nodes.length }, config };
   const [planned] = planRuns([parseLiveScenario(document, STANDARD_INPUT)], request, contextOf(console));
-  const cluster = await openLiveCluster(planned, request, contextOf(console), { system, nodes, signal });
-  const { run } = cluster;
-  for (const line of cluster.greeting) print(line);
+  const deployment = await openLiveDeployment(planned, request, contextOf(console), { system, nodes, signal });
+  const { run } = deployment;
+  for (const line of deployment.greeting) print(line);
   const ending = new AbortController();
   void run.ended.then(() => ending.abort());
   let isClosed = false;
   return {
     async execute(command) {
       if (ending.signal.aborted) throw new RunEndedError(run.endReason());
-      for (const line of await cluster.runCommand(command)) print(line);
+      for (const line of await deployment.runCommand(command)) print(line);
     },
     endSignal: ending.signal,
     async close() {
       if (isClosed) return;
       isClosed = true;
       const source = ['--system', system.name, '--input', '-', ...formatOptions(request.flags, ['config'])];
-      const { report, history } = await cluster.close(() => rerunArguments(planned, request, source));
+      const { report, history } = await deployment.close(() => rerunArguments(planned, request, source));
       console.err(renderTerminalReport(report, history, layoutFor(console, 'err')));
       reports.add(report, history);
     },

@@ -3,7 +3,7 @@ import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-tabl
 import type { AddCommand } from '../command.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { addReportFlags, HTML_OPTION } from '../output/report-files.js';
-import type { ShellFlags } from '../shell/cluster-plan.js';
+import type { ShellFlags } from '../shell/deployment-plan.js';
 import { runShell } from '../shell/run-shell.js';
 
 /** `touchstone shell`. */

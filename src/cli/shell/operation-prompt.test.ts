@@ -13,7 +13,7 @@ const put = {
 };
 const operations = { put, status: noArgumentOperation('status', 'read', 'read the status') };
 const prompt = createOperationPrompt(defineSystem({ name: 'store', spec: mutexLedger.spec, operations }));
-const { parse } = prompt.open(prompt.defaultCluster);
+const { parse } = prompt.open(prompt.defaultDeployment);
 
 test.each([
   ['put 1 2', { at: 'n1', client: 'c1', operation: 'put', arguments: { key: '1', value: 2 } }],

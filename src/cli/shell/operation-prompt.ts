@@ -35,25 +35,25 @@ export function createOperationPrompt(system: System): Prompt {
   };
   return {
     commands: [...commands, doCommand],
-    defaultCluster: {
+    defaultDeployment: {
       nodes: Array.from(
         { length: system.spec.members?.count ?? 3 },
         (_, i) => `n${traitsOf(system.spec).firstNodeNumber + i}`,
       ),
       config: {},
     },
-    open: (cluster) => ({
+    open: (deployment) => ({
       parse(line) {
         const typed = splitValues(line);
         if (typed.length === 0) return { commands: [] };
         const [word, ...rest] = typed[0]!.toLowerCase() === 'do' ? typed.slice(1) : typed;
         if (word === undefined) throw promptUsageError(doCommand);
         const command = findPromptCommand(commands, word) as OperationCommand;
-        const defaultNode = cluster.nodes.includes('n1') ? 'n1' : cluster.nodes[0]!;
+        const defaultNode = deployment.nodes.includes('n1') ? 'n1' : deployment.nodes[0]!;
         return { commands: [{ do: parseInvocation(command, rest, defaultNode), line: 1 }] };
       },
       load: () => [],
-      flush: () => ({ restart: cluster, commands: [] }),
+      flush: () => ({ restart: deployment, commands: [] }),
     }),
   };
 }

@@ -1,5 +1,5 @@
 import { EXIT } from '../../app/exit-code.js';
-import type { CheckedCluster } from '../../app/live/live-cluster.js';
+import type { CheckedDeployment } from '../../app/live/live-deployment.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -9,10 +9,10 @@ import { readTextArgument } from '../assignment/read-text.js';
 import type { CliConsole } from '../console.js';
 import { contextOf } from '../console.js';
 import { openReports } from '../output/report-files.js';
-import { type ClusterPlan, initialSetup, planCluster, type ShellFlags } from './cluster-plan.js';
 import { loadInputSets } from './commands/input-sets.js';
-import { formatClusterHeading } from './commands/inspection.js';
+import { formatDeploymentHeading } from './commands/inspection.js';
 import { completeShellLine } from './completion.js';
+import { type DeploymentPlan, initialSetup, planDeployment, type ShellFlags } from './deployment-plan.js';
 import { openLineReader } from './line-reader.js';
 import { createOperationPrinter, createOperationPrompt } from './operation-prompt.js';
 import { runShellLine } from './run-line.js';
@@ -26,11 +26,11 @@ export async function runShell(name: string, flags: ShellFlags, console: CliCons
   const system = { ...definition, prompt, createPrinter, definition };
   const request = await parseRunRequest(flags);
   const reports = openReports(flags, console);
-  const plan = planCluster(system, initialSetup(system, request), request, contextOf(console));
+  const plan = planDeployment(system, initialSetup(system, request), request, contextOf(console));
   if (flags.input !== undefined) {
     if (flags.input === '-')
       throw new UsageError('--input needs a file, because the shell reads its commands from standard input.');
-    // Reject an invalid input before a cluster starts.
+    // Reject an invalid input before a deployment starts.
     const { text, file } = readTextArgument('--input', flags.input, 'a file');
     prompt.open(plan.setup).load(text, file);
   }
@@ -43,12 +43,12 @@ export async function runShell(name: string, flags: ShellFlags, console: CliCons
   return isInterrupted ? EXIT.interrupted : code;
 }
 
-/** Starts the cluster, runs lines until the session ends, and stops the cluster whatever happens. */
+/** Starts the deployment, runs lines until the session ends, and stops the deployment whatever happens. */
 async function runSession(
-  plan: ClusterPlan,
+  plan: DeploymentPlan,
   options: SessionOptions,
   interruption: AbortSignal,
-): Promise<{ results: CheckedCluster[]; isInterrupted: boolean }> {
+): Promise<{ results: CheckedDeployment[]; isInterrupted: boolean }> {
   const { system, flags, console } = options;
   const abortRun = new AbortController();
   let session: ShellSession | undefined;
@@ -64,7 +64,10 @@ async function runSession(
 
   function complete(line: string): [string[], string] {
     const roles = Object.keys(system.spec.roles ?? {});
-    return completeShellLine(line, system.prompt.commands, [...(session?.cluster.plan ?? plan).setup.nodes, ...roles]);
+    return completeShellLine(line, system.prompt.commands, [
+      ...(session?.deployment.plan ?? plan).setup.nodes,
+      ...roles,
+    ]);
   }
 
   const input = openLineReader(console, { name: system.name, complete, onInterrupt: interrupt });
@@ -72,7 +75,7 @@ async function runSession(
   interruption.addEventListener('abort', interrupt);
 
   async function runLines(session: ShellSession): Promise<void> {
-    if (input.isInteractive) screen.print(`${formatClusterHeading(session)}. Type "help" to list the commands.`);
+    if (input.isInteractive) screen.print(`${formatDeploymentHeading(session)}. Type "help" to list the commands.`);
     if (flags.input !== undefined) loadInputSets(session, flags.input);
     let failed = 0;
     for (let number = 1; !session.isOver; number++) {
@@ -90,11 +93,11 @@ async function runSession(
       screen.warn(`${pluralize(failed, 'line')} failed. The verdict covers only what ran.`);
   }
 
-  let results: CheckedCluster[] = [];
+  let results: CheckedDeployment[] = [];
   try {
     const sessionOptions = { ...options, signal: abortRun.signal };
     session = await screen.withProgress(system.name, () => openShellSession(plan, screen, sessionOptions));
-    if (session.cluster.run.endReason() === undefined) await runLines(session);
+    if (session.deployment.run.endReason() === undefined) await runLines(session);
   } finally {
     input.close();
     if (session !== undefined) results = await screen.withProgress('stopping', session.close);

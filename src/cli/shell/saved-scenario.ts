@@ -2,7 +2,7 @@ import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 
 type Fields = Record<string, unknown>;
 
-/** What a step's operations returned, and how long the cluster had been idle before the step. */
+/** What a step's operations returned, and how long the deployment had been idle before the step. */
 export interface ObservedStep {
   completions: readonly { kind: 'ok' | 'fail' | 'info'; result?: Fields | undefined }[];
   idleMs: number;

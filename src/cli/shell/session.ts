@@ -1,23 +1,23 @@
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { CheckedCluster } from '../../app/live/live-cluster.js';
+import type { CheckedDeployment } from '../../app/live/live-deployment.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
-import type { ClusterSetup } from '../../systems/api/assignment.js';
+import type { DeploymentSetup } from '../../systems/api/assignment.js';
 import type { InputSet, PromptAction, PromptReader } from '../../systems/api/prompt.js';
 import { type CliConsole, contextOf } from '../console.js';
-import { type ClusterOptions, openShellCluster, type ShellCluster } from './cluster.js';
-import { type ClusterPlan, planCluster, type ShellFlags, type SystemWithPrompt } from './cluster-plan.js';
+import { type DeploymentOptions, openShellDeployment, type ShellDeployment } from './deployment.js';
+import { type DeploymentPlan, planDeployment, type ShellFlags, type SystemWithPrompt } from './deployment-plan.js';
 import type { Screen } from './screen.js';
 import { createTraceFormatter, type TraceLevel } from './trace.js';
 
-/** The state that commands work on. A session has one cluster at a time. */
+/** The state that commands work on. A session has one deployment at a time. */
 export interface ShellSession {
   readonly system: SystemWithPrompt;
   readonly screen: Screen;
   readonly reader: PromptReader;
   /** The command that starts Touchstone. */
   readonly program: readonly string[];
-  cluster: ShellCluster;
+  deployment: ShellDeployment;
   trace: TraceLevel;
   /** The input file that `load` has read. `next` and `last` are indexes of its sets. */
   loaded?: { file: string; sets: InputSet[]; next: number; last?: number };
@@ -27,31 +27,31 @@ export interface ShellSession {
   isOver: boolean;
   /** Executes the action that the reader returned. */
   perform(action: PromptAction): Promise<void>;
-  /** Stops the cluster and prints its verdict. Returns the results of all clusters. */
-  close(): Promise<CheckedCluster[]>;
+  /** Stops the deployment and prints its verdict. Returns the results of all deployments. */
+  close(): Promise<CheckedDeployment[]>;
 }
 
-export interface SessionOptions extends Pick<ClusterOptions, 'system' | 'request' | 'signal'> {
+export interface SessionOptions extends Pick<DeploymentOptions, 'system' | 'request' | 'signal'> {
   flags: ShellFlags;
   console: CliConsole;
 }
 
 export async function openShellSession(
-  firstPlan: ClusterPlan,
+  firstPlan: DeploymentPlan,
   screen: Screen,
   options: SessionOptions,
 ): Promise<ShellSession> {
-  const { flags, console, ...clusterOptions } = options;
+  const { flags, console, ...deploymentOptions } = options;
   const { system, request, signal } = options;
-  const results: CheckedCluster[] = [];
+  const results: CheckedDeployment[] = [];
   const reader = system.prompt.open(firstPlan.setup);
-  /** The cluster that takes commands. Undefined while one starts or stops. */
-  let running: ShellCluster | undefined;
+  /** The deployment that takes commands. Undefined while one starts or stops. */
+  let running: ShellDeployment | undefined;
 
-  async function startCluster(plan: ClusterPlan): Promise<ShellCluster> {
+  async function startDeployment(plan: DeploymentPlan): Promise<ShellDeployment> {
     const formatTrace = createTraceFormatter(system.spec.background);
-    const cluster = await openShellCluster(plan, {
-      ...clusterOptions,
+    const deployment = await openShellDeployment(plan, {
+      ...deploymentOptions,
       onProgress: screen.showProgress,
       context: contextOf({ ...console, err: screen.writeError }),
       onEvent(event, time) {
@@ -61,24 +61,24 @@ export async function openShellSession(
           screen.warn(`${event.node} exited unexpectedly: ${event.why}`);
       },
     });
-    running = cluster;
-    // If the first cluster does not start, there is no prompt, and the report gives the reason.
-    if (plan === firstPlan && cluster.run.endReason() !== undefined) return cluster;
-    void cluster.run.ended.then((reason) => {
-      if (running !== cluster || reason === undefined || signal?.aborted) return;
+    running = deployment;
+    // If the first deployment does not start, there is no prompt, and the report gives the reason.
+    if (plan === firstPlan && deployment.run.endReason() !== undefined) return deployment;
+    void deployment.run.ended.then((reason) => {
+      if (running !== deployment || reason === undefined || signal?.aborted) return;
       screen.warn(`The run has ended: ${reason}\nUse "flush" for a new cluster, or "quit" for the verdict.`);
     });
-    return cluster;
+    return deployment;
   }
 
-  async function stopCluster(isLast: boolean): Promise<void> {
+  async function stopDeployment(isLast: boolean): Promise<void> {
     if (running === undefined) return;
-    const cluster = running;
+    const deployment = running;
     running = undefined;
-    const { report, history } = await cluster.close();
-    // A cluster that ran no operation or fault is undecided, which must not outweigh the verdicts of those that did.
-    const isIdle = !cluster.isExercised() && report.verdict !== 'fail' && report.broken === undefined;
-    if (isIdle && !(isLast && results.length === 0)) return cluster.discard();
+    const { report, history } = await deployment.close();
+    // A deployment that ran no operation or fault is undecided, which must not outweigh the verdicts of those that did.
+    const isIdle = !deployment.isExercised() && report.verdict !== 'fail' && report.broken === undefined;
+    if (isIdle && !(isLast && results.length === 0)) return deployment.discard();
     // Only the HTML report needs the history later.
     results.push({ report, history: flags.html === undefined ? undefined : history });
     if (isLast || !report.asExpected) screen.write(`\n${renderTerminalReport(report, history, screen.layout())}`);
@@ -86,12 +86,12 @@ export async function openShellSession(
       screen.write(formatBriefResult({ ...report, scenario: `previous cluster: ${report.history}` }, screen.layout()));
   }
 
-  async function replaceCluster(setup: ClusterSetup): Promise<void> {
-    const plan = planCluster(system, setup, request, contextOf(console));
+  async function replaceDeployment(setup: DeploymentSetup): Promise<void> {
+    const plan = planDeployment(system, setup, request, contextOf(console));
     const isFresh = running !== undefined && !running.isUsed() && running.run.endReason() === undefined;
     if (isFresh && isDeepStrictEqual(plan.scenario.source, running!.plan.scenario.source)) return;
-    await stopCluster(false);
-    if (!signal?.aborted) session.cluster = await startCluster(plan);
+    await stopDeployment(false);
+    if (!signal?.aborted) session.deployment = await startDeployment(plan);
   }
 
   const session: ShellSession = {
@@ -99,21 +99,21 @@ export async function openShellSession(
     screen,
     reader,
     program: console.program,
-    cluster: await startCluster(firstPlan),
+    deployment: await startDeployment(firstPlan),
     trace: 'off',
     faultCount: 0,
     isOver: false,
     async perform({ restart, commands, isEnd }) {
-      if (restart !== undefined) await replaceCluster(restart);
+      if (restart !== undefined) await replaceDeployment(restart);
       for (const command of commands) {
-        for (const line of await session.cluster.runCommand(command)) screen.print(line);
+        for (const line of await session.deployment.runCommand(command)) screen.print(line);
         // A simulation never waits, and would otherwise keep Ctrl-C from being handled.
         await setImmediate();
       }
       session.isOver ||= isEnd === true;
     },
     async close() {
-      await stopCluster(true);
+      await stopDeployment(true);
       return results;
     },
   };

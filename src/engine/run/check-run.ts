@@ -10,7 +10,7 @@ import { findReshardings } from '../../history/reshardings.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
-import { findUnmetExpectations, stallReason } from './expectations.js';
+import { findUnmetExpectations, stuckReason } from './expectations.js';
 import { hasAdminClient } from './header.js';
 import { ownCheckersOf } from './open-system.js';
 import type { RunResult, UnmetExpectation } from './result.js';
@@ -24,7 +24,7 @@ import { findUnsupportedFeature } from './unsupported-features.js';
 export function checkRun(
   scenario: Scenario,
   history: History,
-  stopped = stallReason(history),
+  stopped = stuckReason(history),
   { blackBox, minOk, checkers = [] }: CheckOverrides = {},
   onProgress?: (text: string) => void,
   budget?: TimeBudget,
@@ -90,7 +90,7 @@ export function downgradeIfStopped(stopped: string | undefined, verdict: RunVerd
     return {
       ...verdict,
       verdict: 'unknown',
-      because: stallReason(history)!,
+      because: stuckReason(history)!,
       groupKey: undefined,
       remarks: [],
       onTrust: [],

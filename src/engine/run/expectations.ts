@@ -14,7 +14,7 @@ import { formatValueRule, matchesValueRule } from './value-rule.js';
  */
 export function findUnmetExpectations(scenario: Scenario, history: History, stopped = false): UnmetExpectation[] {
   // The expected final balances assume that every step has run.
-  if (stallReason(history) !== undefined) return findUnmetSteps(scenario, history, true);
+  if (stuckReason(history) !== undefined) return findUnmetSteps(scenario, history, true);
   return [
     ...findUnmetSteps(scenario, history, stopped),
     ...findUnmetReshardings(scenario, history),
@@ -24,7 +24,7 @@ export function findUnmetExpectations(scenario: Scenario, history: History, stop
 }
 
 /** Returns why the scenario's remaining steps were skipped, if an `until` step timed out. */
-export function stallReason(history: History): string | undefined {
+export function stuckReason(history: History): string | undefined {
   const row = history.kind.indexOf(history.kindOf('run', 'stalled'));
   return row < 0 || row >= history.length ? undefined : history.why(row);
 }

@@ -8,8 +8,8 @@ test('the limit grows with time and requests, and names the busiest node once', 
     (node, why) => floods.push(`${node} ${why}`),
   );
   count('c1', false);
-  const { initial, perSecond, perRequest, perRequestAndLink } = FLOOD_LIMITS;
-  const limit = initial + 2 * perSecond + perRequest + 9 * perRequestAndLink;
+  const { initial, perSecond, perRequest, perRequestAndChannel } = FLOOD_LIMITS;
+  const limit = initial + 2 * perSecond + perRequest + 9 * perRequestAndChannel;
   for (let sent = 0; sent < limit; sent++) count(sent % 4 === 0 ? 'n0' : 'n1', true);
   expect(floods).toEqual([]);
   count('n0', true);

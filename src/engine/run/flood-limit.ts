@@ -6,7 +6,7 @@ export const FLOOD_LIMITS = {
   initial: 100_000,
   perSecond: 10_000,
   /** Each client request adds this many for each ordered pair of nodes, and `perRequest`. */
-  perRequestAndLink: 4,
+  perRequestAndChannel: 4,
   perRequest: 100,
 } as const;
 
@@ -21,7 +21,7 @@ export function createFloodLimit(
   now: () => number,
   onFlood: (node: string, why: string) => void,
 ): FloodLimit {
-  const { initial, perSecond, perRequest, perRequestAndLink } = FLOOD_LIMITS;
+  const { initial, perSecond, perRequest, perRequestAndChannel } = FLOOD_LIMITS;
   const sent = new Map<string, number>();
   let total = 0;
   let requests = 0;
@@ -30,7 +30,7 @@ export function createFloodLimit(
   return (from, isFromNode) => {
     if (!isFromNode) return void requests++;
     sent.set(from, (sent.get(from) ?? 0) + 1);
-    const allowance = initial + requests * (perRequest + perRequestAndLink * nodeCount ** 2);
+    const allowance = initial + requests * (perRequest + perRequestAndChannel * nodeCount ** 2);
     if (++total <= allowance || hasFlooded) return;
     const seconds = now() / 1e9;
     if (total <= allowance + perSecond * seconds) return;

@@ -1,7 +1,7 @@
 import { FOLLOWER } from '../../runtime/faults/dynamic-targets.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
-import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/cluster/requirements.js';
-import { type ClusterNeeds, createOutsideSystem, type OutsideSystem } from '../../runtime/outside/outside-system.js';
+import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/members/requirements.js';
+import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { maskPasswords } from '../../support/redact.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { RunNotStartedError } from './not-started-error.js';
@@ -23,16 +23,16 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 ): Promise<Outcome> {
   const { outside: plan, config } = scenario;
   if (plan === undefined) return work();
-  const outside = createOutsideSystem(plan, folder, config, plan.cluster && findClusterNeeds(scenario, plan));
+  const outside = createOutsideSystem(plan, folder, config, plan.members && findMemberNeeds(scenario, plan));
   const withProblems = (first: string | undefined) =>
     [...new Set([...(first === undefined ? [] : [first]), ...outside.problems])].join('\nAlso, ');
   const close = () => {
-    onProgress?.(plan.cluster === undefined ? 'running teardown' : 'stopping the members');
+    onProgress?.(plan.members === undefined ? 'running teardown' : 'stopping the members');
     return outside.close();
   };
   let outcome: Outcome;
   try {
-    onProgress?.(plan.cluster === undefined ? 'running setup' : 'starting the members');
+    onProgress?.(plan.members === undefined ? 'running setup' : 'starting the members');
     await outside.open(signal);
     if (outside.problems.length > 0) throw new RunNotStartedError(outside.problems[0]);
     outcome = await work(outside);
@@ -48,7 +48,7 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 /** The adapter gives up before the client does, because only the adapter knows whether the request was sent. */
 const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
 
-function findClusterNeeds({ faults, live, limits, definition }: Scenario, plan: OutsidePlan): ClusterNeeds {
+function findMemberNeeds({ faults, live, limits, definition }: Scenario, plan: OutsidePlan): MemberNeeds {
   const targets = faults.map(({ options }) => JSON.stringify(options));
   return {
     hasNamespaces: whyNoNamespaces(plan) === undefined,

@@ -34,7 +34,7 @@ function run(text: string, { kind = 'nats', freeze }: Conditions = {}) {
     const { from, to, isReported } = freeze;
     for (const time of [from, to])
       for (const node of header.nodes) simulator.schedule(time, () => simulator.pause(node, 1, time === from));
-    if (isReported) host.stalledTime = () => Math.min(Math.max(simulator.now(), from), to) - from;
+    if (isReported) host.lagTime = () => Math.min(Math.max(simulator.now(), from), to) - from;
   }
   runner.start(host);
   simulator.run(runner.finished);

@@ -1,6 +1,6 @@
 import type { UnsupportedHosts } from '../../runtime/faults/fault.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
-import { findUnsupportedMemberFault } from '../../runtime/outside/cluster/requirements.js';
+import { findUnsupportedMemberFault } from '../../runtime/outside/members/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */
@@ -10,7 +10,7 @@ export function findUnsupportedFault(
 ): string | undefined {
   if (outside?.isRecorded)
     return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
-  if (outside?.cluster !== undefined && host === 'sim')
+  if (outside?.members !== undefined && host === 'sim')
     return 'the members of a cluster are real servers, which cannot be simulated. Run the scenario without --sim.';
   if (outside !== undefined && host === 'sim')
     return 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.';
@@ -24,7 +24,7 @@ export function findUnsupportedFault(
     if (why === undefined) continue;
     return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
   }
-  return outside?.cluster && findUnsupportedMemberFault(outside, faults);
+  return outside?.members && findUnsupportedMemberFault(outside, faults);
 }
 
 /** Like findUnsupportedFault, for the host and the broker that the user chose. */

@@ -6,7 +6,7 @@ import {
 } from '../node-api/duration.js';
 import { type Fault, FaultError } from './fault.js';
 
-/** Added latency. On a FIFO link, a delayed message also blocks later ones unless `overtake` is set. */
+/** Added latency. On a FIFO channel, a delayed message also blocks later ones unless `overtake` is set. */
 export const delay: Fault<{ span: DurationDistribution; overtake: boolean }> = {
   name: 'delay',
   says: 'delays messages by a duration (80ms) or a distribution ({constant: 80ms}, {uniform: [1ms, 9ms]} or {exponential: 5ms}). Later messages on the same link wait for a delayed one unless "overtake" is true',

@@ -12,7 +12,7 @@ export interface MessageInfo {
   to: string;
   /** The body's type, or '' if the payload is not a message. */
   type: string;
-  /** The message's position on its link, from 1. It keys every random choice about the message. */
+  /** The message's position on its channel, from 1. It keys every random choice about the message. */
   nth: number;
 }
 
@@ -30,7 +30,7 @@ export interface FaultDecision {
   copies?: number;
   /** How much later than the original the copies arrive, in ns. Later messages overtake them. */
   copyDelay?: number;
-  /** The message is exempt from its link's FIFO order. */
+  /** The message is exempt from its channel's FIFO order. */
   overtake?: boolean;
 }
 
@@ -132,7 +132,7 @@ export interface OutsideAction {
 /** A fault of the members of a cluster. */
 export type MemberAction =
   | { kind: 'crash' | 'pause' | 'power-loss'; members: readonly string[] }
-  | { kind: 'partition'; links: (readonly [from: string, to: string])[] };
+  | { kind: 'partition'; channels: (readonly [from: string, to: string])[] };
 
 /** The names that a fault may refer to. */
 export interface FaultTargets {

@@ -94,7 +94,7 @@ function sampleEntry(fault: Fault, targets: FaultTargets, random: Random): Recor
 function samplePartition(nodes: readonly string[], random: Random): unknown {
   const sizes = [1, lessThanAThird(nodes.length), Math.floor(nodes.length / 2)];
   const splits = sizes.map((size) => [nodes.slice(0, size), nodes.slice(size)]);
-  // With fewer than 4 nodes, a ring has every link.
+  // With fewer than 4 nodes, a ring has every channel.
   return pick<unknown>([...splits, ...(nodes.length < 4 ? [] : [{ majorities: nodes }])], random('shape'));
 }
 

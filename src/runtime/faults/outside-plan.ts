@@ -1,4 +1,4 @@
-import type { ClusterDefinition } from '../node-api/members.js';
+import type { MembersDefinition } from '../node-api/members.js';
 import type { FaultTargets, MemberAction, OutsideAction } from './fault.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */
@@ -13,12 +13,12 @@ export interface OutsidePlan {
   timeout: number;
   parallel: boolean;
   /** Set if the system has `members`, unless it is only the stand-in for a history's system. */
-  cluster?: MembersPlan;
+  members?: MembersPlan;
   /** Set if the plan was read from a history, which may come from anyone. Such a plan is never executed. */
   isRecorded?: true;
 }
 
-export interface MembersPlan extends ClusterDefinition {
+export interface MembersPlan extends MembersDefinition {
   /** The names of the members that serve clients. */
   nodes: string[];
 }
@@ -35,10 +35,10 @@ export interface OutsideFaults {
   /** Begins a fault, and calls `onBegun` once it is in effect. Returns the function that ends it. */
   begin(action: OutsideAction | MemberAction, onBegun: () => void): EndOutsideFault;
   /** Reports what happens in the cluster from now on, if there is one. */
-  observe?(observer: ClusterObserver): void;
+  observe?(observer: MemberObserver): void;
 }
 
-export interface ClusterObserver {
+export interface MemberObserver {
   /** The run's clock, in ns. */
   now(): number;
   /** The leader has changed. `member` is undefined if none is known. */

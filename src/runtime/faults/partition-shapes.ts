@@ -1,14 +1,14 @@
 import { FaultError, type FaultTargets } from './fault.js';
 import { checkNodeName } from './node-list.js';
 
-/** The links that a partition cuts. */
+/** The channels that a partition cuts. */
 export type PartitionShape =
-  /** Links between groups. With `oneWay`, only those from the first group to the second. */
+  /** Channels between groups. With `oneWay`, only those from the first group to the second. */
   | { groups: string[][]; oneWay: boolean }
-  /** All links except those between nodes that are at most `reach` steps apart in the ring. The default is 1. */
+  /** All channels except those between nodes that are at most `reach` steps apart in the ring. The default is 1. */
   | { ring: string[]; reach?: number }
   /**
-   * Links between one side and the rest of `of`. The side is `aside` (nodes or roles) plus random nodes up to `size`.
+   * Channels between one side and the rest of `of`. The side is `aside` (nodes or roles) plus random nodes up to `size`.
    */
   | { aside: string[]; of: string[]; size: number };
 

@@ -9,8 +9,8 @@ const startContext = (samples: number[] = [], holder?: string): FaultStartContex
   random: () => samples.shift() ?? 0,
 });
 
-/** Returns the links that a partition cuts. `1>2` is the link from n1 to n2. */
-function cutLinks(value: unknown, context = startContext()): string[] {
+/** Returns the channels that a partition cuts. `1>2` is the channel from n1 to n2. */
+function cutChannels(value: unknown, context = startContext()): string[] {
   const options = partition.bind!(partition.resolve(value, {}, targets), context)!;
   return nodes.flatMap((from) =>
     nodes
@@ -21,8 +21,8 @@ function cutLinks(value: unknown, context = startContext()): string[] {
       .map((to) => `${from}>${to}`.replaceAll('n', '')),
   );
 }
-const bothWays = (...links: string[]): string[] =>
-  links.flatMap((link) => [link, [...link].reverse().join('').replace('<', '>')]).sort();
+const bothWays = (...channels: string[]): string[] =>
+  channels.flatMap((channel) => [channel, [...channel].reverse().join('').replace('<', '>')]).sort();
 
 test.each<[string, unknown, string[]]>([
   ['groups', [['n1'], ['n2', 'n3']], bothWays('1>2', '1>3')],
@@ -32,18 +32,20 @@ test.each<[string, unknown, string[]]>([
   ['overlapping majorities', { majorities: ['n1', 'n3', 'n2', 'n4'] }, bothWays('1>2', '3>4')],
   ['less than a third', { third: 'n2' }, bothWays('2>1', '2>3', '2>4', '2>5')],
   ['a bridge', { bridge: 'n3' }, bothWays('1>4', '1>5', '2>4', '2>5')],
-])('cuts the expected links for %s', (_, value, links) => expect(cutLinks(value)).toEqual(links));
+])('cuts the expected links for %s', (_, value, channels) => expect(cutChannels(value)).toEqual(channels));
 
 test('fills a majority or minority with random nodes besides the named one', () => {
   // Of five nodes, the majority has three and the minority two.
-  expect(cutLinks({ majority: 'n2' }, startContext([0, 0.99]))).toEqual(
+  expect(cutChannels({ majority: 'n2' }, startContext([0, 0.99]))).toEqual(
     bothWays('2>3', '2>4', '1>3', '1>4', '5>3', '5>4'),
   );
-  expect(cutLinks({ minority: 'n2' }, startContext([0.5]))).toEqual(bothWays('2>1', '2>3', '2>5', '4>1', '4>3', '4>5'));
+  expect(cutChannels({ minority: 'n2' }, startContext([0.5]))).toEqual(
+    bothWays('2>1', '2>3', '2>5', '4>1', '4>3', '4>5'),
+  );
 });
 
 test('resolves a role when the partition begins', () => {
-  expect(cutLinks({ isolate: 'holder' }, startContext([], 'n4'))).toEqual(bothWays('4>1', '4>2', '4>3', '4>5'));
+  expect(cutChannels({ isolate: 'holder' }, startContext([], 'n4'))).toEqual(bothWays('4>1', '4>2', '4>3', '4>5'));
   expect(partition.bind!(partition.resolve({ isolate: 'holder' }, {}, targets), startContext())).toBeUndefined();
 });
 

@@ -41,19 +41,19 @@ export const partition: Fault<PartitionOptions> = {
   },
   sample: (targets, random) => ({ partition: randomShape(targets, random) }),
   decide({ form, drop, clients }, { from, to }) {
-    if (!isLinkCut(form, from, to, clients === true)) return undefined;
+    if (!isChannelCut(form, from, to, clients === true)) return undefined;
     return drop ? { drop: true } : { hold: true };
   },
   onMembers: ({ form }, members) => ({
     kind: 'partition',
-    links: members.flatMap((from) =>
-      members.filter((to) => isLinkCut(form, from, to, false)).map((to) => [from, to] as const),
+    channels: members.flatMap((from) =>
+      members.filter((to) => isChannelCut(form, from, to, false)).map((to) => [from, to] as const),
     ),
   }),
   breaks: ({ drop }) => ({ loss: drop }),
 };
 
-function isLinkCut(form: PartitionShape, from: string, to: string, includesClients: boolean): boolean {
+function isChannelCut(form: PartitionShape, from: string, to: string, includesClients: boolean): boolean {
   if ('ring' in form) {
     const one = form.ring.indexOf(from);
     const other = form.ring.indexOf(to);

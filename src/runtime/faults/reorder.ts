@@ -7,7 +7,7 @@ import {
 import { type Fault, FaultError } from './fault.js';
 import { parseProbability } from './loss.js';
 
-/** Message reordering: a message is delayed, and later ones on the same link may overtake it. */
+/** Message reordering: a message is delayed, and later ones on the same channel may overtake it. */
 export const reorder: Fault<{ probability: number; by: DurationDistribution }> = {
   name: 'reorder',
   says: 'delays each message with the given probability and lets later messages overtake it; "by" sets the delay (default {uniform: [0ms, 10ms]})',

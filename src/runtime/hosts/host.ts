@@ -17,7 +17,7 @@ export interface Host {
   /** Calls `action` at `time` (ns) or as soon as possible afterward. Actions with equal times run in call order. */
   schedule(time: number, action: () => void): Timer;
   /** Returns for how long in total the machine has kept the run's processes from running, in ns. Real time only. */
-  stalledTime?(): number;
+  lagTime?(): number;
   /** Starts an incarnation of a node. The listener is notified later, never during this call. */
   start(node: string, incarnation: number): void;
   /**

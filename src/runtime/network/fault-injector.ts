@@ -238,7 +238,7 @@ export function createFaultInjector(
   }
 
   /**
-   * A lasting fault, such as a partition, selects its own links. Other faults affect a client's messages only if the
+   * A lasting fault, such as a partition, selects its own channels. Other faults affect a client's messages only if the
    * pattern names that client or the message type.
    */
   function appliesTo(plan: KeyedFault, pattern: MessagePattern | undefined, message: MessageInfo): boolean {

@@ -2,7 +2,7 @@ import { ID_PATTERN, type NewEvent } from '../../history/event.js';
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import type { SystemTraits } from '../../history/traits.js';
 import { type Envelope, payloadBytes } from '../node-api/envelope.js';
-import type { Packet } from './links.js';
+import type { Packet } from './channels.js';
 import { scanPayload } from './payload.js';
 import { scanFields } from './payload-fast-path.js';
 import {
@@ -16,7 +16,7 @@ import {
 
 /** The relay's first stage. It numbers, validates and records everything that participants publish. */
 export interface PublicationIntake {
-  /** Records a message and returns it as a packet that has no link yet. Returns undefined if it is malformed. */
+  /** Records a message and returns it as a packet that has no channel yet. Returns undefined if it is malformed. */
   acceptMessage(
     from: string,
     incarnation: number,

@@ -1,6 +1,6 @@
 import { HARNESS, type NewEvent } from '../../history/event.js';
 import type { Envelope } from '../node-api/envelope.js';
-import type { Packet } from './links.js';
+import type { Packet } from './channels.js';
 
 /** The relay's last stage. It tracks which participants are up, and delivers, holds or drops each arriving packet. */
 export interface Receivers {

@@ -5,10 +5,10 @@ import type { FaultTargets, NodeAction, PlannedFault } from '../faults/fault.js'
 import type { OutsideFaults } from '../faults/outside-plan.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
+import type { BaselineNetwork } from './channel-conditions.js';
 import { type ConditionWatcher, createConditionWatcher } from './conditions.js';
 import { createFaultInjector, type FaultInjector } from './fault-injector.js';
 import { createPublicationIntake } from './intake.js';
-import type { BaselineNetwork } from './link-conditions.js';
 import type { OrderClaims } from './publication.js';
 import { createReceivers, type ReceiverOptions, type Receivers } from './receivers.js';
 import { createRoleTracker } from './roles.js';
@@ -46,7 +46,7 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
  * The harness's message router. On every host, each message passes through three stages:
  *
  *     intake.ts      validates and records it
- *     router.ts      applies network conditions and faults, and preserves each link's order
+ *     router.ts      applies network conditions and faults, and preserves each channel's order
  *     receivers.ts   delivers it, or holds or drops it if the receiver is not up
  *
  * The relay has no side effects of its own. The clock, seed, recorder and delivery are passed in, so it is deterministic.
@@ -65,7 +65,7 @@ export interface Relay
   heal(): void;
   /** Returns true if no fault is active and no message with a long delay is in flight. */
   isUndisturbed(): boolean;
-  /** Returns the number of messages in flight or held, excluding background messages on the links. */
+  /** Returns the number of messages in flight or held, excluding background messages on the channels. */
   inFlight(): number;
   /** Returns when a message other than a background message was last sent or delivered, in ns. */
   lastActivity(): number;

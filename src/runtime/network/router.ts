@@ -1,19 +1,19 @@
 import type { Timer } from '../node-api/program.js';
+import { type BaselineNetwork, type ChannelConditions, createChannelConditions } from './channel-conditions.js';
+import { type ChannelQueue, createChannels, type GateDecision, type Packet } from './channels.js';
 import type { FaultInjector } from './fault-injector.js';
-import { type BaselineNetwork, createLinkConditions, type LinkConditions } from './link-conditions.js';
-import { createLinks, type GateDecision, type LinkQueue, type Packet } from './links.js';
 import { type AttributedDecision, combineDecisions } from './message-outcome.js';
 import type { Receivers } from './receivers.js';
 
 /**
- * The relay's second stage. It puts each packet on its link and applies the baseline network conditions and the faults.
+ * The relay's second stage. It puts each packet on its channel and applies the baseline network conditions and the faults.
  * Messages to and from the harness are exempt from both. Those to and from a service are only delayed.
  */
 export interface PacketRouter {
   route(packet: Packet): void;
   /** Releases the held packets that no fault blocks any longer. */
   resume(): void;
-  /** Returns the number of packets on the links, excluding background messages. */
+  /** Returns the number of packets on the channels, excluding background messages. */
   inFlight(): number;
   /** Returns the latest arrival time of any packet so far, in ns. */
   latestDue(): number;
@@ -33,12 +33,12 @@ export interface PacketRouterOptions {
   schedule(time: number, action: () => void): Timer;
 }
 
-interface Link {
-  queue: LinkQueue;
-  /** The number of messages sent on the link. */
+interface Channel {
+  queue: ChannelQueue;
+  /** The number of messages sent on the channel. */
   sent: number;
-  /** Undefined if the link is ideal, as all links of clients are. */
-  conditions: LinkConditions | undefined;
+  /** Undefined if the channel is ideal, as all channels of clients are. */
+  conditions: ChannelConditions | undefined;
 }
 
 const NO_DECISIONS: readonly AttributedDecision[] = [];
@@ -50,48 +50,50 @@ export function createPacketRouter(options: PacketRouterOptions): PacketRouter {
   const exemptFromFaults = new Set([options.harness, ...services]);
   const faultsOf = ({ from, to }: Packet) =>
     injector === undefined || exemptFromFaults.has(from) || exemptFromFaults.has(to) ? undefined : injector;
-  const links = createLinks({ now, schedule, gate, arrive: receivers.arrive });
+  const channels = createChannels({ now, schedule, gate, arrive: receivers.arrive });
   /** Indexed by sender, then by receiver. */
-  const linkTable = new Map(options.participants.map((id) => [id, new Map<string, Link>()]));
+  const channelTable = new Map(options.participants.map((id) => [id, new Map<string, Channel>()]));
   let latestDue = 0;
 
-  function linkBetween(from: string, to: string): Link {
-    const outgoing = linkTable.get(from)!;
-    let link = outgoing.get(to);
-    if (link === undefined) {
-      link = { queue: links.open(), sent: 0, conditions: conditionsBetween(from, to) };
-      outgoing.set(to, link);
+  function channelBetween(from: string, to: string): Channel {
+    const outgoing = channelTable.get(from)!;
+    let channel = outgoing.get(to);
+    if (channel === undefined) {
+      channel = { queue: channels.open(), sent: 0, conditions: conditionsBetween(from, to) };
+      outgoing.set(to, channel);
     }
-    return link;
+    return channel;
   }
 
-  function conditionsBetween(from: string, to: string): LinkConditions | undefined {
+  function conditionsBetween(from: string, to: string): ChannelConditions | undefined {
     const { network, seed } = options;
-    if (nodes.has(from) && nodes.has(to)) return createLinkConditions(network, seed, from, to);
-    const isServiceLink = (nodes.has(from) && services.has(to)) || (services.has(from) && nodes.has(to));
-    return isServiceLink ? createLinkConditions({ ...network, loss: 0, duplicate: 0 }, seed, from, to) : undefined;
+    if (nodes.has(from) && nodes.has(to)) return createChannelConditions(network, seed, from, to);
+    const isServiceChannel = (nodes.has(from) && services.has(to)) || (services.has(from) && nodes.has(to));
+    return isServiceChannel
+      ? createChannelConditions({ ...network, loss: 0, duplicate: 0 }, seed, from, to)
+      : undefined;
   }
 
   function route(packet: Packet): void {
     const { from, to } = packet;
-    if (!linkTable.has(to)) return receivers.recordDrop(packet, 'nobody');
-    const link = linkBetween(from, to);
-    packet.nth = ++link.sent;
-    if (from === options.harness || to === options.harness) return links.send(packet, link.queue);
+    if (!channelTable.has(to)) return receivers.recordDrop(packet, 'nobody');
+    const channel = channelBetween(from, to);
+    packet.nth = ++channel.sent;
+    if (from === options.harness || to === options.harness) return channels.send(packet, channel.queue);
 
     const outcome = combineDecisions(faultsOf(packet)?.onSend(packet) ?? NO_DECISIONS);
-    link.conditions?.(outcome, packet.nth);
+    channel.conditions?.(outcome, packet.nth);
     if (outcome.dropped !== undefined) return receivers.recordDrop(packet, outcome.dropped);
     if (outcome.held !== undefined) receivers.recordHold(packet, outcome.held);
     packet.due += outcome.delay;
     packet.overtakes = outcome.overtake;
     const { copies, copyDelay } = outcome;
     latestDue = Math.max(latestDue, packet.due + copyDelay);
-    links.send(packet, link.queue);
+    channels.send(packet, channel.queue);
     for (let copy = 1; copy <= copies; copy++)
-      links.send(
+      channels.send(
         { ...packet, copy, ...(copyDelay > 0 && { due: packet.due + copyDelay, overtakes: true }) },
-        link.queue,
+        channel.queue,
       );
   }
 
@@ -107,5 +109,5 @@ export function createPacketRouter(options: PacketRouterOptions): PacketRouter {
     return outcome.held === undefined ? 'pass' : 'hold';
   }
 
-  return { route, resume: links.resume, inFlight: links.count, latestDue: () => latestDue };
+  return { route, resume: channels.resume, inFlight: channels.count, latestDue: () => latestDue };
 }

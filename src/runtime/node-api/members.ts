@@ -20,7 +20,7 @@ export interface MembersSection extends MemberGroupSection {
 }
 
 /** Everything that is needed to start a system's cluster. Paths are absolute. */
-export interface ClusterDefinition {
+export interface MembersDefinition {
   members: MembersSection;
   adapter: string;
   /** The folder of the system file. */

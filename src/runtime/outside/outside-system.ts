@@ -5,8 +5,8 @@ import { parseHostAndPort } from '../../support/host-and-port.js';
 import { guardCleanup } from '../../support/process-groups.js';
 import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
 import type { NodeExtras } from '../hosts/process/node-launcher.js';
-import { createRunningCluster, type RunningClusterOptions } from './cluster/cluster.js';
 import { createCommandQueue } from './command-queue.js';
+import { createRunningMembers, type RunningMembersOptions } from './members/running-members.js';
 import { startTcpProxy, type TcpProxy } from './tcp-proxy.js';
 import { createOutsideVariables, type OutsideVariables } from './variables.js';
 
@@ -25,14 +25,14 @@ export interface OutsideSystem {
 }
 
 /** How the scenario's cluster must be set up. */
-export type ClusterNeeds = Omit<RunningClusterOptions, 'config' | 'logFolder' | 'onFailure'>;
+export type MemberNeeds = Omit<RunningMembersOptions, 'config' | 'logFolder' | 'onFailure'>;
 
 /** `folder` is the run's folder, and `config` the system's configuration. `needs` is required if the plan has a cluster. */
 export function createOutsideSystem(
   plan: OutsidePlan,
   folder: string,
   config: Record<string, unknown>,
-  needs?: ClusterNeeds,
+  needs?: MemberNeeds,
 ): OutsideSystem {
   // These files may hold passwords, so they stay out of the run's folder, which is often published.
   const privateFolder = mkdtempSync(resolve(tmpdir(), 'touchstone-outside-'));
@@ -55,8 +55,8 @@ export function createOutsideSystem(
     cleanupScript: cleanup.script,
     onFailure,
   });
-  const cluster =
-    plan.cluster && createRunningCluster(plan.cluster, { ...needs!, config, logFolder: folder, onFailure });
+  const members =
+    plan.members && createRunningMembers(plan.members, { ...needs!, config, logFolder: folder, onFailure });
 
   function onFailure(problem: string): void {
     if (!problems.includes(problem)) problems.push(problem);
@@ -66,9 +66,9 @@ export function createOutsideSystem(
   return {
     problems,
     async open(signal) {
-      await cluster?.open(signal).catch((error: Error) => onFailure(error.message));
+      await members?.open(signal).catch((error: Error) => onFailure(error.message));
       if (problems.length > 0) return;
-      Object.assign(addresses, cluster?.addresses());
+      Object.assign(addresses, members?.addresses());
       writeFileSync(commandVariables.TOUCHSTONE_ENV, '');
       writeFileSync(commandVariables.TOUCHSTONE_CONFIG, JSON.stringify(config));
       for (const [name, target] of Object.entries(plan.proxies)) {
@@ -85,7 +85,7 @@ export function createOutsideSystem(
         problems.push(...(signal?.aborted ? ['interrupted'] : findUnresolved(plan, variables)));
     },
     forNodes() {
-      const { environment, secrets = [], prefix = [] } = cluster?.forAdapters() ?? {};
+      const { environment, secrets = [], prefix = [] } = members?.forAdapters() ?? {};
       return {
         environment: { ...environment, ...variables.values() },
         secrets: [...secrets, ...variables.secrets()],
@@ -96,14 +96,14 @@ export function createOutsideSystem(
       notify = (problem) => dispatch(() => onProblem(problem));
       return {
         observe: ({ now, onLeader, onExit }) =>
-          cluster?.observe({
+          members?.observe({
             now,
             onLeader: (member) => dispatch(() => onLeader(member)),
             onExit: (member, why) => dispatch(() => onExit(member, why)),
           }),
         begin(action, onBegun) {
           if (!('name' in action)) {
-            const end = cluster!.begin(action, () => dispatch(onBegun));
+            const end = members!.begin(action, () => dispatch(onBegun));
             return (onEnded) => end(() => dispatch(onEnded));
           }
           if (action.kind === 'command') {
@@ -123,7 +123,7 @@ export function createOutsideSystem(
       for (const proxy of proxies.values()) proxy.endFaults();
       await commands.close();
       await Promise.all([...proxies.values()].map((proxy) => proxy.close()));
-      await cluster?.close();
+      await members?.close();
       cleanup.release();
     },
   };

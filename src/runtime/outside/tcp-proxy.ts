@@ -26,7 +26,7 @@ interface Connection {
   /** What a `stall` has held back, in order. */
   held: (() => void)[];
   /** The `stall` faults that have counted this connection. */
-  stalledBy: WeakSet<ActiveFault>;
+  heldBy: WeakSet<ActiveFault>;
   /** The end of the request so far, because a text may span two chunks. */
   requestTail: Buffer;
   /** The fault that has chosen to lose the next reply. */
@@ -59,7 +59,7 @@ export async function startTcpProxy(target: () => { host: string; port: number }
       client,
       server,
       held: [],
-      stalledBy: new WeakSet(),
+      heldBy: new WeakSet(),
       requestTail: NO_BYTES,
       hasMatched: false,
     };
@@ -72,26 +72,26 @@ export async function startTcpProxy(target: () => { host: string; port: number }
     from.on('data', (chunk: Buffer) => {
       // Reading resumes when the chunk is written, so neither a stall nor a slow receiver makes buffers grow.
       from.pause();
-      unlessStalled(connection, () => admit(chunk) && to.write(chunk, () => from.resume()));
+      unlessHeld(connection, () => admit(chunk) && to.write(chunk, () => from.resume()));
     });
-    from.on('end', () => unlessStalled(connection, () => to.end()));
-    from.on('error', () => unlessStalled(connection, () => reset(connection)));
+    from.on('end', () => unlessHeld(connection, () => to.end()));
+    from.on('error', () => unlessHeld(connection, () => reset(connection)));
     from.on('close', () => to.destroyed && connections.delete(connection));
   }
 
-  function unlessStalled(connection: Connection, action: () => void): void {
+  function unlessHeld(connection: Connection, action: () => void): void {
     const stalls = activeOfKind('stall');
     if (stalls.length === 0) return action();
     connection.held.push(action);
     for (const fault of stalls) {
-      if (!connection.stalledBy.has(fault)) fault.hits++;
-      connection.stalledBy.add(fault);
+      if (!connection.heldBy.has(fault)) fault.hits++;
+      connection.heldBy.add(fault);
     }
   }
 
   function releaseHeld(): void {
     for (const connection of connections)
-      for (const action of connection.held.splice(0)) unlessStalled(connection, action);
+      for (const action of connection.held.splice(0)) unlessHeld(connection, action);
   }
 
   function inspectRequest(connection: Connection, chunk: Buffer): true {

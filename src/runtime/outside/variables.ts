@@ -62,7 +62,7 @@ export function createOutsideVariables(
 const isPlausibleSecret = (text: string) => text.length >= 4;
 
 /** Returns what the output of a cluster and of its adapter must not show. */
-export function listClusterSecrets(password: string): string[] {
+export function listMemberSecrets(password: string): string[] {
   return [password, ...listInheritedSecrets().filter(isPlausibleSecret)];
 }
 

@@ -9,14 +9,14 @@ export interface AssignmentFile {
 }
 
 /** The nodes and configuration of a cluster. */
-export interface ClusterSetup {
+export interface DeploymentSetup {
   nodes: string[];
   /** The same as a scenario's `config`. `System.configure` fills in the defaults. */
   config: Record<string, unknown>;
 }
 
 /** An assignment input, converted to operations and print commands. */
-export interface AssignmentInput extends ClusterSetup {
+export interface AssignmentInput extends DeploymentSetup {
   /** Executed sequentially. */
   commands: AssignmentCommand[];
   /** What the report must mention: a likely mistake in the input, an assumption, or sets that were left out. */

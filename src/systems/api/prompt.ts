@@ -1,16 +1,16 @@
-import type { AssignmentCommand, ClusterSetup, InputSettings } from './assignment.js';
+import type { AssignmentCommand, DeploymentSetup, InputSettings } from './assignment.js';
 
 /** The commands that a system's assignment accepts at a prompt. */
 export interface Prompt {
   commands: readonly PromptCommand[];
   /** The cluster to start if the user chooses none. */
-  defaultCluster: ClusterSetup;
+  defaultDeployment: DeploymentSetup;
   /** Returns the usual number of nodes for some settings, which may be invalid. Absent if inputs take no settings. */
   countNodes?(settings: InputSettings): number;
   /** Whether inputs consist of numbered sets. */
   hasSets?: true;
   /** Returns the reader for one session, which starts on `cluster`. It stays valid when the cluster is replaced. */
-  open(cluster: ClusterSetup): PromptReader;
+  open(cluster: DeploymentSetup): PromptReader;
 }
 
 /** Describes a command, for help and completion. */
@@ -40,7 +40,7 @@ export interface PromptReader {
 
 export interface PromptAction {
   /** Replace the running cluster with this one, and create a new printer, before the commands run. */
-  restart?: ClusterSetup;
+  restart?: DeploymentSetup;
   commands: AssignmentCommand[];
   /** Whether the session ends after the commands. */
   isEnd?: boolean;

@@ -1,7 +1,7 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
 import type { Group, Header, SystemSpec } from '../../history/header.js';
 import type { ClientOperation } from '../../runtime/clients/operation.js';
-import type { ClusterDefinition } from '../../runtime/node-api/members.js';
+import type { MembersDefinition } from '../../runtime/node-api/members.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { UserError } from '../../support/user-error.js';
 import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings, OutputWarning } from './assignment.js';
@@ -38,7 +38,7 @@ export interface System<Config = Record<string, unknown>> {
   /** The commands and proxies that every scenario of the system gets. By default, the commands run in the folder of `file`. */
   outside?: OutsideSection & { folder?: string };
   /** The real servers that Touchstone starts for each run. `spec.members` must describe them. */
-  cluster?: ClusterDefinition;
+  cluster?: MembersDefinition;
   /** The folder with the scenarios that `conform` runs. The default is `scenarios`, beside `file`. */
   scenarios?: string;
   /** The built-in system whose reference scenarios `conform` runs too. */

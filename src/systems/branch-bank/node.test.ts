@@ -1,10 +1,10 @@
-import { createBranchCluster } from '../../../test/support/systems/branch-bank-cluster.js';
+import { createBranchDeployment } from '../../../test/support/systems/branch-bank-deployment.js';
 import { program } from './node.js';
 
 const deposit = (amount: number, tx: string, seen = {}) => ({ type: 'deposit', amount, tx, clock: 1, seen });
 const withdraw = (amount: number, tx: string, seen = {}) => ({ type: 'withdraw', amount, tx, clock: 1, seen });
 const query = (seen = {}) => ({ type: 'query', clock: 1, seen });
-const start = () => createBranchCluster(program);
+const start = () => createBranchDeployment(program);
 const clocksOf = ({ events }: ReturnType<typeof start>, id: string) =>
   events.filter(({ node, kind }) => node === id && kind === 'receive').map(({ fields }) => fields.clock);
 
@@ -21,8 +21,8 @@ describe('a deposit', () => {
       },
     ]);
     const write = { by: 'n1', seq: 1, tx: 't1', amount: 40, balance: 140, seen: {}, request: 7 };
-    expect(branches.link('n1', 'n2')).toEqual([{ type: 'propagate_deposit', msg_id: 1, clock: 3, ...write }]);
-    expect(branches.link('n1', 'n3')).toEqual([{ type: 'propagate_deposit', msg_id: 2, clock: 4, ...write }]);
+    expect(branches.channel('n1', 'n2')).toEqual([{ type: 'propagate_deposit', msg_id: 1, clock: 3, ...write }]);
+    expect(branches.channel('n1', 'n3')).toEqual([{ type: 'propagate_deposit', msg_id: 2, clock: 4, ...write }]);
     expect(branches.replies).toEqual([
       {
         type: 'deposit_ok',
@@ -41,7 +41,7 @@ describe('a deposit', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.deliver('n1', 'n2');
-    expect(branches.link('n2', 'n1')).toEqual([
+    expect(branches.channel('n2', 'n1')).toEqual([
       { type: 'propagate_deposit_ok', msg_id: 1, in_reply_to: 1, by: 'n1', seq: 1 },
     ]);
     branches.run();
@@ -62,7 +62,7 @@ describe('a withdrawal', () => {
       ['refused', 100, {}],
       ['applied', 0, { n1: 1 }],
     ]);
-    expect(branches.link('n1', 'n2').map(({ type, tx }) => [type, tx])).toEqual([['propagate_withdraw', 't2']]);
+    expect(branches.channel('n1', 'n2').map(({ type, tx }) => [type, tx])).toEqual([['propagate_withdraw', 't2']]);
   });
 });
 
@@ -91,9 +91,9 @@ describe('causal order', () => {
     branches.deliver('n1', 'n2');
     branches.request('n2', withdraw(140, 't2'));
     branches.deliver('n2', 'n3');
-    expect(branches.link('n3', 'n2')).toEqual([]);
+    expect(branches.channel('n3', 'n2')).toEqual([]);
     branches.deliver('n1', 'n3');
-    expect(branches.link('n3', 'n2').map(({ type }) => type)).toEqual(['propagate_withdraw_ok']);
+    expect(branches.channel('n3', 'n2').map(({ type }) => type)).toEqual(['propagate_withdraw_ok']);
     const applied = branches.events.filter(({ node, kind }) => node === 'n3' && kind === 'apply');
     expect(applied.map(({ fields }) => [fields.tx, fields.balance])).toEqual([
       ['t1', 140],
@@ -108,7 +108,7 @@ describe('lost and duplicate messages', () => {
     branches.request('n1', deposit(40, 't1'));
     branches.deliver('n1', 'n2', 'keep');
     branches.deliver('n1', 'n2');
-    expect(branches.link('n2', 'n1')).toHaveLength(2);
+    expect(branches.channel('n2', 'n1')).toHaveLength(2);
     expect(clocksOf(branches, 'n2')).toEqual([4, 5]);
     branches.request('n2', query());
     expect(branches.replies.at(-1)!.balance).toBe(140);
@@ -120,14 +120,14 @@ describe('lost and duplicate messages', () => {
     branches.deliver('n1', 'n2');
     branches.deliver('n2', 'n1');
     branches.fireTimers();
-    expect(branches.link('n1', 'n3')).toHaveLength(1);
+    expect(branches.channel('n1', 'n3')).toHaveLength(1);
     branches.fireTimers();
-    expect(branches.link('n1', 'n2')).toHaveLength(0);
-    expect(branches.link('n1', 'n3').map(({ clock }) => clock)).toEqual([4, 5]);
+    expect(branches.channel('n1', 'n2')).toHaveLength(0);
+    expect(branches.channel('n1', 'n3').map(({ clock }) => clock)).toEqual([4, 5]);
     branches.run();
     branches.fireTimers();
     branches.fireTimers();
-    expect(branches.link('n1', 'n3')).toEqual([]);
+    expect(branches.channel('n1', 'n3')).toEqual([]);
   });
 
   test('a retried request is applied once, and reusing its tx for another request is an error', () => {

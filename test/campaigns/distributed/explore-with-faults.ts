@@ -10,7 +10,7 @@ const WORKERS = 3;
 const SEEDS_PER_WORKER_KILL = 1000;
 const MIN_WORKER_KILLS = 3;
 /** A job is considered hung after this long without an acknowledgement. Shrinking must also fit in. */
-const STALL_MS = 600_000;
+const STUCK_MS = 600_000;
 
 /** The shares of the job at which faults happen. They follow the job's progress, so the machine's speed is irrelevant. */
 const AT = { firstWorkerKill: 0.1, serverKill: 0.2, serverRestart: 0.4, coordinatorKill: 0.55, lastWorkerKill: 0.7 };
@@ -39,15 +39,15 @@ export async function exploreWithFaults(args: readonly string[], plan: RangePlan
   const servers = await startJetStream({ servers: 3 });
   const changed = createCondition();
   const fleet = createFleet(servers.urls, args, changed.notify);
-  let isStalled = false;
-  const stallTimer = setTimeout(() => {
-    isStalled = true;
+  let isStuck = false;
+  const stuckTimer = setTimeout(() => {
+    isStuck = true;
     changed.notify();
-  }, STALL_MS);
-  const isOver = (): boolean => isStalled || fleet.ending() !== undefined;
+  }, STUCK_MS);
+  const isOver = (): boolean => isStuck || fleet.ending() !== undefined;
   try {
     const queue = await watchQueue(servers, () => {
-      stallTimer.refresh();
+      stuckTimer.refresh();
       changed.notify();
     });
     await Promise.all(Array.from({ length: WORKERS }, () => fleet.startWorker().waitFor(/Waiting for jobs/)));
@@ -74,7 +74,7 @@ export async function exploreWithFaults(args: readonly string[], plan: RangePlan
     if (left.length > 0) problems.push(`the job left streams on the servers: ${left.join(', ')}`);
     return { ended, faults: { ...Object.fromEntries(counts), 'redelivered ranges': queue.redelivered.size }, problems };
   } finally {
-    clearTimeout(stallTimer);
+    clearTimeout(stuckTimer);
     await fleet.killAll();
     await servers.stop();
   }

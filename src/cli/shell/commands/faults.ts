@@ -1,7 +1,7 @@
 import { parseDurationFlag } from '../../../app/bench/bench-flags.js';
-import { parseMapFlag } from '../../../app/options/cluster-settings.js';
+import { parseMapFlag } from '../../../app/options/deployment-settings.js';
 import { UsageError } from '../../../app/usage-error.js';
-import type { StartedFault } from '../cluster.js';
+import type { StartedFault } from '../deployment.js';
 import type { ShellSession } from '../session.js';
 import { type NamedNodes, parseNodeArguments, parsePartitionArguments } from './node-arguments.js';
 import type { ShellCommand } from './shell-command.js';
@@ -73,7 +73,7 @@ export const FAULT_COMMANDS: readonly ShellCommand[] = [
     example: 'heal',
     argument: 'none',
     async run(session) {
-      const faults = session.cluster.activeFaults();
+      const faults = session.deployment.activeFaults();
       if (faults.length === 0) session.screen.print('No fault is active.');
       for (const fault of faults) await endFault(session, fault);
       session.reader.onHealed?.();
@@ -85,9 +85,9 @@ export const FAULT_COMMANDS: readonly ShellCommand[] = [
     description: 'Let time pass (default unit: s). Without a time, wait until the system is quiescent.',
     example: 'wait 500ms',
     argument: 'optional',
-    async run({ cluster, screen }, argument) {
+    async run({ deployment, screen }, argument) {
       const step = argument === '' ? { until: 'settled' } : { wait: parseDurationFlag('wait', argument, 's').text };
-      if (!(await cluster.execute(step))) screen.print('The system did not become quiescent.');
+      if (!(await deployment.execute(step))) screen.print('The system did not become quiescent.');
     },
   },
 ];
@@ -110,35 +110,35 @@ export function findDisconnected({ partition, clients, drop, ...others }: Starte
   return isTotal && typeof isolate === 'string' ? isolate : undefined;
 }
 
-async function namedNodes({ cluster }: ShellSession, argument: string): Promise<NamedNodes> {
-  if (/leader/i.test(argument)) await cluster.awaitLeaders();
-  return { nodes: cluster.plan.setup.nodes, state: cluster.state };
+async function namedNodes({ deployment }: ShellSession, argument: string): Promise<NamedNodes> {
+  if (/leader/i.test(argument)) await deployment.awaitLeaders();
+  return { nodes: deployment.plan.setup.nodes, state: deployment.state };
 }
 
 async function startFault(session: ShellSession, fault: StartedFault['fault']): Promise<void> {
-  const { cluster, screen } = session;
-  await cluster.execute({ fault, as: `fault-${session.faultCount + 1}` });
+  const { deployment, screen } = session;
+  await deployment.execute({ fault, as: `fault-${session.faultCount + 1}` });
   session.faultCount++;
   const kind = nodeFaultKind(fault);
   // A killed node keeps running for a moment, in the simulator too, and could still answer the next command.
   if (kind === 'crash' && !hasMembers(session))
-    await cluster.waitWhile(() => cluster.state.conditionOf(fault.crash as string) === 'up');
+    await deployment.waitWhile(() => deployment.state.conditionOf(fault.crash as string) === 'up');
   screen.print(kind ? `${fault[kind]} ${PARTICIPLES[kind]}.` : `Started: ${formatStartedFault(fault)}`);
 }
 
-function hasMembers({ cluster }: ShellSession): boolean {
-  return cluster.plan.scenario.definition.spec.members !== undefined;
+function hasMembers({ deployment }: ShellSession): boolean {
+  return deployment.plan.scenario.definition.spec.members !== undefined;
 }
 
 async function endFault(session: ShellSession, { name, fault }: StartedFault): Promise<void> {
-  const { cluster, screen } = session;
-  await cluster.execute({ heal: name });
+  const { deployment, screen } = session;
+  await deployment.execute({ heal: name });
   const kind = nodeFaultKind(fault);
   if (kind === undefined) return screen.print(`Ended: ${formatStartedFault(fault)}`);
   const node = fault[kind] as string;
   if (kind === 'pause') return screen.print(`${node} resumed.`);
   // A member has recovered when its fault ends, and gets no "init".
-  const isReady = hasMembers(session) || (await cluster.execute({ until: { message: 'init_ok', from: node } }));
+  const isReady = hasMembers(session) || (await deployment.execute({ until: { message: 'init_ok', from: node } }));
   screen.print(isReady ? `${node} restarted.` : `${node} was restarted, but has not answered "init".`);
 }
 
@@ -151,7 +151,7 @@ function nodeFaultKind(fault: StartedFault['fault']): NodeFault | undefined {
 /** Each node gets a fault of its own, so that it can be restarted or resumed alone. */
 async function startNodeFault(session: ShellSession, kind: NodeFault, argument: string): Promise<void> {
   const nodes = parseNodeArguments(argument, await namedNodes(session, argument));
-  for (const { fault } of session.cluster.activeFaults()) {
+  for (const { fault } of session.deployment.activeFaults()) {
     const other = nodeFaultKind(fault);
     if (other === undefined || !nodes.includes(fault[other] as string)) continue;
     const remedy = other === 'crash' ? 'restart' : 'resume';
@@ -164,7 +164,7 @@ async function startNodeFault(session: ShellSession, kind: NodeFault, argument: 
 }
 
 async function endNodeFault(session: ShellSession, kind: NodeFault, argument: string): Promise<void> {
-  const active = session.cluster.activeFaults().filter(({ fault }) => nodeFaultKind(fault) === kind);
+  const active = session.deployment.activeFaults().filter(({ fault }) => nodeFaultKind(fault) === kind);
   const named = (argument === '' ? [] : parseNodeArguments(argument, await namedNodes(session, argument))).map(
     (node) => {
       const found = active.find(({ fault }) => fault[kind] === node);

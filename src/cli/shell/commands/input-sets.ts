@@ -54,8 +54,8 @@ export const INPUT_SET_COMMANDS: readonly ShellCommand[] = [
     argument: 'none',
     async run(session) {
       await session.perform(session.reader.flush());
-      if (session.cluster.run.endReason() !== undefined) return;
-      const { scenario, setup } = session.cluster.plan;
+      if (session.deployment.run.endReason() !== undefined) return;
+      const { scenario, setup } = session.deployment.plan;
       const hasAccounts = Object.keys(session.system.accounts(scenario.config, setup.nodes)).length > 0;
       session.screen.print(hasAccounts ? 'All accounts have their initial balances.' : 'A new cluster is running.');
     },

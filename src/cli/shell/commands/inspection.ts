@@ -7,14 +7,14 @@ import { quoteShellWord } from '../../../report/escape.js';
 import { HTML_DOCUMENT_START } from '../../../report/html/document.js';
 import { formatHeadline, renderTerminalReport } from '../../../report/terminal/terminal-report.js';
 import { pluralize } from '../../../support/pluralize.js';
-import type { ShellCluster } from '../cluster.js';
+import type { ShellDeployment } from '../deployment.js';
 import { SAVED_SCENARIO_START } from '../saved-scenario.js';
 import type { ShellSession } from '../session.js';
 import { TRACE_LEVELS } from '../trace.js';
 import { findDisconnected, formatStartedFault } from './faults.js';
 import { parseFileArgument, type ShellCommand } from './shell-command.js';
 
-/** The commands that look at the cluster and its history. */
+/** The commands that look at the deployment and its history. */
 export const INSPECTION_COMMANDS: readonly ShellCommand[] = [
   {
     name: 'status',
@@ -30,7 +30,7 @@ export const INSPECTION_COMMANDS: readonly ShellCommand[] = [
     description: 'Show which node leads each cluster, or holds the lock.',
     example: 'leader',
     argument: 'none',
-    async run({ system, cluster: { state, awaitLeaders }, screen }) {
+    async run({ system, deployment: { state, awaitLeaders }, screen }) {
       await awaitLeaders();
       if (state.roles.length === 0) screen.print(`${system.name} has no leader.`);
       for (const role of state.roles) screen.print(`${role}: ${state.holderOf(role) ?? 'none'}`);
@@ -55,10 +55,10 @@ export const INSPECTION_COMMANDS: readonly ShellCommand[] = [
     description: 'Check the history so far. It can fail, but only a finished run can pass.',
     example: 'check',
     argument: 'none',
-    async run({ cluster, screen }) {
-      const { report, history } = await cluster.check();
+    async run({ deployment, screen }) {
+      const { report, history } = await deployment.check();
       // Until the run ends, every check without a violation is unknown, and a table of those would say nothing.
-      if (report.verdict === 'fail' || cluster.run.endReason() !== undefined)
+      if (report.verdict === 'fail' || deployment.run.endReason() !== undefined)
         screen.write(renderTerminalReport(report, history, screen.layout()));
       else screen.write(`${formatHeadline(report, screen.layout()).join('\n')}\n`);
     },
@@ -70,10 +70,11 @@ export const INSPECTION_COMMANDS: readonly ShellCommand[] = [
     example: 'report session.html',
     argument: 'optional',
     completes: 'files',
-    async run({ cluster, screen }, argument) {
-      const file = argument === '' ? join(dirname(cluster.run.path ?? ''), 'report.html') : parseFileArgument(argument);
+    async run({ deployment, screen }, argument) {
+      const file =
+        argument === '' ? join(dirname(deployment.run.path ?? ''), 'report.html') : parseFileArgument(argument);
       ensureFileReplaceable('report', file, HTML_DOCUMENT_START);
-      const { report, history } = await cluster.check();
+      const { report, history } = await deployment.check();
       if (history === undefined) throw new UsageError('there is no history, because the cluster did not start.');
       writeHtmlReport('report', file, report, history);
       screen.print(`Wrote ${file}.`);
@@ -86,41 +87,42 @@ export const INSPECTION_COMMANDS: readonly ShellCommand[] = [
     example: 'save session.yaml',
     argument: 'required',
     completes: 'files',
-    run({ cluster, screen, program }, argument) {
+    run({ deployment, screen, program }, argument) {
       const file = parseFileArgument(argument);
-      if (!cluster.isUsed()) throw new UsageError('there is nothing to save, because nothing has run on this cluster.');
+      if (!deployment.isUsed())
+        throw new UsageError('there is nothing to save, because nothing has run on this cluster.');
       ensureFileReplaceable('save', file, SAVED_SCENARIO_START);
-      screen.print(`Saved. To run it: ${[...program, ...cluster.save(file)].map(quoteShellWord).join(' ')}`);
+      screen.print(`Saved. To run it: ${[...program, ...deployment.save(file)].map(quoteShellWord).join(' ')}`);
     },
   },
 ];
 
 /** Says what is running and where, such as `paxos-bank with 9 nodes in simulation`. */
-export function formatClusterHeading({ system, cluster: { plan } }: ShellSession): string {
+export function formatDeploymentHeading({ system, deployment: { plan } }: ShellSession): string {
   return `${system.name} with ${pluralize(plan.setup.nodes.length, 'node')} ${describeHostChoice(plan.hostChoice, plan.scenario)}`;
 }
 
 function formatStatus(session: ShellSession): string[] {
-  const { cluster, loaded } = session;
-  const formatNodes = (nodes: readonly string[]) => nodes.map((node) => formatNode(cluster, node)).join(', ');
-  const endReason = cluster.run.endReason();
+  const { deployment, loaded } = session;
+  const formatNodes = (nodes: readonly string[]) => nodes.map((node) => formatNode(deployment, node)).join(', ');
+  const endReason = deployment.run.endReason();
   const nextSet = loaded?.sets[loaded.next];
   const rows = [
-    ...(cluster.groups === undefined
-      ? [['nodes', formatNodes(cluster.plan.setup.nodes)]]
-      : Object.entries(cluster.groups).map(([name, { nodes }]) => [name, formatNodes(nodes)])),
-    ...cluster.activeFaults().map(({ fault }) => ['fault', formatStartedFault(fault)]),
+    ...(deployment.groups === undefined
+      ? [['nodes', formatNodes(deployment.plan.setup.nodes)]]
+      : Object.entries(deployment.groups).map(([name, { nodes }]) => [name, formatNodes(nodes)])),
+    ...deployment.activeFaults().map(({ fault }) => ['fault', formatStartedFault(fault)]),
     ...(loaded ? [['input', `${loaded.file}, ${nextSet ? `next is set ${nextSet.name}` : 'no set is left'}`]] : []),
     ...(endReason === undefined ? [] : [['ended', endReason]]),
-    ['history', cluster.run.path ?? ''],
+    ['history', deployment.run.path ?? ''],
   ];
   return [
-    `${formatClusterHeading(session)}, ${pluralize(cluster.run.progress().completed, 'operation')} completed`,
+    `${formatDeploymentHeading(session)}, ${pluralize(deployment.run.progress().completed, 'operation')} completed`,
     ...rows.map(([label, text]) => `  ${label!.padEnd(7)}  ${text}`),
   ];
 }
 
-function formatNode({ state, activeFaults }: ShellCluster, node: string): string {
+function formatNode({ state, activeFaults }: ShellDeployment, node: string): string {
   const faults = activeFaults().map(({ fault }) => fault);
   let condition: string = faults.some(({ pause }) => pause === node) ? 'paused' : state.conditionOf(node);
   // The events of a member are those of its adapter, which stays up.

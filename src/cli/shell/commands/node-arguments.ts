@@ -1,10 +1,10 @@
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
-import type { ClusterState } from '../cluster-state.js';
+import type { DeploymentState } from '../deployment-state.js';
 
 /** The nodes and roles that an argument can name. */
 export interface NamedNodes {
   nodes: readonly string[];
-  state: Pick<ClusterState, 'roles' | 'holderOf'>;
+  state: Pick<DeploymentState, 'roles' | 'holderOf'>;
 }
 
 /**

@@ -55,7 +55,7 @@ export interface DriverContext extends WorkloadContext {
   /** Calls `then` with the node that meets the condition, or with undefined when `limits.settle` expires. */
   awaitCondition(condition: WaitCondition, then: (node: string | undefined) => void): void;
   /** Records that the driver gives up before its last operation. The run then cannot pass. */
-  recordStall(why: string): void;
+  recordStuck(why: string): void;
   /** Records the end of the warm-up. */
   recordWarmedUp(): void;
   /** Records that this many operations were due but never started. */

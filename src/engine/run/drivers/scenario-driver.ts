@@ -26,7 +26,7 @@ export function createScenarioDriver(scenario: Pick<Scenario, 'workload' | 'step
       }
       const ports: StepPorts = {
         ...stepExecutorPortsOf(context),
-        onStalled: context.recordStall,
+        onStuck: context.recordStuck,
         onStepDone: () => void stepRows.push(context.eventCount()),
       };
       runSteps(steps, ports, done);

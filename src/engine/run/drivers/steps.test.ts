@@ -26,7 +26,7 @@ function timeline(steps: readonly ScenarioStep[]): string[] {
     wait,
     untilSettled: () => {},
     until: () => {},
-    onStalled: () => {},
+    onStuck: () => {},
     toggleFault,
     awaitFaults: (then: () => void) => then(),
     onStepDone: () => {},

@@ -27,7 +27,7 @@ export interface StepExecutorPorts {
 
 export interface StepPorts extends StepExecutorPorts {
   /** Reports that the remaining steps are skipped. */
-  onStalled(why: string): void;
+  onStuck(why: string): void;
   onStepDone(step: number): void;
 }
 
@@ -65,7 +65,7 @@ export function runSteps(steps: readonly ScenarioStep[], ports: StepPorts, done:
     if (step === undefined) return executor.finish(done);
     executor.run(step, (outcome) => {
       if (outcome !== undefined && 'awaited' in outcome) {
-        ports.onStalled(`step ${index + 1} timed out waiting for ${outcome.awaited}`);
+        ports.onStuck(`step ${index + 1} timed out waiting for ${outcome.awaited}`);
         return executor.finish(done);
       }
       ports.onStepDone(index);

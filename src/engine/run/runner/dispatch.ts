@@ -4,7 +4,7 @@ import { createLazyJson } from '../../../history/json/lazy-json.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { ClientProcess } from '../../../runtime/clients/client-process.js';
 import type { NodeAction } from '../../../runtime/faults/fault.js';
-import type { ClusterObserver } from '../../../runtime/faults/outside-plan.js';
+import type { MemberObserver } from '../../../runtime/faults/outside-plan.js';
 import type { HostListener } from '../../../runtime/hosts/host.js';
 import { scanPayload } from '../../../runtime/network/payload.js';
 import type { OrderClaims } from '../../../runtime/network/publication.js';
@@ -91,7 +91,7 @@ export function createHostListener(
 }
 
 /** Records what happens in a cluster. A change of leader becomes local events of the nodes, so that faults can use it. */
-export function createClusterObserver(run: RunContext, { relay, supervisor }: RunComponents): ClusterObserver {
+export function createMemberObserver(run: RunContext, { relay, supervisor }: RunComponents): MemberObserver {
   let leader: string | undefined;
 
   function report(node: string | undefined, kind: string): void {

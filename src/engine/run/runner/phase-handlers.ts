@@ -9,7 +9,7 @@ import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { createRoundReader } from './agreed-reads.js';
 import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
-import { createClusterObserver, type RunComponents } from './dispatch.js';
+import { createMemberObserver, type RunComponents } from './dispatch.js';
 import {
   type Confirmation,
   type DumpedState,
@@ -61,7 +61,7 @@ const starting: PhaseHandler = {
 /** Injects the faults while the driver issues operations. */
 const working: PhaseHandler = {
   enter(active) {
-    active.run.outside?.observe?.(createClusterObserver(active.run, active.components));
+    active.run.outside?.observe?.(createMemberObserver(active.run, active.components));
     if (skipIfUnsupported(active)) return;
     active.components.relay.startFaults();
     active.driver.start(createDriverContext(active), () => {
@@ -198,15 +198,15 @@ function planConfirmation(run: RunContext, acknowledged: Confirmation['acknowled
 /** How long to wait for processes to exit, in ns. It exceeds the time after which a host kills them. */
 const STOP_TIMEOUT = 10e9;
 
-/** The history mentions stalls that add up to this many ns. */
-const NOTABLE_STALL = 1e9;
+/** The history mentions machine lag that adds up to this many ns. */
+const NOTABLE_LAG = 1e9;
 
 /** Stops all processes and waits until they have exited. */
 const stopping: PhaseHandler = {
   enter({ run, components: { supervisor } }) {
-    const stalled = run.host.stalledTime?.() ?? 0;
-    const why = `timeouts were extended because the machine stalled for ${(stalled / 1e9).toFixed(1)} s in total`;
-    run.record({ v: 'run', k: 'done', ...(stalled >= NOTABLE_STALL && { why }) });
+    const lag = run.host.lagTime?.() ?? 0;
+    const why = `timeouts were extended because the machine stalled for ${(lag / 1e9).toFixed(1)} s in total`;
+    run.record({ v: 'run', k: 'done', ...(lag >= NOTABLE_LAG && { why }) });
     supervisor.stopAll();
     if (supervisor.allExited()) return run.advanceTo('finished');
     // Finish even if the host cannot confirm the exits, for example because its broker is down.
@@ -281,7 +281,7 @@ function createDriverContext(active: ActiveRun): DriverContext {
         resume(node);
       });
     },
-    recordStall: (why) => void run.record({ v: 'run', k: 'stalled', why }),
+    recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
     recordWarmedUp: () => void run.record({ v: 'run', k: 'warmed-up' }),
     recordSkipped: (operations, why) =>
       void run.record({ v: 'run', k: 'skipped', why, body: JSON.stringify({ operations }) }),

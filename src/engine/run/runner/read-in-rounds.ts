@@ -30,7 +30,7 @@ export interface RoundReader {
 
 /** Performs the reader's rounds, one request at a time, and then stops the run. */
 export function readInRounds(run: RunContext, { clients }: RunComponents, reader: RoundReader): void {
-  const clock = () => run.host.now() - (run.host.stalledTime?.() ?? 0);
+  const clock = () => run.host.now() - (run.host.lagTime?.() ?? 0);
   const deadline = clock() + reader.timeout;
   let lastProgress = clock();
 

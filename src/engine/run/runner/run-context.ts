@@ -14,7 +14,7 @@ export interface RunContext {
   readonly header: Header;
   readonly host: Host;
   readonly outside?: OutsideFaults | undefined;
-  /** Like `host.schedule`, but does not count the time for which the machine stalls. */
+  /** Like `host.schedule`, but does not count the time for which the machine lags. */
   readonly scheduleTimeout: Host['schedule'];
   readonly placement: RunPlacement;
   /** Appends an event to the history and returns its index. Once the run has finished, it does nothing and returns -1. */

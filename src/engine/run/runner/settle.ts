@@ -18,25 +18,25 @@ const UNKNOWN_TYPE_WAIT = 3;
 /**
  * Waits until the system has settled: no message is in flight, `isBusy` is false, and only background messages have been
  * sent for `limits.quiet`. Calls `done` with false if that does not happen within `limits.settle`. Time for
- * which the machine stalls counts toward neither limit.
+ * which the machine lags counts toward neither limit.
  */
 export function awaitSettled(
-  host: Pick<Host, 'now' | 'schedule' | 'stalledTime'>,
+  host: Pick<Host, 'now' | 'schedule' | 'lagTime'>,
   relay: Pick<Relay, 'inFlight' | 'lastActivity' | 'lastUnknownType'>,
   limits: SettleLimits,
   isBusy: () => boolean,
   done: (settled: boolean) => void,
 ): void {
-  const stalledTime = () => host.stalledTime?.() ?? 0;
-  const start = { time: host.now(), stalled: stalledTime() };
-  /** The start of the current silence. `stalled` dates from the check before it, so it errs toward waiting longer. */
+  const lagTime = () => host.lagTime?.() ?? 0;
+  const start = { time: host.now(), lag: lagTime() };
+  /** The start of the current silence. `lag` dates from the check before it, so it errs toward waiting longer. */
   let silence = start;
-  let stalled = start.stalled;
+  let lag = start.lag;
   const check = (): void => {
-    if (relay.lastActivity() > silence.time) silence = { time: relay.lastActivity(), stalled };
-    stalled = stalledTime();
-    const quietAt = silence.time + limits.quiet + stalled - silence.stalled;
-    const deadline = start.time + limits.settle + stalled - start.stalled;
+    if (relay.lastActivity() > silence.time) silence = { time: relay.lastActivity(), lag };
+    lag = lagTime();
+    const quietAt = silence.time + limits.quiet + lag - silence.lag;
+    const deadline = start.time + limits.settle + lag - start.lag;
     const busy = relay.inFlight() > 0 || isBusy();
     if (!busy && host.now() >= quietAt) return done(true);
     const isHopeless = relay.lastUnknownType() > start.time + UNKNOWN_TYPE_WAIT * limits.quiet;

@@ -19,7 +19,7 @@ export function resolveOutside(
   if (own !== undefined) checkSection(document, own);
   const plan: OutsidePlan = { environment: {}, proxies: {}, faults: {}, timeout: DEFAULT_TIMEOUT, parallel: false };
   if (system?.cluster !== undefined) {
-    plan.cluster = { ...system.cluster, nodes };
+    plan.members = { ...system.cluster, nodes };
     // Each run has its own cluster, but may share what a setup command creates.
     plan.parallel = (own?.setup ?? system.outside?.setup) === undefined;
   }

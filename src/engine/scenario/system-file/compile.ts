@@ -5,11 +5,11 @@ import type { SystemSpec } from '../../../history/header.js';
 import { defineSystem } from '../../../systems/api/define-system.js';
 import type { System } from '../../../systems/api/system.js';
 import { compileChecks } from './checks.js';
-import { compileCluster } from './cluster.js';
 import { compileConfiguration } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup, listSetupRequests } from './harness-requests.js';
+import { compileMembers } from './members.js';
 import { compileOperations } from './operations.js';
 import { validateRenames } from './renames.js';
 import { linkSections } from './sections.js';
@@ -53,7 +53,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks });
   const setup = compileSetup(source, document, operations, checks);
   const configuration = compileConfiguration(source, document, base);
-  const cluster = compileCluster(source, document, spec, configuration.configSchema);
+  const cluster = compileMembers(source, document, spec, configuration.configSchema);
   return defineSystem({
     ...base,
     ...configuration,

@@ -21,7 +21,7 @@ interface Consumer {
 }
 
 /** The final polls have stalled if they return nothing for this many ns. Maelstrom polls for 10 seconds. */
-const STALL_TIME = 5e9;
+const IDLE_TIME = 5e9;
 
 /**
  * Reads Maelstrom's `kafka`: `:send` with `[[:send key msg]]`, which completes as `[[:send key [offset msg]]]`, `:poll`
@@ -100,7 +100,7 @@ function translatePoll(consumer: Consumer, { at, invoke, ok }: PlainOperation): 
   // Only the client's last poll can be final, because the node may still catch up.
   if (consumer.finalPoll !== undefined) delete consumer.finalPoll.final;
   const hasClock = typeof invoke.time === 'number' && typeof lastProgress === 'number';
-  const isFinal = consumer.isRewound && (!hasClock || Number(invoke.time) - lastProgress >= STALL_TIME);
+  const isFinal = consumer.isRewound && (!hasClock || Number(invoke.time) - lastProgress >= IDLE_TIME);
   if (isFinal) request.final = true;
   consumer.finalPoll = isFinal ? request : undefined;
   return { request, result: { offsets, msgs } };

@@ -47,9 +47,9 @@ export function renderSnapshotCutPicture(history: History, { rule, events }: Vio
   if (!RULES_OF_THE_CUT.includes(rule) && rule !== 'marker') return undefined;
   const witness = new Set(events);
   const [snapshot, another] = snapshotsOf(history).filter(
-    ({ parts, links, collected }) =>
+    ({ parts, channelStates, collected }) =>
       parts.some(({ record }) => record !== undefined && witness.has(record.row)) ||
-      links.some(({ closed }) => witness.has(closed)) ||
+      channelStates.some(({ closed }) => witness.has(closed)) ||
       collected.some(({ row }) => witness.has(row)),
   );
   if (snapshot === undefined || another !== undefined) return undefined;
@@ -81,8 +81,8 @@ function keepCited<Item>(items: readonly Item[], max: number, isCited: (item: It
   return items.filter((item) => kept.has(item));
 }
 
-function findCrossings({ links }: ObservedSnapshot): Crossing[] {
-  return links.flatMap(({ from, to, channel }) =>
+function findCrossings({ channelStates }: ObservedSnapshot): Crossing[] {
+  return channelStates.flatMap(({ from, to, channel }) =>
     channel.sent.flatMap((sent, index) => {
       if (from.record === undefined || to.record === undefined) return [];
       const consumed = channel.consumedAt[index]! < 0 ? Infinity : channel.consumedAt[index]!;
@@ -159,15 +159,17 @@ function renderCut(parts: readonly SnapshotPart[], crossings: readonly Crossing[
 
 /** Compares what was in flight across the cut with what the receivers recorded. Empty channels are left out. */
 function renderChannels(
-  { links }: ObservedSnapshot,
+  { channelStates }: ObservedSnapshot,
   crossings: readonly Crossing[],
   witness: ReadonlySet<number>,
 ): string {
-  const channels = links
+  const channels = channelStates
     .filter(({ from, to, closed }) => from.record !== undefined && to.record !== undefined && closed >= 0)
-    .map((link) => {
-      const own = crossings.filter(({ from, to, isBackward }) => from === link.from && to === link.to && !isBackward);
-      return { ...link, inFlight: own.reduce((sum, { amount }) => sum + amount, 0) };
+    .map((channelState) => {
+      const own = crossings.filter(
+        ({ from, to, isBackward }) => from === channelState.from && to === channelState.to && !isBackward,
+      );
+      return { ...channelState, inFlight: own.reduce((sum, { amount }) => sum + amount, 0) };
     })
     .filter(({ inFlight, amount }) => inFlight !== 0 || amount !== 0);
   const rows = keepCited(channels, MAX_SHOWN.channels, ({ closed }) => witness.has(closed)).map(

@@ -5,11 +5,11 @@ import { usesStdio } from '../../node-api/transport.js';
 import type { Host, HostListener } from '../host.js';
 import type { IncarnationHandle } from './incarnation-handle.js';
 import type { AdmissionOptions } from './join/admission.js';
+import { startLagMeter } from './lag-meter.js';
 import { openNatsTransport } from './nats-transport.js';
 import { type NodeCommand, nodeCommandLine } from './node-command.js';
 import type { NodeExtras } from './node-launcher.js';
 import { createRealTimeScheduler } from './real-time-scheduler.js';
-import { startStallMeter } from './stall-meter.js';
 import { launchStdioNode } from './stdio-connection.js';
 
 export interface ProcessHostOptions
@@ -63,13 +63,13 @@ export async function createProcessHost(options: ProcessHostOptions, listener: H
   };
   const nats = broker && (await openNatsTransport({ ...options, broker }, untilClosed));
   const scheduler = createRealTimeScheduler();
-  const stallMeter = startStallMeter(scheduler.now, () =>
+  const lagMeter = startLagMeter(scheduler.now, () =>
     [...handles.values()].flatMap((incarnations) => incarnations.at(-1)?.pid ?? []),
   );
 
   async function close(): Promise<void> {
     scheduler.clear();
-    stallMeter.stop();
+    lagMeter.stop();
     const all = [...handles.values()].flatMap((incarnations) => Object.values(incarnations));
     for (const handle of all) handle.end('kill');
     await Promise.all(all.map((handle) => handle.ended));
@@ -81,7 +81,7 @@ export async function createProcessHost(options: ProcessHostOptions, listener: H
     now: scheduler.now,
     schedule: scheduler.schedule,
     // A node whose machine cannot be heard is not slow either.
-    stalledTime: () => stallMeter.stalledTime() + (nats?.overdueTime() ?? 0),
+    lagTime: () => lagMeter.lagTime() + (nats?.overdueTime() ?? 0),
     start(node, incarnation) {
       const command = commands.get(node);
       if (command === undefined) throw new Error(`unknown node "${node}"`);

@@ -4,7 +4,7 @@ import type { ScenarioRunOptions } from '../../engine/run/run.js';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
-import type { AssignmentCommand, ClusterSetup } from '../../systems/api/assignment.js';
+import type { AssignmentCommand, DeploymentSetup } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
@@ -15,39 +15,39 @@ import { buildRunReport } from '../run/run-report.js';
 import { createCommandOutput } from './command-output.js';
 import { assignmentStep } from './input-scenario.js';
 
-/** A running cluster that takes the commands of an assignment one at a time. */
-export interface LiveCluster {
+/** A running deployment that takes the commands of an assignment one at a time. */
+export interface LiveDeployment {
   run: LiveRun;
   /** The lines that the assignment's program prints before the first command. */
   greeting: readonly string[];
   /** Runs a command, and returns its output unescaped. `execute` replaces the function that runs its step. */
   runCommand(command: AssignmentCommand, execute?: (step: StepDocument) => Promise<unknown>): Promise<string[]>;
-  /** Checks the history so far. The cluster keeps running. `again` returns the arguments that repeat the run. */
-  check(again: () => readonly string[]): Promise<CheckedCluster>;
-  /** Stops the cluster, seals its history, checks it and writes verdict.json. */
-  close(again: () => readonly string[]): Promise<CheckedCluster>;
+  /** Checks the history so far. The deployment keeps running. `again` returns the arguments that repeat the run. */
+  check(again: () => readonly string[]): Promise<CheckedDeployment>;
+  /** Stops the deployment, seals its history, checks it and writes verdict.json. */
+  close(again: () => readonly string[]): Promise<CheckedDeployment>;
 }
 
-export interface CheckedCluster {
+export interface CheckedDeployment {
   report: Report;
   history: History | undefined;
 }
 
-export interface LiveClusterOptions extends Pick<ScenarioRunOptions, 'onProgress' | 'signal'> {
+export interface LiveDeploymentOptions extends Pick<ScenarioRunOptions, 'onProgress' | 'signal'> {
   /** It must have `createPrinter`. */
   system: System;
   /** The IDs of the nodes, in the order in which commands number them. */
-  nodes: ClusterSetup['nodes'];
+  nodes: DeploymentSetup['nodes'];
   onEvent?(event: EventLine, time: number): void;
 }
 
-/** Starts a cluster and waits until its nodes are ready. If they cannot start, `run.endReason()` says why. */
-export async function openLiveCluster(
+/** Starts a deployment and waits until its nodes are ready. If they cannot start, `run.endReason()` says why. */
+export async function openLiveDeployment(
   { scenario, hostChoice }: PlannedRun,
   request: RunRequest,
   context: AppContext,
-  { system, nodes, onEvent, ...runOptions }: LiveClusterOptions,
-): Promise<LiveCluster> {
+  { system, nodes, onEvent, ...runOptions }: LiveDeploymentOptions,
+): Promise<LiveDeployment> {
   const printer = system.createPrinter!(scenario.config, nodes, hostChoice.kind);
   const output = createCommandOutput(nodes, printer);
   const startedAt = performance.now();

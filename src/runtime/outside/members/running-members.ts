@@ -2,32 +2,32 @@ import { once } from 'node:events';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberAction } from '../../faults/fault.js';
-import type { ClusterObserver, EndOutsideFault, MembersPlan } from '../../faults/outside-plan.js';
+import type { EndOutsideFault, MemberObserver, MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { parseDuration } from '../../node-api/duration.js';
 import type { AdapterHook } from './adapter.js';
 import { type AdapterHooks, startAdapterHooks } from './adapter-hooks.js';
 import type { LossyDisk } from './lossy-disk.js';
-import { type ClusterMachines, createClusterMachines, type MachineOptions } from './machines.js';
+import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
 import { adviseOnEarlyExit, type MemberState } from './member-server.js';
 import { findMissingServer } from './requirements.js';
 
 /** The servers of a system with `members`, during one run. */
-export interface RunningCluster {
+export interface RunningMembers {
   /** Starts the members and waits until they serve requests. Rejects with a message for the user. */
   open(signal: AbortSignal | undefined): Promise<void>;
   forAdapters(): NodeExtras;
   /** Returns the address of each port, as variables for the `outside` section. */
   addresses(): Record<string, string>;
   /** Reports the leader and the members that exit, from now on. */
-  observe(observer: ClusterObserver): void;
+  observe(observer: MemberObserver): void;
   /** See OutsideFaults.begin. The last active fault ends only when the cluster has recovered. */
   begin(action: MemberAction, onBegun: () => void): EndOutsideFault;
   /** Must be called after `open`, whatever happens. */
   close(): Promise<void>;
 }
 
-export interface RunningClusterOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'defer'> {
+export interface RunningMembersOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'defer'> {
   /** Whether a fault of the scenario has the leader or a follower as its target. */
   needsLeader: boolean;
   /** Called if the run cannot continue. */
@@ -43,16 +43,16 @@ const CALL_TIMEOUTS_MS = { leader: 2000, recovered: 5000 };
 /** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
 const LAST_CALL_MS = 2000;
 
-export function createRunningCluster(plan: MembersPlan, options: RunningClusterOptions): RunningCluster {
+export function createRunningMembers(plan: MembersPlan, options: RunningMembersOptions): RunningMembers {
   const timeoutMs = parseDuration(plan.members.timeout ?? DEFAULT_TIMEOUT)! / 1e6;
   const cleanups: (() => unknown)[] = [];
   const active = new Set<MemberAction>();
   /** The status and last output of each member that has exited by itself. */
   const exits = new Map<string, string>();
-  let machines: ClusterMachines;
+  let machines: MemberMachines;
   let hooks: AdapterHooks;
   let disks: Map<string, LossyDisk>;
-  let observer: ClusterObserver | undefined;
+  let observer: MemberObserver | undefined;
   let leader: string | undefined;
   let adapterFailure: string | undefined;
   let isClosed = false;
@@ -68,13 +68,13 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
   function applyFaults(begun?: MemberAction): Promise<void> {
     // The state is taken now, so that a fault that has ended by its turn still happens.
     const states = machines.servers.map(({ name }) => stateOf(name));
-    const links = [...active].flatMap((action) => ('links' in action ? action.links : []));
+    const channels = [...active].flatMap((action) => ('channels' in action ? action.channels : []));
     const hostOf = (name: string) => machines.network.places[machines.servers.findIndex((s) => s.name === name)]!.host;
     changes = changes
       .then(async () => {
         if (isClosed) return;
         await Promise.all(machines.servers.map((server, i) => server.setState(states[i]!)));
-        await machines.network.cut(links.map(([from, to]) => [hostOf(from), hostOf(to)]));
+        await machines.network.cut(channels.map(([from, to]) => [hostOf(from), hostOf(to)]));
         if (begun?.kind === 'power-loss') for (const name of begun.members) await disks.get(name)!.discardUnsynced();
       })
       .catch((error: Error) => options.onFailure(error.message));
@@ -152,7 +152,7 @@ export function createRunningCluster(plan: MembersPlan, options: RunningClusterO
     async open(signal) {
       const missing = findMissingServer(plan);
       if (missing !== undefined) throw new Error(missing);
-      machines = await createClusterMachines(plan, {
+      machines = await createMemberMachines(plan, {
         ...options,
         now: () => observer?.now() ?? 0,
         defer: (cleanup) => cleanups.unshift(cleanup),

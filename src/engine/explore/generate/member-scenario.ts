@@ -6,7 +6,7 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { createDraws, type Draws, toDuration } from './draws.js';
 
 /** What the faults of a real cluster are drawn from. It takes the place of a pilot's profile. */
-export interface ClusterSpace {
+export interface MemberSpace {
   setup: SearchSetup;
   /** The kinds of fault that the system tolerates and this machine can inject. */
   kinds: string[];
@@ -23,12 +23,12 @@ const RECOVERY_MS = 2000;
 const LOADS = [100, 200, 400];
 
 /** Returns the scenario that names the system of a search. It is never run. */
-export function createClusterPilot(system: System, setup: SearchSetup): Scenario {
-  return parseClusterScenario(system, setup, { scenario: `generated scenarios for ${system.name}`, workload: {} });
+export function createMemberPilot(system: System, setup: SearchSetup): Scenario {
+  return parseMemberScenario(system, setup, { scenario: `generated scenarios for ${system.name}`, workload: {} });
 }
 
 /** Generates the scenario of a seed: a steady workload, and a series of outages of one or two kinds, some of which overlap. */
-export function generateClusterScenario(pilot: Scenario, space: ClusterSpace, seed: number): Scenario {
+export function generateMemberScenario(pilot: Scenario, space: MemberSpace, seed: number): Scenario {
   const draw = createDraws(seed, 'cluster');
   const members = [...pilot.nodes.map(({ id }) => id), ...pilot.definition.spec.members!.others];
   const kinds = draw.sample(space.kinds, draw.pick([1, 1, 2]), (kind) => (kind === 'partition' ? 2 : 1));
@@ -44,7 +44,7 @@ export function generateClusterScenario(pilot: Scenario, space: ClusterSpace, se
   }
   const clients = Math.max(6, pilot.nodes.length * draw.pick([2, 4]));
   const weights = Object.entries(pilot.workload!.mix).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])]);
-  return parseClusterScenario(pilot.definition, space.setup, {
+  return parseMemberScenario(pilot.definition, space.setup, {
     scenario: `${pilot.system} with ${kinds.join(', ')}`,
     seed,
     workload: {
@@ -75,7 +75,7 @@ function drawPartition(draw: Draws, members: readonly string[], hasLeader: boole
   ]);
 }
 
-function parseClusterScenario(system: System, { nodes, config }: SearchSetup, fields: object): Scenario {
+function parseMemberScenario(system: System, { nodes, config }: SearchSetup, fields: object): Scenario {
   const document = { system: systemLocator(system), nodes: { count: nodes }, ...(config && { config }), ...fields };
   return parseScenario(JSON.stringify(document), systemLocator(system), SCENARIO_CONTEXT, system);
 }

@@ -2,7 +2,7 @@ import { type DurationDistribution, sampleDuration } from '../node-api/duration.
 import { keyedRandom } from '../node-api/random.js';
 import type { MessageOutcome } from './message-outcome.js';
 
-/** A scenario's `network` section: how the links between nodes behave when no fault is active. */
+/** A scenario's `network` section: how the channels between nodes behave when no fault is active. */
 export interface BaselineNetwork {
   delay: DurationDistribution;
   order: 'fifo' | 'any';
@@ -12,16 +12,16 @@ export interface BaselineNetwork {
   duplicate: number;
 }
 
-/** Adds a link's baseline delay, reordering, loss and duplication to the outcome of its `nth` message. */
-export type LinkConditions = (outcome: MessageOutcome, nth: number) => void;
+/** Adds a channel's baseline delay, reordering, loss and duplication to the outcome of its `nth` message. */
+export type ChannelConditions = (outcome: MessageOutcome, nth: number) => void;
 
-/** Returns the conditions on the link between two nodes, or undefined if the network is ideal. */
-export function createLinkConditions(
+/** Returns the conditions on the channel between two nodes, or undefined if the network is ideal. */
+export function createChannelConditions(
   { delay, order, loss, duplicate }: BaselineNetwork,
   seed: number,
   from: string,
   to: string,
-): LinkConditions | undefined {
+): ChannelConditions | undefined {
   if ('constant' in delay && delay.constant === 0 && order === 'fifo' && loss === 0 && duplicate === 0)
     return undefined;
   const randomFor = (purpose: string) => keyedRandom(seed, `network ${purpose}`, `${from}->${to}`);

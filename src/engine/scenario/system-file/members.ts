@@ -25,7 +25,7 @@ const LEADER_EVENTS = {
  * Compiles `members` and `adapter`, and adds the names of the members and the role `leader` to `spec`. Each node of such a
  * system is a process that runs the adapter for the member of the same name.
  */
-export function compileCluster(
+export function compileMembers(
   source: SystemFileSource,
   document: SystemDocument,
   spec: SystemSpec,
@@ -60,7 +60,7 @@ export function compileCluster(
   return {
     cluster: { members, adapter: resolve(folder, adapter), folder },
     node: {
-      command: [process.execPath, compiledEntry('src/runtime/outside/cluster/adapter-main.ts')],
+      command: [process.execPath, compiledEntry('src/runtime/outside/members/adapter-main.ts')],
       transport: 'stdio',
     },
   };

@@ -12,20 +12,20 @@ export interface Packet {
   inReplyTo: number | undefined;
   /** Background messages, such as heartbeats, do not keep the system from settling. */
   isBackground: boolean;
-  /** Position on its link, from 1. The router assigns it. */
+  /** Position on its channel, from 1. The router assigns it. */
   nth: number;
   /** 0 for the original, and 1 or more for duplicates. */
   copy: number;
   /** Earliest arrival time, in ns. */
   due: number;
-  /** Whether the packet is exempt from its link's FIFO order. */
+  /** Whether the packet is exempt from its channel's FIFO order. */
   overtakes: boolean;
   payload: Uint8Array | Envelope;
 }
 
 export type GateDecision = 'pass' | 'hold' | 'drop';
 
-export interface LinkPorts {
+export interface ChannelPorts {
   now(): number;
   schedule(time: number, action: () => void): Timer;
   /** Called when a packet is due. A held packet is offered again on `resume`. */
@@ -33,10 +33,10 @@ export interface LinkPorts {
   arrive(packet: Packet): void;
 }
 
-export interface Links {
-  /** Creates a link. */
-  open(): LinkQueue;
-  send(packet: Packet, link: LinkQueue): void;
+export interface Channels {
+  /** Creates a channel. */
+  open(): ChannelQueue;
+  send(packet: Packet, channel: ChannelQueue): void;
   /** Offers all held packets to the gate again. */
   resume(): void;
   /** Returns the number of packets in flight, excluding background messages. */
@@ -44,16 +44,16 @@ export interface Links {
 }
 
 /**
- * The links between participants. Each is a FIFO queue, so a delayed or held packet blocks those sent after it. A packet
+ * The channels between participants. Each is a FIFO queue, so a delayed or held packet blocks those sent after it. A packet
  * marked `overtakes` bypasses the queue.
  */
-export function createLinks(ports: LinkPorts): Links {
-  const queues: LinkQueue[] = [];
+export function createChannels(ports: ChannelPorts): Channels {
+  const queues: ChannelQueue[] = [];
   const unordered = new Set<Packet>();
   let inFlight = 0;
 
   /** Hands over all packets that are due. `arrive` may reenter, so the queue advances before each call. */
-  function pump(queue: LinkQueue): void {
+  function pump(queue: ChannelQueue): void {
     while (queue.next < queue.packets.length) {
       const head = queue.packets[queue.next]!;
       if (head.due > ports.now()) {
@@ -86,7 +86,7 @@ export function createLinks(ports: LinkPorts): Links {
 
   return {
     open() {
-      const queue: LinkQueue = { packets: [], next: 0, timer: undefined };
+      const queue: ChannelQueue = { packets: [], next: 0, timer: undefined };
       queues.push(queue);
       return queue;
     },
@@ -111,8 +111,8 @@ export function createLinks(ports: LinkPorts): Links {
 /** Packets that have left a queue are removed from its array in batches of this size. */
 const COMPACT_THRESHOLD = 1024;
 
-/** The packets in flight on one link. */
-export interface LinkQueue {
+/** The packets in flight on one channel. */
+export interface ChannelQueue {
   packets: Packet[];
   /** Index of the head of the queue. Earlier packets have already left. */
   next: number;

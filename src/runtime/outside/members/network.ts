@@ -4,25 +4,25 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
 import type { Member } from '../../node-api/members.js';
-import { clusterSearchPath } from './requirements.js';
+import { memberSearchPath } from './requirements.js';
 
 /** Where a member listens, and the words that run a command on its side of the network. */
 export type MemberPlace = Pick<Member, 'host' | 'ports'> & { prefix: string[] };
 
-export interface ClusterNetwork {
+export interface MemberNetwork {
   /** One for each list of port names that the network was opened with. */
   places: MemberPlace[];
   /** The words that run a command where it reaches every member. */
   clientPrefix: string[];
   /** The same, for a command that mounts a file system which the members see. Absent without namespaces. */
   mountPrefix?: string[];
-  /** Drops all packets on these directed links between hosts, and restores the other links. */
-  cut(links: readonly (readonly [from: string, to: string])[]): Promise<void>;
+  /** Drops all packets on these directed channels between hosts, and restores the other channels. */
+  cut(channels: readonly (readonly [from: string, to: string])[]): Promise<void>;
   close(): Promise<void>;
 }
 
 /** Gives the members free loopback ports. Such a network cannot be partitioned. */
-export async function openLoopbackNetwork(portNames: readonly string[][]): Promise<ClusterNetwork> {
+export async function openLoopbackNetwork(portNames: readonly string[][]): Promise<MemberNetwork> {
   const host = '127.0.0.1';
   // All ports are held at once, so that they differ.
   const servers = portNames.flat().map(() => createServer().listen(0, host));
@@ -47,8 +47,8 @@ const FIRST_PORT = 7000;
  * Gives each member a network namespace with a link to a private router, where the clients are. One process holds the router's
  * namespaces, and the members' are mounted in its mount namespace. So the kernel removes everything when the processes end.
  */
-export async function openNamespaceNetwork(portNames: readonly string[][], folder: string): Promise<ClusterNetwork> {
-  const env = { PATH: clusterSearchPath() };
+export async function openNamespaceNetwork(portNames: readonly string[][], folder: string): Promise<MemberNetwork> {
+  const env = { PATH: memberSearchPath() };
   const router = spawn('unshare', ['--map-root-user', '--net', '--mount', '/bin/sh', '-c', 'echo; exec cat'], {
     env,
     cwd: '/',
@@ -76,7 +76,7 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
     releaseGroup(router.pid!);
   }
 
-  const links = portNames.map(
+  const interfaces = portNames.map(
     (_, i) => `: >"$0/net${i}"; unshare --net="$0/net${i}" true
       ip link add name member${i} up type veth peer name eth0 netns "$0/net${i}"
       ip address add ${hostOf(i, 1)}/24 dev member${i}
@@ -86,7 +86,7 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
   try {
     // Before its first line, the process may still be in the namespaces of this machine.
     await Promise.race([once(router.stdout, 'data'), exited]);
-    await runOnRouter(['ip link set lo up', 'echo 1 >/proc/sys/net/ipv4/ip_forward', ...links].join('\n'));
+    await runOnRouter(['ip link set lo up', 'echo 1 >/proc/sys/net/ipv4/ip_forward', ...interfaces].join('\n'));
   } catch (error) {
     await close();
     throw error;
@@ -101,8 +101,8 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
     })),
     clientPrefix: [...enter, '--net'],
     mountPrefix,
-    async cut(cutLinks) {
-      const wanted = new Set(cutLinks.map(([from, to]) => `from ${from} to ${to} blackhole`));
+    async cut(channels) {
+      const wanted = new Set(channels.map(([from, to]) => `from ${from} to ${to} blackhole`));
       const changes = [
         ...[...wanted].filter((rule) => !rules.has(rule)).map((rule) => `rule add ${rule}`),
         ...[...rules].filter((rule) => !wanted.has(rule)).map((rule) => `rule delete ${rule}`),

@@ -3,26 +3,29 @@ import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
 import { type BranchConfig, resolveBranchConfig } from '../../../src/systems/branch-bank/config.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
-/** A small in-memory cluster of branches. The test delivers every message explicitly. */
-export interface BranchTestCluster {
+/** A small in-memory deployment of branches. The test delivers every message explicitly. */
+export interface BranchTestDeployment {
   /** Delivers a customer's request to a branch immediately. */
   request(node: string, body: Body): void;
-  /** Delivers the oldest message on a link. With `keep`, the message stays queued and will be delivered again. */
+  /** Delivers the oldest message on a channel. With `keep`, the message stays queued and will be delivered again. */
   deliver(from: string, to: string, keep?: 'keep'): void;
-  /** Delivers messages until all links are empty. Does not fire timers. */
+  /** Delivers messages until all channels are empty. Does not fire timers. */
   run(): void;
   /** Fires all timers that are currently set. */
   fireTimers(): void;
-  /** Returns the messages on a link, oldest first. */
-  link(from: string, to: string): readonly Body[];
+  /** Returns the messages on a channel, oldest first. */
+  channel(from: string, to: string): readonly Body[];
   readonly replies: Body[];
   readonly events: { node: string; kind: string; fields: Record<string, unknown> }[];
 }
 
-export function createBranchCluster(program: NodeProgram<BranchConfig>, nodes = ['n1', 'n2', 'n3']): BranchTestCluster {
-  const links = new Map<string, Message[]>();
+export function createBranchDeployment(
+  program: NodeProgram<BranchConfig>,
+  nodes = ['n1', 'n2', 'n3'],
+): BranchTestDeployment {
+  const channels = new Map<string, Message[]>();
   const replies: Body[] = [];
-  const events: BranchTestCluster['events'] = [];
+  const events: BranchTestDeployment['events'] = [];
   const harness: TestNetwork = {
     nodes,
     sends(src, dest, body, msg_id) {
@@ -37,9 +40,9 @@ export function createBranchCluster(program: NodeProgram<BranchConfig>, nodes = 
   let requestCount = 0;
 
   function queueOf(from: string, to: string): Message[] {
-    const link = `${from}>${to}`;
-    if (!links.has(link)) links.set(link, []);
-    return links.get(link)!;
+    const channel = `${from}>${to}`;
+    if (!channels.has(channel)) channels.set(channel, []);
+    return channels.get(channel)!;
   }
 
   function deliver(from: string, to: string, keep?: 'keep'): void {
@@ -56,15 +59,15 @@ export function createBranchCluster(program: NodeProgram<BranchConfig>, nodes = 
       handlers.get(node)![body.type]!({ src: 'c1', dest: node, body: { ...body, msg_id: ++requestCount } }),
     run() {
       for (;;) {
-        const [link] = [...links].find(([, queue]) => queue.length > 0) ?? [];
-        if (link === undefined) return;
-        const [from, to] = link.split('>');
+        const [channel] = [...channels].find(([, queue]) => queue.length > 0) ?? [];
+        if (channel === undefined) return;
+        const [from, to] = channel.split('>');
         deliver(from!, to!);
       }
     },
     fireTimers() {
       for (const action of harness.timers.splice(0)) action();
     },
-    link: (from, to) => queueOf(from, to).map(({ body }) => body),
+    channel: (from, to) => queueOf(from, to).map(({ body }) => body),
   };
 }

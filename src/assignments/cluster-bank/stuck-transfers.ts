@@ -23,7 +23,7 @@ const MIN_FRUITLESS_CROSSINGS = 3;
  * Notices a program that makes no progress. The history allows any single transfer to stay queued or to lose a lock
  * conflict, so it would accept a program that does nothing. No finite output proves that, so the verdict is unknown.
  */
-export function createStallDetector(
+export function createStuckTransferDetector(
   progress: ReplicaProgress,
   { reportUnreadable, accountName }: OutputHistoryBuilder,
   initialBalance: number,

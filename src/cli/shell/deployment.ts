@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AppContext } from '../../app/context.js';
-import { type CheckedCluster, openLiveCluster } from '../../app/live/live-cluster.js';
+import { type CheckedDeployment, openLiveDeployment } from '../../app/live/live-deployment.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { rerunArguments } from '../../app/run/run-one.js';
@@ -13,8 +13,8 @@ import type { EventLine } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
 import type { Group } from '../../history/header.js';
 import type { AssignmentCommand } from '../../systems/api/assignment.js';
-import type { ClusterPlan, SystemWithPrompt } from './cluster-plan.js';
-import { type ClusterState, createClusterState } from './cluster-state.js';
+import type { DeploymentPlan, SystemWithPrompt } from './deployment-plan.js';
+import { createDeploymentState, type DeploymentState } from './deployment-state.js';
 import { formatSavedScenario, type ObservedStep } from './saved-scenario.js';
 
 /** A fault that a step has started. */
@@ -24,11 +24,11 @@ export interface StartedFault {
   fault: Record<string, unknown>;
 }
 
-/** One running cluster of a session, with its own history. */
-export interface ShellCluster {
-  plan: ClusterPlan;
+/** One running deployment of a session, with its own history. */
+export interface ShellDeployment {
+  plan: DeploymentPlan;
   run: Pick<LiveRun, 'path' | 'progress' | 'ended' | 'endReason'>;
-  state: ClusterState;
+  state: DeploymentState;
   groups: Readonly<Record<string, Group>> | undefined;
   /** Whether any step has run. */
   isUsed(): boolean;
@@ -45,15 +45,15 @@ export interface ShellCluster {
   awaitLeaders(): Promise<void>;
   /** Writes the steps so far as a scenario, and returns the arguments of the command that runs it. */
   save(file: string): string[];
-  /** Checks the history so far. The cluster keeps running. */
-  check(): Promise<CheckedCluster>;
-  /** Stops the cluster, seals its history and checks it. */
-  close(): Promise<CheckedCluster>;
-  /** Removes the directory of a closed cluster. */
+  /** Checks the history so far. The deployment keeps running. */
+  check(): Promise<CheckedDeployment>;
+  /** Stops the deployment, seals its history and checks it. */
+  close(): Promise<CheckedDeployment>;
+  /** Removes the directory of a closed deployment. */
   discard(): void;
 }
 
-export interface ClusterOptions extends Pick<ScenarioRunOptions, 'onProgress' | 'signal'> {
+export interface DeploymentOptions extends Pick<ScenarioRunOptions, 'onProgress' | 'signal'> {
   system: SystemWithPrompt;
   request: RunRequest;
   context: AppContext;
@@ -63,15 +63,15 @@ export interface ClusterOptions extends Pick<ScenarioRunOptions, 'onProgress' | 
 /** The steps of `waitWhile`. An `until` step would hold up the prompt for `limits.settle` if a cluster has no quorum. */
 const WAITS_MS = [20, 230, 750, 2000];
 
-/** Starts a cluster and waits until its nodes are ready. If they cannot start, `run.endReason()` says why. */
-export async function openShellCluster(plan: ClusterPlan, options: ClusterOptions): Promise<ShellCluster> {
+/** Starts a deployment and waits until its nodes are ready. If they cannot start, `run.endReason()` says why. */
+export async function openShellDeployment(plan: DeploymentPlan, options: DeploymentOptions): Promise<ShellDeployment> {
   const { system, request, context, onEvent, ...runOptions } = options;
   const { scenario, setup } = plan;
   const groups = system.groups?.(scenario.config, setup.nodes);
-  const state = createClusterState(rolesOf({ spec: system.spec, ...(groups && { groups }) }));
+  const state = createDeploymentState(rolesOf({ spec: system.spec, ...(groups && { groups }) }));
   const observed: ObservedStep[] = [];
   const faults = new Map<string, StartedFault['fault']>();
-  const cluster = await openLiveCluster(plan, request, context, {
+  const deployment = await openLiveDeployment(plan, request, context, {
     ...runOptions,
     system,
     nodes: setup.nodes,
@@ -80,7 +80,7 @@ export async function openShellCluster(plan: ClusterPlan, options: ClusterOption
       onEvent(event, time);
     },
   });
-  const { run } = cluster;
+  const { run } = deployment;
 
   async function execute(step: StepDocument): Promise<boolean> {
     const outcome = await run.execute(step);
@@ -114,15 +114,15 @@ export async function openShellCluster(plan: ClusterPlan, options: ClusterOption
     isUsed: () => run.steps().length > 0,
     isExercised: () => run.steps().some((step) => !('wait' in step || 'until' in step)),
     execute,
-    runCommand: (command) => cluster.runCommand(command, execute),
+    runCommand: (command) => deployment.runCommand(command, execute),
     activeFaults: () => run.activeFaults().map((name) => ({ name, fault: faults.get(name) ?? {} })),
     waitWhile,
     awaitLeaders: () => waitWhile(() => state.roles.some((role) => role.startsWith('leader') && !state.holderOf(role))),
     save,
-    check: () => cluster.check(saveForReport),
+    check: () => deployment.check(saveForReport),
     discard() {
       if (run.path !== undefined) rmSync(dirname(run.path), { recursive: true, force: true });
     },
-    close: () => cluster.close(saveForReport),
+    close: () => deployment.close(saveForReport),
   };
 }

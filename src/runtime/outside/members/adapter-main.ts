@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import type { Cluster } from '../../node-api/members.js';
-import { listClusterSecrets } from '../variables.js';
+import { listMemberSecrets } from '../variables.js';
 import {
   type Adapter,
   callAdapterHook,
@@ -76,7 +76,7 @@ async function serveRequests(): Promise<void> {
     cluster,
     timeoutMs,
     replyFields,
-    secrets: listClusterSecrets(cluster.password),
+    secrets: listMemberSecrets(cluster.password),
     onMistake: reportMistake,
   });
   onEachLine<{ src: string; body: { type: string; msg_id: number } }>(async ({ src, body: { msg_id, ...request } }) => {
@@ -97,7 +97,7 @@ async function serveHooks(path: string): Promise<void> {
     } catch (error) {
       // The caller only repeats the call, so the log is where a mistake in the function shows.
       if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
-      const text = describeAdapterError(error, cluster && listClusterSecrets(cluster.password));
+      const text = describeAdapterError(error, cluster && listMemberSecrets(cluster.password));
       if (isAdapterMistake(error)) reportMistake(text);
       // The default of `recovered` only opens connections.
       const name = hook === 'recovered' && (await loading).recovered === undefined ? 'open' : hook;

@@ -1,21 +1,21 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClusterPilot } from '../../engine/explore/generate/cluster-scenario.js';
+import { createMemberPilot } from '../../engine/explore/generate/member-scenario.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
-import { startAdapterHooks } from '../../runtime/outside/cluster/adapter-hooks.js';
-import { whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/cluster/requirements.js';
+import { startAdapterHooks } from '../../runtime/outside/members/adapter-hooks.js';
+import { whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/members/requirements.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
-import { applyClusterFlags, flagProblemError } from '../options/cluster-settings.js';
+import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
 import { UsageError } from '../usage-error.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
 
 /** Explores a system with `members`, with one generated scenario per seed, in real time. Throws UsageError. */
-export async function exploreCluster(
+export async function exploreMembers(
   system: System,
   file: string,
   given: RunRequest,
@@ -23,11 +23,11 @@ export async function exploreCluster(
   hooks: ExploreHooks,
 ): Promise<ExploredScenario> {
   const request = { ...given, failFast: given.failFast ?? true };
-  const { nodes, config } = applyClusterFlags(system.spec.members!.count, {}, request);
+  const { nodes, config } = applyDeploymentFlags(system.spec.members!.count, {}, request);
   const setup = { nodes: nodes.count, ...(Object.keys(config).length > 0 && { config }) };
   let unplanned: Scenario;
   try {
-    unplanned = { ...createClusterPilot(system, setup), file };
+    unplanned = { ...createMemberPilot(system, setup), file };
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     throw flagProblemError(request.config === undefined ? '--nodes' : '--config', error.problems[0]!);

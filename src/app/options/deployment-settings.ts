@@ -7,10 +7,10 @@ import { UsageError } from '../usage-error.js';
 import type { ParsedOptions } from './run-request.js';
 
 /** The options that describe a cluster, for commands that have no scenario file. */
-type ClusterSettings = Pick<ParsedOptions, 'nodes' | 'config' | 'mutant' | 'node' | 'mix'>;
+type DeploymentSettings = Pick<ParsedOptions, 'nodes' | 'config' | 'mutant' | 'node' | 'mix'>;
 
 /** Returns the `nodes` and `config` of a scenario: the given defaults, overridden by the flags. Throws UsageError. */
-export function applyClusterFlags(count: number, config: Record<string, unknown>, flags: ClusterSettings) {
+export function applyDeploymentFlags(count: number, config: Record<string, unknown>, flags: DeploymentSettings) {
   if (flags.mutant !== undefined && flags.node !== undefined && flags.mix !== true)
     throw new UsageError(
       (nameOf) =>

@@ -5,12 +5,12 @@ import { globSync } from 'tinyglobby';
 import type { PlannedFault } from '../../faults/fault.js';
 import type { OutsidePlan } from '../../faults/outside-plan.js';
 import { searchPathFolders, whyNotRunnable } from '../../hosts/process/executable-check.js';
-import type { ClusterDefinition } from '../../node-api/members.js';
+import type { MembersDefinition } from '../../node-api/members.js';
 
 /** What a cluster and its faults need from this machine. Each problem is a clause, followed by the remedy. */
 
 /** Returns the PATH of a cluster's programs. Debian has servers and `ip` in folders that only root searches. */
-export function clusterSearchPath(definition?: ClusterDefinition): string {
+export function memberSearchPath(definition?: MembersDefinition): string {
   const own = (definition?.members.path ?? []).flatMap((pattern) =>
     globSync(resolve(definition!.folder, pattern.replace(/^\{folder\}/, '.')), {
       onlyDirectories: true,
@@ -24,8 +24,8 @@ export function clusterSearchPath(definition?: ClusterDefinition): string {
   return [...inherited, ...own, '/usr/local/sbin', '/usr/sbin', '/sbin'].join(delimiter);
 }
 
-export function findMissingServer(definition: ClusterDefinition): string | undefined {
-  const PATH = clusterSearchPath(definition);
+export function findMissingServer(definition: MembersDefinition): string | undefined {
+  const PATH = memberSearchPath(definition);
   for (const [program, install] of Object.entries(definition.members.requires ?? {})) {
     const why = whyNotRunnable(program, { PATH });
     if (why !== undefined) return `${program} ${why}. To install it: ${install}`;
@@ -52,7 +52,7 @@ unshare --pid --fork --mount-proc --ipc unshare --user --map-user=1 --map-group=
 
 function probeNamespaces(): string | undefined {
   if (process.platform !== 'linux') return 'only Linux has namespaces. Use a Linux machine or virtual machine';
-  const PATH = clusterSearchPath();
+  const PATH = memberSearchPath();
   const missing = ['unshare', 'nsenter', 'ip'].find((program) => whyNotRunnable(program, { PATH }) !== undefined);
   if (missing !== undefined) return `${missing} is missing. To install it: apt-get install util-linux iproute2`;
   const flags = ['--map-root-user', '--net', '--mount'];

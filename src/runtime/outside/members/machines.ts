@@ -7,18 +7,18 @@ import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import { type Cluster, nameGroupMembers } from '../../node-api/members.js';
-import { listClusterSecrets } from '../variables.js';
+import { listMemberSecrets } from '../variables.js';
 import type { AdapterSettings } from './adapter-main.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
 import { createMemberServer, type MemberServer } from './member-server.js';
-import { type ClusterNetwork, openLoopbackNetwork, openNamespaceNetwork } from './network.js';
-import { clusterSearchPath } from './requirements.js';
+import { type MemberNetwork, openLoopbackNetwork, openNamespaceNetwork } from './network.js';
+import { memberSearchPath } from './requirements.js';
 
 /** The machines of a cluster: its network, and each member's server and disk. No server has been started. */
-export interface ClusterMachines {
+export interface MemberMachines {
   cluster: Cluster;
-  network: ClusterNetwork;
+  network: MemberNetwork;
   servers: MemberServer[];
   /** What a process needs to run the adapter. */
   forAdapters: NodeExtras;
@@ -46,7 +46,7 @@ export interface MachineOptions {
 /** A proxy of the user's network cannot reach the members. */
 const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
 
-export async function createClusterMachines(plan: MembersPlan, options: MachineOptions): Promise<ClusterMachines> {
+export async function createMemberMachines(plan: MembersPlan, options: MachineOptions): Promise<MemberMachines> {
   const { hasNamespaces, hasLossyDisks, requestTimeoutMs, replyFields, config, defer } = options;
   const { members: section, adapter } = plan;
   // Data folders are large and may hold the password, so they stay out of the run's folder.
@@ -82,8 +82,8 @@ export async function createClusterMachines(plan: MembersPlan, options: MachineO
   writeFileSync(mistakesFile, '', { mode: 0o600 });
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
-  const environment = { ...NO_PROXY, PATH: clusterSearchPath(plan) };
-  const secrets = listClusterSecrets(cluster.password);
+  const environment = { ...NO_PROXY, PATH: memberSearchPath(plan) };
+  const secrets = listMemberSecrets(cluster.password);
   const disks = new Map<string, LossyDisk>();
   defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
   const servers = members.map((member, i) =>

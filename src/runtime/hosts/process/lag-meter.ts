@@ -1,14 +1,14 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 
 /** Measures for how long an overloaded or suspended machine has kept a run's processes from running. */
-export interface StallMeter {
+export interface LagMeter {
   /** Returns the total so far, in ns. It never decreases. */
-  stalledTime(): number;
+  lagTime(): number;
   stop(): void;
 }
 
 /** Cumulative counters, in ns. */
-export interface StallSample {
+export interface LagSample {
   time: number;
   /** The CPU time of the harness. */
   cpu: number;
@@ -22,12 +22,12 @@ const SAMPLE_INTERVAL = 50e6;
 const MAX_WAIT_SHARE = 0.9;
 
 /** `pids` returns the processes of the nodes that are running. */
-export function startStallMeter(now: () => number, pids: () => number[]): StallMeter {
+export function startLagMeter(now: () => number, pids: () => number[]): LagMeter {
   let last = takeSample();
   let total = 0;
   const timer = setInterval(update, SAMPLE_INTERVAL / 1e6).unref();
 
-  function takeSample(): StallSample {
+  function takeSample(): LagSample {
     const { user, system } = process.cpuUsage();
     const waits = new Map([process.pid, ...pids()].map((pid) => [pid, readRunQueueWait(pid)]));
     return { time: now(), cpu: (user + system) * 1e3, waits };
@@ -35,13 +35,13 @@ export function startStallMeter(now: () => number, pids: () => number[]): StallM
 
   function update(): void {
     const sample = takeSample();
-    total += stallBetween(last, sample);
+    total += lagBetween(last, sample);
     last = sample;
   }
 
   return {
-    stalledTime() {
-      // After a stall, a timeout may fire before the overdue sample does.
+    lagTime() {
+      // After the machine has lagged, a timeout may fire before the overdue sample does.
       if (now() - last.time > SAMPLE_INTERVAL) update();
       return total;
     },
@@ -53,7 +53,7 @@ export function startStallMeter(now: () => number, pids: () => number[]): StallM
  * Returns the time lost between two samples: the longest wait for a CPU, or the time by which the harness overslept. A
  * node that sleeps, blocks or computes loses nothing, and neither does a harness that is late because it was busy.
  */
-export function stallBetween(before: StallSample, after: StallSample): number {
+export function lagBetween(before: LagSample, after: LagSample): number {
   const elapsed = after.time - before.time;
   const overslept = elapsed - SAMPLE_INTERVAL - (after.cpu - before.cpu);
   const waits = [...after.waits].map(([pid, wait]) => wait - (before.waits.get(pid) ?? 0));

@@ -27,7 +27,7 @@ export function startAdapterHooks(
   let exit: Error | undefined;
   let resolveEnded: () => void;
   const ended = new Promise<void>((resolve) => (resolveEnded = resolve));
-  const command = [...prefix, process.execPath, compiledEntry('src/runtime/outside/cluster/adapter-main.ts'), adapter];
+  const command = [...prefix, process.execPath, compiledEntry('src/runtime/outside/members/adapter-main.ts'), adapter];
   const child = startProcess(
     { command, environment, folder, name: 'adapter', secret: secrets, hasPipes: true },
     ({ code, signal, planned, stderrTail }) => {

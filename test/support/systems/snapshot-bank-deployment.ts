@@ -5,13 +5,13 @@ import { resolveSnapshotConfig } from '../../../src/systems/snapshot-bank/config
 import { program } from '../../../src/systems/snapshot-bank/node.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
-/** A small in-memory cluster. Messages wait on their links until the test delivers them. */
-export interface SnapshotTestCluster {
+/** A small in-memory deployment. Messages wait on their channels until the test delivers them. */
+export interface SnapshotTestDeployment {
   /** Delivers a client's request to a node and returns the immediate reply, if there is one. */
   request(node: string, body: Body): Record<string, unknown> | undefined;
-  /** Delivers the oldest message on a link. */
+  /** Delivers the oldest message on a channel. */
   deliver(from: string, to: string): void;
-  /** Queues a message on its link again. */
+  /** Queues a message on its channel again. */
   duplicate(message: Message): void;
   /** Delivers messages and fires timers until none are left. */
   settle(): void;
@@ -25,14 +25,14 @@ export interface SnapshotTestCluster {
   readonly deferredReplies: Body[];
 }
 
-export function createSnapshotCluster(
+export function createSnapshotDeployment(
   config: Record<string, unknown> = {},
   nodes = ['n1', 'n2', 'n3'],
   seed = 1,
-): SnapshotTestCluster {
-  const links = new Map<string, Message[]>();
+): SnapshotTestDeployment {
+  const channels = new Map<string, Message[]>();
   const trace: string[] = [];
-  const events: SnapshotTestCluster['events'] = [];
+  const events: SnapshotTestDeployment['events'] = [];
   const sent: Message[] = [];
   const deferredReplies: Body[] = [];
   let requestCount = 0;
@@ -70,12 +70,12 @@ export function createSnapshotCluster(
   }
 
   function enqueue(message: Message): void {
-    const link = `${message.src}>${message.dest}`;
-    links.set(link, [...(links.get(link) ?? []), message]);
+    const channel = `${message.src}>${message.dest}`;
+    channels.set(channel, [...(channels.get(channel) ?? []), message]);
   }
 
   function deliver(from: string, to: string): void {
-    const message = links.get(`${from}>${to}`)!.shift()!;
+    const message = channels.get(`${from}>${to}`)!.shift()!;
     handlers.get(to)![message.body.type]!(message);
   }
 
@@ -95,8 +95,8 @@ export function createSnapshotCluster(
     },
     settle() {
       for (;;) {
-        const link = [...links.keys()].find((each) => links.get(each)!.length > 0);
-        if (link !== undefined) deliver(...(link.split('>') as [string, string]));
+        const channel = [...channels.keys()].find((each) => channels.get(each)!.length > 0);
+        if (channel !== undefined) deliver(...(channel.split('>') as [string, string]));
         else if (harness.timers.length > 0) harness.timers.shift()!();
         else return;
       }

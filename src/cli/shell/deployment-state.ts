@@ -5,7 +5,7 @@ import { createRoleTracker } from '../../runtime/network/roles.js';
 export type NodeCondition = 'starting' | 'up' | 'crashed' | 'exited';
 
 /** What the events so far show about the nodes. Its size does not depend on the number of events. */
-export interface ClusterState {
+export interface DeploymentState {
   onEvent(event: EventLine): void;
   conditionOf(node: string): NodeCondition;
   /** The names of the roles, such as `leader of g1`. */
@@ -22,7 +22,7 @@ const CONDITION_AFTER = new Map<string, NodeCondition>([
   ['stop', 'exited'],
 ]);
 
-export function createClusterState(roles: Readonly<Record<string, ScopedRole>>): ClusterState {
+export function createDeploymentState(roles: Readonly<Record<string, ScopedRole>>): DeploymentState {
   const tracker = createRoleTracker(roles);
   const conditions = new Map<string, NodeCondition>();
   return {
