@@ -11,8 +11,9 @@ export const GROUPED_HISTORY_FORMAT = 2;
  *
  * 2: random gaps between paced operations, final reads of every key and of committed offsets, and lin-kv leaves a key
  * after some operations.
+ * 3: a variable delay reorders messages by default only if the system tolerates that.
  */
-export const WORKLOAD_REVISION = 2;
+export const WORKLOAD_REVISION = 3;
 
 /** The first line of a history. It holds everything that checkers need and that the events do not contain. */
 export interface Header {
@@ -91,6 +92,14 @@ export interface Conditions {
   crashes: boolean;
 }
 
+/** The faults that a system is designed for. */
+export interface FaultModel extends Conditions {
+  /** Whether clocks may be wrong. The default is false. */
+  skew?: boolean;
+  /** Whether a crash may lose unsynced writes. The default is true. */
+  powerLoss?: boolean;
+}
+
 /**
  * What checkers know about a system. If a checker requires an optional section that is missing, its verdict is
  * `unknown (unsupported)`.
@@ -121,7 +130,7 @@ export interface SystemSpec {
   /** Message types, such as heartbeats, that do not count as activity while a run settles. */
   background: string[];
   /** The fault classes under which the system still guarantees progress and final agreement. */
-  tolerates: Conditions;
+  tolerates: FaultModel;
   /** The names of the checkers that run by default. */
   checks: string[];
   /** The default options of checkers, by checker. A scenario's options override them one by one. */

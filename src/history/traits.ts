@@ -49,7 +49,7 @@ function conventionTraits(isMaelstrom: boolean) {
     hasExactIntegers: isMaelstrom,
     /** Whether a partition drops messages by default. Otherwise it holds them until it heals. */
     partitionsDrop: isMaelstrom,
-    /** Whether a variable delay reorders the messages of a link by default. */
+    /** Whether a variable delay reorders the messages of a link by default, if the system tolerates that. */
     delaysReorder: isMaelstrom,
     /** Whether nodes may assume that no message is duplicated and, unless they use their disk, that they never crash. */
     assumesOnlyPartitions: isMaelstrom,

@@ -48,11 +48,13 @@ function listFaultKinds({ definition: { spec }, nodes, outside }: Scenario, { on
     if (why !== undefined) onNotice(`Note: the search leaves out ${kind}, because ${why}.`);
     return why === undefined ? [kind] : [];
   };
+  const { crashes, powerLoss = true } = spec.tolerates;
   const hasLinks = nodes.length + spec.members!.others.length > 1;
   return [
     'pause',
     ...(hasLinks ? isPossible('partition', whyNoNamespaces) : []),
-    ...(spec.tolerates.crashes ? ['crash', ...isPossible('power-loss', whyNoLossyDisk)] : []),
+    ...(crashes ? ['crash'] : []),
+    ...(crashes && powerLoss ? isPossible('power-loss', whyNoLossyDisk) : []),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import type { History } from '../../history/history.js';
+import { traitsOf } from '../../history/traits.js';
 import type { System } from '../../systems/api/system.js';
 import { loadScenario } from '../scenario/load.js';
 import { parseScenario } from '../scenario/parse.js';
@@ -36,9 +37,18 @@ export function parseRecordedScenario(history: Pick<History, 'header'>, file: st
     RECORDED_SCENARIO_CONTEXT,
     system,
   );
+  const { workloadRevision = 1 } = history.header;
   return {
     ...scenario,
-    workloadRevision: history.header.workloadRevision ?? 1,
+    workloadRevision,
+    ...(workloadRevision < 3 && { network: withLegacyOrder(scenario) }),
     ...(scenario.outside && { outside: { ...scenario.outside, isRecorded: true } }),
   };
+}
+
+/** Before revision 3, the default order of links did not depend on what the system tolerates. */
+function withLegacyOrder({ network, definition, source }: Scenario): Scenario['network'] {
+  const isDefault = (source as { network?: { order?: string } }).network?.order === undefined;
+  const isReordered = isDefault && traitsOf(definition.spec).delaysReorder && !('constant' in network.delay);
+  return isReordered ? { ...network, order: 'any' } : network;
 }

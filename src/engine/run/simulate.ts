@@ -105,7 +105,13 @@ export function startSimulation(
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
   const simulator = createSimulator(
-    { seed: scenario.seed, programs, inbox: scenario.network.inbox, stalls: planStalls(scenario) },
+    {
+      seed: scenario.seed,
+      programs,
+      inbox: scenario.network.inbox,
+      stalls: planStalls(scenario),
+      powerLoss: scenario.powerLoss ?? true,
+    },
     runner.listener,
   );
   runner.start(simulator);

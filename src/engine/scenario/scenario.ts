@@ -35,6 +35,8 @@ export interface Scenario {
   /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
   network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
   faults: PlannedFault[];
+  /** Set if a simulated crash keeps unsynced writes. */
+  powerLoss?: false;
   /** If set, goroutines stall only as listed. Otherwise they stall at random. */
   stalls?: ListedStall[];
   outside?: OutsidePlan;

@@ -27,6 +27,8 @@ export interface System<Config = Record<string, unknown>> {
    * matter.
    */
   maxIdleMs?(config: Config): number;
+  /** The default `limits` of the system's scenarios, as durations such as `30s`. */
+  limits?: Partial<Record<'quiet' | 'settle' | 'recovery' | 'timeout' | 'start', string>>;
   /** The reference implementation. It runs in the simulator and as a process. */
   program?: NodeProgram<Config>;
   /** The command for nodes that have no `run`. It takes precedence over `program`, which `run: reference` selects. */

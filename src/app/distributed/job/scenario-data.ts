@@ -18,6 +18,7 @@ const FIELD_ORIGINS = {
   finally: 'job',
   network: 'job',
   faults: 'job',
+  powerLoss: 'job',
   stalls: 'job',
   checks: 'job',
   expect: 'job',

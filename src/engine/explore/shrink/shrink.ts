@@ -148,12 +148,13 @@ export async function shrink(
     quickFailure?.reference === 'obeys-rule' ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
-  const { checks: requestedChecks } = scenario.source as ScenarioFields;
+  const { checks, powerLoss } = scenario.source as ScenarioFields;
   const name = `${rule} from ${scenario.name}`.slice(0, 200);
   const base: CandidateBase = {
     name,
     system: scenario.definition,
-    ...(requestedChecks !== undefined && { checks: requestedChecks }),
+    checks,
+    powerLoss,
     client: scenario.client,
   };
   const originalOperations = extractOperations(log).length;

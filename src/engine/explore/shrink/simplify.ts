@@ -7,7 +7,10 @@ export type Simplification = (candidate: ShrinkCandidate) => ShrinkCandidate;
 
 /** Simplifications that drop one network setting. */
 export function networkSimplifications({ network }: ShrinkCandidate): Simplification[] {
-  return withoutEachKey(network).map((reduced) => override({ network: reduced }));
+  // Without `order: fifo`, the run could fail through a reordering that the scenario rules out.
+  return withoutEachKey(network)
+    .filter(({ order }) => network.order !== 'fifo' || order === 'fifo')
+    .map((reduced) => override({ network: reduced }));
 }
 
 /** Simplifications that drop `stream` from all faults, or else from one. Most faults make no random choices. */

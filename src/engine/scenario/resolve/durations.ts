@@ -10,7 +10,7 @@ import type { FieldPath } from '../validate/field-error.js';
 export const ZERO_SPAN: DurationDistribution = { constant: 0 };
 
 /** Converts a well-formed duration to nanoseconds. If it is too long or fractional, reports that and returns 0. */
-export function resolveDuration(document: ScenarioDocument, path: FieldPath, value: unknown): number {
+export function resolveDuration(document: Pick<ScenarioDocument, 'report'>, path: FieldPath, value: unknown): number {
   const ns = parseDuration(value);
   if (ns !== undefined) return ns;
   const [, number, unit] = /^([\d.]+)([a-z]+)$/.exec(String(value))!;

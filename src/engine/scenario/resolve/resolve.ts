@@ -1,6 +1,6 @@
 import { ADMIN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
 import { holdersOf, rolesOf } from '../../../history/groups.js';
-import { type SystemTraits, traitsOf } from '../../../history/traits.js';
+import { traitsOf } from '../../../history/traits.js';
 import { accountsByCluster } from '../../../runtime/clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
@@ -95,7 +95,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
   const checkOptions = config && system?.checkOptionsFor?.(config);
   const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
-  const network = document.isValid(['network']) ? resolveNetwork(document, traits) : undefined;
+  const delaysReorder = traits.delaysReorder && system?.spec.tolerates.reordering === true;
+  const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
   const targets = resolveTargets(document, checks);
   const stalls = resolveStalls(document, nodes);
 
@@ -116,13 +117,14 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
     faults: resolveFaults(document, registries.faults, names),
+    ...((value.powerLoss ?? system?.spec.tolerates.powerLoss) === false && { powerLoss: false }),
     ...(stalls && { stalls }),
     ...(outside && { outside }),
     checks,
     expect: resolveExpectation(document, checks),
     ...(targets && { targets }),
     limits: document.isValid(['limits'])
-      ? resolveLimits(document, config && system?.maxIdleMs?.(config), members !== undefined)
+      ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), members !== undefined)
       : DEFAULT_LIMITS,
     source: value.scenario === undefined ? { scenario: name, ...value } : value,
   };
@@ -190,10 +192,10 @@ function hasMisspelledSection(document: ScenarioDocument): boolean {
   return Object.keys(document.value).some((key) => didYouMean(key, ['workload', 'steps']) !== undefined);
 }
 
-function resolveNetwork(document: ScenarioDocument, traits: SystemTraits): Scenario['network'] {
+function resolveNetwork(document: ScenarioDocument, delaysReorder: boolean): Scenario['network'] {
   const raw = (document.value.network ?? {}) as Partial<Record<string, unknown>>;
   const delay = resolveSpan(document, ['network', 'delay'], raw.delay);
-  const defaultOrder = traits.delaysReorder && !('constant' in delay) ? 'any' : 'fifo';
+  const defaultOrder = delaysReorder && !('constant' in delay) ? 'any' : 'fifo';
   return {
     delay,
     order: (raw.order as 'fifo' | 'any' | undefined) ?? defaultOrder,
@@ -204,8 +206,13 @@ function resolveNetwork(document: ScenarioDocument, traits: SystemTraits): Scena
 }
 
 /** The default `quiet` must cover the longest time that the system's nodes can stay idle while work is pending. */
-function resolveLimits(document: ScenarioDocument, maxIdleMs = 0, hasMembers = false): ScenarioLimits {
-  const raw = (document.value.limits ?? {}) as Record<string, unknown>;
+function resolveLimits(
+  document: ScenarioDocument,
+  ofSystem: System['limits'],
+  maxIdleMs = 0,
+  hasMembers = false,
+): ScenarioLimits {
+  const raw = { ...ofSystem, ...(document.value.limits as System['limits']) };
   const maxIdle = maxIdleMs * 1e6;
   const defaults = {
     ...DEFAULT_LIMITS,

@@ -28,36 +28,38 @@ export const NETWORK_SCHEMA: GrammarSchema = {
   examples: ['{delay: {exponential: 5ms}}'],
 };
 
-export const LIMITS_SCHEMA: GrammarSchema = {
-  ...recordSchema(
-    {
-      quiet: {
-        ...schemaRef('duration'),
-        description:
-          'The system counts as settled after this long without activity. Default: 500ms, or the longest timer of the ' +
-          "system's nodes (such as an election timeout) if that is longer.",
+export function limitsSchema(duration: GrammarSchema, description: string): GrammarSchema {
+  return {
+    ...recordSchema(
+      {
+        quiet: {
+          ...duration,
+          description:
+            'The system counts as settled after this long without activity. Default: 500ms, or the longest timer of the ' +
+            "system's nodes (such as an election timeout) if that is longer.",
+        },
+        settle: {
+          ...duration,
+          description:
+            'The maximum time that the run may take to settle, and that an "until" step waits. Default: 30s, or ten times the longest idle time if that is longer.',
+        },
+        recovery: {
+          ...duration,
+          description:
+            'How long the nodes keep running after the last operation and all faults have ended, before the run settles and reads the final state. Default: no wait.',
+        },
+        timeout: {
+          ...duration,
+          description: 'An operation without a reply after this long is indeterminate (info). Default: 5s.',
+        },
+        start: {
+          ...duration,
+          description: 'The maximum time that a node may take to reply to init. Default: 10s.',
+        },
       },
-      settle: {
-        ...schemaRef('duration'),
-        description:
-          'The maximum time that the run may take to settle, and that an "until" step waits. Default: 30s, or ten times the longest idle time if that is longer.',
-      },
-      recovery: {
-        ...schemaRef('duration'),
-        description:
-          'How long the nodes keep running after the last operation and all faults have ended, before the run settles and reads the final state. Default: no wait.',
-      },
-      timeout: {
-        ...schemaRef('duration'),
-        description: 'An operation without a reply after this long is indeterminate (info). Default: 5s.',
-      },
-      start: {
-        ...schemaRef('duration'),
-        description: 'The maximum time that a node may take to reply to init. Default: 10s.',
-      },
-    },
-    [],
-    'Timeouts of the harness.',
-  ),
-  examples: ['{timeout: 5s}'],
-};
+      [],
+      description,
+    ),
+    examples: ['{timeout: 5s}'],
+  };
+}

@@ -1,9 +1,9 @@
 import { BANK_LEVEL_NAMES } from '../../../history/bank-consistency.js';
 import type { CompleteRegistries } from '../registries.js';
 import { checksSchema, expectationSchema } from './checks.js';
-import { type GrammarSchema, recordSchema, SCHEMA_DEFINITIONS } from './definitions.js';
+import { type GrammarSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
 import { faultsSchema, stepFaultSchema } from './faults.js';
-import { LIMITS_SCHEMA, NETWORK_SCHEMA } from './network.js';
+import { limitsSchema, NETWORK_SCHEMA } from './network.js';
 import { nodesSchema } from './nodes.js';
 import { OUTSIDE_SCHEMA } from './outside.js';
 import { STALLS_SCHEMA } from './stalls.js';
@@ -102,6 +102,11 @@ function topLevelSchema(
     network: NETWORK_SCHEMA,
     outside: OUTSIDE_SCHEMA,
     faults: faultsSchema(registries),
+    powerLoss: {
+      description:
+        "Whether a simulated crash may lose unsynced writes. If false, a crashed node keeps all that it has written. The default is the system's tolerates.powerLoss, or else true.",
+      type: 'boolean',
+    },
     stalls: STALLS_SCHEMA,
     checks: checksSchema(registries),
     expect: expectationSchema(registries),
@@ -112,7 +117,7 @@ function topLevelSchema(
       type: 'boolean',
       default: false,
     },
-    limits: LIMITS_SCHEMA,
+    limits: limitsSchema(schemaRef('duration'), 'Timeouts of the harness.'),
   };
   return { ...recordSchema(properties, ['system']), patternProperties: { '^x-': EXTENSION_KEY } };
 }

@@ -2,8 +2,10 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { NODE_KINDS } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { defineSystem } from '../../../systems/api/define-system.js';
 import type { System } from '../../../systems/api/system.js';
+import { resolveDuration } from '../resolve/durations.js';
 import { compileChecks } from './checks.js';
 import { compileConfiguration } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
@@ -50,6 +52,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
       message: `there is no folder ${document.scenarios}`,
       expected: 'a path relative to the system file',
     });
+  validateLimits(source, document.limits);
   const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks });
   const setup = compileSetup(source, document, operations, checks);
   const configuration = compileConfiguration(source, document, base);
@@ -69,6 +72,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     }),
     ...(document.node && { node: resolveNodeCommand(document.node, folder) }),
     ...(document.program && { program: document.program, mutants: {} }),
+    ...(document.limits && { limits: document.limits }),
     ...(scenarios && { scenarios }),
     // The faults of the reference scenarios would hit only the adapters of an outside system, and are too short for real servers.
     ...(base && !scenarios && !document.outside && !document.members && { inheritsScenariosOf: base.name }),
@@ -76,6 +80,16 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...(finalRead && { finalRead }),
     ...(setup && { setup }),
   });
+}
+
+/** Reports the durations that match the schema, but that no scenario could use. */
+export function validateLimits(source: SystemFileSource, limits: System['limits'] = {}): void {
+  for (const [name, value] of Object.entries(limits)) {
+    const path = ['limits', name];
+    if (name !== 'recovery' && parseDuration(value) === 0)
+      source.report({ path, message: `${name} cannot be zero`, expected: 'a positive duration' });
+    else resolveDuration(source, path, value);
+  }
 }
 
 /** Makes the words that name a file in `folder` absolute, so that the command works from any directory. */

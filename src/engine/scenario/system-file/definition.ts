@@ -1,5 +1,5 @@
 import type { CustomChecker } from '../../../../checkers/core/custom-checker.js';
-import type { Conditions, SystemSpec } from '../../../history/header.js';
+import type { FaultModel, SystemSpec } from '../../../history/header.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { MembersSection } from '../../../runtime/node-api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
@@ -37,7 +37,8 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   setup?: (string | Record<string, Fields>)[] | System['setup'];
   messages?: 'open' | Record<string, MessageDefinition | null>;
   events?: string[] | Record<string, { description?: string; fields?: object } | null>;
-  tolerates?: Partial<Conditions>;
+  tolerates?: Partial<FaultModel>;
+  limits?: System['limits'];
   checks?: (string | Record<string, Fields> | CustomChecker)[];
   scenarios?: string;
   outside?: System['outside'];

@@ -7,9 +7,9 @@ import { defineSystem, type SystemDefinition } from '../../../systems/api/define
 import type { System } from '../../../systems/api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { guardClientProgram } from './client-program.js';
-import { resolveNodeCommand } from './compile.js';
+import { resolveNodeCommand, validateLimits } from './compile.js';
 import { guardSetup } from './harness-requests.js';
-import { SYSTEM_NAME_SCHEMA, SYSTEM_NODE_SCHEMA } from './schema.js';
+import { SYSTEM_LIMITS_SCHEMA, SYSTEM_NAME_SCHEMA, SYSTEM_NODE_SCHEMA } from './schema.js';
 import { requireKnownName } from './sections.js';
 import { isPlainMap, type SystemFileSource } from './source.js';
 import { guardUserFunction, JSON_OBJECT, MESSAGE_BODY, type ReturnContract } from './user-code.js';
@@ -47,7 +47,7 @@ export function adoptFullSystem(source: SystemFileSource): System {
 }
 
 function validateFullSystem(source: SystemFileSource): void {
-  const { name, spec, operations, node, finalRead, checkers = [] } = source.value;
+  const { name, spec, operations, node, limits, finalRead, checkers = [] } = source.value;
   const requireFunction = (value: unknown, path: FieldPath) => {
     if (typeof value !== 'function') source.report({ path, message: 'this is not a function' });
   };
@@ -65,18 +65,22 @@ function validateFullSystem(source: SystemFileSource): void {
           additionalProperties: { type: 'object', required: ['says', 'arguments'] },
         },
         node: SYSTEM_NODE_SCHEMA,
+        limits: SYSTEM_LIMITS_SCHEMA,
         finalRead: { type: 'object', required: ['operations'], properties: { operations: { type: 'array' } } },
         checkers: { type: 'array' },
       },
       $defs,
     },
     Object.fromEntries(
-      Object.entries({ name, spec, operations, node, finalRead, checkers }).filter(([, value]) => value !== undefined),
+      Object.entries({ name, spec, operations, node, limits, finalRead, checkers }).filter(
+        ([, value]) => value !== undefined,
+      ),
     ),
     [],
   );
   if (!isShaped) return;
   const system = source.value as unknown as SystemDefinition;
+  validateLimits(source, system.limits);
   for (const key of ['configure', 'accounts', 'groups', 'setup', 'program', 'maxIdleMs'] as const)
     if (system[key] !== undefined) requireFunction(system[key], [key]);
   for (const [key, operation] of Object.entries(operations as Record<string, Record<string, unknown>>))

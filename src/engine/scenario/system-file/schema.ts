@@ -2,8 +2,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { CompleteRegistries } from '../registries.js';
-import { embedSchema, type GrammarSchema, listSchema, recordSchema, schemaRef } from '../schema/definitions.js';
+import {
+  embedSchema,
+  type GrammarSchema,
+  listSchema,
+  recordSchema,
+  SCHEMA_DEFINITIONS,
+  schemaRef,
+} from '../schema/definitions.js';
 import { MEMBERS_SCHEMA } from '../schema/members.js';
+import { limitsSchema } from '../schema/network.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
 import { SPEC_SECTIONS } from './definition.js';
 import { generatorSchema } from './generator-schema.js';
@@ -116,9 +124,19 @@ const TOLERATES_SCHEMA = recordSchema(
     duplication: tolerated('Messages may be delivered more than once.'),
     reordering: tolerated('Messages may be delivered out of order.'),
     crashes: tolerated('Nodes may crash.'),
+    powerLoss: {
+      ...tolerated('A crash may lose unsynced writes. If false, a crashed node keeps all that it has written.'),
+      default: true,
+    },
+    skew: tolerated('Clocks may be wrong, and may jump in either direction.'),
   },
   [],
   'The faults under which the system still makes progress and converges. Generated scenarios have only these. In a scenario file, safety is checked under all faults.',
+);
+
+export const SYSTEM_LIMITS_SCHEMA = limitsSchema(
+  SCHEMA_DEFINITIONS.duration!,
+  "The default timeouts of the system's scenarios, including generated ones.",
 );
 
 /** The schema of a history accepts any value for some keys, so that it can read every old history. */
@@ -195,6 +213,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
       anyOf: [listSchema({ type: 'string' }), { type: 'object', additionalProperties: EVENT_SCHEMA }],
     },
     tolerates: TOLERATES_SCHEMA,
+    limits: SYSTEM_LIMITS_SCHEMA,
     checks: checksSchema(registries),
     members: MEMBERS_SCHEMA,
     adapter: text('The JavaScript module that connects clients to the members, relative to this file.'),

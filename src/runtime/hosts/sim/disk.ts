@@ -26,8 +26,11 @@ export interface SimulatedDisk {
   readonly faults: DiskFaults;
   /** Predicts the latency, in ns, and the outcome of the sync after the next `skipped`, given the current faults. */
   predictSync(skipped: number): { latency: number; fails: boolean };
-  /** Simulates a power failure. Of each file's unsynced writes, and of the unsynced directory changes, a prefix survives. */
-  crash(): void;
+  /**
+   * Simulates a crash. After a power loss, which is the default, only a prefix survives of each file's unsynced writes and of
+   * the unsynced directory changes. Otherwise they all do.
+   */
+  crash(isPowerLoss?: boolean): void;
   /** Simulates a process exit. The machine keeps running, so all unsynced changes eventually reach the disk. */
   close(): void;
 }
@@ -170,6 +173,11 @@ export function createSimulatedDisk(
     }
   }
 
+  function writeBack(): void {
+    tree.markSynced(Number.POSITIVE_INFINITY);
+    for (const { contents } of allFiles()) contents.markSynced(contents.unsynced.length);
+  }
+
   function detach(): void {
     waiting.clear();
     incarnation = 0;
@@ -251,17 +259,17 @@ export function createSimulatedDisk(
       latency: latencyOf(syncCount + skipped + 1),
       fails: isFailure(syncCount + skipped + 1),
     }),
-    crash() {
+    crash(isPowerLoss = true) {
       crashes++;
-      loseDirectoryChanges();
-      const files = allFiles();
-      for (const file of files) loseWrites(file);
-      flipBits(files);
+      if (isPowerLoss) {
+        loseDirectoryChanges();
+        for (const file of allFiles()) loseWrites(file);
+      } else writeBack();
+      flipBits(allFiles());
       detach();
     },
     close() {
-      tree.markSynced(Number.POSITIVE_INFINITY);
-      for (const { contents } of allFiles()) contents.markSynced(contents.unsynced.length);
+      writeBack();
       detach();
     },
   };

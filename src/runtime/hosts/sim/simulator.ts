@@ -19,6 +19,8 @@ export interface SimulatorOptions {
   inbox: number;
   /** Where goroutines stall. By default they do not. */
   stalls?: LinkStalls;
+  /** Whether a crash may lose unsynced writes. By default it may. */
+  powerLoss?: boolean;
 }
 
 export interface Simulator extends Host {
@@ -168,15 +170,15 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       machine.disk.close();
       return listener.exited(node, instance.incarnation, status);
     }
-    machine.disk.crash();
+    machine.disk.crash(options.powerLoss);
     machine.bootedAt = queue.now() + REBOOT_TIME;
     listener.exited(node, instance.incarnation, { ...status, afterFailedSync: true });
   }
 
-  /** Ends an incarnation with a simulated power failure. */
+  /** Ends an incarnation without warning. */
   function crash(node: string, instance: SimulatedNode): void {
     if (!remove(node, instance)) return;
-    machineOf(node).disk.crash();
+    machineOf(node).disk.crash(options.powerLoss);
     const status = { code: null, signal: 'SIGKILL', planned: true };
     queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
   }
