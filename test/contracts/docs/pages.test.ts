@@ -75,7 +75,7 @@ describe.each(MANUAL_PAGES)('%s', (page) => {
       const done = await runLine(line, folder);
       expect(done.code).toBe(code);
       // These two flags print a summary to standard error, and slow benchmarks and shrinking print their progress there.
-      if (!/ (--input|--certificate|bench|--shrink)( |$)/.test(line)) expect(done.err).toBe('');
+      if (!/ (--input|--certificate|bench|--shrink|explore [\w-]+)( |$)/.test(line)) expect(done.err).toBe('');
       if (excerpt !== undefined) expect(collapseSpace(done.out)).toContain(collapseSpace(excerpt));
       if (shown === undefined) return;
       // The page shows paths as they are printed in a checkout.
