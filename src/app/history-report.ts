@@ -2,10 +2,9 @@ import { reportedStatisticsOf } from '../../checkers/analysis/maelstrom-statisti
 import type { TimeBudget } from '../../checkers/core/checker.js';
 import { endSentence } from '../../checkers/core/findings.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
-import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { SYSTEMS } from '../engine/catalog/registry.js';
-import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../engine/run/check-run.js';
+import { type CheckOverrides, decideVerdict } from '../engine/run/check-run.js';
+import { earlyStopReason } from '../engine/run/expectations.js';
 import type { History } from '../history/history.js';
 import {
   comparedValuesOf,
@@ -18,7 +17,7 @@ import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { describeRuledOutLevels } from '../report/violations.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
-import { checkRecordedExpectations, completedScenarioOf, earlyStopReason } from './recorded-expectations.js';
+import { recoverScenario } from './recorded-scenario.js';
 import { readNodeLogs } from './reports/node-logs.js';
 
 /** Runs the selected checks on a history, or by default the checks that its header lists. */
@@ -69,21 +68,19 @@ export function buildHistoryReport(
   program: readonly string[],
 ): Report {
   const { header } = history;
-  const { blackBox, minOk, system } = selection;
-  const promises = header.spec.promises ?? SYSTEMS[header.system]?.spec.promises;
-  // If the user selected specific checks, the scenario's expectations and an early stop are not considered.
-  const isFullCheck = [selection.checkers, selection.level, selection.model, selection.customModel].every(
-    (one) => one === undefined,
+  const isSelection = [selection.checkers, selection.level, selection.model, selection.customModel].some(
+    (one) => one !== undefined,
   );
-  const overall = computeRunVerdict(checks, selectChecks(history, selection), history, { promises, blackBox });
-  const recorded = isFullCheck ? checkRecordedExpectations(history, file, system) : { unmet: [] };
+  const { scenario, warning } = recoverScenario(history, file, selection.system);
   // For a built-in system, only the scenario of another version can be unreadable, and old histories keep their verdict.
-  const unread = header.custom === undefined ? undefined : recorded.warning;
-  const incomplete = isFullCheck ? (earlyStopReason(history) ?? unread) : undefined;
-  const { verdict, because, notExercised, remarks, onTrust } = downgradeIfStopped(incomplete, overall, history);
-  const completed = minOk === undefined ? undefined : completedScenarioOf(history, file, system);
-  const unmet = [...recorded.unmet, ...checkMinOk(history, minOk, completed)];
-  const advice = isFullCheck ? adviseOnStaleCounter(checks) : [];
+  const stopped = earlyStopReason(history) ?? (header.custom === undefined ? undefined : warning);
+  const requests = selectChecks(history, selection);
+  const { verdict: decided, unmet } = decideVerdict(
+    { history, requests, checks, scenario, stopped, isSelection },
+    selection,
+  );
+  const { verdict, because, notExercised, remarks, onTrust, exercise } = decided;
+  const advice = isSelection ? [] : adviseOnStaleCounter(checks);
   const statistics = reportedStatisticsOf(history);
   const ruledOut = describeRuledOutLevels(checks);
   return {
@@ -102,9 +99,9 @@ export function buildHistoryReport(
     checks,
     ...(verdict === 'fail' && { explanations: explainChecks(history, checks, readNodeLogs(file, history)) }),
     notExercised,
-    remarks: [...remarks, ...(recorded.warning === undefined ? [] : [recorded.warning]), ...advice],
+    remarks: [...remarks, ...(warning === undefined ? [] : [warning]), ...advice],
     onTrust,
-    exercise: overall.exercise,
+    exercise,
     ...(comparedValuesOf(history) !== undefined && { valuesCompared: comparedValuesOf(history) }),
     unmet,
     ...(statistics && { statistics }),

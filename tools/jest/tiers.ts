@@ -18,6 +18,7 @@ export const SLOW_TESTS = [
   'checkers/serializability/{known-order/check,unknown-order/strong/check,simulated-databases}',
   'src/**/{checker-files,execute-runs,merge-shards,overview,run-on-workers,stream-input}',
   'src/api/call',
+  'src/app/history-report',
   'src/app/explore/explore-system',
   'src/cli/main',
   'test/contracts/cli/{github-action,misbehaving-nodes}',

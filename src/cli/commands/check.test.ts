@@ -101,7 +101,7 @@ describe('check', () => {
     ]);
     expect(unknownOperation).toMatchObject({
       code: 0,
-      out: expect.stringContaining('Note: the expected steps and final balances were not checked'),
+      out: expect.stringContaining('Note: the planned operations and the expected results were not checked'),
     });
   });
 

@@ -2,15 +2,22 @@ import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Checker, TimeBudget } from '../../../checkers/core/checker.js';
 import { measureExercise } from '../../../checkers/core/exercise/exercise.js';
 import { matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
-import { createCheckerRequest, runCheckers, withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
+import {
+  type CheckerRequest,
+  createCheckerRequest,
+  runCheckers,
+  withInvariantsCheck,
+} from '../../../checkers/core/run-checkers.js';
 import { computeRunVerdict, type RunVerdict } from '../../../checkers/core/run-verdict.js';
+import type { Verdict } from '../../../checkers/core/verdict.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
 import { pluralize } from '../../support/pluralize.js';
+import { SYSTEMS } from '../catalog/registry.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
-import { findUnmetExpectations, stuckReason } from './expectations.js';
+import { earlyStopReason, findUnmetExpectations, stuckReason } from './expectations.js';
 import { hasAdminClient } from './header.js';
 import { ownCheckersOf } from './open-system.js';
 import type { RunResult, UnmetExpectation } from './result.js';
@@ -24,11 +31,12 @@ import { findUnsupportedFeature } from './unsupported-features.js';
 export function checkRun(
   scenario: Scenario,
   history: History,
-  stopped = stuckReason(history),
-  { blackBox, minOk, checkers = [] }: CheckOverrides = {},
+  stopped = earlyStopReason(history),
+  overrides: CheckOverrides = {},
   onProgress?: (text: string) => void,
   budget?: TimeBudget,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
+  const { checkers = [] } = overrides;
   const own = ownCheckersOf(scenario.definition);
   const listed = [
     ...scenario.checks.map((check) => ({
@@ -42,23 +50,44 @@ export function checkRun(
   ];
   const requests = withInvariantsCheck(listed, history);
   const checks = runCheckers(history, requests, onProgress, budget);
-  const unmet = [
-    ...findUnmetExpectations(scenario, history, stopped !== undefined),
-    ...checkMinOk(history, minOk, stopped === undefined ? scenario : undefined),
-  ];
-  const { promises } = scenario.definition.spec;
-  const planned = stopped === undefined ? countDueOperations(scenario, history) : undefined;
-  const verdict = downgradeIfStopped(
-    stopped,
-    computeRunVerdict(checks, requests, history, { promises, blackBox, planned }),
-    history,
-  );
-  verdict.remarks.push(...warnUnmoved(scenario, history), ...warnUnreachedStalls(scenario, history));
+  const { verdict, unmet } = decideVerdict({ history, requests, checks, scenario, stopped }, overrides);
   const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
   const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
   // An `unknown` verdict caused by an aborted run does not satisfy a scenario that expects `unknown`.
   const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
   return { checks, unmet, verdict, asExpected };
+}
+
+/** A history whose checkers have run. */
+interface CheckedHistory {
+  history: History;
+  requests: readonly CheckerRequest[];
+  /** The result of each request. */
+  checks: readonly Verdict[];
+  /** An imported log has none. */
+  scenario: Scenario | undefined;
+  /** Why the run cannot pass, such as an early end. */
+  stopped: string | undefined;
+  /** True if the user asked about these checks alone. The scenario's expectations and `stopped` then do not count. */
+  isSelection?: boolean;
+}
+
+/** Decides the verdict of a new or a stored history. Every command and the library get theirs here, so they agree. */
+export function decideVerdict(
+  { history, requests, checks, scenario, stopped, isSelection = false }: CheckedHistory,
+  { blackBox, minOk }: CheckOverrides,
+): Pick<RunResult, 'verdict' | 'unmet'> {
+  const { spec, system } = history.header;
+  const promises = spec.promises ?? SYSTEMS[system]?.spec.promises;
+  const planned = scenario && stopped === undefined ? countDueOperations(scenario, history) : undefined;
+  const combined = computeRunVerdict(checks, requests, history, { promises, blackBox, planned });
+  const unmet = checkMinOk(history, minOk, planned);
+  if (isSelection) return { verdict: combined, unmet };
+
+  const verdict = downgradeIfStopped(stopped, combined, history);
+  if (scenario === undefined) return { verdict, unmet };
+  verdict.remarks.push(...warnUnmoved(scenario, history), ...warnUnreachedStalls(scenario, history));
+  return { verdict, unmet: [...findUnmetExpectations(scenario, history, stopped !== undefined), ...unmet] };
 }
 
 /** Returns the number of operations of a scenario that ran to its end, unless that depends on timing. */
@@ -83,7 +112,7 @@ function warnUnmoved(scenario: Scenario, history: History): string[] {
 }
 
 /** Turns a pass into `unknown` if the run was stopped early. `stopped` is the reason. */
-export function downgradeIfStopped(stopped: string | undefined, verdict: RunVerdict, history: History): RunVerdict {
+function downgradeIfStopped(stopped: string | undefined, verdict: RunVerdict, history: History): RunVerdict {
   if (stopped === undefined || verdict.verdict === 'fail') return verdict;
   // That nothing was exercised is only a consequence of the missing feature.
   if (findUnsupportedFeature(history) !== undefined)
@@ -111,11 +140,11 @@ export interface CheckOverrides {
 
 /**
  * Returns an unmet expectation if fewer than `minOk` of the operations succeeded, counting those that were due but never
- * started. `completed` is the scenario if it ran to its end, so that all of its operations were due.
+ * started.
  */
-export function checkMinOk(history: History, minOk: number | undefined, completed?: Scenario): UnmetExpectation[] {
+function checkMinOk(history: History, minOk: number | undefined, planned: number | undefined): UnmetExpectation[] {
   if (minOk === undefined) return [];
-  const counts = measureExercise(history, completed && countDueOperations(completed, history)).operations;
+  const counts = measureExercise(history, planned).operations;
   const [operations, ok] = [counts.due, counts.tookEffect + counts.declined];
   if (ok >= minOk * operations) return [];
   const neverStarted = counts.neverStarted > 0 ? `; ${counts.neverStarted} never started` : '';

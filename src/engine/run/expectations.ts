@@ -1,3 +1,4 @@
+import { formatIncarnation } from '../../../checkers/analysis/incarnations.js';
 import { formatGaveUp } from '../../../checkers/diagnosis/gave-up.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
@@ -27,6 +28,20 @@ export function findUnmetExpectations(scenario: Scenario, history: History, stop
 export function stuckReason(history: History): string | undefined {
   const row = history.kind.indexOf(history.kindOf('run', 'stalled'));
   return row < 0 || row >= history.length ? undefined : history.why(row);
+}
+
+/** Returns why a recorded run ended early: it broke, was interrupted, or a node stopped responding. */
+export function earlyStopReason(history: History): string | undefined {
+  const [silent, unsettled] = (['silent', 'unsettled'] as const).map((k) => history.kindOf('run', k));
+  for (let row = 0; row < history.length; row++) {
+    const kind = history.kind[row];
+    if (kind !== silent && kind !== unsettled) continue;
+    const why = history.why(row);
+    if (kind === silent) return `the run ended early: ${formatIncarnation(history, history.process[row]!)} ${why}`;
+    // An `unsettled` event without a reason means only that settling timed out, which is not an early end.
+    if (why !== '') return `the run ended early: ${why}`;
+  }
+  return history.ending === 'torn' ? 'the history is truncated' : stuckReason(history);
 }
 
 function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean): UnmetExpectation[] {

@@ -1,4 +1,3 @@
-import { checkRecordedExpectations } from '../../../src/app/recorded-expectations.js';
 import { bank } from '../../../src/engine/catalog/bank.js';
 import { shrink } from '../../../src/engine/explore/shrink/shrink.js';
 import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
@@ -8,6 +7,7 @@ import type { Message } from '../../../src/runtime/node-api/message.js';
 import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
 import type { System } from '../../../src/systems/api/system.js';
 import type { BankConfig } from '../../../src/systems/bank/config.js';
+import { expectCheckAgrees } from '../../support/run/check-agreement.js';
 
 /** Acknowledges every transfer and moves no money. */
 const program: NodeProgram<BankConfig> = (node, { balances }) => ({
@@ -24,9 +24,9 @@ function scenarioWith(rest: string) {
 
 test('"finally" is compared with the final reads, also from the history alone', () => {
   expect(runInSimulation(scenarioWith('finally: {balances: {a1: 20}}')).unmet).toEqual([]);
-  const { unmet, log } = runInSimulation(scenarioWith('finally: {balances: {a1: 17}}'));
-  expect(unmet).toMatchObject([{ summary: expect.stringMatching(/20.*17/) }]);
-  expect(checkRecordedExpectations(log!, 'history')).toMatchObject({ unmet: [{ summary: unmet[0]!.summary }] });
+  const result = runInSimulation(scenarioWith('finally: {balances: {a1: 17}}'));
+  expect(result.unmet).toMatchObject([{ summary: expect.stringMatching(/20.*17/) }]);
+  expectCheckAgrees(result);
 });
 
 test('shrinking keeps the consistency level', async () => {

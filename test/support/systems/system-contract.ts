@@ -11,6 +11,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import type { System } from '../../../src/systems/api/system.js';
 import { expectGolden } from '../golden.js';
 import { findLeadingRules } from '../report/leading-rules.js';
+import { expectCheckAgrees } from '../run/check-agreement.js';
 import { runTwice } from '../run-twice.js';
 
 /**
@@ -55,6 +56,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
         because: verdict.because,
         asExpected: true,
       });
+      expectCheckAgrees(result);
       summaries.set(file, verdict.because);
       if (rules.length > 0) leadingRules.set(file, findLeadingRules(result));
     });

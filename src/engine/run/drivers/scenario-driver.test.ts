@@ -1,6 +1,7 @@
-import { checkRecordedExpectations, earlyStopReason } from '../../../app/recorded-expectations.js';
+import { buildHistoryReport } from '../../../app/history-report.js';
 import type { History } from '../../../history/history.js';
 import { parseScenario } from '../../scenario/parse.js';
+import { earlyStopReason } from '../expectations.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
 import { checkInSimulation } from '../simulate.js';
 
@@ -70,7 +71,7 @@ test.each([
   const { log, verdict, unmet, broken } = checkInSimulation(parse(steps, 'finally: {balances: {1: 8}}'));
   const because = `step 3 timed out waiting for ${awaited}`;
   expect([verdict.verdict, verdict.because, unmet, broken]).toEqual(['unknown', because, [], undefined]);
-  expect([earlyStopReason(log!), checkRecordedExpectations(log!, 't').unmet]).toEqual([because, []]);
+  expect([earlyStopReason(log!), buildHistoryReport(log!, 't', [], {}, []).unmet]).toEqual([because, []]);
 });
 
 test.each([
