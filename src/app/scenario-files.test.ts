@@ -6,12 +6,12 @@ import { resolveScenarioFiles } from './scenario-files.js';
 const folder = mkdtempSync(join(tmpdir(), 'scenario-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 mkdirSync(join(folder, 'deep'));
-for (const file of ['b.yaml', 'a.yml', 'notes.txt', 'deep/c.yaml']) writeFileSync(join(folder, file), '');
+for (const file of ['b.yaml', 'a.YML', 'notes.txt', 'deep/c.yaml']) writeFileSync(join(folder, file), '');
 const resolveRelative = (args: string[]) => resolveScenarioFiles(args).map((file) => file.replace(`${folder}/`, ''));
 
 test('expands files, directories and globs', () => {
   expect(resolveRelative([join(folder, 'notes.txt')])).toEqual(['notes.txt']);
-  expect(resolveRelative([folder])).toEqual(['a.yml', 'b.yaml', 'deep/c.yaml']);
+  expect(resolveRelative([folder])).toEqual(['a.YML', 'b.yaml', 'deep/c.yaml']);
   expect(resolveRelative([`${folder}/*.yaml`, `${folder}/**/c.*`])).toEqual(['b.yaml', 'deep/c.yaml']);
 });
 

@@ -82,7 +82,11 @@ export function formatScenarioFor({ source, definition }: Scenario, folder: stri
 }
 
 function scenarioFilesIn(folder: string, displayName: string): string[] {
-  const found = globSync('**/*.{yaml,yml}', { cwd: folder, ignore: ['**/node_modules/**'] }).sort();
+  const found = globSync('**/*.{yaml,yml}', {
+    cwd: folder,
+    caseSensitiveMatch: false,
+    ignore: ['**/node_modules/**'],
+  }).sort();
   if (found.length === 0)
     throw new UsageError(`${displayName} contains no scenarios (files that end in .yaml or .yml).`);
   return found.map((file) => join(folder, file));

@@ -71,7 +71,7 @@ repeated exactly, so a violation that does not occur again gives exit code 3 (un
 `;
 
 function isScenario(file: string): boolean {
-  return /\.ya?ml$/.test(file);
+  return /\.ya?ml$/i.test(file);
 }
 
 function rerunScenario(file: string, options: ReplayFlags, console: CliConsole): Promise<number> {

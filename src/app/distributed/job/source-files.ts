@@ -69,7 +69,7 @@ function listOwnPythonPath(): string[] {
   return (process.env.PYTHONPATH?.split(':') ?? []).filter((folder) => folder !== '' && !hasInstalledPackages(folder));
 }
 
-const SCRIPT_EXTENSION = /\.(py|[cm]?[jt]s|ya?ml|sh|rb)$/;
+const SCRIPT_EXTENSION = /\.(py|[cm]?[jt]s|ya?ml|sh|rb)$/i;
 const MAX_SCRIPT_BYTES = 4 * 1024 * 1024;
 
 /** Returns the text of a file that may load others, or '' for data and compiled programs. */

@@ -122,7 +122,11 @@ function topLevelSchema(
   return { ...recordSchema(properties, ['system']), patternProperties: { '^x-': EXTENSION_KEY } };
 }
 
-const SYSTEM_PATH: GrammarSchema = { type: 'string', pattern: '\\.(ya?ml|[cm]?js)$', examples: ['./my-system.yaml'] };
+const SYSTEM_PATH: GrammarSchema = {
+  type: 'string',
+  pattern: '\\.([yY][aA]?[mM][lL]|[cm]?js)$',
+  examples: ['./my-system.yaml'],
+};
 
 const EXTENSION_KEY: GrammarSchema = {
   title: 'x-NAME',

@@ -10,7 +10,7 @@ import { openSystemSource } from './source.js';
 
 /** Whether the name of a system is the path of a system file. */
 export function isSystemPath(text: string): boolean {
-  return /\.(ya?ml|[cm]?js)$/.test(text);
+  return /\.ya?ml$/i.test(text) || /\.[cm]?js$/.test(text);
 }
 
 /**
@@ -27,7 +27,7 @@ export function loadSystemFile(path: string, { checkers, systems = SYSTEMS }: Sc
       message: `${name} is a built-in system`,
       expected: `another name, such as my-${name}`,
     });
-  if (spec !== undefined && !/\.ya?ml$/.test(path)) return adoptFullSystem(source);
+  if (spec !== undefined && !/\.ya?ml$/i.test(path)) return adoptFullSystem(source);
 
   source.validate(systemFileSchema({ checkers, systems }), withoutFunctions(source), []);
   source.throwIfInvalid();
