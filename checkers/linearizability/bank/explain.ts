@@ -206,10 +206,12 @@ function guessCause(
         return `The read appears to miss ${formatTransferOp(history, op)}.`;
     }
   }
-  const [last] = relevant;
-  return last
+  if (relevant.length === 0) return 'No transfer had involved the account.';
+  const last = relevant.find(({ result }) => result !== 'refused');
+  if (last === undefined) return 'The account never changed, because every transfer that involved it was refused.';
+  return last.result === 'applied'
     ? `The last change to the account was ${formatTransferOp(history, last)}.`
-    : 'No transfer had involved the account.';
+    : `The last change to the account may have been ${formatTransferOp(history, last)}, whose outcome is unknown.`;
 }
 
 export function formatBankOp(history: History, op: BankOp): string {
