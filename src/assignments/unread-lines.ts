@@ -32,7 +32,10 @@ export function formatUnreadLines(unread: readonly UnreadLine[]): string {
   return `line ${line} of ${file ?? 'the output'} ${why}: "${quote}"${more}`;
 }
 
-/** Warns of the lines in which the reader found nothing, and returns a draft pattern file for them and the `suspects`. */
+/**
+ * Warns of the lines in which the reader found nothing. Returns a draft pattern file for them and the `suspects`, and
+ * quotes of the first suspects or, without any, of the first ignored lines.
+ */
 export function describeIgnoredLines(
   parts: readonly {
     file: string;
@@ -41,8 +44,8 @@ export function describeIgnoredLines(
   }[],
   context: OutputContext,
   warn: (text: string) => void,
-  suspects: ReadonlySet<number> = new Set(),
-): string[] {
+  suspects: ReadonlySet<number>,
+): { draft: string[]; doubtfulLines: string[] } {
   const lines = parts.flatMap(({ file, sources, ignored }) => {
     const risks = new Map(ignored.map(({ line, risk }) => [line, risk]));
     const listed =
@@ -55,9 +58,16 @@ export function describeIgnoredLines(
         `ignored ${pluralize(risks.size, 'line')}${parts.length > 1 ? ` of ${file}` : ''} without a result (${listed})`,
       );
     const rank = ({ line }: TokenizedLine) => (suspects.has(line) ? 0 : risks.get(line) === undefined ? 2 : 1);
-    return sources.filter(({ line }) => risks.has(line) || suspects.has(line)).sort((a, b) => rank(a) - rank(b));
+    return sources
+      .filter(({ line }) => risks.has(line) || suspects.has(line))
+      .sort((a, b) => rank(a) - rank(b))
+      .map((source) => ({ ...source, file }));
   });
-  return draftOutputPatterns(lines, context);
+  const doubtfulLines = lines
+    .filter(({ line }) => suspects.size === 0 || suspects.has(line))
+    .slice(0, MAX_LISTED_LINES)
+    .map(({ file, line, text }) => `${file}:${line}: ${truncateText(text.trim(), MAX_QUOTE_LENGTH, '...')}`);
+  return { draft: draftOutputPatterns(lines, context, suspects), doubtfulLines };
 }
 
 /**

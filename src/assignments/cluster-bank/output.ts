@@ -42,7 +42,7 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
     input: AssignmentFile,
     outputs: readonly AssignmentFile[],
     warn: OutputWarning = () => {},
-    onCompared: (values: number, draft?: readonly string[]) => void = () => {},
+    onCompared: (values: number, draft?: readonly string[], doubtfulLines?: readonly string[]) => void = () => {},
     settings: InputSettings = {},
   ): string[] => {
     const { all, bank, selectPrinted } = planOutputCheck(input, rules, settings, warn);
@@ -93,14 +93,14 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
           return { line, why, text: written[at][line - 1] ?? '', ...(parts.length > 1 && { file: parts[at].file }) };
         });
     };
-    const draft = describeIgnoredLines(
+    const { draft, doubtfulLines } = describeIgnoredLines(
       parts,
       context,
       warn,
       new Set([...unread.keys(), ...doubts.keys()].map(({ line }) => line)),
     );
     if (unread.size > 0) {
-      onCompared(0, draft);
+      onCompared(0, draft, doubtfulLines);
       return historyOfUnreadLines(system, quote(unread), hasResults, UNREAD_REMEDY);
     }
     if (doubts.size > 0) warn(formatUnreadLines(quote(doubts).slice(0, 1)), 'fail');
@@ -109,6 +109,7 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
     onCompared(
       printedBySet.flat().reduce((sum, entry) => sum + countValues(entry), 0),
       draft,
+      doubtfulLines,
     );
     const printsReads = printed.some(({ kind }) => kind !== 'table-row');
     const hasSetHeadings = printed.some((entry) => entry.kind === 'set' && entry.name !== undefined);

@@ -33,7 +33,7 @@ export function readLedgerOutput(
   input: AssignmentFile,
   outputs: readonly AssignmentFile[],
   warn: (text: string) => void = () => {},
-  onCompared: (values: number, draft?: readonly string[]) => void = () => {},
+  onCompared: (values: number, draft?: readonly string[], doubtfulLines?: readonly string[]) => void = () => {},
   settings: InputSettings = {},
 ): string[] {
   const { nodes, config, commands } = readLedgerInput(input.text, input.file, settings);
@@ -81,10 +81,12 @@ export function readLedgerOutput(
     .filter(({ line }) => wrong === undefined || line <= wrong[1].line)
     .map((answer, i): [LedgerRequest, LedgerResponse] => [requests[i], answer]);
   if (wrong !== undefined) pairs.push(wrong);
-  const draft = describeIgnoredLines([{ ...output, sources, ignored }], context, warn);
+  const suspects = new Set(match.conflict === undefined ? [] : [match.conflict.line]);
+  const { draft, doubtfulLines } = describeIgnoredLines([{ ...output, sources, ignored }], context, warn, suspects);
   onCompared(
     pairs.reduce((sum, [, response]) => sum + Math.max(1, amountsIn(response).length), 0),
     draft,
+    doubtfulLines,
   );
 
   if (requests.some(({ kind }) => kind === 'chain') && /hash|prev/i.test(output.text))

@@ -9,15 +9,23 @@ const OPERAND = /(?<![\p{L}\d])(?:[ns](?=\d))?-?\d+(?:\.\d+)?|(?<![\p{L}\d])[A-Z
 
 /**
  * Returns a pattern file for lines that were not understood. It has one pattern for each shape of line, below an example.
- * The fields are guessed from the input, so the file is only a draft.
+ * The fields are guessed from the input, so the file is only a draft. It does not ignore the `suspects`, because that
+ * could make a wrong output pass.
  */
-export function draftOutputPatterns(lines: readonly TokenizedLine[], context: OutputContext): string[] {
+export function draftOutputPatterns(
+  lines: readonly TokenizedLine[],
+  context: OutputContext,
+  suspects: ReadonlySet<number>,
+): string[] {
   const examples = new Map<string, string>();
-  for (const { text } of lines.filter(({ text }) => text.length <= MAX_LINE_LENGTH)) {
+  const unsafe = new Set<string>();
+  for (const { text, line } of lines.filter(({ text }) => text.length <= MAX_LINE_LENGTH)) {
     const pattern = draftPattern(text.trim(), context);
+    if (suspects.has(line) && pattern.startsWith('ignore')) unsafe.add(pattern);
     if (!examples.has(pattern) && /[^\s{*}]/.test(pattern.replace(/^\w+:/, ''))) examples.set(pattern, text.trim());
   }
   return [...examples]
+    .filter(([pattern]) => !unsafe.has(pattern))
     .sort(([a], [b]) => Number(a.startsWith('ignore')) - Number(b.startsWith('ignore')))
     .slice(0, MAX_PATTERNS)
     .flatMap(([pattern, example]) => [`# ${example}`, pattern]);

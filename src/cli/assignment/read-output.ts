@@ -16,7 +16,8 @@ import {
 import { HistoryError } from '../../history/io/errors.js';
 import { parseHistory } from '../../history/io/read.js';
 import { stripLogPrefixes } from '../../support/plain-text.js';
-import { AssignmentInputError } from '../../systems/api/assignment.js';
+import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../systems/api/assignment.js';
+import type { System } from '../../systems/api/system.js';
 import { formatInputSettings, type InputSettingFlags, parseInputSettings } from './input-settings.js';
 import { readTextArgument } from './read-text.js';
 
@@ -60,18 +61,34 @@ export function readAssignmentOutput({
     throw new UsageError(`${name} has no assignment whose output could be checked.${hint}`);
   }
   const settings = parseInputSettings(SYSTEMS[name!]!, flags);
-  const warnings: string[] = [];
   const inputText = readTextArgument('--input', input!);
-  const patterns = patternFile === undefined ? undefined : readPatterns(patternFile, name!);
-  const outputTexts = output!.map((file) => {
-    const written = readTextArgument('--output', file);
-    const text = patterns === undefined ? written.text : applyOutputPatterns(patterns, written);
+  const patterns = patternFile === undefined ? [] : readPatterns(patternFile, name!);
+  const outputs = output!.map((file) => readTextArgument('--output', file));
+  return convertOutput({ readOutput, inputText, outputs, settings, displayName: output!.join(', ') }, patterns);
+}
+
+/** The texts are kept for the trial of a draft, because standard input can be read only once. */
+interface LoadedOutput {
+  readOutput: NonNullable<System['readOutput']>;
+  inputText: AssignmentFile;
+  outputs: readonly AssignmentFile[];
+  settings: InputSettings;
+  displayName: string;
+}
+
+function convertOutput(loaded: LoadedOutput, patterns: readonly OutputPattern[]): History {
+  const { readOutput, inputText, outputs, settings, displayName } = loaded;
+  const warnings: string[] = [];
+  const outputTexts = outputs.map((written) => {
+    const { file } = written;
+    const text = patterns.length === 0 ? written.text : applyOutputPatterns(patterns, written);
     const stripped = stripLogPrefixes(text);
     if (stripped !== text) warnings.push(`ignored the timestamps and log levels at the start of the lines in ${file}`);
     return { ...written, text: stripped };
   });
   let compared = 0;
   let draft: readonly string[] = [];
+  let doubtfulLines: readonly string[] = [];
   const ruledOut: { pass?: string; fail?: string } = {};
   const lines = readOutput(
     inputText,
@@ -80,21 +97,33 @@ export function readAssignmentOutput({
       warnings.push(text);
       if (rulesOut !== undefined) ruledOut[rulesOut] ??= text;
     },
-    (count, lines = []) => ([compared, draft] = [count, lines]),
+    (count, lines = [], quotes = []) => ([compared, draft, doubtfulLines] = [count, lines, quotes]),
     settings,
   );
-  const displayName = output!.join(', ');
   try {
     const history = parseHistory(Buffer.from(`${lines.join('\n')}\n`), displayName);
     setImportWarnings(history, warnings);
     setRuledOutVerdicts(history, ruledOut);
     setComparedValues(history, compared);
-    setDraftPatterns(history, draft);
+    setDraftPatterns(history, { lines: draft, doubtfulLines, reread: () => convertWithDraft(loaded, patterns, draft) });
     return history;
   } catch (error) {
     // Touchstone generated these lines, so a parse error is an internal error, whatever the files contained.
     if (error instanceof HistoryError)
       throw new Error(`cannot parse the history generated from ${displayName}: ${error.message}`);
+    throw error;
+  }
+}
+
+function convertWithDraft(
+  loaded: LoadedOutput,
+  patterns: readonly OutputPattern[],
+  draft: readonly string[],
+): History | undefined {
+  try {
+    return convertOutput(loaded, [...patterns, ...parseOutputPatterns({ file: 'draft', text: draft.join('\n') })]);
+  } catch (error) {
+    if (error instanceof OutputPatternError || error instanceof AssignmentInputError) return undefined;
     throw error;
   }
 }

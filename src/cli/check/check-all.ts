@@ -8,13 +8,12 @@ import { userErrorMessage } from '../../app/user-errors.js';
 import type { CheckOverrides } from '../../engine/run/check-run.js';
 import type { History } from '../../history/history.js';
 import { AbortedRunError } from '../../history/import/store.js';
-import { draftPatternsOf, whyVerdictIsRuledOut } from '../../history/import/warnings.js';
-import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { isInterruption } from '../../support/user-code-guards.js';
 import { areSubmissions, checkSubmissions } from '../assignment/check-submissions.js';
+import { printPatternAdvice } from '../assignment/pattern-advice.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { handleCliError } from '../error-handler.js';
 import { misappliedBankFlags, printImportWarnings, startTimeBudget, warnIgnoredFlags } from '../flags/check-flags.js';
@@ -69,19 +68,6 @@ function formatTotal(reports: readonly Report[]): string {
   return `${reports.length} logs: ${count('pass')} passed, ${count('fail', 'missed')} failed${rest}`;
 }
 
-/** Prints a draft pattern file if the verdict is unknown because a result of an assignment output was not found. */
-function printDraftPatterns(history: History, { checks }: Report, { err }: CliConsole): void {
-  const draft = draftPatternsOf(history);
-  const isUnread = checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'unread-line'));
-  if (draft.length === 0 || (!isUnread && whyVerdictIsRuledOut(history, 'fail') === undefined)) return;
-  const title =
-    '# A draft pattern file for the ignored lines. Save it, correct its kinds and fields, and pass it with --patterns.';
-  const hint = draft.some((line) => line.startsWith('transfer:'))
-    ? ['# If a line has an outcome, change "transfer" to done, refused, failed or queued. Otherwise it is not checked.']
-    : [];
-  err(`\n${[title, ...hint, ...draft].map((line) => escapeTerminal(line)).join('\n')}\n\n`);
-}
-
 /**
  * Reads and checks one input, and prints the importer's warnings. A flag that does not apply to this kind of log is a
  * warning unless `rejectsMisappliedFlags` is set.
@@ -104,7 +90,15 @@ export function checkInput(
     const report = { ...buildHistoryReport(history, name, checks, selection, console.program), ...reportFields, again };
     progress.clear();
     printImportWarnings(history, name, console, options);
-    if (report.verdict === 'unknown') printDraftPatterns(history, report, console);
+    const checkTrial = (trial: History) =>
+      buildHistoryReport(
+        trial,
+        name,
+        runSelectedChecks(trial, selection, undefined, budget),
+        selection,
+        console.program,
+      );
+    if (report.verdict === 'unknown') printPatternAdvice(history, report, checkTrial, console);
     return { report, history };
   } finally {
     progress.clear();

@@ -45,15 +45,23 @@ export function setComparedValues(history: History, count: number): void {
   comparedValues.set(history, count);
 }
 
-const draftPatterns = new WeakMap<History, readonly string[]>();
-
-/** Attaches a draft pattern file for the lines of an assignment output that were not understood. */
-export function setDraftPatterns(history: History, lines: readonly string[]): void {
-  draftPatterns.set(history, lines);
+export interface DraftPatterns {
+  lines: readonly string[];
+  /** Quotes of the output's lines that may have prevented a verdict. */
+  doubtfulLines: readonly string[];
+  /** Reads the output again with the draft. Returns undefined if the draft is invalid or leaves no results. */
+  reread(): History | undefined;
 }
 
-export function draftPatternsOf(history: History): readonly string[] {
-  return draftPatterns.get(history) ?? [];
+const draftPatterns = new WeakMap<History, DraftPatterns>();
+
+/** Attaches a draft pattern file for the lines of an assignment output that were not understood. */
+export function setDraftPatterns(history: History, draft: DraftPatterns): void {
+  draftPatterns.set(history, draft);
+}
+
+export function draftPatternsOf(history: History): DraftPatterns | undefined {
+  return draftPatterns.get(history);
 }
 
 export function comparedValuesOf(history: History): number | undefined {

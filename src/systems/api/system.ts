@@ -78,14 +78,15 @@ export interface System<Config = Record<string, unknown>> {
   /**
    * Converts the output of a user's program for an assignment input to the lines of an unsealed history, header first. The
    * history contains only what is visible from outside. Deviations from the assignment's format become `misprint` events,
-   * `warn` is called for ignored content, and `onCompared` with the number of printed values that the history contains, and
-   * the lines of a draft pattern file. If a result that the input requires was not found, the verdict is unknown. Throws AssignmentInputError if the output cannot be parsed at all.
+   * `warn` is called for ignored content, and `onCompared` with the number of printed values that the history contains,
+   * the lines of a draft pattern file, and quotes of the lines in doubt. If a result that the input requires was not found,
+   * the verdict is unknown. Throws AssignmentInputError if the output cannot be parsed at all.
    */
   readOutput?(
     input: AssignmentFile,
     outputs: readonly AssignmentFile[],
     warn?: OutputWarning,
-    onCompared?: (values: number, draft?: readonly string[]) => void,
+    onCompared?: (values: number, draft?: readonly string[], doubtfulLines?: readonly string[]) => void,
     settings?: InputSettings,
   ): string[];
 }

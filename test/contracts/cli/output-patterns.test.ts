@@ -55,6 +55,17 @@ test('an output that is not understood gets a draft pattern file, which can be p
   expect((await check('--output', output(7), '--patterns', patterns)).code).toBe(1);
 });
 
+test.each([
+  ['gives no verdict', 'Knoten 1 hält 6'],
+  ['would have to ignore a wrong balance', 'Account 41: expected 60, got 43\nPrintBalance(41)\nn1: 6, n2: 6'],
+])('a draft that %s is replaced by the lines in doubt and an example', async (_, text) => {
+  const { code, err } = await check('--output', write('doubt.out', `(41, 42, 4) committed\n${text}\n`));
+  expect(code).toBe(3);
+  expect(err).toContain(`doubt.out:2: ${text.split('\n')[0]}\n`);
+  expect(err).toContain('ignore: heartbeat {*}');
+  expect(err).not.toContain('# A draft');
+});
+
 test('a pattern can say that the next set begins', async () => {
   const input = write('sets.csv', '1,"(41, 42, 4)","[S1, S2, S3]"\n2,"(41, 42, 1)","[S1, S2, S3]"\n');
   const output = write('sets.txt', [6, 5].map((b) => `weiter\nAccount 41: S1=${b}, S2=${b}, S3=${b}\n`).join(''));
