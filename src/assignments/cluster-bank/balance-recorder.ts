@@ -23,6 +23,8 @@ export interface BalanceRecorder {
   noteChanges(accounts: readonly string[]): void;
   /** Records that a set begins. */
   startSet(): void;
+  /** Reports a change to an account that the input does not mention. The history has no such accounts. */
+  checkUntouched(source: string, account: string, balance: number, line: number): void;
   /** Records a read of an account's current balance. */
   recordRead(account: string, balance: number, line: number): void;
   /** Records a read of a balance that the account had at some time since the last reset. */
@@ -187,6 +189,14 @@ export function createBalanceRecorder(
       );
   }
 
+  function checkUntouched(source: string, account: string, balance: number, line: number): void {
+    if (isUsed.has(account) || balance === bank.initialBalance) return;
+    reportError(
+      `${source} shows balance ${balance} for account ${accountName(account)}, but no transfer involves that account`,
+      line,
+    );
+  }
+
   /** Records one node's balances, as current if it is up to date and as a snapshot otherwise. */
   function recordNodeBalances(node: number, balances: Balances | undefined, line: number): void {
     const at = `n${node}`;
@@ -202,12 +212,8 @@ export function createBalanceRecorder(
       if (span === undefined) lastShown.set(account, balance);
       if (owners.ever(account).length === 1)
         progress.addBalance({ node, account, balance, line, lag: availability.lagOf(node), downSince: span?.[1] });
-      if (!isUsed.has(account) && balance !== bank.initialBalance)
-        reportError(
-          `${at} shows balance ${balance} for account ${accountName(account)}, but no transfer involves that account`,
-          line,
-        );
-      else if (span === undefined && isUsed.has(account)) {
+      checkUntouched(at, account, balance, line);
+      if (span === undefined && isUsed.has(account)) {
         const response = { result: 'read', line, balances: { [account]: balance } };
         addOperation('reader', [tick(), tick()], { do: 'balance', at, account }, response);
       }
@@ -219,6 +225,7 @@ export function createBalanceRecorder(
   }
 
   return {
+    checkUntouched,
     count: () => count,
     showsOnlyInitialBalances: () => seen.size === 1 && seen.has(bank.initialBalance),
     reset() {

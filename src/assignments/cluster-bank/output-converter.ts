@@ -127,9 +127,11 @@ export function createOutputConverter(
 
   function convertLine(entry: ClusterOutputLine, table: readonly ClusterOutputLine[]): void {
     if (entry.kind === 'table-row') balances.recordTableRow(entry, table);
-    else if (entry.kind === 'read' && accountExists(entry.account, bank))
+    else if (entry.kind === 'read' && accountExists(entry.account, bank)) {
+      if (entry.isLabeled || entry.isListed)
+        balances.checkUntouched('the output', entry.account, entry.balance, entry.line);
       balances.recordRead(entry.account, entry.balance, entry.line);
-    else if (entry.kind === 'transfer' && entry.result !== 'unclear') {
+    } else if (entry.kind === 'transfer' && entry.result !== 'unclear') {
       const why = `the output shows ${formatTransferTuple(entry, accountName)}, but the input has no such transfer at that point`;
       if (entry.isGuess || entry.isProvisional) reportDoubt(why);
       reportError(why, entry.line);

@@ -31,7 +31,14 @@ export type ClusterOutputLine = { line: number } & (
   | OutputFactOf<'set' | 'mention'>
   | TransferOutputLine
   /** `isLabeled`: the line's words show that the number is a balance. */
-  | ({ kind: 'read'; account: string; balance: number; isLabeled: boolean } & PrintEvidence)
+  | ({
+      kind: 'read';
+      /** Whether the number is certainly a balance, although its node and its moment are not known. */
+      isListed: boolean;
+      account: string;
+      balance: number;
+      isLabeled: boolean;
+    } & PrintEvidence)
   /** One account's balance on several nodes. A balance is undefined if the node did not respond. */
   | ({ kind: 'replicas'; account?: string; balances: [node: number, balance: number | undefined][] } & PrintEvidence)
   /** A row of a PrintDB table: one node's accounts that differ from their initial balance. */

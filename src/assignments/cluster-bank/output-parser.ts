@@ -2,6 +2,7 @@ import type { OutputFact, OutputFactOf, TokenizedLine } from '../reader/facts.js
 import { createOutputReader } from '../reader/output-reader.js';
 import type { OutputContext } from '../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import { findListingRows, findRowMentions } from './balance-listings.js';
 import { type BalanceCell, groupBalanceCells, type RequestedPrints } from './balance-prints.js';
 import { type PrintedLog, parsePrintedLog } from './log-parser.js';
 import type { ClusterOutputLine, TransferOutputLine } from './output-line.js';
@@ -22,6 +23,7 @@ export function parseClusterOutput(
   const lines: ClusterOutputLine[] = [];
   const ignored: OutputFactOf<'other'>[] = [];
   const reader = createOutputReader(context);
+  const listingRows = findListingRows(sources, context);
   const outcomes = createOutcomeMatcher();
   const moves =
     resharding &&
@@ -84,7 +86,8 @@ export function parseClusterOutput(
     for (const entry of entries.filter(isChecked)) openLog?.entries.push({ ...entry, isChosen: false });
   }
 
-  function addBalance(fact: OutputFactOf<'balance'>, text = ''): void {
+  function addBalance(fact: OutputFactOf<'balance'>, source?: TokenizedLine): void {
+    const text = source?.text ?? '';
     const { node, account, value, line, isGuess } = fact;
     // A node's record may give its status before its balance.
     const [heading, status] = cells.slice(-2);
@@ -115,15 +118,18 @@ export function parseClusterOutput(
       : isPair && !isGuess && reader.section() !== 'other' && !/reply|request/.test(fact.wording);
     if (account === undefined) return void ignored.push({ ...fact, kind: 'other', risk: 'numbers' });
     closePrint();
-    lines.push({ kind: 'read', account, balance: value, line, isGuess, isLabeled });
+    // A program may print 0 or -1 for an account that a node does not have.
+    const isListed = source !== undefined && listingRows.has(source) && !isGuess && value > 0;
+    lines.push({ kind: 'read', account, balance: value, line, isGuess, isLabeled, isListed });
   }
 
-  function addFact(fact: OutputFact, text: string): void {
-    if (fact.kind === 'balance') addBalance(fact, text);
+  function addFact(fact: OutputFact, source: TokenizedLine): void {
+    if (fact.kind === 'balance') addBalance(fact, source);
     else if (fact.kind === 'entries') addEntries(fact);
     else if (fact.kind === 'other') {
       const { line, risk } = fact;
       ignored.push(fact);
+      if (listingRows.has(source)) for (const mention of findRowMentions(source)) lines.push(mention);
       if (risk === 'broken')
         lines.push({ kind: 'unread', line, why: 'has no number for one of its nodes or accounts' });
       if (risk === 'in-print')
@@ -138,7 +144,7 @@ export function parseClusterOutput(
         return void ignored.push({ ...fact, kind: 'other' });
       closePrint();
       moves?.close();
-      moves?.noteTransfer(text);
+      moves?.noteTransfer(source.text);
       lines.push(outcomes.add({ ...fact }));
     } else {
       const isSameCommand =
@@ -175,7 +181,7 @@ export function parseClusterOutput(
       reader.startSection('other');
       if (!/balance\b/i.test(source.text)) continue;
     }
-    if (!readFixedFormat(source)) for (const fact of reader.read(source)) addFact(fact, source.text);
+    if (!readFixedFormat(source)) for (const fact of reader.read(source)) addFact(fact, source);
   }
   closePrint();
   requireAnswer();

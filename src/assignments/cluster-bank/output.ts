@@ -164,6 +164,12 @@ function reviewOutput(
   const afterGap = printedBySet.find((lines, i) => lines.some(showsBalances) && printedBySet[i + 1]?.length === 0);
   if (afterGap !== undefined && !afterGap.some(({ kind }) => kind === 'transfer'))
     doubts.set(afterGap.findLast(showsBalances)!, 'may belong to a later set');
+  // In a list without nodes, no repeated node shows where the next set begins.
+  for (const [i, lines] of printedBySet.entries()) {
+    const listed = lines.findLast((entry) => entry.kind === 'read' && entry.isListed);
+    const mayRunOn = printedBySet[i + 1]?.some(showsBalances) === false;
+    if (listed !== undefined && mayRunOn) doubts.set(listed, 'may belong to a later set');
+  }
   for (const entry of printedBySet.flat())
     if (entry.kind === 'unread') (entry.mayPass ? doubts : unread).set(entry, entry.why);
   for (const entry of split.flat()) {

@@ -5,6 +5,7 @@ import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.j
 import { accountsOfCommand } from './bank-layout.js';
 import { type InputCommand, isBalancePrintCommand, type TransferSet } from './input-parser.js';
 import { type ClusterOutputLine, showsBalances, type TransferOutputLine } from './output-line.js';
+import { createPossibleBalances } from './possible-balances.js';
 
 /** A row with more accounts than this is treated as a PrintDB, even without a title. */
 const MAX_CHOSEN_ACCOUNTS = 20;
@@ -28,6 +29,7 @@ export function createSideBalanceFilter(
   const past = new Map<string, Set<number>>();
   const current = new Map<string, number>();
   const amounts = new Map<string, Set<number>>();
+  const possible = createPossibleBalances(initialBalance);
   const mayLag = new Set<number | 'leader'>();
   /** The accounts of transfers that may have found no majority. */
   const undecided = new Set<string>();
@@ -41,6 +43,12 @@ export function createSideBalanceFilter(
     );
   }
 
+  /** Whether a number is the amount of one of the account's transfers, or its net change. */
+  function isChange(account: string, value: number): boolean {
+    const net = Math.abs(balanceOf(account) - initialBalance);
+    return [0, net, ...(amounts.get(account) ?? [])].includes(Math.abs(value));
+  }
+
   function apply({ from, to, amount }: TransferTuple): void {
     pastOf(from).add(current.set(from, balanceOf(from) - amount).get(from)!);
     pastOf(to).add(current.set(to, balanceOf(to) + amount).get(to)!);
@@ -52,9 +60,10 @@ export function createSideBalanceFilter(
     for (let node = 1; node <= nodes; node++) if (live?.includes(node) === false) down.add(node);
     for (const node of down) mayLag.add(node);
     for (const command of commands) {
-      if (command.kind === 'transfer')
-        for (const account of [command.from, command.to])
-          getOrCreate(amounts, account, () => new Set()).add(command.amount);
+      if (command.kind !== 'transfer') continue;
+      possible.addTransfer(command);
+      for (const account of [command.from, command.to])
+        getOrCreate(amounts, account, () => new Set()).add(command.amount);
     }
     const sequential = listSequentialReads(commands, balanceOf);
     const decided = new Set(
@@ -67,7 +76,7 @@ export function createSideBalanceFilter(
       .filter((command) => command.kind === 'transfer')
       .filter((one) => !decided.has(transferTupleKey(one)));
     for (const transfer of open) if (balanceOf(transfer.from) >= transfer.amount) apply(transfer);
-    const side = findSideLines(commands, printed, initialBalance, addDoubt);
+    const { side, unrequestedReads } = findSideLines(commands, printed, initialBalance, addDoubt);
     const kept = new Set(
       printed
         .filter((entry) => !side.has(entry))
@@ -101,10 +110,17 @@ export function createSideBalanceFilter(
           (i < lastOutcome ? early : others).push({ ...shown, entry, isPast });
         }
     }
+    // These may come from a node that is behind, so only a balance that no node ever had proves a violation.
+    for (const read of unrequestedReads) {
+      const { account, balance, isListed } = read;
+      if (balance !== balanceOf(account) && (!isListed || possible.has(account, balance))) addDoubt(read);
+    }
     const anyPast = new Set([initialBalance, ...[...past.values()].flatMap((values) => [...values])]);
     const conflicts = others.filter(({ account, value, isPast, entry }) => {
-      if (kept.size > 0 && !claimsBalance(entry, account !== undefined && accounts.has(account))) return false;
+      if (kept.size > 0 && !claimsBalance(entry, account !== undefined && (usesLetters || accounts.has(account))))
+        return false;
       if (account === undefined) return !anyPast.has(value);
+      if (entry.kind === 'mention' && entry.mayBeChange && isChange(account, value)) return false;
       if (isPast && entry.kind === 'mention' && kept.size > 0 && isNearPast(account, value)) return false;
       return !kept.has(`${account} ${value}`) && !(isPast && pastOf(account).has(value));
     });
@@ -162,9 +178,10 @@ function listSequentialReads(commands: readonly InputCommand[], initial: (accoun
 }
 
 /** Whether a line calls its number a balance. Beside real prints, other numbers are ports, counts and the like. */
-function claimsBalance(entry: ClusterOutputLine, hasInputAccount: boolean): boolean {
-  if (entry.kind === 'mention' || entry.kind === 'read') return entry.isLabeled && hasInputAccount;
-  return hasInputAccount || (showsBalances(entry) && !entry.isGuess && (entry.isTitled === true || !entry.isPartial));
+function claimsBalance(entry: ClusterOutputLine, hasKnownAccount: boolean): boolean {
+  if (entry.kind === 'read' && entry.isListed) return true;
+  if (entry.kind === 'mention' || entry.kind === 'read') return entry.isLabeled && hasKnownAccount;
+  return hasKnownAccount || (showsBalances(entry) && !entry.isGuess && (entry.isTitled === true || !entry.isPartial));
 }
 
 function isOutcome(entry: ClusterOutputLine): entry is TransferOutputLine {
@@ -181,13 +198,16 @@ function listBalances(entry: ClusterOutputLine): Shown[] {
   );
 }
 
-/** Returns the lines of balances that answer no command of the input, and no command that was typed between them. */
+/**
+ * `side` has the lines of balances that answer no command of the input, and no command that was typed between them.
+ * `unrequestedReads` are the balances without a node that end a set in place of a print.
+ */
 function findSideLines(
   commands: readonly InputCommand[],
   printed: readonly ClusterOutputLine[],
   initialBalance: number,
   addDoubt: (entry: ClusterOutputLine) => void,
-): Set<ClusterOutputLine> {
+) {
   /** For each transfer, the batches of consecutive transfers that request it, last first. */
   const batches = new Map<string, number[]>();
   const reads = new Map<string, number>();
@@ -240,9 +260,9 @@ function findSideLines(
   for (const entry of pending) {
     const shown = listBalances(entry).map(({ node, account, value }) => [`${node} ${account}`, value] as const);
     const hasChanged = shown.some(([key, value]) => (last.get(key) ?? value) !== value);
-    if (entry.kind === 'read' || (hasChanged && !hasOutcomes && !requestsPrints)) addDoubt(entry);
+    if (entry.kind !== 'read' && hasChanged && !hasOutcomes && !requestsPrints) addDoubt(entry);
     for (const [key, value] of shown) last.set(key, value);
   }
 
-  return side;
+  return { side, unrequestedReads: pending.filter((entry) => entry.kind === 'read') };
 }

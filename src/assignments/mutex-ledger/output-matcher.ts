@@ -30,6 +30,7 @@ interface StatementChoice {
   table: string | undefined;
 }
 
+type Query = 'balance' | 'table';
 type Block = LedgerValueOf<'block'>;
 
 export function isCurrentBalance(value: LedgerValue | undefined): value is LedgerValueOf<'balance'> {
@@ -66,14 +67,19 @@ export function matchStatements(choice: StatementChoice, output: LedgerOutput): 
   const resultLines = new Set(results.map(({ line }) => line));
   const hasTitledChain = values.some((value) => value.kind === 'block' && value.isTitled);
   const sizes = { balance: 1, table: Object.keys(final).length };
-  /** The kinds of request whose statement prints exactly as many values as they need. */
+  const queries = ['balance', 'table'] as const;
+  const countPrinted = (kind: Query) => values.filter((value) => isAnswering(value, choice, kind)).length;
+  const countNeeded = (kind: Query) => sizes[kind] * requests.filter((request) => request.kind === kind).length;
+  const isShared = choice.balance === choice.table;
+  /** The kinds of request whose statement prints exactly as many values as they need, alone or together. */
   const withoutExtras = new Set<string>(
-    (['balance', 'table'] as const).filter(
-      (kind) =>
-        values.filter((value) => isAnswering(value, choice, kind)).length ===
-        sizes[kind] * requests.filter((request) => request.kind === kind).length,
-    ),
+    isShared && countPrinted('balance') === countNeeded('balance') + countNeeded('table')
+      ? queries
+      : queries.filter((kind) => countPrinted(kind) === countNeeded(kind)),
   );
+  /** If the tables need all values of a statement, one of their rows must not stand in for a wrong balance. */
+  const printsOnlyTables =
+    isShared && countPrinted('table') === countNeeded('table') && countPrinted('balance') === countNeeded('table');
   const answers: LedgerResponse[] = [];
   const used = new Set<LedgerValue>();
   /** The number of results so far, and the index of the first value after the last answer. */
@@ -86,6 +92,7 @@ export function matchStatements(choice: StatementChoice, output: LedgerOutput): 
     if (request.kind === 'chain') return first.kind === 'block' ? readChain(request.entries.length, first) : undefined;
     if (!isCurrentBalance(first) || first.statement !== choice[request.kind]) return undefined;
     if (request.kind === 'table') return readLedgerTable(values, first.at, final);
+    if (printsOnlyTables) return undefined;
     return first.isAlone && (first.account ?? request.account) === request.account ? [first] : undefined;
   }
 
@@ -167,7 +174,7 @@ export function matchStatements(choice: StatementChoice, output: LedgerOutput): 
 }
 
 /** Whether a value comes from the statement that answers one kind of query. */
-function isAnswering(value: LedgerValue, choice: StatementChoice, kind: 'balance' | 'table'): boolean {
+function isAnswering(value: LedgerValue, choice: StatementChoice, kind: Query): boolean {
   return (
     isCurrentBalance(value) &&
     value.statement === choice[kind] &&

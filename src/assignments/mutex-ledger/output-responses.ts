@@ -1,5 +1,6 @@
 import { groupByKey } from '../../support/collections.js';
 import type { AssignmentCommand } from '../../systems/api/assignment.js';
+import { findObservedBalance } from '../reader/balance-mentions.js';
 import type { MentionTime, OutputFact, TokenizedLine } from '../reader/facts.js';
 import type { TransferTuple } from '../reader/transfer-tuple.js';
 
@@ -138,6 +139,8 @@ function readResult(facts: readonly OutputFact[], { text }: TokenizedLine) {
 function readBalances(facts: readonly OutputFact[], { text, tokens }: TokenizedLine) {
   const label = tokens.findIndex((token) => /^(?:bal|balances?|table|before|after)$/.test(token.text));
   const labeled = new Set(label < 0 ? [] : tokens.slice(label).map(({ value }) => value));
+  const observed = findObservedBalance(tokens);
+  if (observed !== undefined) labeled.add(tokens[observed].value);
   return facts.flatMap((fact) => {
     if ((fact.kind !== 'mention' && fact.kind !== 'balance') || typeof fact.value !== 'number') return [];
     const { account, value } = fact;

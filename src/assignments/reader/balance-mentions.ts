@@ -7,6 +7,15 @@ export function mentionsBalance(tokens: readonly OutputToken[]): boolean {
   return tokens.some(({ text, isMoney }) => isMoney === true || OUTPUT_WORDS.balance.has(text));
 }
 
+/** Returns the index of the observed balance in a self-check such as `41: expected 6, got 7`, or undefined. */
+export function findObservedBalance(tokens: readonly OutputToken[]): number | undefined {
+  const expectation = tokens.findIndex(({ text }) => /^(?:expect(?:ed)?|want(?:ed)?|should)$/.test(text));
+  if (expectation < 0 || tokens.some(({ text }) => text === 'to')) return undefined;
+  const terms = collectBalanceTerms(tokens).filter(({ role }) => role !== 'N');
+  if (!/^A[BX]{2}$/.test(terms.map(({ role }) => role).join(''))) return undefined;
+  return terms[expectation < terms[1].at ? 2 : 1].at;
+}
+
 /** Finds the balances on a line that is not a print. */
 export function findMentions(
   { tokens, line, wording }: TokenizedLine,
@@ -15,6 +24,7 @@ export function findMentions(
 ): Extract<OutputFact, { kind: 'mention' }>[] {
   const terms = collectBalanceTerms(tokens);
   const isAboutBalances = mentionsBalance(tokens) || terms.some(({ role }) => role === 'N');
+  const observed = findObservedBalance(tokens);
   let node: number | undefined;
   let account: string | undefined;
   let isNamedAccount = false;
@@ -28,6 +38,8 @@ export function findMentions(
       account = isReceiver ? undefined : String(value);
       return [];
     }
+    if (at === observed)
+      return [{ kind: 'mention', isLabeled: true, node, account, value, when: 'now', line, wording }];
     const label = tokens.slice(Math.max((terms[i - 1]?.at ?? -1) + 1, at - 8), at).map(({ text }) => text);
     const preceding = tokens.slice(Math.max(0, at - 30), at).map(({ text }) => text);
     const isNamed = (words: readonly string[]) => words.some((word) => /^bal(?:ance)?s?$/.test(word));

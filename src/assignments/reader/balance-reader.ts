@@ -2,6 +2,7 @@ import { type BalanceStatement, parseBalanceLine } from './balance-line.js';
 import { findMentions, findMentionTime, mentionsBalance } from './balance-mentions.js';
 import { collectBalanceTerms } from './balance-terms.js';
 import type { OutputFact, OutputSection, PrintedBalance, TokenizedLine } from './facts.js';
+import { isAccountList, isRoleLine } from './name-lines.js';
 import { type BalanceTable, parseTableHeader, parseTableRow } from './table.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 import { isKnownOutputWord, NARRATION_WORD, OUTPUT_WORDS } from './vocabulary.js';
@@ -71,6 +72,7 @@ export function createBalanceReader(context: OutputContext) {
       return [];
     }
     if (row === undefined && headings.table?.hasBalances === false) headings.table = undefined;
+    if (row === undefined && isAccountList(source, context)) return [{ kind: 'other', line, wording }];
     const style = row === undefined ? styleOfLine(tokens) : 'plain';
     const cluster = tokens.find(({ kind }) => kind === 'cluster');
     if (cluster !== undefined && style === 'plain') [headings.cluster, headings.node] = [cluster.value, undefined];
@@ -106,6 +108,13 @@ export function createBalanceReader(context: OutputContext) {
       mentionsBalance(tokens)
     )
       return [{ kind: 'other', risk: 'broken', line, wording }];
+    if (value === undefined && account === undefined && isRoleLine(source)) {
+      // It may head the balances below it, unless they have a heading. Without any, it is not an empty database.
+      const hasHeading = headings.node?.isComplete === false && headings.node.layout === undefined;
+      if (hasHeading) return undefined;
+      applyHeadings(statements[0], source);
+      return [{ kind: 'other', line, wording }];
+    }
     const facts = statements.flatMap((statement): OutputFact[] => {
       const balance = applyHeadings(statement, source);
       return balance === undefined

@@ -31,7 +31,16 @@ export type OutputFact = { line: number; wording: string } /** Without a name, i
   | { kind: 'entries'; node?: number; entries: TransferTuple[] }
   | ({ kind: 'balance' } & PrintedBalance)
   /** A balance on a line that is not a print, such as a debug line. `when` relates it to a transfer. Without `isLabeled`, it may be any number. */
-  | { kind: 'mention'; node?: number; account?: string; value: number; when: MentionTime; isLabeled: boolean }
+  | {
+      kind: 'mention';
+      node?: number;
+      account?: string;
+      value: number;
+      when: MentionTime;
+      isLabeled: boolean;
+      /** Whether the number may also be the amount by which the balance changed. */
+      mayBeChange?: boolean;
+    }
   /** Any other line. `risk` says whether it may hold balances, belongs to a print, or is a print with a gap. */
   | { kind: 'other'; risk?: 'numbers' | 'in-print' | 'broken' }
 );
