@@ -4,6 +4,8 @@ import { parseTransferStatus } from './transfer-status.js';
 
 const MAX_PATTERNS = 12;
 const MAX_LINE_LENGTH = 300;
+/** Such a guess is wrong, and could fail a correct output. */
+const MONEY_AS_NAME = /[$€£]\{(?:node|account)\}/;
 const HASH = /\b[\da-f]{8,}\b/g;
 const OPERAND = /(?<![\p{L}\d])(?:[ns](?=\d))?-?\d+(?:\.\d+)?|(?<![\p{L}\d])[A-Z](?![\p{L}\d])/giu;
 
@@ -21,6 +23,7 @@ export function draftOutputPatterns(
   const unsafe = new Set<string>();
   for (const { text, line } of lines.filter(({ text }) => text.length <= MAX_LINE_LENGTH)) {
     const pattern = draftPattern(text.trim(), context);
+    if (MONEY_AS_NAME.test(pattern)) continue;
     if (suspects.has(line) && pattern.startsWith('ignore')) unsafe.add(pattern);
     if (!examples.has(pattern) && /[^\s{*}]/.test(pattern.replace(/^\w+:/, ''))) examples.set(pattern, text.trim());
   }

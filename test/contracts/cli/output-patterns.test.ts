@@ -57,6 +57,7 @@ test('an output that is not understood gets a draft pattern file, which can be p
 
 test.each([
   ['gives no verdict', 'Knoten 1 hält 6'],
+  ['would take money for a node', '41: wanted $6, got $43\nPrintBalance(41)\nn1: 6, n2: 6'],
   ['would have to ignore a wrong balance', 'Account 41: expected 60, got 43\nPrintBalance(41)\nn1: 6, n2: 6'],
 ])('a draft that %s is replaced by the lines in doubt and an example', async (_, text) => {
   const { code, err } = await check('--output', write('doubt.out', `(41, 42, 4) committed\n${text}\n`));
