@@ -30,7 +30,8 @@ testSystem(paxosBank, {
   ],
   'coordinator-falls': ['elected-by-half', 'credited-when-asked', 'aborted-by-participant', 'speaker-never-changes'],
   'inherited-decision': ['prepared-as-plain'],
-  'no-majority': ['last-record-dropped'],
+  'highest-ballot': ['lowest-ballot-wins'],
+  'no-majority': ['last-record-dropped', 'log-discarded'],
   'lost-proposal': ['gaps-left-open'],
   'replaced-reader': ['read-unconfirmed'],
   'lost-refusal': ['written-over', 'refused-past-the-log', 'failed-and-kept'],
@@ -38,6 +39,7 @@ testSystem(paxosBank, {
   'late-vote': ['decided-twice', 'decision-under-a-new-number', 'abort-told-as-commit', 'given-up-past-the-log'],
   'large-clusters': ['majority-of-three', 'reads-wait-for-a-payment', 'exact-balance-refused'],
   'long-absence': ['checkpoint-without-balances'],
+  'cluster-restart': ['checkpoint-without-slots'],
   'few-payments-in-one-cluster': ['checkpoint-on-top'],
   'few-payments-between-clusters': ['held-by-client', 'decision-told-once', 'old-lock-stolen'],
   'leaders-fall': ['promise-forgotten', 'gaps-passed-over', 'conflict-and-kept'],
@@ -69,6 +71,21 @@ faults:
   const countDelivered = (type: string) =>
     deliveries.filter((row) => log.type[log.ref[row]!] === log.typeOf(type)).length;
   expect([countDelivered('FORWARD'), countDelivered('ANSWER')]).toEqual([3, 1]);
+});
+
+test('a leader that can send but not receive steps down, so that its heartbeats do not prevent an election', () => {
+  const { verdict, unmet } = simulate(`
+scenario: leader cannot receive
+system: paxos-bank
+seed: 1
+nodes: {count: 3}
+steps:
+  - {client: c1, do: {transfer: {from: 1, to: 2, amount: 1}}}
+  - {until: leader of g1, as: old, others: [a, b]}
+  - {fault: {partition: {oneWay: [[a, b], [old]]}, drop: true}}
+  - {until: leader of g1, among: [a, b], as: new}
+  - {client: c1, at: new, do: {transfer: {from: 3, to: 4, amount: 1}}, expect: {result: applied}}`);
+  expect([verdict.verdict, unmet]).toEqual(['pass', []]);
 });
 
 test('waits for the only node of a cluster to be re-elected and finish its prepared transfer', () => {

@@ -26,6 +26,14 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
       + const safeValue = (number: number, phase: SlotPhase) => null;`,
     kills: ['consensus/agreement', 'consensus/new-view'],
   },
+  'lowest-ballot-wins': {
+    bug: 'a new leader re-proposes the value accepted in the lowest ballot instead of the highest',
+    diff: `
+      src/systems/paxos/new-view.ts
+      - if (stored === undefined || isBallotBelow(stored.ballot, accepted.ballot))
+      + if (stored === undefined || isBallotBelow(accepted.ballot, stored.ballot))`,
+    kills: ['consensus/agreement', 'consensus/new-view'],
+  },
   'acceptances-concealed': {
     bug: 'an acceptor leaves its accepted values out of its promise',
     diff: `

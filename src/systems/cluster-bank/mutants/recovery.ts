@@ -25,6 +25,14 @@ export const LOG_RECOVERY_BUGS: Record<string, MutantDefinition> = {
       + end >= bytes.length ||`,
     kills: ['durability/lost'],
   },
+  'log-discarded': {
+    bug: 'a node discards its whole log when it restarts',
+    diff: `
+      src/systems/paxos/write-ahead-log.ts
+      - const { records, length } = decodeRecords<Entry>(disk.contents());
+      + const { records, length } = decodeRecords<Entry>(disk.contents().subarray(0, 0));`,
+    kills: ['durability/lost'],
+  },
   'checkpoint-on-top': {
     bug: 'recovery replays the log and then applies the checkpoint on top, although it contains the same transfers',
     diff: `
@@ -69,6 +77,14 @@ export const LOG_RECOVERY_BUGS: Record<string, MutantDefinition> = {
       src/systems/paxos/replicated-log.ts
       - executor.load(checkpoint);
       + executor.load({ ...checkpoint, state: executor.checkpoint().state });`,
+    kills: ['exactly-once/everywhere', 'replica-agreement/final-balances'],
+  },
+  'checkpoint-without-slots': {
+    bug: 'a node installs a checkpoint without the slot that last changed each account, so it skips later transfers as stale',
+    diff: `
+      src/systems/paxos/replicated-log.ts
+      - executor.load(checkpoint);
+      + executor.load({ ...checkpoint, changedBy: [] });`,
     kills: ['exactly-once/everywhere', 'replica-agreement/final-balances'],
   },
 };
