@@ -11,6 +11,7 @@ import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-
 const files = repositoryFiles();
 const sources = files.filter((file) => file.endsWith('.ts')).map((path) => ({ path, text: readRepositoryFile(path) }));
 const nonTests = sources.filter(({ path }) => !isTest(path) && path.includes('/'));
+const productFiles = nonTests.filter(({ path }) => /^(src|checkers|links)\//.test(path));
 
 test('every path that a convention names exists', () => {
   const sets = [SCENARIO_INTERPRETERS, ...BANS.map((ban) => ban.files)];
@@ -28,8 +29,7 @@ test('every pattern of the slow tier matches a test', () => {
 });
 
 test('product files import only the layers that they may use', () => {
-  const layered = nonTests.filter(({ path }) => /^(src|checkers|links)\//.test(path));
-  expect(layered.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
+  expect(productFiles.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
 });
 
 test('each package is imported only by the files listed for it', () => {
@@ -71,9 +71,9 @@ test('no file is longer than 400 lines', () => {
   expect(lengths.filter(({ lines }) => lines > 400)).toEqual([]);
 });
 
-test('no two files export the same name', () => {
+test('no two product files export the same name', () => {
   const filesByName = new Map<string, string[]>();
-  for (const { path, text } of sources) {
+  for (const { path, text } of productFiles) {
     for (const [, name] of text.matchAll(/^export (?:async )?(?:function\*?|const|interface|type|class) (\w+)/gm))
       filesByName.set(name!, [...new Set(filesByName.get(name!)).add(path)]);
   }

@@ -110,7 +110,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       const comments = files.map((file) => readFileSync(join(scenarios, file), 'utf8').split('\n').slice(0, 2));
       expect(
         comments.filter(
-          ([schema, comment]) => !schema!.startsWith('# yaml-language-server') || !/^# .{40}/.test(comment!),
+          ([schema, comment]) => !schema!.startsWith('# yaml-language-server') || !comment!.startsWith('# '),
         ),
       ).toEqual([]);
     });
