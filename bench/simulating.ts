@@ -1,8 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
+import { explore } from '../src/engine/explore/explore.js';
 import { SIMULATION_V8_FLAGS } from '../src/engine/explore/worker-pool.js';
+import { openScenario } from '../src/engine/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import { runCampaignSeeds } from '../test/campaigns/run-parallel.js';
 import { quantile, startCheckoutWorker } from './compare-checkouts.js';
 import type { SimulationCost, SimulationRequest } from './simulating/worker.js';
 
@@ -41,7 +42,7 @@ export async function benchSimulating({ beside }: { beside?: string }): Promise<
   }
 
   const t0 = performance.now();
-  await runCampaignSeeds('reference', [SCENARIO], 1, PARALLEL_RUNS, () => {});
+  await explore(openScenario(resolve(PACKAGE_ROOT, 'scenarios', SCENARIO)), { firstSeed: 1, seeds: PARALLEL_RUNS });
   const wall = performance.now() - t0;
   console.log(
     `  ${availableParallelism()} processes: ${rate(PARALLEL_RUNS, wall)} runs/s of wall-clock time, including startup`,

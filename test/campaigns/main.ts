@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import type { SeedTally } from '../../src/engine/explore/tally.js';
 import type { CampaignAnalysis } from './campaign.js';
 import { parseIntegerOption } from './integer-option.js';
-import { CAMPAIGN_ALIASES, CAMPAIGNS } from './registry.js';
+import { CAMPAIGNS } from './registry.js';
 import { currentCommit, writeResults } from './results.js';
 import { analyzeCampaignCases, runCampaignSeeds } from './run-parallel.js';
 
@@ -113,6 +113,5 @@ function formatTable(figure: Record<string, unknown>): string {
 
 function resolveName(name: string): string {
   if (Object.hasOwn(CAMPAIGNS, name)) return name;
-  if (Object.hasOwn(CAMPAIGN_ALIASES, name)) return CAMPAIGN_ALIASES[name]!;
   throw new InvalidArgumentError(`Choose from: ${Object.keys(CAMPAIGNS).join(', ')}`);
 }

@@ -1,8 +1,6 @@
 import { banksAndQueuesCampaign } from './banks-and-queues.js';
 import { brokerCampaign } from './broker.js';
 import type { Campaign } from './campaign.js';
-import { checkerMutationCampaign } from './checker-mutation.js';
-import { consensusCampaign } from './consensus.js';
 import { corruptedHistoriesCampaign } from './corrupted-histories.js';
 import { crashPointsCampaign } from './crash-points.js';
 import { diskCampaign } from './disk.js';
@@ -20,7 +18,6 @@ import { outputsCampaign } from './outputs.js';
 import { plantedBugsCampaign, simulatedPlantedBugsCampaign } from './planted-bugs/campaign.js';
 import { printFormatsCampaign } from './print-formats.js';
 import { randomFaultsCampaign } from './random-faults.js';
-import { referenceCampaign } from './reference.js';
 import { registerSearchCampaign } from './register-search.js';
 import { replayCampaign } from './replay.js';
 import { reshardPlannerCampaign } from './reshard-planner.js';
@@ -31,8 +28,6 @@ import { transactionsCampaign } from './transactions/campaign.js';
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'banks-and-queues': banksAndQueuesCampaign,
   broker: brokerCampaign,
-  'checker-mutation': checkerMutationCampaign,
-  consensus: consensusCampaign,
   'corrupted-histories': corruptedHistoriesCampaign,
   'crash-points': crashPointsCampaign,
   disk: diskCampaign,
@@ -51,19 +46,9 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'planted-bugs': plantedBugsCampaign,
   'planted-bugs-sim': simulatedPlantedBugsCampaign,
   'random-faults': randomFaultsCampaign,
-  reference: referenceCampaign,
   'register-search': registerSearchCampaign,
   replay: replayCampaign,
   'reshard-planner': reshardPlannerCampaign,
   scenarios: scenariosCampaign,
   transactions: transactionsCampaign,
-};
-
-/** Former campaign names, which are still accepted. */
-export const CAMPAIGN_ALIASES: Readonly<Record<string, string>> = {
-  checkers: 'checker-mutation',
-  damage: 'corrupted-histories',
-  falls: 'crash-points',
-  hunt: 'mutant-search',
-  weather: 'random-faults',
 };

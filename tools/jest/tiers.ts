@@ -30,7 +30,6 @@ export const SLOW_TESTS = [
   'src/report/html/diagram',
   'src/engine/run/{drivers/workload-scenarios,faults-on-nats,live/live-run}',
   'src/engine/selftest/run-mutations',
-  'src/systems/paxos/replicated-log',
   'test/contracts/{assignment-prompts,clusters,databases,example-nodes,go-link,outside-examples,partial-evidence,printed-outputs}',
   'test/contracts/{nats,node-link,python-link,saboteurs,stdio,wasi}/*',
   'test/contracts/bank/checks',

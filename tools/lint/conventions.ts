@@ -124,7 +124,6 @@ export const BANS: readonly Ban[] = [
 
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  '@babel': ['test/campaigns/checker-mutation'],
   acorn: ['links/node/module-body.ts'],
   ajv: [
     'checkers',
@@ -137,8 +136,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   commander: ['bench', 'src/cli', 'test/campaigns', 'tools/docs'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
-  esbuild: ['test/campaigns/checker-mutation', 'tools'],
-  expect: ['test/campaigns/checker-mutation'],
+  esbuild: ['tools'],
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
   'js-yaml': ['src/engine/scenario'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
