@@ -1,4 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { compiledEntry } from './package-root.js';
 
 /** A program that guards a group of two processes, prints their pids, and waits. */
@@ -32,3 +35,20 @@ test.each(['SIGKILL', 'SIGINT', 'SIGTERM'] as const)(
     while (pids.some(isAlive)) await new Promise((resolve) => setTimeout(resolve, 10));
   },
 );
+
+test('a cleanup script gets the current environment, and earlier duties are kept', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'reaper-'));
+  const [earlier, later] = [mkdtempSync(join(folder, 'a')), mkdtempSync(join(folder, 'b'))];
+  const program = `
+import { writeFileSync } from 'node:fs';
+import { guardCleanup } from ${JSON.stringify(`file://${compiledEntry('src/support/process-groups.ts')}`)};
+process.env.DELETED = 'stale';
+guardCleanup(${JSON.stringify(earlier)});
+delete process.env.DELETED;
+process.env.ADDED = 'new';
+writeFileSync(guardCleanup(${JSON.stringify(later)}).script, 'echo "$DELETED,$ADDED" >seen');`;
+  expect(spawnSync(process.execPath, ['--input-type=module', '-e', program], { cwd: folder }).status).toBe(0);
+  while (existsSync(later)) await new Promise((resolve) => setTimeout(resolve, 10));
+  expect([existsSync(earlier), readFileSync(join(folder, 'seen'), 'utf8')]).toEqual([false, ',new\n']);
+  rmSync(folder, { recursive: true });
+});

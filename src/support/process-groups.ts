@@ -9,7 +9,9 @@ import type { Socket } from 'node:net';
 
 const alive = new Set<number>();
 const folders = new Set<string>();
+const cleanups = new Set<string>();
 let reaper: ChildProcess | undefined;
+let reaperEnvironment: string | undefined;
 
 /**
  * Reads "+ group" and "- group" to add and remove a group, and "d folder" and "r folder" to add and remove a folder.
@@ -64,9 +66,20 @@ export function removeGuardedFolder(folder: string): void {
  * temporary `folder` is removed afterward. `release` removes both now.
  */
 export function guardCleanup(folder: string): { script: string; release(): void } {
+  // The script inherits the reaper's environment, and the library's caller may have changed its own since the last run.
+  if (reaperEnvironment !== JSON.stringify(process.env)) startReaper();
   // The reaper reads lines, and would take a part of such a path for a folder to delete.
-  if (/^\/[^\n]*\S$/.test(folder)) sendToReaper(`c ${folder}\n`);
-  return { script: `${folder}/cleanup.sh`, release: () => rmSync(folder, { recursive: true, force: true }) };
+  if (/^\/[^\n]*\S$/.test(folder)) {
+    sendToReaper(`c ${folder}\n`);
+    cleanups.add(folder);
+  }
+  return {
+    script: `${folder}/cleanup.sh`,
+    release() {
+      rmSync(folder, { recursive: true, force: true });
+      cleanups.delete(folder);
+    },
+  };
 }
 
 /** Returns whether any process of a group exists. */
@@ -91,17 +104,35 @@ export function signalGroup(group: number, signal: NodeJS.Signals | number): voi
 }
 
 function sendToReaper(line: string): void {
-  if (reaper === undefined) {
-    reaper = spawn('/bin/sh', ['-c', REAPER_SCRIPT], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
-    // The reaper waits for this process, so it must not keep this process alive.
-    reaper.unref();
-    (reaper.stdin as Socket).unref();
-    reaper.on('error', () => {});
-    reaper.stdin!.on('error', () => {});
-    process.on('exit', () => {
-      for (const group of alive) signalGroup(group, 'SIGKILL');
-      for (const folder of folders) rmSync(folder, { recursive: true, force: true });
-    });
+  if (reaper === undefined) startReaper();
+  reaper!.stdin!.write(line);
+}
+
+/** Starts a reaper, which takes over the duties of the previous one. */
+function startReaper(): void {
+  const previous = reaper;
+  reaper = spawn('/bin/sh', ['-c', REAPER_SCRIPT], {
+    detached: true,
+    env: process.env,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  reaperEnvironment = JSON.stringify(process.env);
+  // The reaper waits for this process, so it must not keep this process alive.
+  reaper.unref();
+  (reaper.stdin as Socket).unref();
+  reaper.on('error', () => {});
+  reaper.stdin!.on('error', () => {});
+  if (previous === undefined) {
+    process.on('exit', cleanUpOnExit);
+    return;
   }
-  reaper.stdin!.write(line);
+  for (const group of alive) guardGroup(group);
+  for (const folder of folders) guardFolder(folder);
+  for (const folder of cleanups) sendToReaper(`c ${folder}\n`);
+  previous.kill('SIGKILL');
+}
+
+function cleanUpOnExit(): void {
+  for (const group of alive) signalGroup(group, 'SIGKILL');
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 }

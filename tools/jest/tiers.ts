@@ -39,6 +39,7 @@ export const SLOW_TESTS = [
   'test/contracts/docs/{distributed-page,pages,scenarios-in-pages}',
   'test/contracts/own-system/{user-code,workload-mistakes}',
   'test/contracts/history/log-saboteurs',
+  'test/contracts/library-environment',
   'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
   'test/contracts/snapshot-bank/outputs',
   'tools/build/{mutants,tarball}',

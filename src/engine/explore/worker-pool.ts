@@ -50,6 +50,8 @@ export const SIMULATION_V8_FLAGS = [
 
 /** A hosted program may leave a handle behind that keeps its worker from exiting. */
 const EXIT_GRACE_MS = 5000;
+/** How long an interrupted worker gets to end its run. If it is killed, its reaper still runs the teardown. */
+const INTERRUPT_GRACE_MS = 60_000;
 
 /** A worker's result for a task, or the error that the task threw. */
 type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
@@ -83,6 +85,8 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
     const child = fork(compiledEntry(options.entry), {
       serialization: 'advanced',
       detached: true,
+      // Under Jest, the default would lack the changes that a test has made.
+      env: process.env,
       execArgv: [...SIMULATION_V8_FLAGS, ...NODE_LINK_FLAGS],
     });
     children.add(child);
@@ -122,7 +126,11 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
     clearTimeout(timer);
   }
 
-  const interrupt = (): void => killAll(killSignal ?? 'SIGKILL');
+  function interrupt(): void {
+    killAll(killSignal ?? 'SIGKILL');
+    setTimeout(() => killAll('SIGKILL'), INTERRUPT_GRACE_MS).unref();
+  }
+
   signal?.addEventListener('abort', interrupt);
   try {
     await Promise.all(Array.from({ length: options.jobs ?? availableParallelism() }, runSlot));
