@@ -124,6 +124,22 @@ test('an interrupt does not wait for the adapter', async () => {
   expect((await once(child, 'exit'))[0]).toBe(130);
 });
 
+const IDLE_MEMBERS = { idle: { count: 16, ports: ['unused'], command: 'sleep 1000' } };
+
+test('a cluster of 17 members stops', async () => {
+  writeSystem({ groups: IDLE_MEMBERS });
+  expect(await run(scenarioWith([]))).toMatchObject({ code: 0 });
+});
+
+test.each(['install', 'command'])('SIGTERM stops 17 members, although the %s of one ignores it', async (key) => {
+  const stubborn = "trap '' TERM; touch {folder}/started; sleep 1000";
+  writeSystem({ groups: IDLE_MEMBERS, [key]: stubborn, stopSignal: 'SIGTERM', timeout: '1000s' });
+  const child = start(scenarioWith([]));
+  while (!existsSync(join(folder, 'started')) && child.exitCode === null) await sleep(50);
+  child.kill('SIGTERM');
+  expect((await once(child, 'exit'))[0]).toBe(130);
+});
+
 test('a cluster that never becomes ready is reported with the line that failed', async () => {
   write('adapter.mjs', ADAPTER.replace('ports.client', 'ports.a.b'));
   writeSystem({ timeout: '1s' });

@@ -2,9 +2,8 @@ import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { guardGroup, releaseGroup, signalGroup } from '../../support/process-groups.js';
-
-const STOP_TIMEOUT_MS = 2000;
+import { watchChild } from '../../support/child-processes.js';
+import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 
 /** A nats-server process, which cannot outlive this program. */
 export interface ServerProcess {
@@ -25,19 +24,19 @@ export function startServerProcess(
   folder: string,
   onLogLine: (line: string) => void = () => {},
 ): ServerProcess {
-  const server = spawn(program, ['-c', configFile], { detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
+  const server = spawn(program, ['-c', configFile], {
+    detached: true,
+    env: process.env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   const { pid } = server;
   if (pid !== undefined) guardGroup(pid);
   let isRunning = pid !== undefined;
   let lastLine = '';
-  const exited = new Promise<void>((resolve) => {
-    const onExit = () => {
-      isRunning = false;
-      if (pid !== undefined) releaseGroup(pid);
-      resolve();
-    };
-    server.once('exit', onExit);
-    server.once('error', onExit);
+  const watched = watchChild(server);
+  const exited = watched.exited.then(() => {
+    isRunning = false;
+    if (pid !== undefined) releaseGroup(pid);
   });
   createInterface({ input: server.stderr! }).on('line', (line) => {
     lastLine = line;
@@ -56,12 +55,9 @@ export function startServerProcess(
       }
       return undefined;
     },
-    async stop(signal = 'SIGTERM') {
-      if (!isRunning) return;
-      signalGroup(pid!, signal);
-      const killTimer = setTimeout(() => signalGroup(pid!, 'SIGKILL'), STOP_TIMEOUT_MS);
-      await exited;
-      clearTimeout(killTimer);
+    stop(signal = 'SIGTERM') {
+      watched.stop(signal);
+      return exited;
     },
   };
 }

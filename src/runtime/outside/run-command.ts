@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { watchChild } from '../../support/child-processes.js';
 import { guardGroup, releaseGroup, signalGroup } from '../../support/process-groups.js';
 import type { OutsideCommand } from '../faults/outside-plan.js';
 import { MAX_LOG_BYTES } from '../hosts/process/bounded-log.js';
@@ -30,8 +31,6 @@ export interface FinishedCommand {
   closeLog(): void;
 }
 
-/** Time between SIGTERM and SIGKILL. */
-const STOP_TIMEOUT_MS = 2000;
 /** How long to wait for the rest of the output, if a background process holds the pipe open. */
 const DRAIN_TIMEOUT_MS = 50;
 
@@ -63,20 +62,18 @@ export async function runOutsideCommand(command: OutsideCommand, options: Comman
   const drained = new Promise((resolve) => stdout.on('data', keep).on('error', resolve).on('close', resolve));
 
   let stopped: string | undefined;
-  let killTimer: NodeJS.Timeout | undefined;
+  const watched = watchChild(child);
   function stop(why: string): void {
     stopped ??= why;
-    signalGroup(group!, 'SIGTERM');
-    killTimer ??= setTimeout(() => signalGroup(group!, 'SIGKILL'), STOP_TIMEOUT_MS);
+    watched.stop('SIGTERM');
   }
   const interrupt = () => stop('was interrupted');
   const timeout = `did not finish within ${options.timeoutMs / 1000} s (outside.timeout)`;
   const timer = setTimeout(() => stop(timeout), Math.min(options.timeoutMs, 2 ** 31 - 1));
   options.signal?.addEventListener('abort', interrupt);
-  const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
+  const { code, signal } = await watched.exited;
   options.signal?.removeEventListener('abort', interrupt);
   clearTimeout(timer);
-  clearTimeout(killTimer);
   if (stopped !== undefined) signalGroup(group, 'SIGKILL');
   await Promise.race([drained, sleep(DRAIN_TIMEOUT_MS)]);
 

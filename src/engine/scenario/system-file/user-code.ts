@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
+import { utilityOptions } from '../../../support/child-processes.js';
 import { withoutProcessExit } from '../../../support/user-code-guards.js';
 import { ConfigError } from '../../../systems/api/system.js';
 import { ScenarioError } from '../scenario-error.js';
@@ -38,10 +39,7 @@ function locateThrown(error: unknown, file: string): { line: number; column: num
 function locateLoadError(error: unknown, file: string): { line: number; column: number } {
   const position = locateThrown(error, file);
   if (position.line > 0 || !(error instanceof SyntaxError)) return position;
-  return locateInTrace(
-    spawnSync(process.execPath, ['--check', resolve(file)], { encoding: 'utf8' }).stderr ?? '',
-    file,
-  );
+  return locateInTrace(spawnSync(process.execPath, ['--check', resolve(file)], utilityOptions()).stderr ?? '', file);
 }
 
 /** A stack frame has `FILE:LINE:COLUMN`. A syntax error has `FILE:LINE`, the source line, and a caret under it. */

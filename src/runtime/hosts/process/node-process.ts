@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
+import { watchChild } from '../../../support/child-processes.js';
 import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
 import type { ExitStatus } from '../host.js';
 import { createOutputFile } from './output-file.js';
@@ -37,9 +38,6 @@ export interface NodeProcessOptions {
   now?: (() => number) | undefined;
 }
 
-/** Time between SIGTERM and SIGKILL. */
-const STOP_TIMEOUT_MS = 2000;
-
 /** How long to keep reading output after the exit, if another process still holds the pipes open. */
 const DRAIN_TIMEOUT_MS = 250;
 
@@ -70,14 +68,14 @@ export function startProcess(
   err.capture(stderr!);
   let planned = false;
   let hasExited = false;
-  let killTimer: NodeJS.Timeout | undefined;
+  const watched = watchChild(child);
   const suspended = { paused: false, throttled: false };
 
   if (pid !== undefined) guardGroup(pid);
 
-  function signal(what: NodeJS.Signals): void {
+  function stop(signal: NodeJS.Signals): void {
     planned = true;
-    if (pid !== undefined && !hasExited) signalGroup(pid, what);
+    watched.stop(signal);
   }
 
   function setSuspended(cause: keyof typeof suspended, value: boolean): void {
@@ -87,9 +85,7 @@ export function startProcess(
   }
 
   function finish(code: number | null, signalled: string | null, spawnError?: string): void {
-    if (hasExited) return;
     hasExited = true;
-    clearTimeout(killTimer);
     if (pid !== undefined) {
       // Kill any children that the process left behind.
       signalGroup(pid, 'SIGKILL');
@@ -117,23 +113,16 @@ export function startProcess(
     void drained.then(reportExit);
   }
 
-  child.on('error', (error: NodeJS.ErrnoException) => {
-    if (pid === undefined) finish(null, null, `cannot run "${program}": ${describeSpawnError(error)}`);
-  });
-  child.on('exit', finish);
+  void watched.exited.then(({ code, signal, error }) =>
+    finish(code, signal, error && `cannot run "${program}": ${describeSpawnError(error)}`),
+  );
 
   return {
     pid,
     ...(hasPipes && { pipes: { stdin: stdin!, stdout: stdout! } }),
     stderrTail: err.tail,
-    stop() {
-      signal('SIGTERM');
-      // A suspended process cannot handle SIGTERM.
-      signal('SIGCONT');
-      // A timer for a process that has already exited would never be cleared, and would keep this process alive.
-      if (!hasExited) killTimer ??= setTimeout(() => signal('SIGKILL'), STOP_TIMEOUT_MS);
-    },
-    kill: () => signal('SIGKILL'),
+    stop: () => stop('SIGTERM'),
+    kill: () => stop('SIGKILL'),
     pause: (paused) => setSuspended('paused', paused),
     throttle: (throttled) => setSuspended('throttled', throttled),
   };

@@ -3,6 +3,7 @@ import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { utilityOptions } from '../../../support/child-processes.js';
 
 /** The two ends of a FIFO, in blocking mode. */
 interface Fifo {
@@ -12,7 +13,7 @@ interface Fifo {
 
 /** Creates and opens FIFOs. A temporary reader keeps the calls to `open` from blocking. */
 export function createFifos(paths: readonly string[]): Fifo[] {
-  execFileSync('mkfifo', paths, { stdio: 'ignore' });
+  execFileSync('mkfifo', paths, { ...utilityOptions(), stdio: 'ignore' });
   return paths.map((path) => {
     const temporary = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const writer = openSync(path, constants.O_WRONLY);
@@ -30,7 +31,7 @@ export function createFifos(paths: readonly string[]): Fifo[] {
 export function spawnWithPipes(
   program: string,
   args: readonly string[],
-  options: SpawnOptions & { stdio: ('pipe' | 'ignore')[] },
+  options: SpawnOptions & { env: NodeJS.ProcessEnv; stdio: ('pipe' | 'ignore')[] },
 ): { child: ChildProcess; streams: (Socket | undefined)[] } {
   const fifos = process.platform === 'linux' ? createUnnamedFifos(options.stdio.length) : undefined;
   if (fifos === undefined) {

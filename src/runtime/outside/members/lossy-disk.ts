@@ -2,8 +2,10 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { UTILITY_TIMEOUT_MS, utilityOptions, watchChild } from '../../../support/child-processes.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
+import { guardGroup, releaseGroup } from '../../../support/process-groups.js';
+import { withDeadline } from './adapter.js';
 
 /** A member's folder behind links/lossy-disk, which remembers the writes that have not been synced. */
 export interface LossyDisk {
@@ -19,24 +21,30 @@ export async function buildLossyDisk(folder: string): Promise<string> {
   const program = join(folder, 'lossy-disk');
   const source = join(PACKAGE_ROOT, 'links', 'lossy-disk', 'lossy-disk.c');
   const command = 'cc -O1 -o "$0" "$1" $(pkg-config --cflags --libs fuse3)';
-  await promisify(execFile)('/bin/sh', ['-c', command, program, source]).catch(({ stderr }) => {
-    throw new Error(`cannot build the file system for power-loss: ${stderr}`);
-  });
+  await promisify(execFile)('/bin/sh', ['-c', command, program, source], utilityOptions()).catch(
+    ({ stderr, message }) => {
+      throw new Error(`cannot build the file system for power-loss: ${stderr || message}`);
+    },
+  );
   return program;
 }
 
 /** Mounts the file system over `dir`, whose files it keeps. `prefix` enters the cluster's mount namespace. */
 export async function mountLossyDisk(program: string, dir: string, prefix: readonly string[]): Promise<LossyDisk> {
-  const child = spawn(prefix[0]!, [...prefix.slice(1), program, dir], { detached: true });
+  const child = spawn(prefix[0]!, [...prefix.slice(1), program, dir], { detached: true, env: process.env });
   guardGroup(child.pid!);
   let errors = '';
   child.stderr.on('data', (chunk) => (errors += chunk));
   child.stdin.on('error', () => {});
-  const exited = once(child, 'close').then(() => releaseGroup(child.pid!));
+  const watched = watchChild(child);
+  const exited = watched.exited.then(() => releaseGroup(child.pid!));
+  const closed = new Promise<void>((resolve) => child.on('close', () => resolve()));
 
   /** The program writes one byte when it has mounted, and one for each command. */
   async function awaitReply(): Promise<void> {
-    if ((await Promise.race([once(child.stdout, 'data'), exited])) === undefined)
+    const reply = Promise.race([once(child.stdout, 'data'), closed]);
+    const deadline = performance.now() + UTILITY_TIMEOUT_MS;
+    if ((await withDeadline(reply, deadline, 'the file system for power-loss')) === undefined)
       throw new Error(`the file system for power-loss failed: ${errors.trim()}`);
   }
 
@@ -45,13 +53,20 @@ export async function mountLossyDisk(program: string, dir: string, prefix: reado
     return awaitReply();
   }
 
-  await awaitReply();
+  function close(): Promise<void> {
+    watched.stop('SIGKILL');
+    return exited;
+  }
+
+  try {
+    await awaitReply();
+  } catch (error) {
+    await close();
+    throw error;
+  }
   return {
     discardUnsynced: () => send('d'),
     keepUnsynced: () => send('k'),
-    close() {
-      if (child.exitCode === null && child.signalCode === null) signalGroup(child.pid!, 'SIGKILL');
-      return exited;
-    },
+    close,
   };
 }

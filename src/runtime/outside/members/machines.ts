@@ -24,8 +24,8 @@ export interface MemberMachines {
   forAdapters: NodeExtras;
   /** Returns the first mistake that a process of the adapter has reported. */
   findAdapterMistake(): string | undefined;
-  /** Installs the servers and mounts their disks. Returns the disks by member. */
-  install(timeoutMs: number): Promise<Map<string, LossyDisk>>;
+  /** Mounts the disks of the installed servers, and returns them by member. */
+  mountDisks(): Promise<Map<string, LossyDisk>>;
 }
 
 export interface MachineOptions {
@@ -110,8 +110,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       prefix: network.clientPrefix,
     },
     findAdapterMistake: () => /^.+(?=\n)/.exec(readFileSync(mistakesFile, 'utf8'))?.[0],
-    async install(timeoutMs) {
-      await Promise.all(servers.map((server) => server.install(timeoutMs)));
+    async mountDisks() {
       if (!hasLossyDisks) return disks;
       const program = await buildLossyDisk(folder);
       for (const { name, dir } of members) disks.set(name, await mountLossyDisk(program, dir, network.mountPrefix!));

@@ -1,17 +1,17 @@
-import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { groupByKey } from '../../../support/collections.js';
+import { KILL_TIMEOUT_MS, watchChild } from '../../../support/child-processes.js';
 import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
 import { spawnWithPipes } from '../../hosts/process/pipes.js';
+import { listDescendants } from './process-tree.js';
 
 /** One execution of a member's command, with all the processes that it starts. */
 export interface MemberProcess {
   /** Resolves with the exit code when the processes have ended and their output has been read. */
   exited: Promise<number | null>;
-  signal(name: NodeJS.Signals): void;
-  kill(): Promise<void>;
+  signal(name: NodeJS.Signals): Promise<void>;
+  /** Resolves with false if a process is still there after KILL_TIMEOUT_MS. */
+  kill(): Promise<boolean>;
 }
 
 export interface MemberProcessOptions {
@@ -29,7 +29,6 @@ export const UNPRIVILEGED_ID = 65534;
 
 /** The outer shell stays, so that there is a parent that outlives the server and reaps its orphans. */
 const RUN = `cd "$1" && /bin/sh -c 'exec /bin/sh -c "$0" 2>&1' "$0"; exit $?`;
-const KILL_INTERVAL_MS = 20;
 /** How long to wait for the rest of the output, if a process that left the tree holds the pipe open. */
 const DRAIN_TIMEOUT_MS = 500;
 
@@ -67,12 +66,9 @@ export function startMemberProcess(command: string, options: MemberProcessOption
   // Only the wrapper processes write to stderr. Their messages about a deliberate kill are omitted.
   stderr.on('error', () => {}).on('data', (chunk) => isKilled || output.write(chunk));
 
-  const exited = new Promise<number | null>((resolve) => {
-    child.on('exit', resolve).on('error', (error) => {
-      output.write(`${error.message}\n`);
-      resolve(null);
-    });
-  }).then(async (code) => {
+  const watched = watchChild(child);
+  const exited = watched.exited.then(async ({ code, error }) => {
+    if (error !== undefined) output.write(`${error.message}\n`);
     hasExited = true;
     if (root !== undefined) {
       signalGroup(root, 'SIGKILL');
@@ -86,13 +82,15 @@ export function startMemberProcess(command: string, options: MemberProcessOption
     return code;
   });
 
-  function signal(name: NodeJS.Signals): void {
+  async function signal(name: NodeJS.Signals): Promise<void> {
     if (hasExited) return;
     const isStop = name === 'SIGSTOP';
     isKilled ||= !isStop && name !== 'SIGCONT';
     // The root must keep running to report the exit. It is stopped only so that it cannot start the server during a pause.
-    signalGroup(root!, isStop ? 'SIGSTOP' : 'SIGCONT');
-    for (const pid of listDescendants(root!)) {
+    if (isStop) signalGroup(root!, 'SIGSTOP');
+    const descendants = await listDescendants(root!);
+    if (hasExited) return;
+    for (const pid of descendants) {
       if (isStop) {
         stopped.add(pid);
         guardGroup(pid);
@@ -103,7 +101,9 @@ export function startMemberProcess(command: string, options: MemberProcessOption
         // The process has already exited.
       }
     }
-    if (!isStop) releaseStopped();
+    if (isStop) return;
+    signalGroup(root!, 'SIGCONT');
+    releaseStopped();
   }
 
   function releaseStopped(): void {
@@ -115,40 +115,13 @@ export function startMemberProcess(command: string, options: MemberProcessOption
     exited,
     signal,
     async kill() {
+      const deadline = performance.now() + KILL_TIMEOUT_MS;
       // A server that is still starting may have escaped one round.
-      while (!hasExited) {
-        signal('SIGKILL');
-        await Promise.race([exited, sleep(KILL_INTERVAL_MS)]);
-      }
+      while (!hasExited && performance.now() < deadline) await signal('SIGKILL');
+      const hasEnded = hasExited;
+      watched.stop('SIGKILL');
       await exited;
+      return hasEnded;
     },
   };
-}
-
-/** Returns parents before their children. A process group would not do, because PostgreSQL's backends leave theirs. */
-function listDescendants(root: number): number[] {
-  const children = groupByKey(listProcesses(), ({ parent }) => parent);
-  const found = [root];
-  for (const pid of found) found.push(...(children.get(pid) ?? []).map((child) => child.pid));
-  return found.slice(1);
-}
-
-function listProcesses(): { pid: number; parent: number }[] {
-  if (process.platform !== 'linux') {
-    const table = execFileSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'utf8' });
-    return [...table.matchAll(/(\d+) +(\d+)/g)].map(([, pid, parent]) => ({
-      pid: Number(pid),
-      parent: Number(parent),
-    }));
-  }
-  return readdirSync('/proc').flatMap((entry) => {
-    if (!/^\d+$/.test(entry)) return [];
-    try {
-      const stat = readFileSync(`/proc/${entry}/stat`, 'latin1');
-      return { pid: Number(entry), parent: Number(stat.slice(stat.lastIndexOf(')')).split(' ')[2]) };
-    } catch {
-      // The process has exited since the folder was listed.
-      return [];
-    }
-  });
 }

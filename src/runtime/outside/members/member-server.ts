@@ -2,6 +2,7 @@ import { chownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { STOP_GRACE_MS } from '../../../support/child-processes.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { expandMemberTemplate, type TemplateScope } from '../../node-api/member-template.js';
 import type { MemberGroupSection } from '../../node-api/members.js';
@@ -35,8 +36,6 @@ export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 
   onExit(why: string): void;
 }
 
-/** Time between `stopSignal` and SIGKILL. */
-const STOP_TIMEOUT_MS = 2000;
 const NOT_FOUND = 127;
 
 export function createMemberServer(options: MemberServerOptions): MemberServer {
@@ -69,15 +68,17 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     });
   }
 
-  async function end(signal = 'SIGKILL'): Promise<void> {
+  /** Returns whether the server has ended. */
+  async function end(signal = 'SIGKILL'): Promise<boolean> {
     const ending = current;
     current = undefined;
-    if (ending !== undefined && signal !== 'SIGKILL') {
-      ending.signal('SIGCONT');
-      ending.signal(signal as NodeJS.Signals);
-      await Promise.race([ending.exited, sleep(STOP_TIMEOUT_MS, undefined, { ref: false })]);
+    if (ending === undefined) return true;
+    if (signal !== 'SIGKILL') {
+      await ending.signal('SIGCONT');
+      await ending.signal(signal as NodeJS.Signals);
+      await Promise.race([ending.exited, sleep(STOP_GRACE_MS, undefined, { ref: false })]);
     }
-    await ending?.kill();
+    return ending.kill();
   }
 
   return {
@@ -104,12 +105,16 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       const previous = state;
       state = wanted;
       if (wanted === 'down') {
-        await end();
+        if (!(await end()))
+          throw new Error(
+            `the member ${name} did not exit after SIGKILL. Check whether it runs as another user, or waits for a disk that hangs`,
+          );
         output.write('[touchstone killed this member]\n');
         return;
       }
       if (previous === 'down') start();
-      if (wanted === 'paused' || previous === 'paused') current!.signal(wanted === 'paused' ? 'SIGSTOP' : 'SIGCONT');
+      if (wanted === 'paused' || previous === 'paused')
+        await current!.signal(wanted === 'paused' ? 'SIGSTOP' : 'SIGCONT');
     },
     async close() {
       await end(group.stopSignal);

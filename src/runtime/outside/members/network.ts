@@ -2,8 +2,10 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
+import { UTILITY_TIMEOUT_MS, utilityOptions, watchChild } from '../../../support/child-processes.js';
+import { guardGroup, releaseGroup } from '../../../support/process-groups.js';
 import type { Member } from '../../node-api/members.js';
+import { withDeadline } from './adapter.js';
 import { memberSearchPath } from './requirements.js';
 
 /** Where a member listens, and the words that run a command on its side of the network. */
@@ -55,7 +57,7 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
     detached: true,
     stdio: ['pipe', 'pipe', 'ignore'],
   });
-  const exited = once(router, 'exit');
+  const { exited, stop } = watchChild(router);
   guardGroup(router.pid!);
   const enter = ['nsenter', `--target=${router.pid}`, '--preserve-credentials', '--user'];
   const mountPrefix = [...enter, '--net', '--mount'];
@@ -64,14 +66,18 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
   function runOnRouter(script: string): Promise<void> {
     const args = [...mountPrefix.slice(1), '/bin/sh', '-ec', script, folder];
     return new Promise((resolve, reject) => {
-      execFile('nsenter', args, { env }, (error, _stdout, stderr) =>
-        error === null ? resolve() : reject(new Error(`cannot configure the members' network: ${stderr.trim()}`)),
+      execFile('nsenter', args, utilityOptions(env), (error, _stdout, stderr) =>
+        error === null
+          ? resolve()
+          : reject(
+              new Error(`cannot configure the members' network: ${stderr.trim() || (error.signal ?? error.code)}`),
+            ),
       );
     });
   }
 
   async function close(): Promise<void> {
-    signalGroup(router.pid!, 'SIGKILL');
+    stop('SIGKILL');
     await exited;
     releaseGroup(router.pid!);
   }
@@ -85,7 +91,8 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
   );
   try {
     // Before its first line, the process may still be in the namespaces of this machine.
-    await Promise.race([once(router.stdout, 'data'), exited]);
+    const started = Promise.race([once(router.stdout, 'data'), exited]);
+    await withDeadline(started, performance.now() + UTILITY_TIMEOUT_MS, "creating the members' network");
     await runOnRouter(['ip link set lo up', 'echo 1 >/proc/sys/net/ipv4/ip_forward', ...interfaces].join('\n'));
   } catch (error) {
     await close();

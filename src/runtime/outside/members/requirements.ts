@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { utilityOptions } from '../../../support/child-processes.js';
 import type { PlannedFault } from '../../faults/fault.js';
 import type { OutsidePlan } from '../../faults/outside-plan.js';
 import { searchPathFolders, whyNotRunnable } from '../../hosts/process/executable-check.js';
@@ -37,11 +38,12 @@ export function findMissingServer(definition: MembersDefinition): string | undef
 export function whyNoNamespaces({ proxies }: OutsidePlan): string | undefined {
   if (Object.keys(proxies).length > 0)
     return 'the members listen on loopback, so that the proxies under "outside" can reach them. Remove the proxies';
-  namespaceProbe ??= { problem: probeNamespaces() };
+  const PATH = memberSearchPath();
+  if (namespaceProbe?.PATH !== PATH) namespaceProbe = { PATH, problem: probeNamespaces(PATH) };
   return namespaceProbe.problem;
 }
 
-let namespaceProbe: { problem: string | undefined } | undefined;
+let namespaceProbe: { PATH: string; problem: string | undefined } | undefined;
 
 /** Does each thing that network.ts and member-process.ts do. */
 const PROBE = `set -e
@@ -50,16 +52,12 @@ echo 1 >/proc/sys/net/ipv4/ip_forward
 ip rule add from 10.77.0.2 blackhole
 unshare --pid --fork --mount-proc --ipc unshare --user --map-user=1 --map-group=1 true`;
 
-function probeNamespaces(): string | undefined {
+function probeNamespaces(PATH: string): string | undefined {
   if (process.platform !== 'linux') return 'only Linux has namespaces. Use a Linux machine or virtual machine';
-  const PATH = memberSearchPath();
   const missing = ['unshare', 'nsenter', 'ip'].find((program) => whyNotRunnable(program, { PATH }) !== undefined);
   if (missing !== undefined) return `${missing} is missing. To install it: apt-get install util-linux iproute2`;
   const flags = ['--map-root-user', '--net', '--mount'];
-  const { status, stderr } = spawnSync('unshare', [...flags, '/bin/sh', '-c', PROBE], {
-    env: { PATH },
-    encoding: 'utf8',
-  });
+  const { status, stderr } = spawnSync('unshare', [...flags, '/bin/sh', '-c', PROBE], utilityOptions({ PATH }));
   if (status === 0) return undefined;
   const cause = stderr.trim().split('\n')[0];
   return `this machine does not let you create namespaces (${cause}). On Ubuntu, run "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0". Start a container with --privileged`;
@@ -69,7 +67,10 @@ function probeNamespaces(): string | undefined {
 export function whyNoLossyDisk(plan: OutsidePlan): string | undefined {
   const noNamespaces = whyNoNamespaces(plan);
   if (noNamespaces !== undefined) return noNamespaces;
-  if (whyNotRunnable('cc') !== undefined || spawnSync('pkg-config', ['--exists', 'fuse3']).status !== 0)
+  if (
+    whyNotRunnable('cc') !== undefined ||
+    spawnSync('pkg-config', ['--exists', 'fuse3'], utilityOptions()).status !== 0
+  )
     return 'its file system cannot be built. To install what it needs: apt-get install gcc pkg-config libfuse3-dev';
   try {
     accessSync('/dev/fuse', constants.R_OK | constants.W_OK);

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberAction } from '../../faults/fault.js';
@@ -82,7 +81,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   }
 
   /** Repeats a hook until it succeeds, or until waiting is pointless. Rejects after `members.timeout`. */
-  async function retry(hook: AdapterHook, isPointless: () => boolean): Promise<void> {
+  async function retry(hook: AdapterHook, isPointless = () => false): Promise<void> {
     const deadline = performance.now() + timeoutMs;
     // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
     const limitMs = hook === 'prepare' ? Infinity : CALL_TIMEOUTS_MS[hook];
@@ -136,9 +135,9 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   }
 
   async function awaitService(signal: AbortSignal | undefined): Promise<void> {
-    const aborted = signal === undefined ? [] : [once(signal, 'abort')];
     for (const hook of ['prepare', 'recovered', ...(options.needsLeader ? ['leader' as const] : [])] as const)
-      await Promise.race([retry(hook, () => signal?.aborted === true), ...aborted]).catch((error: Error) => {
+      await unlessInterrupted(retry(hook), signal).catch((error: Error) => {
+        if (signal?.aborted) throw error;
         const [{ name, tail }] = machines.servers;
         const end = tail().trimEnd().split('\n').slice(-LOG_LINES).join('\n');
         const log = end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;
@@ -166,10 +165,11 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       // A mistake in the last request must be found too.
       cleanups.unshift(hooks.close, checkAdapter);
       void watch(checkAdapter);
-      const hasLeader = await hooks.load();
+      const hasLeader = await unlessInterrupted(hooks.load(), signal);
       if (options.needsLeader && !hasLeader)
         throw new Error('a fault is aimed at the leader or a follower, but the adapter has no function "leader"');
-      disks = await machines.install(timeoutMs);
+      await unlessInterrupted(Promise.all(machines.servers.map((server) => server.install(timeoutMs))), signal);
+      disks = await machines.mountDisks();
       await applyFaults();
       await awaitService(signal);
       // Real servers would have run for a long time before the first fault.
@@ -211,4 +211,14 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       for (const cleanup of cleanups) await cleanup();
     },
   };
+}
+
+/** Rejects as soon as `signal` is aborted. The work itself ends when the members are closed. */
+function unlessInterrupted<Value>(work: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
+  return new Promise((resolve, reject) => {
+    const interrupt = () => reject(new Error('interrupted'));
+    if (signal?.aborted) interrupt();
+    signal?.addEventListener('abort', interrupt);
+    void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', interrupt));
+  });
 }

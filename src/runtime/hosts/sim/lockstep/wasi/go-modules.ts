@@ -34,6 +34,7 @@ export type GoBuildResult =
   | { kind: 'failed'; why: string; failsNatively: boolean };
 
 const BUILDER = join(PACKAGE_ROOT, 'dist', 'links', 'wasi', 'go', 'builder.mjs');
+const BUILD_TIMEOUT_MINUTES = 20;
 
 /** The builds are kept in a variable, which worker processes inherit. They then use the same modules, without building. */
 const BUILDS_VARIABLE = 'TOUCHSTONE_GO_BUILDS';
@@ -85,11 +86,18 @@ export function refuseNats(command: readonly string[]): NotSimulableError {
 }
 
 function runBuilder(request: GoBuildRequest): GoBuildResult {
-  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [BUILDER, JSON.stringify(request)], {
+  const { status, signal, stdout, stderr, error } = spawnSync(process.execPath, [BUILDER, JSON.stringify(request)], {
     env: process.env,
     encoding: 'utf8',
     maxBuffer: Infinity,
+    timeout: BUILD_TIMEOUT_MINUTES * 60_000,
   });
+  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ETIMEDOUT')
+    return {
+      kind: 'failed',
+      why: `its build did not finish within ${BUILD_TIMEOUT_MINUTES} minutes`,
+      failsNatively: false,
+    };
   if (status === 0) return JSON.parse(stdout);
   return { kind: 'failed', why: `its build ended with ${signal ?? `code ${status}`}\n${stderr}`, failsNatively: false };
 }

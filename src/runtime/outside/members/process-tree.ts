@@ -1,0 +1,56 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { utilityOptions } from '../../../support/child-processes.js';
+import { groupByKey } from '../../../support/collections.js';
+
+interface ProcessEntry {
+  pid: number;
+  parent: number;
+}
+
+const MIN_PAUSE_MS = 20;
+
+let nextScan: Promise<ReadonlyMap<number, ProcessEntry[]>> | undefined;
+let earliestScanAt = 0;
+
+/**
+ * Returns parents before their children. A process group would not do, because PostgreSQL's backends leave theirs.
+ * Reading all of the machine's processes blocks the thread, so concurrent callers share one scan.
+ */
+export async function listDescendants(root: number): Promise<number[]> {
+  nextScan ??= scanAfterPause();
+  const children = await nextScan;
+  const found = [root];
+  for (const pid of found) found.push(...(children.get(pid) ?? []).map((child) => child.pid));
+  return found.slice(1);
+}
+
+/** The pause counts from the end of the last scan, so that exits and signals are handled however long a scan takes. */
+async function scanAfterPause(): Promise<ReadonlyMap<number, ProcessEntry[]>> {
+  await sleep(Math.max(0, earliestScanAt - performance.now()));
+  nextScan = undefined;
+  const children = groupByKey(listProcesses(), ({ parent }) => parent);
+  earliestScanAt = performance.now() + MIN_PAUSE_MS;
+  return children;
+}
+
+function listProcesses(): ProcessEntry[] {
+  if (process.platform !== 'linux') {
+    const table = execFileSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], utilityOptions());
+    return [...table.matchAll(/(\d+) +(\d+)/g)].map(([, pid, parent]) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+    }));
+  }
+  return readdirSync('/proc').flatMap((entry) => {
+    if (!/^\d+$/.test(entry)) return [];
+    try {
+      const stat = readFileSync(`/proc/${entry}/stat`, 'latin1');
+      return { pid: Number(entry), parent: Number(stat.slice(stat.lastIndexOf(')')).split(' ')[2]) };
+    } catch {
+      // The process has exited since the folder was listed.
+      return [];
+    }
+  });
+}
