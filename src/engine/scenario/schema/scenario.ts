@@ -87,7 +87,7 @@ function topLevelSchema(
     },
     host: {
       description:
-        'Where the scenario can run: anywhere (any), only in the simulator (sim), or only on a broker (nats).',
+        'Where the scenario can run: anywhere (any), only in the simulator (sim), or only in real time (nats).',
       enum: ['any', 'sim', 'nats'],
       default: 'any',
     },
