@@ -21,7 +21,7 @@ const COMMON: SystemSpec['messages'] = {
 
 const COMMON_EVENTS: SystemSpec['events'] = {
   [NODE_KINDS.recv]: counterEvent('delivery', 1),
-  [NODE_KINDS.now]: counterEvent('ns', 0),
+  [NODE_KINDS.now]: counterEvent('ns', -Number.MAX_SAFE_INTEGER),
   [NODE_KINDS.synced]: counterEvent('sync', 1, { error: { type: 'string' } }),
   [NODE_KINDS.timer]: counterEvent('timer', 1),
 };

@@ -6,12 +6,24 @@ import { realRequire, replaceAccessor, replaceProperties, type Untyped } from '.
 const MAX_READS_PER_STEP = 10_000;
 const SPIN_NS = 1e6;
 
+/**
+ * A reading takes a microsecond, so that timestamps of that resolution differ. Once the clocks are LARGE_LEAD_NS ahead of the
+ * simulator's, it takes much less, so that a loop of readings does not skew them.
+ */
+const READ_NS = 1000;
+const FAST_READ_NS = 10;
+const LARGE_LEAD_NS = 100_000;
+
 const reads = perIncarnation(() => ({ step: 0, count: 0 }));
 
 function countRead(): void {
   const state = reads();
   if (state.step !== incarnation.step) [state.step, state.count] = [incarnation.step, 0];
   if (++state.count > MAX_READS_PER_STEP) blockFor(SPIN_NS);
+  if (incarnation.frozenClocks) return;
+  const elapsedNs = incarnation.leadNs < LARGE_LEAD_NS ? READ_NS : FAST_READ_NS;
+  incarnation.nowNs += elapsedNs;
+  incarnation.leadNs += elapsedNs;
 }
 
 function monotonicNs(): number {
@@ -23,7 +35,8 @@ const uptimeNs = () => monotonicNs() - incarnation.startNs;
 
 function wallMs(): number {
   countRead();
-  return Number(incarnation.wallNs.slice(0, -6));
+  const { wallNs, leadNs } = incarnation;
+  return Number(wallNs.slice(0, -6)) + Math.floor((Number(wallNs.slice(-6)) + leadNs) / 1e6);
 }
 
 function hrtime([seconds, nanoseconds] = [0, 0]): [number, number] {
@@ -106,6 +119,7 @@ export function installClocks(): void {
   installUserTiming();
   replaceProperties(process, { hrtime, uptime: () => uptimeNs() / 1e9 });
   replaceProperties(realRequire('node:os'), { uptime: () => monotonicNs() / 1e9 });
-  const originMs = () => (Number(incarnation.wallNs) - (incarnation.nowNs - incarnation.startNs)) / 1e6;
+  const originMs = () =>
+    (Number(incarnation.wallNs) - (incarnation.nowNs - incarnation.leadNs - incarnation.startNs)) / 1e6;
   replaceAccessor(performance, 'timeOrigin', originMs);
 }

@@ -14,6 +14,10 @@ export interface Incarnation {
   readonly startNs: number;
   /** The monotonic clock. */
   nowNs: number;
+  /** How far readings have advanced the clocks beyond the simulator's. `nowNs` includes this, and `wallNs` does not. */
+  leadNs: number;
+  /** Whether readings take no time. */
+  readonly frozenClocks: boolean;
   /** The wall clock in nanoseconds, as the simulator sent it. It is too large for a number. */
   wallNs: string;
   /** Counts inputs from the simulator. */
@@ -60,7 +64,7 @@ export function createIncarnation(
   launch: ProgramLaunch,
   { words, payload }: InputFrame,
 ): Incarnation {
-  const { seed, env } = JSON.parse(payload.toString());
+  const { seed, env, frozenClocks = false } = JSON.parse(payload.toString());
   return {
     channel,
     launch,
@@ -70,6 +74,8 @@ export function createIncarnation(
     env,
     startNs: Number(words[1]),
     nowNs: Number(words[1]),
+    leadNs: 0,
+    frozenClocks,
     wallNs: String(words[2]),
     step: 0,
     ended: false,
@@ -113,7 +119,9 @@ export function applyInput({ words, payload }: InputFrame): void {
     return;
   }
   incarnation.step++;
-  incarnation.nowNs = Number(words[1]);
+  const sentNs = Number(words[1]);
+  incarnation.nowNs = Math.max(incarnation.nowNs, sentNs);
+  incarnation.leadNs = incarnation.nowNs - sentNs;
   incarnation.wallNs = String(words[2]);
   if (words[0] === 'deliver') {
     incarnation.deliveries.push({ number: words[3], data: payload });

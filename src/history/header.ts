@@ -11,9 +11,16 @@ export const GROUPED_HISTORY_FORMAT = 2;
  *
  * 2: random gaps between paced operations, final reads of every key and of committed offsets, and lin-kv leaves a key
  * after some operations.
- * 3: a variable delay reorders messages by default only if the system tolerates that.
+ * 3: a variable delay reorders messages by default only if the system tolerates that. Machines have their own
+ * monotonic clocks, readings advance them, and wall clocks can be set back past the start of the run. A pause outlasts a
+ * restart, and a fault with `for` outlasts the last step.
  */
 export const WORKLOAD_REVISION = 3;
+
+/** Whether a scenario must run as it did before `revision`. */
+export function predatesRevision(scenario: { workloadRevision?: number | undefined }, revision: number): boolean {
+  return (scenario.workloadRevision ?? WORKLOAD_REVISION) < revision;
+}
 
 /** The first line of a history. It holds everything that checkers need and that the events do not contain. */
 export interface Header {

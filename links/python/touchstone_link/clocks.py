@@ -14,8 +14,14 @@ from typing import Any
 
 from . import patching, steps
 
-# Code takes no virtual time, so a loop that waits for a clock to change would never end. Therefore this many readings
-# of the same time take one tick.
+# A reading takes a microsecond, so that timestamps of that resolution differ. Once the clocks are far ahead of the
+# simulator's, it takes much less, so that a loop of readings does not skew them.
+_READING_NS = 1000
+_FAST_READING_NS = 10
+_LARGE_LEAD_NS = 100_000
+
+# A loop that waits for a clock must let the simulator's time pass too. Therefore this many readings at the same
+# virtual time take one tick.
 _READINGS_PER_TICK = 1000
 TICK_NS = 1_000_000
 
@@ -30,11 +36,17 @@ def start() -> None:
 
 def monotonic_ns() -> int:
     global _last_reading, _equal_readings
-    if steps.monotonic_ns != _last_reading:
-        _last_reading, _equal_readings = steps.monotonic_ns, 0
+    sent_ns = steps.monotonic_ns - steps.lead_ns
+    if sent_ns != _last_reading:
+        _last_reading, _equal_readings = sent_ns, 0
     _equal_readings += 1
     if _equal_readings > _READINGS_PER_TICK:
         steps.block_until(steps.monotonic_ns + TICK_NS)
+    if not steps.frozen_clocks:
+        elapsed_ns = _READING_NS if steps.lead_ns < _LARGE_LEAD_NS else _FAST_READING_NS
+        steps.monotonic_ns += elapsed_ns
+        steps.wall_ns += elapsed_ns
+        steps.lead_ns += elapsed_ns
     return steps.monotonic_ns
 
 

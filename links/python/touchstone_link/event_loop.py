@@ -57,8 +57,7 @@ class VirtualEventLoop(asyncio.BaseEventLoop):
 
     def __init__(self, selector: object = None) -> None:
         super().__init__()
-        # Timers that are set in one step with the same delay are due at exactly the same time, which never happens
-        # in real time. asyncio's heap would reorder them, so this one has a sequence number.
+        # asyncio's heap would reorder timers that are due at the same time, so this one has a sequence number.
         self._timers: list[tuple[float, int, asyncio.TimerHandle]] = []
         self._sequence = itertools.count()
         self._busy_iterations = 0

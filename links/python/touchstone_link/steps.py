@@ -13,9 +13,13 @@ PROTOCOL_VERSION = 1
 # The simulator sends this signal before it kills a process that hangs.
 HANG_SIGNAL = signal.SIGQUIT
 
-# The clocks, in nanoseconds. They only change between steps.
+# The clocks, in nanoseconds.
 monotonic_ns = 0
 wall_ns = 0
+# How far readings have advanced both clocks beyond the simulator's.
+lead_ns = 0
+# Whether readings take no time.
+frozen_clocks = False
 
 # Whether the program has connected to NATS or imported JetStream.
 uses_nats = False
@@ -26,9 +30,11 @@ deliveries: collections.deque[tuple[str, bytes]] = collections.deque()
 
 def await_start(description: str) -> tuple[int, dict[str, str]]:
     """Announces that the link is ready, and returns the next incarnation's seed and environment."""
+    global frozen_clocks
     channel.flush(channel.encode(b'ready %d %b' % (PROTOCOL_VERSION, HANG_SIGNAL.name.encode()), description.encode()))
     _, payload = _read_input(b'start')
     start = json.loads(payload)
+    frozen_clocks = start.get('frozenClocks', False)
     return start['seed'], start['env']
 
 
@@ -83,12 +89,14 @@ def _end_incarnation(line: bytes, text: str) -> NoReturn:
 
 
 def _read_input(*expected: bytes) -> tuple[list[bytes], bytes]:
-    global monotonic_ns, wall_ns
+    global monotonic_ns, wall_ns, lead_ns
     words, payload = channel.read()
     if words[0] not in expected:
         if words[0] == b'end':
             channel.exit_process(channel.ExitStatus.INCARNATION_ENDED)
         report_link_error(f'unexpected frame {words[0].decode()!r}')
-    monotonic_ns = int(words[1])
-    wall_ns = int(words[2])
+    sent_ns = int(words[1])
+    lead_ns = max(0, monotonic_ns - sent_ns)
+    monotonic_ns = sent_ns + lead_ns
+    wall_ns = int(words[2]) + lead_ns
     return words, payload

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
+import { WORKLOAD_REVISION } from '../../history/header.js';
 import type { History } from '../../history/history.js';
-import { traitsOf } from '../../history/traits.js';
 import type { System } from '../../systems/api/system.js';
 import { loadScenario } from '../scenario/load.js';
 import { parseScenario } from '../scenario/parse.js';
@@ -31,24 +31,18 @@ export function openScenario(path: string, system?: System): Scenario {
  * pass that system. Throws ScenarioError if this version does not accept the scenario.
  */
 export function parseRecordedScenario(history: Pick<History, 'header'>, file: string, system?: System): Scenario {
+  const { scenario: source, workloadRevision = 1 } = history.header;
+  const isOld = source !== null && workloadRevision < WORKLOAD_REVISION;
   const scenario = parseScenario(
-    JSON.stringify(history.header.scenario),
+    JSON.stringify(isOld ? { ...(source as object), revision: workloadRevision } : source),
     `the scenario in ${file}`,
     RECORDED_SCENARIO_CONTEXT,
     system,
   );
-  const { workloadRevision = 1 } = history.header;
   return {
     ...scenario,
     workloadRevision,
-    ...(workloadRevision < 3 && { network: withLegacyOrder(scenario) }),
+    ...(isOld && { source }),
     ...(scenario.outside && { outside: { ...scenario.outside, isRecorded: true } }),
   };
-}
-
-/** Before revision 3, the default order of links did not depend on what the system tolerates. */
-function withLegacyOrder({ network, definition, source }: Scenario): Scenario['network'] {
-  const isDefault = (source as { network?: { order?: string } }).network?.order === undefined;
-  const isReordered = isDefault && traitsOf(definition.spec).delaysReorder && !('constant' in network.delay);
-  return isReordered ? { ...network, order: 'any' } : network;
 }

@@ -1,5 +1,5 @@
 import type { TimeBudget } from '../../../checkers/core/checker.js';
-import type { Header } from '../../history/header.js';
+import { type Header, predatesRevision } from '../../history/header.js';
 import { parseHistory } from '../../history/io/read.js';
 import { createMemoryRecorder, type MemoryRecorder } from '../../history/io/recorder/memory-recorder.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
@@ -111,6 +111,7 @@ export function startSimulation(
       inbox: scenario.network.inbox,
       stalls: planStalls(scenario),
       powerLoss: scenario.powerLoss ?? true,
+      hasLegacyClocks: predatesRevision(scenario, 3),
     },
     runner.listener,
   );

@@ -61,6 +61,8 @@ export interface SupervisorPorts {
   seed: number;
   /** How long a node may take to reply to `init`, in ns. */
   startTimeout: number;
+  /** Whether a node that restarts during a pause runs at once, as it did before revision 3. */
+  restartEndsPause?: boolean;
   host: Host;
   relay: Relay;
   record(event: EventLine): void;
@@ -115,7 +117,13 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     const { incarnation } = node;
     record({ v: 'run', k: 'start', node: id, life: incarnation });
     host.start(id, incarnation);
+    keepPaused(id, incarnation);
     awaitReady(id);
+  }
+
+  function keepPaused(id: string, incarnation: number): void {
+    const node = nodes.get(id)!;
+    if (node.pauses > 0 && !isLeaving(node) && !ports.restartEndsPause) host.pause(id, incarnation, true);
   }
 
   /** Starts the timeout for the reply to `init`. It starts again when a paused node resumes. */
@@ -227,6 +235,8 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       }
     },
     started(id, incarnation) {
+      // In real time, the process may not have existed when it was first paused.
+      keepPaused(id, incarnation);
       relay.started(id, incarnation);
       initialize(id, incarnation);
     },

@@ -45,7 +45,7 @@ export interface Scenario {
   expect: ScenarioExpectation;
   targets?: ScenarioTarget[];
   limits: ScenarioLimits;
-  /** Set for the scenario of a history, which must generate the operations that it did then. See WORKLOAD_REVISION. */
+  /** Set for a shrunk scenario and for that of a history, which must run as they did then. See WORKLOAD_REVISION. */
   workloadRevision?: number;
   /** The document as parsed, for the history's header. */
   source: unknown;

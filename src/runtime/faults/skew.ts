@@ -1,4 +1,4 @@
-import { parseDuration } from '../node-api/duration.js';
+import { DURATION_UNITS, parseDuration } from '../node-api/duration.js';
 import type { ClockSkew } from '../node-api/machine-faults.js';
 import { type Fault, FaultError } from './fault.js';
 import { bindNodes, checkNodeName, randomNode } from './node-list.js';
@@ -17,10 +17,11 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
       node: { title: 'node', description: 'The node whose clock is changed.', type: 'string' },
       by: {
         title: 'duration',
-        description: 'Clock offset. A positive value sets the clock ahead, and a negative one sets it back.',
+        description:
+          'Clock offset. A positive value sets the clock ahead, and a negative one sets it back. The units h and d are also allowed.',
         type: 'string',
-        pattern: '^-?\\d{1,9}(\\.\\d{1,9})?(ns|us|ms|s|m)$',
-        examples: ['200ms', '-1s'],
+        pattern: '^-?\\d{1,9}(\\.\\d{1,9})?(ns|us|ms|s|m|h|d)$',
+        examples: ['200ms', '-1s', '-365d'],
       },
       drift: {
         description: 'Clock rate error: 0.01 makes the clock run 1% fast, and -0.01 makes it run 1% slow.',
@@ -34,8 +35,7 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
   resolve(value, _siblings, targets) {
     const { node, by = '0ms', drift = 0 } = value as { node: string; by?: string; drift?: number };
     checkNodeName(node, ['skew', 'node'], targets);
-    const ns = parseDuration(by.replace('-', ''));
-    if (ns === undefined) throw new FaultError(`${by} is not a whole number of nanoseconds`, ['skew', 'by']);
+    const ns = parseOffset(by);
     if (ns === 0 && drift === 0)
       throw new FaultError('this skew has no effect; set "by", "drift" or both to a nonzero value', ['skew']);
     return { nodes: [node], skew: { by: by.startsWith('-') ? -ns : ns, drift } };
@@ -56,3 +56,19 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
   }),
   breaks: () => ({}),
 };
+
+const DAY = 86_400e9;
+const OFFSET_UNITS: Readonly<Record<string, number>> = { ...DURATION_UNITS, h: DAY / 24, d: DAY };
+/** A simulated run begins in 2024, and Unix time must stay positive. */
+const MAX_OFFSET_DAYS = 19_700;
+
+/** Returns the size of an offset, in ns. It may be years, which no other duration can. */
+function parseOffset(by: string): number {
+  const [size, number, unit] = /([\d.]+)([a-z]+)/.exec(by)!;
+  const rounded = Math.round(Number(number) * OFFSET_UNITS[unit!]!);
+  if (rounded > MAX_OFFSET_DAYS * DAY)
+    throw new FaultError(`${by} is too large; a clock can be off by at most ${MAX_OFFSET_DAYS}d`, ['skew', 'by']);
+  const ns = unit! in DURATION_UNITS && Number.isSafeInteger(rounded) ? parseDuration(size) : rounded;
+  if (ns === undefined) throw new FaultError(`${by} is not a whole number of nanoseconds`, ['skew', 'by']);
+  return ns;
+}

@@ -51,6 +51,8 @@ export interface FaultInjector {
   whenSteady(then: () => void): void;
   /** Returns whether any fault is active, not counting those that only generate other faults. */
   isAnyActive(): boolean;
+  /** Returns when the `for` of every active entry of `faults` will have passed, or 0 if there is none. */
+  lastPlannedEnd(): number;
   /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
   onSend(message: MessageInfo): AttributedDecision[];
   /** Returns the decisions of active lasting faults, such as partitions, on a message that is about to arrive. */
@@ -65,6 +67,8 @@ export interface FaultInjector {
 interface KeyedFault extends PlannedFault {
   /** Seeds the fault's random choices. */
   key: string;
+  /** For an entry of `faults` with `for`: when its latest activation is due to end. */
+  endsAt?: number;
 }
 
 /** Begins and ends a scenario's faults as their triggers fire, and applies the active ones to messages. */
@@ -149,6 +153,7 @@ export function createFaultInjector(
   function scheduleEnd(plan: KeyedFault): void {
     if (plan.lasts === undefined) return;
     const count = startCounts.get(plan);
+    if (plan.entry === undefined && !('step' in plan.trigger)) plan.endsAt = ports.now() + plan.lasts;
     // `until` may have ended the fault, and its trigger may have begun it again.
     ports.schedule(ports.now() + plan.lasts, () => {
       if (startCounts.get(plan) === count) end(plan);
@@ -320,6 +325,7 @@ export function createFaultInjector(
     },
     whenSteady: (then) => (changing === 0 ? then() : void steadyWaiters.push(then)),
     isAnyActive: () => changing > 0 || [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
+    lastPlannedEnd: () => Math.max(0, ...[...active.keys()].map(({ endsAt = 0 }) => endsAt)),
     onSend(message) {
       // These two run for every message, and flatMap is several times slower than a loop.
       const decisions: AttributedDecision[] = [];

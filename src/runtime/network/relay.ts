@@ -53,7 +53,7 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
  */
 export interface Relay
   extends Pick<Receivers, 'started' | 'ready' | 'stopped'>,
-    Pick<FaultInjector, 'step' | 'addFault' | 'whenSteady' | 'onDiskCall'>,
+    Pick<FaultInjector, 'step' | 'addFault' | 'whenSteady' | 'lastPlannedEnd' | 'onDiskCall'>,
     Pick<ConditionWatcher, 'watch'> {
   /** Sends a message. */
   publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
@@ -165,6 +165,7 @@ export function createRelay(options: RelayOptions): Relay {
     startFaults: injector.start,
     heal: injector.heal,
     step: injector.step,
+    lastPlannedEnd: injector.lastPlannedEnd,
     whenSteady: injector.whenSteady,
     addFault: injector.addFault,
     onDiskCall: injector.onDiskCall,

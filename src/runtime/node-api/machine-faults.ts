@@ -23,9 +23,9 @@ export interface DiskFaults {
   flip?: number;
 }
 
-/** Returns the reading at true time `now` of a clock that has been skewed since `since`, in ns. Never negative. */
+/** Returns the reading at true time `now` of a clock that has been skewed since `since`, in ns. */
 export function skewedTime(now: number, since: number, { by, drift }: ClockSkew): number {
-  return Math.max(0, Math.round(now + by + (now - since) * drift));
+  return Math.round(now + by + (now - since) * drift);
 }
 
 /** The calls to a simulated disk that can trigger a fault. */

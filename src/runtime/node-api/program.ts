@@ -24,7 +24,7 @@ export interface NodeContext {
   reply(request: Message, body: Body): void;
   /** Calls `action` once after `ms` milliseconds of real or virtual time. A `timer` event is recorded first. */
   after(ms: number, action: () => void): Timer;
-  /** Returns the time on the node's clock, which may be skewed, in ns. */
+  /** Returns the time on the node's clock, in ns. It is negative if a skew sets it back past the start of the run. */
   now(): number;
   /** Returns a number in [0, 1), derived from the seed. */
   random(): number;

@@ -19,6 +19,7 @@ const FIELD_ORIGINS = {
   network: 'job',
   faults: 'job',
   powerLoss: 'job',
+  workloadRevision: 'job',
   stalls: 'job',
   checks: 'job',
   expect: 'job',
@@ -33,7 +34,6 @@ const FIELD_ORIGINS = {
   client: 'worker',
   outside: 'never',
   live: 'never',
-  workloadRevision: 'never',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
 
 type DataField = {

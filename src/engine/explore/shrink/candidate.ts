@@ -1,3 +1,4 @@
+import { WORKLOAD_REVISION } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import { redactUrls } from '../../../support/redact.js';
 import type { System } from '../../../systems/api/system.js';
@@ -48,6 +49,7 @@ export interface CandidateBase {
   system: System;
   checks?: unknown;
   powerLoss?: unknown;
+  revision?: number | undefined;
   /** The user's client, which a scenario file cannot name. */
   client?: Scenario['client'];
 }
@@ -70,6 +72,7 @@ export function candidateToDocument(
     system: systemLocator(base.system),
     seed,
     host: 'sim',
+    revision: base.revision ?? WORKLOAD_REVISION,
     nodes: nodesOf(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),
     steps: [...(isSequence ? steps : [{ together: steps }]), ...end],

@@ -1,6 +1,8 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { harnessOf } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { formatScenarioDuration, type PlannedOperation, type ScenarioFields } from './candidate.js';
 
 /** Returns the client operations invoked before event `end`, each with its start time. */
@@ -48,7 +50,18 @@ export function freezeRandomFaults(
     ...(to < Infinity && { for: formatScenarioDuration(Math.max(1, to - from)) }),
     ...entry,
   }));
-  return [...faults.filter((fault) => !('random' in fault || 'nemesis' in fault)), ...explicit];
+  const declared = faults.map((fault, i) => withActualDuration(fault, i + 1, history));
+  return [...declared.filter((fault) => !('random' in fault || 'nemesis' in fault)), ...explicit];
+}
+
+/** The end of a workload cuts a fault short, but the end of the steps that replace it does not. */
+function withActualDuration(fault: ScenarioFields, number: number, history: History): ScenarioFields {
+  const [begins, ends] = ['begin', 'end'].map((k) =>
+    rowsOfKind(history, 'fault', k).filter((row) => history.seq[row] === number),
+  );
+  if (fault.for === undefined || fault.until !== undefined || ends.length !== 1) return fault;
+  const actual = Math.max(1, history.time[ends[0]] - history.time[begins[0]]);
+  return actual < parseDuration(fault.for)! ? { ...fault, for: formatScenarioDuration(actual) } : fault;
 }
 
 /** Returns the time in ns from the last client event of the workload until faults were healed. */

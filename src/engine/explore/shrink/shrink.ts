@@ -155,6 +155,7 @@ export async function shrink(
     system: scenario.definition,
     checks,
     powerLoss,
+    revision: scenario.workloadRevision,
     client: scenario.client,
   };
   const originalOperations = extractOperations(log).length;

@@ -1,6 +1,7 @@
 import { messageContractOf } from '../../../../checkers/protocol/body-schema.js';
 import { harnessOf } from '../../../history/event.js';
 import { rolesOf } from '../../../history/groups.js';
+import { predatesRevision } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import { createMsgIdCounter } from '../../../runtime/clients/session.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
@@ -85,6 +86,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     config: scenario.config,
     seed,
     startTimeout: limits.start,
+    restartEndsPause: predatesRevision(scenario, 3),
     host,
     relay,
     record,

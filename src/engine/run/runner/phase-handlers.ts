@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ADMIN_CLIENT } from '../../../history/event.js';
+import { predatesRevision } from '../../../history/header.js';
 import type { Recorder } from '../../../history/recorder.js';
 import { traitsOf } from '../../../history/traits.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
@@ -66,7 +67,7 @@ const working: PhaseHandler = {
     active.components.relay.startFaults();
     active.driver.start(createDriverContext(active), () => {
       active.isDriverDone = true;
-      active.run.advanceTo('settling');
+      awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
     });
   },
   leave({ driver, isDriverDone }) {
@@ -74,6 +75,14 @@ const working: PhaseHandler = {
   },
   isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
 };
+
+/** A script may end long before the `for` of a fault has passed. A workload, in contrast, sets the length of its run. */
+function awaitPlannedFaults({ run, components }: ActiveRun, then: () => void): void {
+  const { scenario, host } = run;
+  const end = Math.min(components.relay.lastPlannedEnd(), host.now() + scenario.limits.settle);
+  if (scenario.workload !== undefined || end <= host.now() || predatesRevision(scenario, 3)) then();
+  else host.schedule(end, () => run.phase() === 'working' && then());
+}
 
 /** Skips the operations if a node or a user's client lacks a feature that they need, so that it gets nothing new. */
 function skipIfUnsupported({ run, components, driver }: ActiveRun): boolean {

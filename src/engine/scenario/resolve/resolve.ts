@@ -1,5 +1,6 @@
 import { ADMIN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
 import { holdersOf, rolesOf } from '../../../history/groups.js';
+import { predatesRevision } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import { accountsByCluster } from '../../../runtime/clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
@@ -95,7 +96,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
   const checkOptions = config && system?.checkOptionsFor?.(config);
   const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
-  const delaysReorder = traits.delaysReorder && system?.spec.tolerates.reordering === true;
+  const workloadRevision = resolveRevision(document);
+  const delaysReorder =
+    traits.delaysReorder && (system?.spec.tolerates.reordering === true || predatesRevision({ workloadRevision }, 3));
   const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
   const targets = resolveTargets(document, checks);
   const stalls = resolveStalls(document, nodes);
@@ -126,6 +129,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     limits: document.isValid(['limits'])
       ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), members !== undefined)
       : DEFAULT_LIMITS,
+    ...(workloadRevision !== undefined && { workloadRevision }),
     source: value.scenario === undefined ? { scenario: name, ...value } : value,
   };
 }
@@ -135,6 +139,12 @@ const DEFAULT_INBOX = 2e6;
 /** The clients of an isolated member must get to send several requests during one partition. */
 const MEMBER_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
+
+/** Scenarios that were shrunk before the key `revision` existed can be recognized only by their title. */
+function resolveRevision({ value }: ScenarioDocument): number | undefined {
+  const isShrunk = value.host === 'sim' && 'steps' in value && /^[\w-]+\/[\w-]+ from /.test(String(value.scenario));
+  return (value.revision as number | undefined) ?? (isShrunk ? 2 : undefined);
+}
 
 function resolveConfig(
   document: ScenarioDocument,

@@ -1,4 +1,5 @@
 import { BANK_LEVEL_NAMES } from '../../../history/bank-consistency.js';
+import { WORKLOAD_REVISION } from '../../../history/header.js';
 import type { CompleteRegistries } from '../registries.js';
 import { checksSchema, expectationSchema } from './checks.js';
 import { type GrammarSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
@@ -90,6 +91,13 @@ function topLevelSchema(
         'Where the scenario can run: anywhere (any), only in the simulator (sim), or only in real time (nats).',
       enum: ['any', 'sim', 'nats'],
       default: 'any',
+    },
+    revision: {
+      description:
+        'The revision of workloads, faults and clocks to run with. A shrunk scenario has it, so that later releases repeat its failure. The default is the latest.',
+      type: 'integer',
+      minimum: 1,
+      maximum: WORKLOAD_REVISION,
     },
     ...sections,
     consistency: {

@@ -10,7 +10,8 @@ export function startBuiltInNode(program: NodeProgram<never>, context: Incarnati
     publish: (to, body, seq, seen) => context.publish(to, { src: node, dest: to, body }, { seq, seen }),
     report: (event, seq, seen) => context.report(event, { seq, seen }),
     setTimer: (ms, action) => context.after(Math.round((ms * 1e6) / clock.rate()), action),
-    now: clock.wall,
+    // The reading is recorded in an event, whose integers must be exact.
+    now: () => Math.max(-Number.MAX_SAFE_INTEGER, Math.min(clock.wall(), Number.MAX_SAFE_INTEGER)),
     disk: context.disk.open(context.incarnation, context.allowCall, context.runCallback),
   });
   return {

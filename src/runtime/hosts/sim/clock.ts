@@ -1,4 +1,5 @@
 import { type ClockSkew, skewedTime } from '../../node-api/machine-faults.js';
+import { integerIn } from '../../node-api/random.js';
 import type { EventQueue } from './event-queue.js';
 
 /**
@@ -6,28 +7,34 @@ import type { EventQueue } from './event-queue.js';
  * assumes that the skew stays as it is.
  */
 export interface SimulatedClock {
-  /** The wall clock, from the start of the run. It jumps when the skew changes. */
+  /** The wall clock, from the start of the run. It jumps when the skew changes, and may then be negative. */
   wall(time?: number): number;
   /** The monotonic clock. It drifts like the wall clock, but never jumps. */
   monotonic(time?: number): number;
   /** How fast the clocks currently run, relative to virtual time. */
   rate(): number;
   setSkew(skew: ClockSkew | undefined): void;
+  /** See SimulatorOptions.hasLegacyClocks. */
+  readonly isLegacy: boolean;
 }
 
-/** The first reading of the monotonic clock. It is not 0, because programs often use 0 to mean "long ago". */
-const INITIAL_UPTIME = 1000e9;
+/** The range of a monotonic clock's first reading. It excludes 0, because programs often use 0 to mean "long ago". */
+const MIN_UPTIME_MS = 1_000_000;
+const MAX_UPTIME_MS = 86_400_000;
 
-export function createSimulatedClock(queue: Pick<EventQueue, 'now'>): SimulatedClock {
+/** `random`, from 0 to 1, decides how long the machine has been up. */
+export function createSimulatedClock(queue: Pick<EventQueue, 'now'>, random: number, isLegacy = false): SimulatedClock {
   let skew: ClockSkew | undefined;
   let skewedAt = 0;
-  let uptimeWhenSkewed = INITIAL_UPTIME;
+  let uptimeWhenSkewed = 1e6 * (isLegacy ? MIN_UPTIME_MS : integerIn(random, MIN_UPTIME_MS, MAX_UPTIME_MS));
+  const earliest = isLegacy ? 0 : -Infinity;
   const rate = () => 1 + (skew?.drift ?? 0);
   const monotonic = (time = queue.now()) => uptimeWhenSkewed + Math.round((time - skewedAt) * rate());
   return {
-    wall: (time = queue.now()) => (skew === undefined ? time : skewedTime(time, skewedAt, skew)),
+    wall: (time = queue.now()) => (skew === undefined ? time : Math.max(earliest, skewedTime(time, skewedAt, skew))),
     monotonic,
     rate,
+    isLegacy,
     setSkew(next) {
       uptimeWhenSkewed = monotonic();
       skewedAt = queue.now();

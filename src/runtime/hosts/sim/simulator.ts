@@ -21,6 +21,11 @@ export interface SimulatorOptions {
   stalls?: LinkStalls;
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
+  /**
+   * For runs from before revision 3: all machines have the same uptime, no clock shows a time before the start of the run,
+   * and readings in Python and Node.js take no time.
+   */
+  hasLegacyClocks?: boolean;
 }
 
 export interface Simulator extends Host {
@@ -78,7 +83,8 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
         },
         (call) => listener.diskCalled?.(node, call),
       );
-      machine = { disk, clock: createSimulatedClock(queue), bootedAt: 0 };
+      const clock = createSimulatedClock(queue, keyedRandom(seed, 'uptime', node)(0), options.hasLegacyClocks);
+      machine = { disk, clock, bootedAt: 0 };
       machines.set(node, machine);
     }
     return machine;

@@ -58,7 +58,9 @@ export function stepWords(word: string, clock: SimulatedClock, time: number, ...
 /** Unix time in ns exceeds 2^53, and small integers are also much faster to format. */
 function formatWallClock(ns: number): string {
   const seconds = Math.floor(ns / 1e9);
-  return `${EPOCH_SECONDS + seconds}${String((ns - seconds * 1e9) | 0).padStart(9, '0')}`;
+  // With a skew of years, the division may round up to a whole second.
+  const fraction = Math.max(0, ns - seconds * 1e9);
+  return `${EPOCH_SECONDS + seconds}${String(fraction | 0).padStart(9, '0')}`;
 }
 
 export function syncedWords(clock: SimulatedClock, time: number, id: string, hasFailed: boolean): InputWords {

@@ -84,7 +84,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     const seed = integerIn(keyedRandom(context.seed, 'process', node)(context.incarnation), 0, 2 ** 32 - 1);
     const env = incarnationVariables(command.transport, node, link.dataFolder);
     const stalls = canStall ? selectIncarnationStalls(context.stalls, node, context.incarnation) : undefined;
-    step(stepWords('start', clock, context.now()), Buffer.from(JSON.stringify({ seed, env, stalls })));
+    const settings = { seed, env, stalls, ...(clock.isLegacy && { frozenClocks: true }) };
+    step(stepWords('start', clock, context.now()), Buffer.from(JSON.stringify(settings)));
   }
 
   function awaitLink(): void {
