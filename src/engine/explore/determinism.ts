@@ -23,6 +23,8 @@ export interface Divergence {
 const SAMPLE_INTERVAL = 50;
 /** A repetition is never hosted, so it shows whether hosting has changed the run. It costs as much as four hosted runs. */
 const HOSTED_SAMPLE_INTERVAL = 4 * SAMPLE_INTERVAL;
+/** A process grows with every run that it repeats, so it is replaced after this many hosted runs. */
+const HOSTED_RUNS_PER_PROCESS = 10 * HOSTED_SAMPLE_INTERVAL;
 /** Every failing run is repeated until this many have failed in the same way. That limits the cost if all seeds fail. */
 const MAX_REPEATED_FAILURES = 10;
 
@@ -47,6 +49,7 @@ export function repeatIfDue(
 ): Divergence | undefined {
   // Starting processes is slow, so it is reserved for the seeds that the report asks the user to repeat.
   if (occurrences < MAX_SEEDS_PER_FINDING) return repeatInNewProcesses(scenario, history());
+  if (isHostingEnabled() && position % HOSTED_RUNS_PER_PROCESS === 0) discardPooledProcesses();
   const interval = isHostingEnabled() ? HOSTED_SAMPLE_INTERVAL : SAMPLE_INTERVAL;
   const isDue = occurrences < MAX_REPEATED_FAILURES || position % interval === interval - 1;
   return isDue ? repeat(scenario, history()) : undefined;

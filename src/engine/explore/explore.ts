@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { nodeArgvOf } from '../../runtime/hosts/sim/lockstep/hosted/node-script.js';
 import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
+import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { toPortableScenario } from '../run/open-system.js';
 import { createExplorationCollector } from './collector.js';
 import { digestRun } from './determinism.js';
@@ -62,6 +63,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   await runWorkerPool<ExploreTask, SeedBatchResult>({
     entry: 'src/engine/explore/worker.ts',
     jobs,
+    isHosting: hosting !== undefined,
     signal: signal === undefined ? stopper.signal : AbortSignal.any([signal, stopper.signal]),
     next() {
       if (retries.length > 0) return retries.shift();
@@ -83,6 +85,8 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
     onResult(result) {
       if (pending !== undefined) collect(pending.batch);
       pending = undefined;
+      // The processes of the first seed would otherwise stay idle for the whole search.
+      discardPooledProcesses();
       collect(result);
     },
     onTaskError: retryInProcesses,

@@ -10,6 +10,8 @@ export interface WorkerPoolOptions<Task, TaskResult> {
   entry: string;
   /** Number of worker processes. Defaults to one per core. */
   jobs?: number;
+  /** Whether the workers may host Node.js programs. */
+  isHosting?: boolean;
   /** Returns the next task, or undefined if none is left. A promise must resolve when `signal` is aborted. */
   next(): Task | undefined | Promise<Task | undefined>;
   onResult(result: TaskResult, task: Task): void;
@@ -47,6 +49,12 @@ export const SIMULATION_V8_FLAGS = [
   '--no-turbo-loop-peeling',
   '--max-valid-polymorphic-map-count=12',
 ];
+
+/**
+ * Flags that override those in a worker that hosts programs. V8's compilation cache would keep the modules of every
+ * incarnation alive. A module survives its run anyway, so a large young generation would cost memory and save little.
+ */
+const HOSTING_V8_FLAGS = ['--no-compilation-cache', '--min-semi-space-size=16', '--max-semi-space-size=16'];
 
 /** A hosted program may leave a handle behind that keeps its worker from exiting. */
 const EXIT_GRACE_MS = 5000;
@@ -87,7 +95,7 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
       detached: true,
       // Under Jest, the default would lack the changes that a test has made.
       env: process.env,
-      execArgv: [...SIMULATION_V8_FLAGS, ...NODE_LINK_FLAGS],
+      execArgv: [...SIMULATION_V8_FLAGS, ...(options.isHosting ? HOSTING_V8_FLAGS : []), ...NODE_LINK_FLAGS],
     });
     children.add(child);
     child.on('exit', () => children.delete(child));
