@@ -43,6 +43,15 @@ export interface OffsetsCall extends LogCall {
   offsets: ReadonlyMap<string, LogOffset>;
 }
 
+export interface LogCommit extends OffsetsCall {
+  isAcknowledged: boolean;
+}
+
+export interface LogListing extends OffsetsCall {
+  /** The requested keys, if the request succeeded. */
+  keys: string[];
+}
+
 /** The operations of a message log. Each list is in the order of the invokes. */
 export interface LogOperations {
   tokens: TokenTable;
@@ -53,8 +62,8 @@ export interface LogOperations {
   indefinitePolls: LogCall[];
   /** The successful final polls whose results an imported log does not contain. */
   unloggedFinalPolls: LogCall[];
-  commits: OffsetsCall[];
-  listings: OffsetsCall[];
+  commits: LogCommit[];
+  listings: LogListing[];
   /** Describes the first operation that could not be read. */
   malformed?: string;
 }
@@ -98,17 +107,20 @@ export function readLogOperations(history: History): LogOperations {
       return !isOk || offset !== undefined;
     }
     // A commit of several keys may be applied in part before it fails, so even a failed one counts.
-    if (request.do === 'commit_offsets') return addOffsets(log.commits, call, request.offsets);
+    if (request.do === 'commit_offsets')
+      return addOffsets(log.commits, { ...call, isAcknowledged: isOk }, request.offsets);
     if (request.do === 'assign' && isOk && Array.isArray(request.keys))
       assignedKeys.set(session, request.keys.map(String));
-    if (request.do === 'assign' || request.do === 'list_committed_offsets')
-      return addOffsets(log.listings, call, result.offsets);
+    if (request.do === 'assign' || request.do === 'list_committed_offsets') {
+      const keys = isOk && 'offsets' in result && Array.isArray(request.keys) ? request.keys.map(String) : [];
+      return addOffsets(log.listings, { ...call, keys }, result.offsets);
+    }
     if (request.do !== 'poll') return true;
     if (!isOk) {
       (hasFailed ? log.failedPolls : log.indefinitePolls).push(call);
       // The consumer may have received messages and committed them.
       const keys = hasFailed || 'offsets' in request ? [] : (assignedKeys.get(session) ?? []);
-      log.commits.push({ ...call, offsets: new Map(keys.map((key) => [key, Infinity])) });
+      log.commits.push({ ...call, isAcknowledged: false, offsets: new Map(keys.map((key) => [key, Infinity])) });
       return true;
     }
     if (result.unlogged === true && history.header.host === 'import') {
@@ -119,7 +131,7 @@ export function readLogOperations(history: History): LogOperations {
     const entries = parseEntries(tokens, result.msgs);
     if (from === undefined || entries === undefined) return false;
     log.polls.push({ ...call, from, entries, isFinal: request.final === true });
-    return addOffsets(log.commits, call, result.committed);
+    return addOffsets(log.commits, { ...call, isAcknowledged: true }, result.committed);
   }
 
   for (let index = 0; index < operations.count; index++) {
@@ -133,9 +145,9 @@ export function readLogOperations(history: History): LogOperations {
   return log;
 }
 
-function addOffsets(calls: OffsetsCall[], call: LogCall, value: unknown): boolean {
+function addOffsets<Call extends LogCall>(calls: (NoInfer<Call> & OffsetsCall)[], call: Call, value: unknown): boolean {
   const offsets = parseOffsets(value);
-  if (offsets !== undefined && offsets.size > 0) calls.push({ ...call, offsets });
+  if (offsets !== undefined) calls.push({ ...call, offsets });
   return offsets !== undefined;
 }
 

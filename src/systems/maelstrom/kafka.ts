@@ -1,4 +1,4 @@
-import { messageLog } from '../../../checkers/message-log/checker.js';
+import { DEFAULT_LOG_RULES } from '../../../checkers/message-log/checker.js';
 import type { ClientContext, ClientProgram, OperationCoroutine } from '../../runtime/clients/operation.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromRpc, rpcOperation } from './define.js';
 import { createFinalPoller, highestOffsetsOf, type Offsets } from './kafka-polls.js';
@@ -92,7 +92,7 @@ export const kafkaSystem = defineMaelstromSystem({
   finalRead: { operations: ['poll', 'list_committed_offsets'], createCatchUpReader: createFinalPoller },
   property: {
     says: 'every acknowledged message keeps its offset, and polls return all messages in order',
-    rules: Object.keys(messageLog.rules).map((rule) => `message-log/${rule}`),
+    rules: Object.keys(DEFAULT_LOG_RULES).map((rule) => `message-log/${rule}`),
     by: ['send'],
     evidence: 'the final polls reached the last message of every key',
   },
