@@ -2,6 +2,7 @@ import type { EventSourceName } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { truncateText } from '../../src/support/format-text.js';
 import type { Checker, Findings } from './checker.js';
+import { formatFindingId, type NamedRule } from './finding-id.js';
 import type {
   Coverage,
   CoverageFacts,
@@ -13,7 +14,7 @@ import type {
 } from './verdict.js';
 import type { ViolationDetails } from './violation-details.js';
 
-/** At most this many violations are listed per rule. The rest are only counted. */
+/** At most this many violations are listed per rule, or per name of an invariant. The rest are only counted. */
 export const MAX_LISTED_VIOLATIONS = 20;
 /** Maximum length of a summary, step or reason, in characters. */
 const MAX_MESSAGE_LENGTH = 600;
@@ -103,12 +104,14 @@ export function createFindings(history: History) {
   const facts: CoverageFacts = {};
 
   function lazyViolation(
-    rule: string,
+    rule: string | NamedRule,
     explain: () => Diagnosis,
     describe?: (witness: readonly number[]) => ViolationDetails | undefined,
   ): void {
-    const count = (perRule.get(rule) ?? 0) + 1;
-    perRule.set(rule, count);
+    const named = typeof rule === 'string' ? { rule } : rule;
+    const id = formatFindingId(named);
+    const count = (perRule.get(id) ?? 0) + 1;
+    perRule.set(id, count);
     if (count > MAX_LISTED_VIOLATIONS) return;
     const [summary, ...allSteps] = explain();
     const { text, ...annotations } = annotate(summary);
@@ -118,7 +121,7 @@ export function createFindings(history: History) {
     const events = sortedRows(steps.flatMap((one) => one.events));
     const details = describe?.(events);
     violations.push({
-      rule,
+      ...named,
       summary: truncateMessage(text),
       vantage: leastTrustedSource(history, events),
       events,

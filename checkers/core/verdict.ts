@@ -36,6 +36,8 @@ export const UNKNOWN_REASONS = [
 export interface Violation {
   /** Name of the violated rule, without the checker's name. */
   rule: string;
+  /** For an invariant that a node reports: its name. */
+  name?: string;
   /** What was observed, what was expected, and the cause if it is known. */
   summary: string;
   /** The least trusted source among the witness events. The violation is only as reliable as that source. */

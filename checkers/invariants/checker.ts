@@ -5,9 +5,17 @@ import { possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { createFindings, type FindingsBuilder, failingStep, step } from '../core/findings.js';
+import {
+  createFindings,
+  extendFindings,
+  type FindingsBuilder,
+  failingStep,
+  step,
+  truncateMessage,
+} from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 import { type InvariantKind, invariantRowsOf, isName } from './events.js';
+import { createNameLimiter, nameOfInvariantKey } from './names.js';
 import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
 
 /**
@@ -35,8 +43,10 @@ interface Claim {
   body: Record<string, unknown>;
 }
 
+type InvariantFindings = FindingsBuilder & { limitName: ReturnType<typeof createNameLimiter> };
+
 function check(history: History): Findings {
-  const findings = createFindings(history);
+  const findings = extendFindings(createFindings(history), { limitName: createNameLimiter() });
   const [agreed, monotonic, asserted, reached] = (['agree', 'monotonic', 'assert', 'reached'] as const).map((kind) =>
     readClaims(findings, kind),
   );
@@ -96,14 +106,17 @@ function readClaims({ history, violation, reportedKeys }: FindingsBuilder, kind:
 }
 
 /** Reports each key at most once. */
-function checkAgree({ history, lazyViolation, reportedKeys }: FindingsBuilder, claims: readonly Claim[]): void {
+function checkAgree(
+  { history, lazyViolation, reportedKeys, limitName }: InvariantFindings,
+  claims: readonly Claim[],
+): void {
   const firstByKey = new Map<string, { claim: Claim; value: string }>();
   for (const claim of claims) {
     const [key, value] = [canonicalJson(claim.body.key), canonicalJson(claim.body.value)];
     const first = firstByKey.get(key);
     if (first === undefined) firstByKey.set(key, { claim, value });
     if (first === undefined || first.value === value || !addIfAbsent(reportedKeys, `agree ${key}`)) continue;
-    lazyViolation('agree', () => {
+    lazyViolation(limitName({ rule: 'agree', name: nameOfInvariantKey(claim.body.key) }), () => {
       const [a, b] = [first.claim, claim].map(({ process }) => formatIncarnation(history, process));
       const [x, y] = formatDifference(first.claim.body.value, claim.body.value);
       return [
@@ -114,7 +127,7 @@ function checkAgree({ history, lazyViolation, reportedKeys }: FindingsBuilder, c
   }
 }
 
-function checkMonotonic(findings: FindingsBuilder, claims: readonly Claim[]): void {
+function checkMonotonic(findings: InvariantFindings, claims: readonly Claim[]): void {
   const { processes } = findings.history;
   /** By node and key: the last report, and the last one that is not volatile. */
   const [latest, latestDurable] = [new Map<string, Claim>(), new Map<string, Claim>()];
@@ -132,8 +145,8 @@ function checkMonotonic(findings: FindingsBuilder, claims: readonly Claim[]): vo
 }
 
 /** Reports each series of values, which is one key of one node, at most once per rule. */
-function checkOrder(findings: FindingsBuilder, series: string, earlier: Claim, later: Claim): void {
-  const { history, lazyViolation, reportedKeys } = findings;
+function checkOrder(findings: InvariantFindings, series: string, earlier: Claim, later: Claim): void {
+  const { history, lazyViolation, reportedKeys, limitName } = findings;
   const order = compareOrdered(earlier.body.value, later.body.value);
   if (order !== undefined && order <= 0) return;
   const rule = order === undefined ? 'malformed' : 'monotonic';
@@ -144,7 +157,7 @@ function checkOrder(findings: FindingsBuilder, series: string, earlier: Claim, l
     return findings.unjudged(rule, 'precondition', why);
   }
   if (!addIfAbsent(reportedKeys, `${rule} ${series}`)) return;
-  lazyViolation(rule, () => {
+  lazyViolation(rule === 'malformed' ? rule : limitName({ rule, name: nameOfInvariantKey(later.body.key) }), () => {
     const [node, key] = [nodeAt(history, later.row), formatReported(later.body.key)];
     const [x, y] = formatDifference(earlier.body.value, later.body.value);
     const observed = `${key} decreased from ${x} to ${y} at ${node}`;
@@ -159,10 +172,13 @@ function checkOrder(findings: FindingsBuilder, series: string, earlier: Claim, l
 }
 
 /** Reports each name at most once per node. */
-function checkAssert({ history, lazyViolation, reportedKeys }: FindingsBuilder, claims: readonly Claim[]): void {
+function checkAssert(
+  { history, lazyViolation, reportedKeys, limitName }: InvariantFindings,
+  claims: readonly Claim[],
+): void {
   for (const { row, process, body } of claims) {
     if (body.ok || !addIfAbsent(reportedKeys, `assert ${nodeAt(history, row)} ${body.name}`)) continue;
-    lazyViolation('assert', () => {
+    lazyViolation(limitName({ rule: 'assert', name: truncateMessage(body.name as string) }), () => {
       const { kind, name, ok, ...others } = body;
       const node = formatIncarnation(history, process);
       const fields = Object.entries(others).map(([field, value]) => `${field} = ${formatReported(value)}`);

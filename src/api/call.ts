@@ -1,3 +1,4 @@
+import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
@@ -127,9 +128,9 @@ export function summarizeSearch(
     shrunk: files.flatMap((file) => {
       if ('problem' in file) return [];
       const { operations, faults, summary, timedOut } = file.shrunk;
-      return [{ rule: file.rule, path: file.path, operations, faults, summary, timedOut }];
+      return [{ ...parseFindingId(file.rule), path: file.path, operations, faults, summary, timedOut }];
     }),
-    notShrunk: files.filter((file) => 'problem' in file),
+    notShrunk: files.filter((file) => 'problem' in file).map((file) => ({ ...file, ...parseFindingId(file.rule) })),
     explain: () =>
       [formatResults(), ...files.map((file) => formatShrunkFile(file, flags, DEFAULT_INVOCATION))].join('\n'),
   };

@@ -1,3 +1,4 @@
+import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
 import type { ExplorationProgress } from '../app/explore/exploration-progress.js';
 import { type ExploreReport, formatExploreReport } from '../app/explore/explore-report.js';
@@ -38,6 +39,8 @@ export interface ExploreResult extends SearchSummary, ExplorationProgress {
 export interface ExploredViolation {
   /** As `checker/rule`. */
   rule: string;
+  /** For an invariant that a node reports: its name. */
+  name?: string;
   /** The number of seeds that violate it. */
   runs: number;
   /** The lowest few of them. */
@@ -100,7 +103,7 @@ export function toExploreResult(report: ExploreReport, code: number, request: Ru
       const { runs, seeds, summary } = tally.rules[rule]!;
       const pathsIn = (files: Map<number, string>) => seeds.flatMap((seed) => files.get(seed) ?? []);
       const scenarios = report.scenario.generator && { scenarios: pathsIn(report.scenarioFiles) };
-      return { rule, runs, seeds, summary, histories: pathsIn(report.histories), ...scenarios };
+      return { ...parseFindingId(rule), runs, seeds, summary, histories: pathsIn(report.histories), ...scenarios };
     }),
   };
 }

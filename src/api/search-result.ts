@@ -10,7 +10,7 @@ export interface SearchSummary {
   /** The minimal scenarios that were written. */
   shrunk: ShrunkFailure[];
   /** The failures that could not be shrunk, and why. */
-  notShrunk: { rule: string; problem: string }[];
+  notShrunk: { rule: string; name?: string; problem: string }[];
   /** Returns the report that the command prints. */
   explain(): string;
 }
@@ -19,6 +19,8 @@ export interface SearchSummary {
 export interface ShrunkFailure {
   /** As `checker/rule`. */
   rule: string;
+  /** For an invariant that a node reports: its name. */
+  name?: string;
   /** The scenario file, which `run` accepts. */
   path: string;
   /** The numbers of operations and faults that are left. */

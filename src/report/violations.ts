@@ -1,3 +1,4 @@
+import { findingIdOf } from '../../checkers/core/finding-id.js';
 import type { Verdict, Violation, ViolationStep } from '../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../checkers/core/violation-order.js';
 import { formatRuledOutLevels } from '../../checkers/serializability/checker.js';
@@ -19,18 +20,18 @@ export function numberViolations(checks: readonly Verdict[]): NumberedViolation[
   const firsts: typeof all = [];
   const repeats: typeof all = [];
   for (const entry of all) {
-    const rule = `${entry.checker}/${entry.violation.rule}`;
+    const rule = findingIdOf(entry.checker, entry.violation);
     (seenRules.has(rule) ? repeats : firsts).push(entry);
     seenRules.add(rule);
   }
   return [...firsts, ...repeats].map((entry, index) => ({ ...entry, number: index + 1 }));
 }
 
-/** Returns the first violation of each rule. `more` counts the rule's other violations, including unlisted ones. */
+/** Returns the first violation of each rule or named invariant. `more` counts its other violations, including unlisted ones. */
 export function firstViolationPerRule(checks: readonly Verdict[]): (NumberedViolation & { more: number })[] {
   const byRule = new Map<string, NumberedViolation & { more: number }>();
   for (const entry of numberViolations(checks)) {
-    const rule = `${entry.checker}/${entry.violation.rule}`;
+    const rule = findingIdOf(entry.checker, entry.violation);
     const first = byRule.get(rule);
     if (first === undefined) byRule.set(rule, { ...entry, more: 0 });
     else first.more++;

@@ -10,6 +10,7 @@ import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/oper
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
+import { warnMisspelledInvariants } from '../../invariants/events.js';
 import { truncateMessage } from '../findings.js';
 import { formatTimes } from '../format-times.js';
 import {
@@ -62,6 +63,7 @@ export function findExerciseGaps(history: History, exercise: RunExercise): Exerc
     ...(unanswered.length > 0 ? [] : findNoRecovery(history, exercise)),
     ...findUnobservedWait(exercise),
     ...findUnreadState(history, exercise),
+    ...warnMisspelledInvariants(history).map((text) => gap('checks', false, text)),
     ...describeUnusedSections(history.header).map((text) => gap('checks', false, text)),
   ];
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { rulesInReportOrder } from '../../../checkers/core/violation-order.js';
+import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
+import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
@@ -27,7 +27,7 @@ import { executeRuns, type FinishedRun, type RunExecutor } from '../run/execute-
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns, planSeeds } from '../run/plan-runs.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
-import { compareWithBaseline, createBaseline } from './baseline/apply-baseline.js';
+import { compareWithBaseline, createBaseline, formatGap, isNewGap } from './baseline/apply-baseline.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
 import { chooseRunToFix, failsConformance, formatConformanceConclusion, formatSearchConclusion } from './conclusion.js';
 import {
@@ -131,7 +131,7 @@ export async function testConformance(
     summary.host === 'sim' && request.shrink !== false && !interrupted && guard.stopReason() === undefined;
   const failures = runs.filter((run) => failsConformance(run, baseline));
   const target = canShrink
-    ? (chooseFailureToShrink(failures, selected) ?? (search && findSearchFailure(search.report)))
+    ? (chooseFailureToShrink(failures, selected, baseline) ?? (search && findSearchFailure(search.report)))
     : undefined;
   const shrunk = target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, request, context, hooks)];
   const suggestsSearch =
@@ -226,16 +226,20 @@ function missingFeatureOf(run: FinishedRun, history = run.loadHistory()): string
   return isComplete && history !== undefined ? findUnsupportedFeature(history) : undefined;
 }
 
-/** Returns the first failure that violates one of its scenario's own checks. Unmet expectations cannot be shrunk. */
+/** Returns the first new failure that violates one of its scenario's own checks. Unmet expectations cannot be shrunk. */
 function chooseFailureToShrink(
   failures: readonly ConformanceRun[],
   selected: readonly PlannedRun[],
+  baseline: Baseline | undefined,
 ): { rule: string; seeded: Scenario[] } | undefined {
   for (const { number, report } of failures) {
     const { scenario } = selected[number - 1]!;
-    const rule = chooseRuleToShrink(scenario, rulesInReportOrder(report.checks));
+    const unexcused = violationsInReportOrder(report.checks)
+      .map(({ checker, violation }) => findingIdOf(checker, violation))
+      .filter((id) => baseline === undefined || isNewGap(formatGap(report, id), baseline));
+    const rule = chooseRuleToShrink(scenario, unexcused);
     if (rule === undefined) continue;
-    const alike = failures.filter((run) => run.number === number && violatedRules(run.report.checks).includes(rule));
+    const alike = failures.filter((run) => run.number === number && listFindingIds(run.report.checks).includes(rule));
     const seeded = alike.slice(0, MAX_SHRINK_ATTEMPTS).map((run) => withSeed(scenario, run.report.seed));
     return { rule, seeded };
   }

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { parseFindingId } from '../../../checkers/core/finding-id.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
 import { listOmittedFaults } from '../../engine/explore/generate/generate.js';
 import { type ExplorationOutcome, hasTooFewVerdicts } from '../../engine/explore/outcome.js';
@@ -184,7 +185,7 @@ export function explorationToJson(report: ExploreReport): object {
   const { tally, stop, firstSeed, seeds, orders, seconds, interrupted, ran, notRun, durationMs } = exploration;
   const groups = (findings: [string, SeedFinding][], key: string) =>
     findings.map(([name, { runs, seeds, summary }]) => ({
-      [key]: name,
+      ...(key === 'rule' ? parseFindingId(name) : { [key]: name }),
       runs,
       seeds,
       summary,

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { ruleOfFinding, selectsFinding } from '../../../checkers/core/finding-id.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { Exploration, ExploreOptions } from '../../engine/explore/exploration.js';
@@ -160,7 +161,7 @@ function validateShrinking({ checks, definition }: Scenario, { shrink, rules, sh
   const knownRules = withInvariantsCheck(checks).flatMap(({ name }) =>
     Object.keys(checkerOf(name).rules).map((rule) => `${name}/${rule}`),
   );
-  const unknownRule = rules?.find((rule) => !knownRules.includes(rule));
+  const unknownRule = rules?.find((rule) => !knownRules.includes(ruleOfFinding(rule)));
   if (unknownRule !== undefined)
     throw unknownValueError(
       'rule',
@@ -170,10 +171,21 @@ function validateShrinking({ checks, definition }: Scenario, { shrink, rules, sh
     );
 }
 
-/** Returns the rules given with `--rule`, or else the first one in the report. */
+/** Each invariant may take the whole timeout. */
+const MAX_SHRUNK_INVARIANTS = 5;
+
+/** Returns the findings that `--rule` selects, or else the invariants, or else the first rule in the report. */
 function rulesToShrink(scenario: Scenario, { tally }: Exploration, { rules }: RunRequest): readonly string[] {
-  const rule = chooseRuleToShrink(scenario, listViolatedRules(tally));
-  return rules ?? (rule === undefined ? [] : [rule]);
+  const violated = listViolatedRules(tally);
+  const invariants = violated.filter((id) => id !== ruleOfFinding(id));
+  if (rules !== undefined)
+    return rules.flatMap((rule) => {
+      const selected = invariants.filter((id) => selectsFinding(rule, id));
+      return selected.length > 0 ? selected : rule;
+    });
+  if (invariants.length > 0) return invariants.slice(0, MAX_SHRUNK_INVARIANTS);
+  const rule = chooseRuleToShrink(scenario, violated);
+  return rule === undefined ? [] : [rule];
 }
 
 function whyNotShrunk({ tally }: Exploration): string {

@@ -1,3 +1,4 @@
+import { parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 import { escapeTerminal } from '../../report/escape.js';
@@ -21,7 +22,8 @@ export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: 
   const essence = Object.entries(document).filter(([key]) => ['steps', 'faults'].includes(key));
   const yaml = formatScenarioYaml(Object.fromEntries(essence), []).split('\n').slice(0, -1);
   return [
-    `shrunk   ${rule}: from ${pluralize(originalOperations, 'operation')} to ${size} in ${pluralize(runs, 'run')}; reproduced twice`,
+    // The summary below names an invariant.
+    `shrunk   ${ruleOfFinding(rule)}: from ${pluralize(originalOperations, 'operation')} to ${size} in ${pluralize(runs, 'run')}; reproduced twice`,
     // With one operation and no fault, there is nothing left to remove.
     ...(timedOut && operations + faults > 1
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
@@ -42,11 +44,21 @@ function formatListedStall({ node, at, for: length }: Record<string, string | un
 
 /** Returns an element of `shrunk` in the `--json` document. */
 export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: readonly string[]): object {
-  if ('problem' in file) return file;
+  if ('problem' in file) return { ...file, ...parseFindingId(file.rule) };
   const { rule, path } = file;
   const { operations, faults, runs, summary, timedOut } = file.shrunk;
   const cause = explainShrunkScenario(file.shrunk);
-  return { rule, path, operations, faults, runs, summary, timedOut, cause, again: formatRerun(path, flags, program) };
+  return {
+    ...parseFindingId(rule),
+    path,
+    operations,
+    faults,
+    runs,
+    summary,
+    timedOut,
+    cause,
+    again: formatRerun(path, flags, program),
+  };
 }
 
 function formatRerun(path: string, flags: OptionFlags, program: readonly string[]): string {

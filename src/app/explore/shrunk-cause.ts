@@ -1,4 +1,5 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import { findingIdOf, selectsFinding } from '../../../checkers/core/finding-id.js';
 import type { RemovalTrial, ScenarioPart } from '../../engine/explore/shrink/necessity.js';
 import type { ShrunkScenario } from '../../engine/explore/shrink/shrink.js';
 import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
@@ -27,7 +28,9 @@ type Removal = Pick<RemovalTrial, 'kind' | 'number' | 'result' | 'because'> & { 
 export function explainShrunkScenario({ rule, evidence }: ShrunkScenario): ShrunkCause {
   const { run, trials } = evidence;
   const history = run.log!;
-  const entry = firstViolationPerRule(run.checks).find((one) => `${one.checker}/${one.violation.rule}` === rule)!;
+  const entry = firstViolationPerRule(run.checks).find((one) =>
+    selectsFinding(rule, findingIdOf(one.checker, one.violation)),
+  )!;
   const { explanation, story } = explainViolation(history, entry, [], nodeLogsOfRun(run, history));
   const without = trials.map((trial) => {
     const { kind, number, result, because } = trial;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { compareEvents, type ReplayResult } from '../../engine/explore/replay/replay.js';
 import { parseRecordedScenario } from '../../engine/run/open-scenario.js';
@@ -73,8 +73,8 @@ export async function replayWithPrograms(
       ? compareEvents(recorded.history, recorded.bytes, readFileSync(path!))
       : undefined;
   const report = { ...run.report, file: recorded.file };
-  const before = violatedRules(recorded.checks);
-  const isRecurring = violatedRules(report.checks).some((rule) => before.includes(rule));
+  const before = listFindingIds(recorded.checks);
+  const isRecurring = listFindingIds(report.checks).some((rule) => before.includes(rule));
   // In real time, a bug that does not show may just have been lucky.
   const isInconclusive = comparison === undefined && before.length > 0 && !isRecurring;
   const code = worstExitCode([exitCodeOf(report), isInconclusive ? EXIT.undecided : EXIT.asExpected]);
@@ -153,7 +153,7 @@ function describeSchedule(comparison: ReplayResult | undefined): string[] {
 }
 
 function describeViolations(before: readonly string[], report: Report, comparison: ReplayResult | undefined): string[] {
-  const after = violatedRules(report.checks);
+  const after = listFindingIds(report.checks);
   const difference = comparison?.difference;
   const remaining = before.filter((rule) => after.includes(rule));
   const added = after.filter((rule) => !before.includes(rule));

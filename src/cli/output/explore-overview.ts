@@ -1,3 +1,4 @@
+import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import {
   type ExploreReport,
   formatExploreCoverage,
@@ -71,7 +72,8 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
       };
     });
     const note = finding.runs > rows.length ? `Only the first ${rows.length} seeds are listed.` : undefined;
-    const asExpected = kind === 'unknown' ? expectsUnknown : kind === 'fail' && expectedRules.includes(cause!);
+    const asExpected =
+      kind === 'unknown' ? expectsUnknown : kind === 'fail' && expectedRules.includes(ruleOfFinding(cause!));
     const file = report.shrunk.find(({ rule }) => rule === cause);
     const shrunk = file && formatShrunkFile(file, report.flags, report.program);
     return { kind, cause, count: pluralize(finding.runs, 'seed'), asExpected, rows, shrunk, note };

@@ -1,3 +1,4 @@
+import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { ScenarioExpectation } from '../scenario/scenario.js';
 import { listViolatedRules, type SeedTally } from './tally.js';
 
@@ -24,8 +25,9 @@ export function evaluateExploration(
 ): ExplorationOutcome {
   if (tally.runs === 0) return { kind: 'undecided', because: 'no seed ran' };
   const expectedRules = 'fail' in expect ? expect.fail : [];
-  const unexpected = listViolatedRules(tally).filter((rule) => !expectedRules.includes(rule));
-  const missing = expectedRules.filter((rule) => tally.rules[rule] === undefined);
+  const violated = [...new Set(listViolatedRules(tally).map(ruleOfFinding))];
+  const unexpected = violated.filter((rule) => !expectedRules.includes(rule));
+  const missing = expectedRules.filter((rule) => !violated.includes(rule));
   const seeds = tally.runs === 1 ? '1 seed' : `${tally.runs} seeds`;
   if (unexpected.length > 0) {
     const suffix = expectedRules.length > 0 ? ', which the scenario does not expect' : '';

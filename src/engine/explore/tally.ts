@@ -1,7 +1,9 @@
 import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
+import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { UnknownReason } from '../../../checkers/core/verdict.js';
 import { rankOfRule, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { reachedNamesOf } from '../../../checkers/invariants/events.js';
+import { createNameLimiter } from '../../../checkers/invariants/names.js';
 import type { History } from '../../history/history.js';
 import type { RunResult } from '../run/result.js';
 import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
@@ -16,7 +18,7 @@ export interface SeedTally {
   starvedRuns: number;
   /** Runs that met the scenario's expectation, each considered on its own. */
   asExpected: number;
-  /** Violated rules, keyed by checker/rule. */
+  /** Violated rules, keyed by finding ID: checker/rule, and the name of an invariant. */
   rules: Record<string, SeedFinding>;
   /** Undecided runs, keyed by reason. */
   undecided: Record<string, SeedFinding>;
@@ -95,10 +97,14 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   else tally.firstNonPass = { seed, because: broken ?? unmet[0]?.summary ?? verdict.because };
   if (asExpected && broken === undefined) tally.asExpected = 1;
   const finding = (summary: string): SeedFinding => ({ runs: 1, seeds: [seed], summary });
-  for (const { name, violation } of violationsInReportOrder(checks)) {
+  for (const { checker, violation } of violationsInReportOrder(checks)) {
     const { summary, isConsequence } = violation;
     const position = Object.keys(tally.rules).length;
-    tally.rules[name] ??= { ...finding(summary), position, ...(isConsequence && { isConsequence }) };
+    tally.rules[findingIdOf(checker, violation)] ??= {
+      ...finding(summary),
+      position,
+      ...(isConsequence && { isConsequence }),
+    };
   }
   tally.starvedRuns = Number(isStarved(run));
   if (verdict.verdict === 'unknown' && broken === undefined) {
@@ -141,12 +147,14 @@ function isStarved({ verdict, broken }: TalliedRun): boolean {
 /** The reasons for an undecided check that no fault can explain. */
 const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
 
-/** Returns the violated rules, causes first. Rules that share their first seed are ordered as in that run's report. */
+/** Returns the keys of `rules`, causes first. Those that share their first seed are ordered as in that run's report. */
 export function listViolatedRules({ rules }: Pick<SeedTally, 'rules'>): string[] {
   return Object.entries(rules)
     .sort(
       ([one, a], [other, b]) =>
-        rankOfRule(one, a) - rankOfRule(other, b) || a.seeds[0]! - b.seeds[0]! || (a.position ?? 0) - (b.position ?? 0),
+        rankOfRule(ruleOfFinding(one), a) - rankOfRule(ruleOfFinding(other), b) ||
+        a.seeds[0]! - b.seeds[0]! ||
+        (a.position ?? 0) - (b.position ?? 0),
     )
     .map(([rule]) => rule);
 }
@@ -200,7 +208,9 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
  * search would otherwise grow without bound. The outcome does not depend on how many of them there are. Of the
  * `reached` names, the alphabetically first stay, so that their counts are exact however the seeds were split.
  */
-export function limitFindings({ undecided, starved, broken, warnings, reached }: SeedTally): void {
+export function limitFindings({ rules, undecided, starved, broken, warnings, reached }: SeedTally): void {
+  const limitName = createNameLimiter();
+  for (const id of Object.keys(rules)) if (formatFindingId(limitName(parseFindingId(id))) !== id) delete rules[id];
   for (const name of Object.keys(reached).sort().slice(MAX_FINDINGS_PER_GROUP)) delete reached[name];
   for (const findings of [undecided, starved, broken, warnings])
     for (const key of Object.keys(findings).slice(MAX_FINDINGS_PER_GROUP)) delete findings[key];

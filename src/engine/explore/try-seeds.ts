@@ -1,3 +1,4 @@
+import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
@@ -158,7 +159,7 @@ export function findFailureStop(
   const expected = 'fail' in expect ? expect.fail : [];
   const isFailure =
     Object.keys({ ...unmet, ...broken }).length > 0 ||
-    Object.keys(rules).some((rule) => asExpected > 0 || !expected.includes(rule));
+    Object.keys(rules).some((id) => asExpected > 0 || !expected.includes(ruleOfFinding(id)));
   return failFast === true && isFailure ? { seed, reason: 'failure' } : undefined;
 }
 

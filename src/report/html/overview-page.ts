@@ -1,3 +1,4 @@
+import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
@@ -82,7 +83,7 @@ function renderGroup(group: OverviewGroup, index: number): string {
 
 /** Returns undefined unless `cause` is a rule of a built-in checker. */
 function describeRule(cause = ''): string | undefined {
-  const [checker = '', rule = ''] = cause.split('/');
+  const [checker = '', rule = ''] = ruleOfFinding(cause).split('/');
   return CHECKERS[checker]?.rules?.[rule]?.says;
 }
 

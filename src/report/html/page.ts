@@ -1,3 +1,4 @@
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { escapeXml } from '../escape.js';
@@ -132,7 +133,7 @@ function renderViolationLinks(violations: readonly NumberedViolation[]): string 
 }
 
 function renderViolationItem({ checker, violation }: NumberedViolation): string {
-  return `<li>${escapeXml(violation.summary)} <small>${escapeXml(`${checker}/${violation.rule}`)}</small></li>`;
+  return `<li>${escapeXml(violation.summary)} <small>${escapeXml(findingIdOf(checker, violation))}</small></li>`;
 }
 
 /** Renders the first events of a run that has no violations. */

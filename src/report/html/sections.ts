@@ -1,3 +1,4 @@
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
@@ -89,9 +90,9 @@ function renderEvidence(entry: FeaturedViolation, hasTimeline: boolean): string 
   ].join('');
 }
 
-/** Returns a violation's rule as `checker/rule`. */
+/** Returns a violation's rule as `checker/rule`, with the name of an invariant. */
 export function ruleNameOf({ checker, violation }: NumberedViolation): string {
-  return `${checker}/${violation.rule}`;
+  return findingIdOf(checker, violation);
 }
 
 /** Renders a violation's summary with its cause, if it names one, set apart. */

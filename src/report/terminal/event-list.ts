@@ -1,3 +1,4 @@
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
@@ -54,7 +55,7 @@ export function* formatViolationDetails(
   layout: TextLayout = PLAIN_LAYOUT,
 ) {
   const { palette } = layout;
-  yield palette.bold(`Violation ${number} of ${of}: ${escapeTerminal(`${checker}/${violation.rule}`)}`);
+  yield palette.bold(`Violation ${number} of ${of}: ${escapeTerminal(findingIdOf(checker, violation))}`);
   yield* wrapText('', 2, violation.summary, layout, 0).map(palette.bad);
   yield palette.dim(`The evidence comes from ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
   yield '';

@@ -1,3 +1,4 @@
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal } from '../escape.js';
 import type { Report } from '../report.js';
@@ -26,7 +27,7 @@ export function formatExplanation(report: Report, history: History, layout: Text
         ...(number === 1
           ? []
           : [
-              `${escapeTerminal(`${checker}/${violation.rule}`)}${more === 0 ? '' : `, and ${more} more like it`}`,
+              `${escapeTerminal(findingIdOf(checker, violation))}${more === 0 ? '' : `, and ${more} more like it`}`,
               ...wrapText('  ', 2, violation.summary, layout),
             ]),
         ...violation.steps.flatMap(({ why, events }, i) => [

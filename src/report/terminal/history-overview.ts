@@ -1,3 +1,4 @@
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { joinWithAnd } from '../../support/format-text.js';
@@ -39,7 +40,7 @@ export function* formatHistoryOverview(
     yield* wrapText('  ', 2, `The history still did not pass: ${problem}`, layout);
   for (const { checker, violation, number, more } of firstViolationPerRule(checks)) {
     const others = more > 0 ? palette.dim(`  and ${more} more like it`) : '';
-    yield `  ${number}. ${palette.bad(escapeTerminal(`${checker}/${violation.rule}`))}${others}`;
+    yield `  ${number}. ${palette.bad(escapeTerminal(findingIdOf(checker, violation)))}${others}`;
     yield* wrapText('     ', 5, violation.summary, layout);
   }
   yield '';

@@ -1,4 +1,5 @@
 import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import { formatAccount } from '../../history/account-names.js';
@@ -217,7 +218,7 @@ function formatViolations(report: Report, history: History | undefined, layout: 
   // One explanation fills the screen.
   const first = report.explanations?.[0];
   const lines = all.slice(0, MAX_VIOLATIONS).flatMap(({ checker, violation, number, more }) => {
-    const name = escapeTerminal(`${checker}/${violation.rule}`);
+    const name = escapeTerminal(findingIdOf(checker, violation));
     const others = more > 0 ? layout.palette.dim(`  and ${more} more like it`) : '';
     return [
       `  ${layout.palette.bad(`${number}. ${name}`)}${others}`,
@@ -230,7 +231,7 @@ function formatViolations(report: Report, history: History | undefined, layout: 
   });
   const rest = all
     .slice(MAX_VIOLATIONS)
-    .map(({ checker, violation, number }) => `${number}. ${checker}/${violation.rule}`);
+    .map(({ checker, violation, number }) => `${number}. ${findingIdOf(checker, violation)}`);
   return rest.length === 0 ? lines : [...lines, ...wrapText('  and ', 6, rest.join(', '), layout)];
 }
 

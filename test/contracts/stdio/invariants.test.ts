@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -93,5 +93,47 @@ describe('in a system file', () => {
     const { code, report } = await run(scenario('', file), 2);
     expect(code).toBe(0);
     expect((await runCli(['check', report.history, '--system', file])).code).toBe(0);
+  });
+});
+
+describe('a known failure', () => {
+  const noisy = write(
+    'mjs',
+    `import { createInterface } from 'node:readline';
+const print = (line) => console.log(JSON.stringify(line));
+let count = 0;
+createInterface({ input: process.stdin }).on('line', (line) => {
+  const { src, dest, body } = JSON.parse(line);
+  print({ kind: 'assert', name: 'known', ok: count !== 1 });
+  print({ kind: process.argv[2], name: 'new: "one"', ok: count++ !== 3 });
+  print({ src: dest, dest: src, body: { type: body.type + '_ok', echo: body.echo, in_reply_to: body.msg_id } });
+});`,
+  );
+  const node = (kind: string) => ['--node', `node ${noisy} ${kind}`, '--transport', 'stdio', '--out', folder];
+  const rule = 'invariants/assert';
+
+  test('hides no other invariant from a search, and each is shrunk', async () => {
+    const flags = ['--seeds', '2', '--jobs', '1', '--shrink', '--json'];
+    expect(JSON.parse((await runCli(['explore', scenario(), ...flags, ...node('assert')])).out)).toMatchObject({
+      violated: ['known', 'new: "one"'].map((name) => ({ rule, name, runs: 2 })),
+      shrunk: [
+        { rule, name: 'known', operations: 1 },
+        { rule, name: 'new: "one"', operations: 3 },
+      ],
+    });
+  });
+
+  test('is excused by name in a baseline, unless the line has only the rule', async () => {
+    const baseline = join(folder, 'baseline.txt');
+    const flags = ['--sim', '--first', '1', '--seeds', '1', '--jobs', '1', '--no-shrink', '--baseline', baseline];
+    const conform = async (kind: string) => (await runCli(['conform', 'echo', ...flags, ...node(kind)])).code;
+    expect([await conform('note'), await conform('note'), await conform('assert')]).toEqual([0, 0, 1]);
+    writeFileSync(baseline, readFileSync(baseline, 'utf8').replace(' "known"', ''));
+    expect(await conform('assert')).toBe(0);
+  });
+
+  test('does not hide the warning about a misspelled kind', async () => {
+    const { out } = await runCli(['run', scenario(), '--sim', '--json', ...node('asert')]);
+    expect(out).toMatch(/asert.*not checked as invariants/);
   });
 });

@@ -1,4 +1,4 @@
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../../report/conformance/conformance-run.js';
 import type { ConformanceSummary } from '../../../report/conformance/summary.js';
 import { escapeTerminal } from '../../../report/escape.js';
@@ -9,22 +9,35 @@ import { writeOutputFile } from '../../reports/output-paths.js';
 import type { Baseline } from './parse-baseline.js';
 
 /**
- * Lists what did not pass as `SCENARIO: RULE`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
+ * Lists what did not pass as `SCENARIO: FINDING`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
  * baseline file, so they contain nothing that varies between runs. An inconclusive run says nothing about the node.
  */
 export function listGaps(runs: readonly ConformanceRun[]): string[] {
   const gaps = runs.flatMap((run) => {
     const { report } = run;
     if (report.asExpected || isInconclusive(run)) return [];
-    const problems = report.verdict === 'fail' ? violatedRules(report.checks) : [deriveReportOutcome(report).kind];
-    return problems.map((problem) => `${scenarioNameOf(report.file!)}: ${problem}`);
+    const problems = report.verdict === 'fail' ? listFindingIds(report.checks) : [deriveReportOutcome(report).kind];
+    return problems.map((problem) => formatGap(report, problem));
   });
   return [...new Set(gaps)].sort();
 }
 
+export function formatGap({ file }: ConformanceRun['report'], problem: string): string {
+  return `${scenarioNameOf(file!)}: ${problem}`;
+}
+
 /** Returns the gaps of these runs that the baseline does not excuse. */
-export function findNewGaps(runs: readonly ConformanceRun[], { listed, inherited }: Baseline): string[] {
-  return listGaps(runs).filter((gap) => !listed.has(gap) && !inherited.has(gap));
+export function findNewGaps(runs: readonly ConformanceRun[], baseline: Baseline): string[] {
+  return listGaps(runs).filter((gap) => isNewGap(gap, baseline));
+}
+
+export function isNewGap(gap: string, { listed, inherited }: Baseline): boolean {
+  return !isCovered(gap, listed) && !isCovered(gap, inherited);
+}
+
+/** A line without the name of an invariant covers every name. */
+function isCovered(gap: string, lines: ReadonlySet<string>): boolean {
+  return lines.has(gap) || lines.has(ruleOfFinding(gap));
 }
 
 /** Returns an exit code that counts only new gaps and inconclusive runs. */
@@ -34,7 +47,7 @@ export function compareWithBaseline(
   print: (text: string) => void,
 ): number {
   const [gaps, newGaps] = [listGaps(runs), findNewGaps(runs, baseline)];
-  for (const gap of gaps.filter((one) => !baseline.listed.has(one))) {
+  for (const gap of gaps.filter((one) => !isCovered(one, baseline.listed))) {
     const label = newGaps.includes(gap) ? 'not in the baseline' : 'known problem in a scenario newer than the baseline';
     print(`${label}: ${escapeTerminal(gap)}\n`);
   }

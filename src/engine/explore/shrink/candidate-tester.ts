@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
+import { findingIdOf, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
@@ -39,10 +40,12 @@ export interface FailingRun {
   violation: Violation;
 }
 
-/** Returns the first violation of `rule`, given as checker/rule. */
+/** Returns the first violation of `rule`, given as checker/rule or as a finding ID. */
 export function findRuleViolation(checks: readonly Verdict[], rule: string): Violation | undefined {
-  const [checker, name] = rule.split('/');
-  return checks.find((verdict) => verdict.checker === checker)?.violations.find((violation) => violation.rule === name);
+  const [checker] = rule.split('/');
+  return checks
+    .find((verdict) => verdict.checker === checker)
+    ?.violations.find((violation) => selectsFinding(rule, findingIdOf(checker, violation)));
 }
 
 /** Keeps only the checker that `rule` belongs to. Another one may search a failing history for a long time. */
@@ -66,7 +69,7 @@ const REFERENCE_EXTRA_EVENTS = 100_000;
 
 /** The failure that every candidate must reproduce. */
 export interface ShrinkTarget {
-  /** The violated rule, as checker/rule. */
+  /** The violated rule, as checker/rule or as a finding ID. */
   rule: string;
   /**
    * What the reference implementation must do in the same scenario. Without this condition, a candidate could fail only

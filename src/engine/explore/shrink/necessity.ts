@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
@@ -92,8 +92,8 @@ function run(
     const { checks, verdict, broken, log } = checkInSimulation(scenario, maxEventsPerRun, undefined, {
       budget: createCheckBudget(),
     });
-    const violated = violatedRules(checks);
-    if (violated.includes(rule)) return { result: 'fail' };
+    const violated = listFindingIds(checks);
+    if (violated.some((id) => selectsFinding(rule, id))) return { result: 'fail' };
     if (violated.length > 0) return { result: 'other-failure', because: violated.join(', ') };
     if (broken !== undefined) return { result: 'unknown', because: broken };
     return verdict.verdict === 'pass'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { listFindingIds, ruleOfFinding, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { openScenario } from '../../run/open-scenario.js';
@@ -39,7 +39,7 @@ export function formatShrunkScenario(
 /** Writes a shrunk scenario to `folder` and returns its path. */
 export function writeShrunkScenario(shrunk: ShrunkScenario, source: Scenario, folder: string): string {
   mkdirSync(folder, { recursive: true });
-  const name = `${slug(source.name)}-${slug(shrunk.rule)}-seed-${source.seed}.yaml`;
+  const name = `${slug(source.name)}-${slugOfFinding(shrunk.rule)}-seed-${source.seed}.yaml`;
   const path = join(folder, name);
   const document = { ...shrunk.document, system: systemReference(source.definition, folder) };
   withErrorPath(path, () => writeFileSync(path, formatShrunkScenario({ ...shrunk, document }, source)));
@@ -77,14 +77,14 @@ export async function isReproducible(
     });
   }
   const [first, second] = results;
-  return first?.violated.includes(rule) === true && first.digest === second?.digest;
+  return first?.violated.some((id) => selectsFinding(rule, id)) === true && first.digest === second?.digest;
 }
 
 /** Runs a scenario file in this process. */
 export function runScenarioFile({ path, client }: ScenarioFileTask): ScenarioFileResult {
   const scenario = openScenario(path);
   const { checks, bytes } = runInSimulation(client ? withClientCommand(scenario, client.command) : scenario);
-  return { violated: violatedRules(checks), digest: createHash('sha256').update(bytes!).digest('hex') };
+  return { violated: listFindingIds(checks), digest: createHash('sha256').update(bytes!).digest('hex') };
 }
 
 /** A shrunk scenario and its path, or the reason why shrinking failed. */
@@ -121,6 +121,13 @@ export async function shrinkToFile(
   return options.signal?.aborted
     ? { rule, problem: 'shrinking was interrupted', interrupted: true }
     : { rule, problem };
+}
+
+/** The names of two invariants may have the same slug. */
+function slugOfFinding(id: string): string {
+  return id === ruleOfFinding(id)
+    ? slug(id)
+    : `${slug(id)}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
 }
 
 function slug(text: string): string {
