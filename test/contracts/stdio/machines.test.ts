@@ -50,7 +50,7 @@ function testClocks(program: string, file: string): void {
   const nodes = nodesOf(program, file);
   const testLink = testUnlessMissing(probeProgram(program, TESTDATA, program, '--version'));
 
-  testLink('a wall clock goes back by years, and each monotonic clock goes on from its own origin', () => {
+  testLink('a wall clock goes back by years, and each monotonic clock goes on from its own origin', async () => {
     const readings = readClocks({ nodes, faults: [{ at: '0ms', skew: { node: 'n0', by: '-3650d' } }] });
     const [before, after] = readings.filter(({ at }) => at === 'n0');
     const other = readings.find(({ at }) => at === 'n1')!;
@@ -59,12 +59,12 @@ function testClocks(program: string, file: string): void {
     expect(Math.abs(other.uptimes[0] - before!.uptimes[0])).toBeGreaterThan(60e9);
   });
 
-  testLink('no two readings are equal, even in steps at the same virtual time', () => {
+  testLink('no two readings are equal, even in steps at the same virtual time', async () => {
     const uptimes = readClocks({ nodes, steps: [ECHO, ECHO], network: { inbox: '0ms' } }).flatMap((one) => one.uptimes);
     expect(new Set(uptimes).size).toBe(8);
   });
 
-  testLink('a history and a shrunk scenario of revision 2 run as they did', () => {
+  testLink('a history and a shrunk scenario of revision 2 run as they did', async () => {
     const bytes = gunzipSync(readFileSync(join(TESTDATA, `revision-2-${program}.jsonl.gz`)));
     const history = parseHistory(bytes, file);
     const source = { ...(history.header.scenario as object), nodes };
