@@ -112,7 +112,7 @@ func (l *Link) Logf(format string, args ...any) {
 // Now returns the wall clock, which may jump. Use Monotonic to measure durations.
 func (l *Link) Now() time.Time {
 	if l.sim != nil {
-		return l.sim.wall
+		return l.sim.wall.Add(l.sim.countReading())
 	}
 	return time.Now()
 }
@@ -120,7 +120,7 @@ func (l *Link) Now() time.Time {
 // Monotonic returns the time since an arbitrary moment. It never decreases.
 func (l *Link) Monotonic() time.Duration {
 	if l.sim != nil {
-		return l.sim.monotonic
+		return l.sim.monotonic + l.sim.countReading()
 	}
 	return time.Since(l.started)
 }
@@ -295,7 +295,17 @@ type simulator struct {
 	environ   []string // for the next incarnation
 	monotonic time.Duration
 	wall      time.Time
+	lead      time.Duration // how far readings have advanced both clocks
+	frozen    bool          // whether readings take no time
 	syncs     int
+}
+
+// countReading advances the clocks, so that no two readings are equal, and returns their lead.
+func (s *simulator) countReading() time.Duration {
+	if !s.frozen {
+		s.lead += 10 * time.Nanosecond
+	}
+	return s.lead
 }
 
 func runInSimulator(start func(*Link) (Handler, error)) error {
@@ -307,8 +317,9 @@ func runInSimulator(start func(*Link) (Handler, error)) error {
 	// On a hang, the simulator sends the named signal, and Go prints the stack.
 	sim.write([]byte(runtime.Version()), "ready", 1, "SIGQUIT")
 	var settings struct {
-		Seed uint64
-		Env  map[string]string
+		Seed         uint64
+		Env          map[string]string
+		FrozenClocks bool
 	}
 	_, payload := sim.read()
 	if err := json.Unmarshal(payload, &settings); err != nil {
@@ -319,7 +330,7 @@ func runInSimulator(start func(*Link) (Handler, error)) error {
 	}
 	goroutines := runtime.NumGoroutine()
 	link := newLink(settings.Seed)
-	link.sim = sim
+	link.sim, sim.frozen = sim, settings.FrozenClocks
 	handle, err := start(link)
 	for err == nil && link.err == nil {
 		if !goroutinesEnd(goroutines) {
@@ -378,6 +389,7 @@ func (s *simulator) read() (words []string, payload []byte) {
 		os.Exit(0)
 	}
 	number := func(word string) int64 { n, _ := strconv.ParseInt(word, 10, 64); return n }
+	s.lead = max(0, s.monotonic+s.lead-time.Duration(number(words[1])))
 	s.monotonic, s.wall = time.Duration(number(words[1])), time.Unix(0, number(words[2]))
 	payload = make([]byte, number(words[len(words)-1]))
 	if _, err := io.ReadFull(s.in, payload); err != nil {
