@@ -13,7 +13,7 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * after some operations.
  * 3: a variable delay reorders messages by default only if the system tolerates that. Machines have their own
  * monotonic clocks, readings advance them, and wall clocks can be set back past the start of the run. A pause outlasts a
- * restart, and a fault with `for` outlasts the last step.
+ * restart, and a fault that has hit no message outlasts the last step.
  */
 export const WORKLOAD_REVISION = 3;
 

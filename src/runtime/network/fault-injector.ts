@@ -51,7 +51,7 @@ export interface FaultInjector {
   whenSteady(then: () => void): void;
   /** Returns whether any fault is active, not counting those that only generate other faults. */
   isAnyActive(): boolean;
-  /** Returns when the `for` of every active entry of `faults` will have passed, or 0 if there is none. */
+  /** Returns the latest end of the active entries of `faults` that have yet to hit a message, or 0 if there is none. */
   lastPlannedEnd(): number;
   /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
   onSend(message: MessageInfo): AttributedDecision[];
@@ -67,7 +67,7 @@ export interface FaultInjector {
 interface KeyedFault extends PlannedFault {
   /** Seeds the fault's random choices. */
   key: string;
-  /** For an entry of `faults` with `for`: when its latest activation is due to end. */
+  /** For a message fault in `faults`: when its `for` will have passed. It is 0 once the fault has hit a message. */
   endsAt?: number;
 }
 
@@ -153,7 +153,9 @@ export function createFaultInjector(
   function scheduleEnd(plan: KeyedFault): void {
     if (plan.lasts === undefined) return;
     const count = startCounts.get(plan);
-    if (plan.entry === undefined && !('step' in plan.trigger)) plan.endsAt = ports.now() + plan.lasts;
+    const { actions, generator } = FAULTS[plan.fault]!;
+    const hitsMessages = actions === undefined && generator === undefined && ports.outside === undefined;
+    if (hitsMessages && plan.entry === undefined && !('step' in plan.trigger)) plan.endsAt = ports.now() + plan.lasts;
     // `until` may have ended the fault, and its trigger may have begun it again.
     ports.schedule(ports.now() + plan.lasts, () => {
       if (startCounts.get(plan) === count) end(plan);
@@ -238,6 +240,7 @@ export function createFaultInjector(
   function decide(plan: KeyedFault, options: unknown, message: MessageInfo): AttributedDecision[] {
     const random = (purpose: string) => randomFor(plan, purpose, `${message.from}->${message.to}`)(message.nth);
     const decision = FAULTS[plan.fault]!.decide(options, message, random);
+    if (decision !== undefined) plan.endsAt = 0;
     // After a leading spread, V8 would give each object a hidden class of its own.
     return decision === undefined ? [] : [{ why: plan.fault, ...decision }];
   }

@@ -85,8 +85,12 @@ test.each(['50ms', '150ms'])('a pause from %s outlasts a restart', (at) => {
   expect(readClocks({ faults, steps: [ECHO, { wait: '1s' }] }).at(-1)!.time).toBeGreaterThan(750e6);
 });
 
-test('a fault outlasts the last step', () => {
-  expect(readClocks({ faults: [{ at: '0ms', for: '2s', crash: 'n1' }] }).at(-1)!.time).toBeGreaterThan(2e9);
+test('a fault outlasts the last step only if it has hit nothing', () => {
+  const lastsItsTime = (message: string) => {
+    const log = runInSimulation(open({ faults: [{ at: '0ms', for: '2s', delay: '1ms', only: { message } }] })).log!;
+    return log.time[rowsOfKind(log, 'fault', 'end')[0]!]! > 2e9;
+  };
+  expect(['gossip', 'echo'].map(lastsItsTime)).toEqual([true, false]);
 });
 
 describe('the fault model', () => {

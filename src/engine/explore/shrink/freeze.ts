@@ -54,7 +54,7 @@ export function freezeRandomFaults(
   return [...declared.filter((fault) => !('random' in fault || 'nemesis' in fault)), ...explicit];
 }
 
-/** The end of a workload cuts a fault short, but the end of the steps that replace it does not. */
+/** The end of a workload cuts a fault short, but the end of the steps that replace it may not. */
 function withActualDuration(fault: ScenarioFields, number: number, history: History): ScenarioFields {
   const [begins, ends] = ['begin', 'end'].map((k) =>
     rowsOfKind(history, 'fault', k).filter((row) => history.seq[row] === number),

@@ -76,7 +76,7 @@ const working: PhaseHandler = {
   isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
 };
 
-/** A script may end long before the `for` of a fault has passed. A workload, in contrast, sets the length of its run. */
+/** A script may end just before the message that its fault aims at. A workload, in contrast, sets the length of its run. */
 function awaitPlannedFaults({ run, components }: ActiveRun, then: () => void): void {
   const { scenario, host } = run;
   const end = Math.min(components.relay.lastPlannedEnd(), host.now() + scenario.limits.settle);
