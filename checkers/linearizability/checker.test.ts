@@ -1,5 +1,6 @@
 import { detectLogFormat, LOG_FORMATS } from '../../src/history/import/formats.js';
 import { createLogSource } from '../../src/history/import/source.js';
+import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { runChecker } from '../core/run-checker.js';
 import { linearizability } from './checker.js';
 
@@ -84,3 +85,18 @@ test.each<[string, string, string, object?]>([
     { model: 'multi-register' },
   ],
 ])('%s', (_, log, expected, options = {}) => expect(checkLog(log, options)).toBe(expected));
+
+test('a single result of a bank that could not be parsed makes the verdict unknown', () => {
+  const results = [{ result: 'read', account: 'a', balance: 10 }, { unread: 'line 2 is not a balance' }];
+  const history = historyFromEvents(
+    { host: 'import', accounts: { a: 10 } },
+    results.flatMap((result, i) => [
+      { v: 'client', k: 'invoke', node: 'c1', op: i + 1, body: JSON.stringify({ do: 'balance', account: 'a' }) },
+      { v: 'client', k: 'ok', node: 'c1', op: i + 1, body: JSON.stringify(result) },
+    ]),
+  );
+  expect(runChecker(linearizability, history, { model: 'bank' })).toMatchObject({
+    verdict: 'unknown',
+    why: expect.stringContaining('line 2 is not a balance'),
+  });
+});

@@ -307,3 +307,9 @@ const on = { read: () => failing() || { value }, write: (body) => failing() || (
     code === 0 ? [] : ['--max-p99'],
   ]);
 });
+
+test('a reply that a client accepts although it violates its schema fails', async () => {
+  const code = `const on = { add: () => ({}), read: () => ({ value: 'many' }) };`;
+  const run = await maelstromTest(code, '-w g-counter --node-count 1 --rate 10 --time-limit 1');
+  expect(run).toMatchObject(failure('protocol/malformed'));
+});
