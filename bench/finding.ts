@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { resolveSystemArgument } from '../src/app/system-argument.js';
 import { SYSTEMS } from '../src/engine/catalog/registry.js';
 import { explore } from '../src/engine/explore/explore.js';
 import { measureProfile } from '../src/engine/explore/generate/pilot.js';
@@ -8,8 +9,8 @@ import { listViolatedRules } from '../src/engine/explore/tally.js';
 import { withNodeCommand } from '../src/engine/scenario/overrides.js';
 import type { Scenario } from '../src/engine/scenario/scenario.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
-import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import type { System } from '../src/systems/api/system.js';
+import { FINDING_FOLDER, PROTOCOLS, protocolCommand } from './finding/protocols.js';
 import { goRunCommand, isGoInstalled } from './simulating-go.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
@@ -30,6 +31,7 @@ export async function benchFinding({ only = [] as readonly string[], seed = 1, s
   const bugs = [
     ...listRaftBugs('raft'),
     ...listRaftBugs('raft+facts', '--facts'),
+    ...listProtocolBugs(),
     ...listGoBugs(),
     ...listMutants(),
   ].filter(({ name }) => only.length === 0 || only.some((word) => name.startsWith(word)));
@@ -59,12 +61,22 @@ async function search({ system, plant }: PlantedBug, firstSeed: number, seeds: n
 }
 
 function listRaftBugs(group: string, ...flags: string[]): PlantedBug[] {
-  const folder = join(PACKAGE_ROOT, 'bench', 'finding');
-  return Object.keys(JSON.parse(readFileSync(join(folder, 'bugs.json'), 'utf8'))).map((bug) => {
-    const command = [process.execPath, join(folder, 'raft-bank.mjs'), '--bug', bug, ...flags];
+  return Object.keys(JSON.parse(readFileSync(join(FINDING_FOLDER, 'bugs.json'), 'utf8'))).map((bug) => {
+    const command = protocolCommand('raft-bank', '--bug', bug, ...flags);
     const plant = (reference: Scenario) => withNodeCommand(reference, command, undefined, 'stdio');
     return { group, name: `${group}/${bug}`, system: SYSTEMS.bank!, plant };
   });
+}
+
+function listProtocolBugs(): PlantedBug[] {
+  return PROTOCOLS.flatMap(({ name, system, bugs }) =>
+    bugs.map((bug) => ({
+      group: name,
+      name: `${name}/${bug}`,
+      system: resolveSystemArgument(system),
+      plant: (reference) => withNodeCommand(reference, protocolCommand(name, '--bug', bug), undefined, 'stdio'),
+    })),
+  );
 }
 
 /** The bugs in examples/go-raft. */

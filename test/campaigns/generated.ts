@@ -1,4 +1,6 @@
-import { join } from 'node:path';
+import { basename } from 'node:path';
+import { PROTOCOLS, protocolCommand } from '../../bench/finding/protocols.js';
+import { resolveSystemArgument } from '../../src/app/system-argument.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 import { measureProfile } from '../../src/engine/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../../src/engine/explore/generate/setups.js';
@@ -7,18 +9,25 @@ import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/sc
 import { searchPolicyOf, trySeeds } from '../../src/engine/explore/try-seeds.js';
 import { withNodeCommand } from '../../src/engine/scenario/overrides.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { tallyOfBatch } from './batch-tally.js';
 import type { Campaign } from './campaign.js';
 
-const INDEPENDENT_RAFT = 'independent Raft node';
+const INDEPENDENT_NODES = new Map([
+  ['independent Raft node', { system: 'bank', command: protocolCommand('raft-bank', '--facts') }],
+  ...PROTOCOLS.map(
+    ({ name, system }) => [`${name} on ${basename(system)}`, { system, command: protocolCommand(name) }] as const,
+  ),
+]);
 const sources = new Map<string, ScenarioSource>();
 
 export const generatedCampaign: Campaign = {
-  description: 'every reference implementation, and an independent Raft node, passes generated scenarios',
+  description: 'every reference implementation, and each correct node in bench/finding, passes generated scenarios',
   seeds: 2000,
   minSeeds: 10,
-  cases: () => [...Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.program !== undefined), INDEPENDENT_RAFT],
+  cases: () => [
+    ...Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.program !== undefined),
+    ...INDEPENDENT_NODES.keys(),
+  ],
   async runRange(name, first, count) {
     const source = getOrCreate(sources, name, () => createSource(name));
     const scenarioOf = (seed: number) => scenarioOfSeed(source, seed);
@@ -31,10 +40,10 @@ export const generatedCampaign: Campaign = {
 };
 
 function createSource(name: string): ScenarioSource {
-  const system = SYSTEMS[name === INDEPENDENT_RAFT ? 'bank' : name]!;
+  const node = INDEPENDENT_NODES.get(name);
+  const system = resolveSystemArgument(node?.system ?? name);
   const setups = searchSetupsOf(system);
   const reference = createPilotScenario(system, setups[0]!);
-  const command = [process.execPath, join(PACKAGE_ROOT, 'bench', 'finding', 'raft-bank.mjs'), '--facts'];
-  const pilot = name === INDEPENDENT_RAFT ? withNodeCommand(reference, command, undefined, 'stdio') : reference;
+  const pilot = node ? withNodeCommand(reference, node.command, undefined, 'stdio') : reference;
   return { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
 }
