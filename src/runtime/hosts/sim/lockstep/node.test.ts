@@ -103,13 +103,13 @@ describe('faults', () => {
 
   test('drift affects timers and both clocks, and skew only the wall clock', () => {
     const { host, trace } = simulateNode(sleeper, (host) => host.setClock!('n1', { by: -30e6, drift: 0.25 }));
-    expect([host.now(), trace]).toEqual([80e6, ['wake 1000100000000 1704067200070000000 0']]);
+    expect([host.now(), trace]).toEqual([80e6, ['wake 82659511000000 1704067200070000000 0']]);
   });
 
   test('a timer does not fire early if the clock slows down', () => {
     const slowDown = (host: Simulator) => host.schedule(50e6, () => host.setClock!('n1', { by: 0, drift: -0.5 }));
     const { host, trace } = simulateNode(sleeper, slowDown);
-    expect([host.now(), trace]).toEqual([150e6, [expect.stringMatching(/^wake 1000100000000 /)]]);
+    expect([host.now(), trace]).toEqual([150e6, [expect.stringMatching(/^wake 82659511000000 /)]]);
   });
 
   test('a paused node gets its inputs when it resumes', () => {
@@ -117,7 +117,7 @@ describe('faults', () => {
       host.schedule(1e6, () => host.pause('n1', 1, true));
       host.schedule(500e6, () => host.pause('n1', 1, false));
     });
-    expect(trace).toEqual(['wake 1000500000000 1704067200500000000 0']);
+    expect(trace).toEqual(['wake 82659911000000 1704067200500000000 0']);
   });
 
   test('an exit after a failed sync is a crash', () => {
