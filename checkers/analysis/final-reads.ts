@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../src/history/history.js';
+import { WHY_TIMEOUT } from '../../src/history/recorded-why.js';
 import { createSupersededReadTest } from '../../src/history/superseded-reads.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { runMilestonesOf } from './incarnations.js';
@@ -72,6 +74,7 @@ export const finalReadsOf = oncePerHistory((history) => {
     // A read that only confirms a dump may time out in a correct system.
     if (typeof node !== 'string' || (isLinearizable && dumps.size > 0)) continue;
     const isSystemsOwn = !traitsOf(spec).hasStandardFinalRead || (requestType !== 'dump' && requestType !== 'outcome');
+    if (isRepeatedAfterTimeout(history, i)) continue;
     final.operations.push(i);
     const before = dumps.get(node);
     const isNextPage = before !== undefined && before.rows.length > 0 && !before.isComplete;
@@ -96,6 +99,13 @@ export const finalReadsOf = oncePerHistory((history) => {
     dump.isComplete = !dump.isMalformed && (dump.isComplete || hasAllAccounts(history, dump));
   return final;
 });
+
+/** A patient harness repeats a request that has timed out, and only the last attempt counts. */
+function isRepeatedAfterTimeout(history: History, operation: number): boolean {
+  const { count, end, args } = clientOperationsOf(history);
+  if (history.header.patience === undefined || operation + 1 === count || end[operation] < 0) return false;
+  return history.why(end[operation]) === WHY_TIMEOUT && isDeepStrictEqual(args(operation), args(operation + 1));
+}
 
 /** Returns true if a run reached its end, or was aborted, without having settled. Its final balances may lag. */
 export function hasEndedUnsettled(history: History): boolean {

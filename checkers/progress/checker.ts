@@ -15,6 +15,7 @@ import { formatWait } from '../diagnosis/gave-up.js';
 import { transactionNamedBy } from '../diagnosis/paxos-trace.js';
 import { explainUnsettled, explainWaitingOperation } from '../diagnosis/stuck-transaction.js';
 import { messageContractOf } from '../protocol/body-schema.js';
+import { checkRecovery } from './unrecovered.js';
 
 /**
  * Checks bounded liveness. Nothing is required while a fault is active. An operation that overlaps no fault must get a
@@ -27,12 +28,27 @@ export const progress: Checker = {
     unanswered: 'an operation that overlaps no fault gets a reply before its timeout',
     unsettled: 'after all faults heal, the system settles within the settle timeout',
     silent: "every node replies to the harness's final reads",
+    unrecovered:
+      'within limits.patience after the last fault, every node replies and every kind of operation works again',
   }),
+  options: {
+    type: 'object',
+    additionalProperties: false,
+    properties: {
+      everyNode: {
+        description:
+          'Whether every node must reply. If false, a node may ignore the requests that another one would serve. The default is true.',
+        type: 'boolean',
+      },
+    },
+  },
   needs: { operations: 'a client operation' },
   check,
 };
 
-function check(history: History): Findings {
+function check(history: History, { everyNode }: Record<string, unknown>): Findings {
+  const { patience = 0, spec } = history.header;
+  const mayIgnoreRequests = everyNode === false || traitsOf(spec).toleratesErrors;
   const findings = createFindings(history);
   const { unsettled } = runMilestonesOf(history);
   const { count, session, invoke, end, ending, isHarness } = clientOperationsOf(history);
@@ -64,12 +80,15 @@ function check(history: History): Findings {
     // An indefinite error also counts as a reply.
     else if (ending[i] !== ENDED_INFO || replyRows.get(i)! <= end[i]) counts.answered++;
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
-    else if (traitsOf(history.header.spec).toleratesErrors) timeouts.push(i);
+    else if (history.time[end[i]] - history.time[invoke[i]] < patience) continue;
+    else if (mayIgnoreRequests) timeouts.push(i);
     else if (untolerated === undefined && end[i] < lastNodeEvent) reportUnanswered(findings, i, replyRows.get(i));
   }
   if (timeouts.length > 0) warnOfTimeouts(findings, timeouts);
-  if (notChecked === undefined) checkEndOfRun(findings);
-  else findings.unjudged(Object.keys(progress.rules), ...notChecked);
+  if (notChecked === undefined) {
+    checkRecovery(findings, everyNode !== false);
+    checkEndOfRun(findings, mayIgnoreRequests);
+  } else findings.unjudged(Object.keys(progress.rules), ...notChecked);
   return findings.done(counts);
 }
 
@@ -137,7 +156,7 @@ const FINAL_REQUEST_NAMES = new Map([
   ['outcome', "query for a transfer's outcome"],
 ]);
 
-function checkEndOfRun({ history, violation, unjudged, warn }: FindingsBuilder): void {
+function checkEndOfRun({ history, violation, unjudged, warn }: FindingsBuilder, mayIgnoreRequests: boolean): void {
   const { healed, unsettled } = runMilestonesOf(history);
   const unknownType = unsettled < 0 ? undefined : findUnknownType(history, healed, unsettled);
   if (unknownType !== undefined)
@@ -164,7 +183,7 @@ function checkEndOfRun({ history, violation, unjudged, warn }: FindingsBuilder):
     );
   for (const { row, node, requestType, why } of unanswered) {
     const what = FINAL_REQUEST_NAMES.get(requestType) ?? `"${requestType}" request`;
-    if (traitsOf(history.header.spec).toleratesErrors) warn(`${node} did not reply to the final ${what}`);
+    if (mayIgnoreRequests) warn(`${node} did not reply to the final ${what}`);
     else
       violation(
         'silent',

@@ -5,7 +5,10 @@ import { createFaultLookup } from '../analysis/fault-lookup.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { isFinalAnswerCode } from '../analysis/recovery.js';
+import { lastRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';
+import { faultImpactOf } from '../core/exercise/faults.js';
 import { createFindings, step } from '../core/findings.js';
 
 /** Jepsen's `stats` checker. Without it, a node that rejects every write would be trivially consistent. */
@@ -62,6 +65,10 @@ function check(history: History): Findings {
       findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but faults may be the cause`);
       continue;
     }
+    if (declined < attempts && isWithinPatience(history, last)) {
+      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but the system may only be slow`);
+      continue;
+    }
     const why = history.why(end[last]) || 'no reason recorded';
     findings.violation(
       'never-succeeded',
@@ -70,4 +77,14 @@ function check(history: History): Findings {
     );
   }
   return findings.done({ operations });
+}
+
+/** Whether an operation failed in a way that more time may cure, before `limits.patience` had passed since the last fault. */
+function isWithinPatience(history: History, operation: number): boolean {
+  const { time, header } = history;
+  if (header.patience === undefined) return false;
+  const row = clientOperationsOf(history).end[operation];
+  const reply = lastRepliesOf(history).get(row);
+  if (reply !== undefined && isFinalAnswerCode(history.body(reply.row).code)) return false;
+  return time[row] - time[Math.max(0, faultImpactOf(history).lastEnd)] < header.patience;
 }

@@ -48,6 +48,7 @@ export const EVENT_KINDS = {
     'stop',
     'settled',
     'unsettled',
+    'calm',
     'healed',
     'done',
     'misprint',

@@ -64,6 +64,8 @@ export interface Header {
   scenario: unknown;
   /** See WORKLOAD_REVISION. Absent means 1. */
   workloadRevision?: number;
+  /** The scenario's `limits.patience`, in ns. */
+  patience?: number;
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }

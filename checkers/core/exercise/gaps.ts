@@ -8,8 +8,9 @@ import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { describeUnusedSections } from '../../analysis/mapping.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import { lastingOutagesOf } from '../../analysis/recovery.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
-import { formatGaveUp } from '../../diagnosis/gave-up.js';
+import { formatGaveUp, formatWait } from '../../diagnosis/gave-up.js';
 import { warnMisspelledInvariants } from '../../invariants/events.js';
 import { truncateMessage } from '../findings.js';
 import { formatTimes } from '../format-times.js';
@@ -61,6 +62,7 @@ export function findExerciseGaps(history: History, exercise: RunExercise): Exerc
       ...warning,
     })),
     ...(unanswered.length > 0 ? [] : findNoRecovery(history, exercise)),
+    ...findLastingOutage(history),
     ...findUnobservedWait(exercise),
     ...findUnreadState(history, exercise),
     ...warnMisspelledInvariants(history).map((text) => gap('checks', false, text)),
@@ -268,6 +270,33 @@ function findNoRecovery(history: History, { afterFaults, operations, starved }: 
     : 'no operation succeeded after the last fault or restart, so recovery from it was not tested';
   return [gap('recovery', isDecisive, text)];
 }
+
+/** A few failures just after a fault are normal, as during an election. An outage counts if it meets one of these. */
+const NOTABLE_OUTAGES = [
+  { attempts: MIN_ATTEMPTS, ns: 1e9 },
+  { attempts: 2, ns: 5e9 },
+];
+
+/** Such a run does not show a recovery. It violates `progress` only if the scenario says how long a recovery may take. */
+function findLastingOutage(history: History): ExerciseGap[] {
+  if (!asksForEffects(history) || runMilestonesOf(history).healed < 0) return [];
+  const { invoke } = clientOperationsOf(history);
+  return lastingOutagesOf(history).flatMap(({ name, silentNode, since, attempts, mayBeDeclined }) => {
+    const length = history.time[invoke[attempts.at(-1)!]] - history.time[since];
+    const isNotable = NOTABLE_OUTAGES.some((least) => attempts.length >= least.attempts && length >= least.ns);
+    if (silentNode !== undefined || !isNotable) return [];
+    // After a success without faults, a run of failures may be chance: in some designs, only the leader serves requests.
+    const isFromFault = since === faultImpactOf(history).lastEnd && !mayBeDeclined;
+    if (!isFromFault && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
+    const group = `"${name}" stopped succeeding`;
+    const advice =
+      history.header.patience === undefined ? '. To see whether it recovers, give the workload "calm: all"' : '';
+    const text = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} without any fault${advice}`;
+    return gap('recovery', true, text, group);
+  });
+}
+
+const MIN_FAILURES_IN_A_ROW = 30;
 
 function findUnobservedWait({ afterRecovery, finalReads }: RunExercise): ExerciseGap[] {
   if (afterRecovery === undefined || afterRecovery.finalReads > 0 || finalReads?.by === 'harness') return [];

@@ -40,6 +40,7 @@ export function createRunHeader(
     conditions: conditionsOf(scenario),
     scenario: scenario.live === undefined ? recordedScenarioSource(scenario) : null,
     workloadRevision: scenario.workloadRevision ?? WORKLOAD_REVISION,
+    ...(scenario.limits.patience !== undefined && { patience: scenario.limits.patience }),
     identities: where.identities,
   };
 }

@@ -1,5 +1,6 @@
 import type { TimeBudget } from '../../../checkers/core/checker.js';
 import { type Header, predatesRevision } from '../../history/header.js';
+import type { History } from '../../history/history.js';
 import { parseHistory } from '../../history/io/read.js';
 import { createMemoryRecorder, type MemoryRecorder } from '../../history/io/recorder/memory-recorder.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
@@ -55,18 +56,31 @@ export function checkInSimulation(
   overrides?: CheckOverrides,
   { skipsSettling, budget }: Shortcuts = {},
 ): RunResult & Pick<MemoryRecorder, 'serialize'> {
+  const run = recordInSimulation(scenario, maxEvents, { skipsSettling });
+  const checked = checkRun(scenario, run.log, run.broken ?? run.silent, overrides, undefined, budget);
+  return { scenario, seed: scenario.seed, host: 'sim', ...run, ...checked };
+}
+
+/** Like checkInSimulation, but without the checks. */
+export function recordInSimulation(
+  scenario: Scenario,
+  maxEvents: number,
+  { skipsSettling, onTimer }: Pick<Shortcuts, 'skipsSettling'> & Pick<SimulatorOptions, 'onTimer'>,
+): SimulationOutcome & { log: History } & Pick<MemoryRecorder, 'serialize'> {
   let recorder: MemoryRecorder;
-  const simulation = startSimulation(scenario, (header) => (now) => (recorder = createMemoryRecorder(header, now)));
+  const simulation = startSimulation(
+    scenario,
+    (header) => (now) => (recorder = createMemoryRecorder(header, now)),
+    undefined,
+    onTimer,
+  );
   simulation.advance(() => {
     if (recorder.count > maxEvents) throw new EventLimitError(`more than ${maxEvents} events`);
     if (skipsSettling && simulation.runner.phase() === 'settling')
       simulation.runner.abort('only the workload was simulated');
     return false;
   });
-  const outcome = simulation.outcome();
-  const log = recorder!.history();
-  const checked = checkRun(scenario, log, outcome.broken ?? outcome.silent, overrides, undefined, budget);
-  return { scenario, seed: scenario.seed, host: 'sim', log, serialize: recorder!.serialize, ...outcome, ...checked };
+  return { ...simulation.outcome(), log: recorder!.history(), serialize: recorder!.serialize };
 }
 
 /** Simulates a scenario and records it to `sink`, which is then sealed and closed. Rethrows the sink's errors. */
@@ -91,6 +105,7 @@ export function startSimulation(
   scenario: Scenario,
   recorderOf: (header: Header) => RunnerOptions['recorder'],
   driver: ScenarioDriver = createScenarioDriver(scenario),
+  onTimer?: SimulatorOptions['onTimer'],
 ): Simulation {
   const system = scenario.definition;
   if (scenario.host === 'nats')
@@ -110,6 +125,7 @@ export function startSimulation(
       programs,
       inbox: scenario.network.inbox,
       stalls: planStalls(scenario),
+      onTimer,
       powerLoss: scenario.powerLoss ?? true,
       hasLegacyClocks: predatesRevision(scenario, 3),
     },

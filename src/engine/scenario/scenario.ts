@@ -82,6 +82,9 @@ export interface ScenarioWorkload {
   amount: [number, number];
   /** How long a client pauses between operations. */
   think: DurationDistribution;
+  periods?: WorkloadPeriod[];
+  /** The kinds of operation with which clients go on after the faults. If it is set, so is `limits.patience`. */
+  calm?: 'all' | 'reads';
   /**
    * `own`: client i always uses node i. `any`: each operation goes to a random node. `sticky`: all clients use one node
    * of each cluster until it stops replying.
@@ -89,6 +92,15 @@ export interface ScenarioWorkload {
   route: 'own' | 'any' | 'sticky';
   /** Reshards while the clients keep running: `after` ns from the end of the warm-up, or after that many operations. */
   reshard?: ReshardRequest & { at: { after: number } | { operations: number } };
+}
+
+/** A time in which a closed loop has another load. `from` and `to` count from the start of the workload. */
+export interface WorkloadPeriod {
+  from: number;
+  to: number;
+  think: DurationDistribution;
+  /** Whether most operations get the same keys and values. */
+  contend: boolean;
 }
 
 export type ScenarioStep =
@@ -171,6 +183,9 @@ export interface ScenarioTarget {
   where: string;
 }
 
+/** Enough for two timeouts of a minute in a row, in ns. */
+export const DEFAULT_PATIENCE = 150e9;
+
 export interface ScenarioLimits {
   /** The system counts as settled after this long without activity. */
   quiet: number;
@@ -182,4 +197,6 @@ export interface ScenarioLimits {
   start: number;
   /** How long the nodes keep running after all faults have healed, before the run may settle. */
   recovery?: number;
+  /** How long the system may take to reply, to recover or to converge while no fault is active. */
+  patience?: number;
 }

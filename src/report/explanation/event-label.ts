@@ -50,6 +50,7 @@ const RUN_LABELS = new Map([
   ['stop', 'stops'],
   ['settled', 'the system settles'],
   ['unsettled', 'the system does not settle'],
+  ['calm', 'the calm phase begins'],
   ['healed', 'all faults end'],
   ['done', 'the run ends'],
 ]);

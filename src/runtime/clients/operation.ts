@@ -114,6 +114,8 @@ export interface GenerationContext {
   amount: readonly [number, number];
   /** Returns a random number in [0, 1), keyed by purpose and operation. */
   draw(purpose: string): number;
+  /** Like `draw`, for a value that may be meant as an ID. Operations that contend never share it. */
+  drawDistinct?(purpose: string): number;
 }
 
 export interface AccountSampler {

@@ -63,6 +63,8 @@ export interface OperationCompletion {
   tx: string | undefined;
   /** Whether the client's own timeout expired. It is not set for an error reply whose text is "timeout". */
   timedOut?: boolean | undefined;
+  /** The code of the last reply, if that was an error. */
+  errorCode?: unknown;
   /** The senders of the replies that were not errors, in order of arrival. */
   repliers?: readonly string[];
 }
@@ -142,7 +144,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
   }
 
   /** Records the completion of the open operation. Returns a function that notifies its caller. */
-  function end({ kind, result, why, timedOut }: Ending): () => void {
+  function end({ kind, result, why, timedOut, errorCode }: Ending): () => void {
     const { op, tx, invoke, timer, running, done } = open!;
     timer.cancel();
     open = undefined;
@@ -156,7 +158,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       body: createLazyJson(result),
     });
     if (kind === 'info' && crashes === 0) startNextIncarnation();
-    return () => done({ kind, result, invoke, row, tx, timedOut, repliers: running.repliers });
+    return () => done({ kind, result, invoke, row, tx, timedOut, errorCode, repliers: running.repliers });
   }
 
   function startNextIncarnation(): void {
@@ -214,7 +216,7 @@ interface OpenOperation {
   done: (completion?: OperationCompletion) => void;
 }
 
-type Ending = Pick<OperationCompletion, 'kind' | 'result' | 'timedOut'> & { why?: string };
+type Ending = Pick<OperationCompletion, 'kind' | 'result' | 'timedOut' | 'errorCode'> & { why?: string };
 
 /** Drives an operation's coroutine: sends its requests, and resumes it on replies and timers. */
 interface RunningProgram {
@@ -266,7 +268,7 @@ function createRunningProgram(coroutine: OperationCoroutine, ports: ProgramPorts
     if (outcome !== undefined && 'never' in outcome) return { kind: 'fail', result: {}, why: outcome.never };
     if (outcome !== undefined) return { kind: 'ok', result: outcome.result };
     const isFail = requests.size > 0 && refused === requests.size;
-    return { kind: isFail ? 'fail' : 'info', result: {}, why: failureReason(lastReply) };
+    return { kind: isFail ? 'fail' : 'info', result: {}, why: failureReason(lastReply), errorCode: lastReply?.code };
   }
 
   return {

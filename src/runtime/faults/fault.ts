@@ -176,8 +176,8 @@ export interface PlannedFault {
    * Duration in ns. If omitted, the fault is active until the workload ends, or affects one message (see `lasting`).
    */
   lasts?: number;
-  /** Ends the fault before `lasts` has passed, at the next local event that matches. */
-  until?: EventPattern;
+  /** Ends the fault before `lasts` has passed, at the next local event or message that matches. */
+  until?: TriggerPattern;
   /** Restricts the fault to matching messages. The default is all messages between nodes. */
   only?: MessagePattern;
   /** The scenario entry that reproduces the fault at a fixed time. Set if its start time is not known in advance. */

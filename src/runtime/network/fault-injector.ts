@@ -29,6 +29,7 @@ export interface FaultInjectorPorts {
   schedule(time: number, action: () => void): Timer;
   record(event: EventLine): void;
   targets: FaultTargets;
+  services?: readonly string[];
   roles: RoleTracker;
   /** Called when a fault ends, so that the messages it held can be released. */
   onFaultEnd(): void;
@@ -96,6 +97,7 @@ export function createFaultInjector(
   const randoms = new Map<string, KeyedRandom>();
   const nodes = new Set(ports.targets.nodes);
   const clients = new Set(ports.targets.clients);
+  const isService = (name: string) => ports.services?.includes(name) === true;
   const hasMembers = ports.targets.outside?.hasMembers === true;
   let generatedCount = 0;
   let startTime: number | undefined;
@@ -247,10 +249,12 @@ export function createFaultInjector(
 
   /**
    * A lasting fault, such as a partition, selects its own channels. Other faults affect a client's messages only if the
-   * pattern names that client or the message type.
+   * pattern names that client or the message type. No fault affects a service unless the pattern names it.
    */
   function appliesTo(plan: KeyedFault, pattern: MessagePattern | undefined, message: MessageInfo): boolean {
     if (!matchesMessage(pattern, message)) return false;
+    if (isService(message.from)) return pattern?.from === message.from;
+    if (isService(message.to)) return pattern?.to === message.to;
     if (isLasting(plan)) return true;
     const isTargeted = (end: 'from' | 'to') =>
       nodes.has(message[end]) ||
@@ -343,13 +347,16 @@ export function createFaultInjector(
         }
         if (active.has(plan) && appliesTo(plan, plan.only, message))
           decisions.push(...decide(plan, active.get(plan), message));
+        // Ending a fault releases messages and restarts nodes, which must wait until this message is on its way.
+        if (plan.until && !('event' in plan.until) && active.has(plan) && appliesTo(plan, plan.until, message))
+          ports.schedule(ports.now(), () => end(plan));
       }
       return decisions;
     },
     onArrival(message) {
       const decisions: AttributedDecision[] = [];
       for (const [plan, options] of active)
-        if (isLasting(plan) && matchesMessage(plan.only, message)) decisions.push(...decide(plan, options, message));
+        if (isLasting(plan) && appliesTo(plan, plan.only, message)) decisions.push(...decide(plan, options, message));
       return decisions;
     },
     onReport(node, kind) {

@@ -86,6 +86,7 @@ export function createRelay(options: RelayOptions): Relay {
   const roles = createRoleTracker(options.roles ?? {}, targetNodes);
   const isNode = new Set(nodes);
   const injector = createFaultInjector(options.faults, seed, {
+    services,
     now,
     schedule,
     record,

@@ -47,9 +47,8 @@ export function createPacketRouter(options: PacketRouterOptions): PacketRouter {
   const { injector, receivers, now, schedule } = options;
   const nodes = new Set(options.nodes);
   const services = new Set(options.services);
-  const exemptFromFaults = new Set([options.harness, ...services]);
   const faultsOf = ({ from, to }: Packet) =>
-    injector === undefined || exemptFromFaults.has(from) || exemptFromFaults.has(to) ? undefined : injector;
+    from === options.harness || to === options.harness ? undefined : injector;
   const channels = createChannels({ now, schedule, gate, arrive: receivers.arrive });
   /** Indexed by sender, then by receiver. */
   const channelTable = new Map(options.participants.map((id) => [id, new Map<string, Channel>()]));

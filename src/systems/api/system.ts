@@ -28,7 +28,7 @@ export interface System<Config = Record<string, unknown>> {
    */
   maxIdleMs?(config: Config): number;
   /** The default `limits` of the system's scenarios, as durations such as `30s`. */
-  limits?: Partial<Record<'quiet' | 'settle' | 'recovery' | 'timeout' | 'start', string>>;
+  limits?: Partial<Record<'quiet' | 'settle' | 'recovery' | 'patience' | 'timeout' | 'start', string>>;
   /** The reference implementation. It runs in the simulator and as a process. */
   program?: NodeProgram<Config>;
   /** The command for nodes that have no `run`. It takes precedence over `program`, which `run: reference` selects. */
@@ -127,6 +127,8 @@ export interface FinalRead {
    * they may all be behind.
    */
   isComplete?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
+  /** Returns true if a result may lack the effect of an operation. Only a run with `limits.patience` then waits. */
+  mayLag?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
   /** For a state that takes many requests to read. Each node gets its own reader, which chooses the arguments. */
   createCatchUpReader?(ended: readonly EndedOperation[], workloadRevision?: number): CatchUpReader;
   /** For a state of independent keys: returns requests that read every key that was used. Nodes need not agree on them. */

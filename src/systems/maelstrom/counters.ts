@@ -35,7 +35,7 @@ function defineCounter(name: string, noun: string, minDelta: number, defaultMix:
 }
 
 /** Whether a read is the sum of all acknowledged adds and some of the indefinite ones. */
-function isPossibleSum({ value }: Record<string, unknown>, ended: readonly EndedOperation[]): boolean {
+export function isPossibleSum({ value }: Record<string, unknown>, ended: readonly EndedOperation[]): boolean {
   const deltasOf = (outcome: EndedOperation['kind']) =>
     ended.filter(({ name, kind }) => name === 'add' && kind === outcome).map((add) => Number(add.arguments.delta));
   const acknowledged = deltasOf('ok').reduce((sum, delta) => sum + delta, 0);

@@ -1,6 +1,6 @@
 import type { PromiseSpec } from '../../history/header.js';
 import type { SingleRequestOperation } from '../../runtime/clients/operation.js';
-import type { FinalRead } from '../api/system.js';
+import type { EndedOperation, FinalRead } from '../api/system.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromRpc, rpcOperation } from './define.js';
 import { nextInSequence } from './generator-state.js';
 import { buildTopology, TOPOLOGY_NAMES, type TopologyName } from './topology.js';
@@ -43,7 +43,7 @@ export const broadcastSystem = defineMaelstromSystem<{ topology: TopologyName }>
   setup: (_node, { topology }, nodes) => [
     { operation: 'topology', arguments: { topology: buildTopology(topology, nodes) } },
   ],
-  finalRead: finalSetRead('message', 'messages'),
+  finalRead: finalSetRead('messages'),
   property: setProperty('every node ends with every acknowledged message, and with no invented one', 'broadcast'),
 });
 
@@ -61,7 +61,7 @@ export const growOnlySetSystem = defineMaelstromSystem({
     read: readOperation(SET_RPCS.read, 'value'),
   },
   standardMix: { read: 'read', others: { add: 1 } },
-  finalRead: finalSetRead('element', 'value'),
+  finalRead: finalSetRead('value'),
   property: setProperty('every node ends with every acknowledged element, and with no invented one', 'add'),
 });
 
@@ -73,17 +73,24 @@ function readOperation(rpc: MaelstromRpc, field: string): SingleRequestOperation
   };
 }
 
-function finalSetRead(argument: string, field: string): FinalRead {
-  const elementsOf = (result: Record<string, unknown>) => [result[field]].flat().map((one) => JSON.stringify(one));
+function finalSetRead(field: string): FinalRead {
   return {
     operations: ['read'],
-    comparable: (result) => elementsOf(result).sort(),
-    isComplete(result, ended) {
-      const elements = new Set(elementsOf(result));
-      const acknowledged = ended.filter(({ kind, arguments: args }) => kind === 'ok' && argument in args);
-      return acknowledged.every(({ arguments: args }) => elements.has(JSON.stringify(args[argument])));
-    },
+    comparable: (result) => serializeElements(result[field]).sort(),
+    isComplete: (result, ended) => hasAllElements(result[field], ended),
   };
+}
+
+/** Whether a list that a node has returned includes the element of every acknowledged `add` or `broadcast`. */
+export function hasAllElements(list: unknown, ended: readonly EndedOperation[]): boolean {
+  const elements = new Set(serializeElements(list));
+  return ended
+    .filter(({ name, kind }) => kind === 'ok' && (name === 'add' || name === 'broadcast'))
+    .every(({ name, arguments: args }) => elements.has(JSON.stringify(name === 'add' ? args.element : args.message)));
+}
+
+function serializeElements(list: unknown): string[] {
+  return [list].flat().map((one) => JSON.stringify(one));
 }
 
 function setProperty(says: string, add: string): PromiseSpec {

@@ -4,6 +4,7 @@ import type { ClientSession } from '../../../runtime/clients/session.js';
 import type { NodeAliases } from '../../../runtime/faults/aliases.js';
 import type { PlannedFault, WaitCondition } from '../../../runtime/faults/fault.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
+import type { Patience } from '../patience.js';
 import type { Resharder } from '../resharding/resharder.js';
 
 /**
@@ -56,6 +57,9 @@ export interface DriverContext extends WorkloadContext {
   awaitCondition(condition: WaitCondition, then: (node: string | undefined) => void): void;
   /** Records that the driver gives up before its last operation. The run then cannot pass. */
   recordStuck(why: string): void;
+  patience?: Patience | undefined;
+  /** Ends all faults for good, and calls `then` once they are over. */
+  beginCalm(then: () => void): void;
   /** Records the end of the warm-up. */
   recordWarmedUp(): void;
   /** Records that this many operations were due but never started. */

@@ -1,3 +1,4 @@
+import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../../runtime/clients/operation.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
@@ -5,14 +6,24 @@ import { createStickyContacts, nodeAfter } from '../../../runtime/clients/sticky
 import { keyedRandom, pickWeighted } from '../../../runtime/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { WorkloadContext } from './driver.js';
+import { periodAt } from './periods.js';
 
 /** Generates the operations of a workload, and chooses the nodes to contact. */
 export interface RequestGenerator {
   /** Returns a client's nth operation. Its name, accounts and amount depend only on the seed, the client and the ordinal. */
   generate(client: string, clientIndex: number, ordinal: number): OperationRequest;
+  /** Returns a further operation of one kind for one node. If that kind can change the state, the operation tries to. */
+  generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest;
   /** Call when an operation has completed, so that `route: sticky` can leave a node that did not reply. */
   observe(client: string, request: OperationRequest, completion: OperationCompletion): void;
 }
+
+type RequestTarget = Pick<OperationRequest, 'at' | 'name'>;
+
+/** How often `generateFor` draws arguments, to find some that the node can serve. */
+const MAX_DRAWS = 100;
+/** The share of the draws that the operations of a contended period have in common. */
+const SHARED_DRAWS = 0.8;
 
 export function createRequestGenerator(workload: ScenarioWorkload, context: WorkloadContext): RequestGenerator {
   const { mix, amount, route, keys, crossShard } = workload;
@@ -32,42 +43,57 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   const state = {};
   const indefinite = new Map<string, number>();
   let generated = 0;
+  const start = context.now();
+
+  function generate(client: string, clientIndex: number, ordinal: number, target?: RequestTarget): OperationRequest {
+    const draw = (purpose: string) => keyedRandom(seed, purpose, client)(ordinal);
+    const pickNode = (among: readonly string[]): string => {
+      if (target !== undefined && among.includes(target.at)) return target.at;
+      if (route === 'sticky') return contactIn(among);
+      return among[(route === 'own' ? clientIndex : Math.floor(draw('route') * among.length)) % among.length]!;
+    };
+    const period = periodAt(workload, context.now() - start);
+    const drawArgument = period?.contend ? shareDraws(draw, seed, period.from) : draw;
+    // Draws are keyed, so a transfer that samples its pair gets this node as the sender.
+    const at = nodeSampler?.pair(drawArgument)[0] ?? pickNode(nodes);
+    const name = target?.name ?? pickWeighted(draw('mix'), mix);
+    const operation = operations[name]!;
+    const args = operation.draw({
+      at,
+      client,
+      clientIndex,
+      indefinite: indefinite.get(client) ?? 0,
+      draw: drawArgument,
+      drawDistinct: draw,
+      nodes,
+      accounts,
+      sampler,
+      placement: placement.latest,
+      amount,
+      config,
+      workloadRevision,
+      state,
+      ordinal: generated++,
+    });
+    const map = placement.of(client);
+    if (route === 'sticky') {
+      for (const [contact, account] of Object.entries(operation.contacts ?? {}))
+        args[contact] = contactIn(map.holders(String(args[account])));
+    }
+    const serving = nodesServing(operation, args, map);
+    const request = { at: serving === undefined ? at : pickNode(serving), name, operation, arguments: args };
+    return route === 'sticky' ? { ...request, contacts } : request;
+  }
 
   return {
-    generate(client, clientIndex, ordinal) {
-      const draw = (purpose: string) => keyedRandom(seed, purpose, client)(ordinal);
-      const pickNode = (among: readonly string[]): string => {
-        if (route === 'sticky') return contactIn(among);
-        return among[(route === 'own' ? clientIndex : Math.floor(draw('route') * among.length)) % among.length]!;
-      };
-      // Draws are keyed, so a transfer that samples its pair gets this node as the sender.
-      const at = nodeSampler?.pair(draw)[0] ?? pickNode(nodes);
-      const name = pickWeighted(draw('mix'), mix);
-      const operation = operations[name]!;
-      const args = operation.draw({
-        at,
-        client,
-        clientIndex,
-        indefinite: indefinite.get(client) ?? 0,
-        draw,
-        nodes,
-        accounts,
-        sampler,
-        placement: placement.latest,
-        amount,
-        config,
-        workloadRevision,
-        state,
-        ordinal: generated++,
-      });
-      const map = placement.of(client);
-      if (route === 'sticky') {
-        for (const [contact, account] of Object.entries(operation.contacts ?? {}))
-          args[contact] = contactIn(map.holders(String(args[account])));
+    generate,
+
+    generateFor(client, clientIndex, target) {
+      for (let draws = 1; ; draws++) {
+        const request = generate(client, clientIndex, generated, target);
+        const isEmpty = isUpdate({ do: target.name }) && !isUpdate({ ...request.arguments, do: target.name });
+        if ((request.at === target.at && !isEmpty) || draws === MAX_DRAWS) return request;
       }
-      const serving = nodesServing(operation, args, map);
-      const request = { at: serving === undefined ? at : pickNode(serving), name, operation, arguments: args };
-      return route === 'sticky' ? { ...request, contacts } : request;
     },
 
     observe(client, { at, operation, arguments: args }, { kind, repliers = [] }) {
@@ -82,5 +108,14 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
         contacts.setContact(cluster, repliers.findLast((node) => cluster.includes(node)) ?? fallback);
       }
     },
+  };
+}
+
+/** Replaces most draws with one number per purpose and period. Half of those numbers are at an end of the range. */
+function shareDraws(draw: (purpose: string) => number, seed: number, period: number): typeof draw {
+  return (purpose) => {
+    if (draw(`shared ${purpose}`) >= SHARED_DRAWS) return draw(purpose);
+    const stretched = 2 * keyedRandom(seed, purpose, `period ${period}`)(0) - 0.5;
+    return Math.min(Math.max(stretched, 0), 1 - 2 ** -32);
   };
 }

@@ -1,5 +1,7 @@
 import type { Scenario } from '../../scenario/scenario.js';
+import { runCalmPhase } from './calm-phase.js';
 import type { ClientDriver } from './driver.js';
+import { createRequestGenerator } from './requests.js';
 import { runSteps, type StepPorts, stepExecutorPortsOf } from './steps.js';
 import { isTimedWorkload, type RunningWorkload, runWorkload } from './workload.js';
 
@@ -21,7 +23,9 @@ export function createScenarioDriver(scenario: Pick<Scenario, 'workload' | 'step
     cancel: () => running?.cancel(),
     start(context, done) {
       if (workload !== undefined) {
-        running = runWorkload(workload, context, done);
+        const requests = createRequestGenerator(workload, context);
+        const calmDown = () => runCalmPhase(workload, context.patience!, requests, context, done);
+        running = runWorkload(workload, context, workload.calm === undefined ? done : calmDown, requests);
         return;
       }
       const ports: StepPorts = {

@@ -1,9 +1,9 @@
-import { sampleDuration } from '../../../runtime/node-api/duration.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { DriverContext, WorkloadContext } from './driver.js';
 import { createRandomPace, evenPace } from './pace.js';
+import { sampleThinkTime } from './periods.js';
 import { createRequestGenerator } from './requests.js';
 
 export type WorkloadPorts = WorkloadContext &
@@ -42,10 +42,15 @@ export function isTimedWorkload({ rate, duration, warmup }: ScenarioWorkload): b
  * n / rate seconds after the warm-up, whose operations have negative numbers, and goes to the client that has been idle longest.
  * The backlog is the range from `next` to the last operation that is due, so it takes no memory.
  */
-export function runWorkload(workload: ScenarioWorkload, ports: WorkloadPorts, done: () => void): RunningWorkload {
+export function runWorkload(
+  workload: ScenarioWorkload,
+  ports: WorkloadPorts,
+  done: () => void,
+  requests = createRequestGenerator(workload, ports),
+): RunningWorkload {
   const { rate, warmup = 0, duration = Infinity, operations = Infinity } = workload;
-  const requests = createRequestGenerator(workload, ports);
-  const warmupEnd = ports.now() + warmup;
+  const start = ports.now();
+  const warmupEnd = start + warmup;
   const end = warmupEnd + duration;
   /** The number of operations after the warm-up. It is infinite for a closed loop with a duration. */
   const total = rate === undefined ? operations : Math.min(operations, Math.ceil((duration * rate) / 1e9));
@@ -89,7 +94,9 @@ export function runWorkload(workload: ScenarioWorkload, ports: WorkloadPorts, do
   }
 
   function think(client: WorkloadClient, wasInstant: boolean): void {
-    const pause = sampleDuration(workload.think, () => keyedRandom(ports.seed, 'think', client.name)(client.ordinal));
+    const pause = sampleThinkTime(workload, ports.now() - start, () =>
+      keyedRandom(ports.seed, 'think', client.name)(client.ordinal),
+    );
     const time = ports.now() + (pause === 0 && wasInstant && isTimedWorkload(workload) ? MIN_PAUSE : pause);
     if (time >= end) return;
     busy++;
@@ -198,7 +205,7 @@ export function runWorkload(workload: ScenarioWorkload, ports: WorkloadPorts, do
     if (!isTimedWorkload(workload) || isStopped) return undefined;
     const seconds = (from: number, length: number) =>
       `${Math.floor(Math.min(ports.now() - from, length) / 1e9)} of ${length / 1e9} s`;
-    if (period === 'warm-up') return `warm-up: ${seconds(warmupEnd - warmup, warmup)}`;
+    if (period === 'warm-up') return `warm-up: ${seconds(start, warmup)}`;
     return end === Infinity ? `${next} of ${total} started` : seconds(warmupEnd, duration);
   }
 

@@ -24,6 +24,8 @@ const MAX_STANDSTILL = 20;
  * change. In some designs only the leader serves reads.
  */
 const MAX_STANDSTILL_WITH_ERRORS = 3;
+/** A node that is behind but keeps working off its backlog is awaited for this many times `limits.patience`. */
+const MAX_PATIENT_WAITS = 100;
 
 /** Returns the reader for a system's final reads. A run that has not settled gets only one round. */
 export function createRoundReader(
@@ -36,10 +38,10 @@ export function createRoundReader(
   const { nodes, workloadRevision } = run.header;
   const { limits } = run.scenario;
   const { ended } = components.clients;
-  const maxStandstill = isSettled ? MAX_STANDSTILL * limits.quiet : 0;
+  const maxStandstill = isSettled ? (limits.patience ?? MAX_STANDSTILL * limits.quiet) : 0;
   if (requestsFor !== undefined)
     return readEveryKey(workloadRevision === 1 ? [] : requestsFor(ended), nodes, limits, maxStandstill);
-  if (createCatchUpReader === undefined) return readUntilAgreed(run, components, finalRead, isSettled);
+  if (createCatchUpReader === undefined) return readUntilAgreed(run, components, finalRead, maxStandstill);
   return readUntilCaughtUp(
     new Map(nodes.map((node) => [node, createCatchUpReader(ended, workloadRevision)])),
     limits,
@@ -51,10 +53,10 @@ export function createRoundReader(
 function readUntilAgreed(
   { system, header, scenario }: RunContext,
   { supervisor, clients }: RunComponents,
-  { operations, isComplete, comparable = (result) => result }: FinalRead,
-  isSettled: boolean,
+  { operations, isComplete, mayLag, comparable = (result) => result }: FinalRead,
+  maxStandstill: number,
 ): RoundReader {
-  const { quiet, settle } = scenario.limits;
+  const { quiet, settle, patience } = scenario.limits;
   let readings: Reading[] = [];
   let rounds = 0;
 
@@ -64,7 +66,9 @@ function readUntilAgreed(
   }
 
   return {
-    timeout: settle,
+    get timeout() {
+      return settle + (patience ?? 0) * (readings.some(({ isBehind }) => isBehind) ? MAX_PATIENT_WAITS : 0);
+    },
     supersedesEarlierRounds: true,
     round() {
       const previous = readings;
@@ -74,11 +78,13 @@ function readUntilAgreed(
       rounds++;
       return takeReadings(readings, previous, (result) => ({
         value: comparable(result),
-        isBehind: isComplete?.(result, clients.ended) === false,
+        isBehind:
+          isComplete?.(result, clients.ended) === false ||
+          (patience !== undefined && mayLag?.(result, clients.ended) === true),
       }));
     },
     pauseAfterRound(standstill) {
-      if (!isSettled || standstill >= standstillAllowed(readings) * quiet) return undefined;
+      if (standstill >= Math.min(standstillAllowed(readings) * quiet, maxStandstill)) return undefined;
       return Math.min(2 ** (rounds - 1), MAX_PAUSE) * quiet;
     },
   };
@@ -97,15 +103,15 @@ function* takeReadings(
   return !isDeepStrictEqual(readings, previous);
 }
 
-/** Returns how long to wait for these readings to change, in multiples of `limits.quiet`. */
+/** Returns how long to wait for these readings to change, in multiples of `limits.quiet`, or Infinity if they must. */
 function standstillAllowed(readings: readonly Reading[]): number {
-  if (readings.some(({ isBehind }) => isBehind)) return MAX_STANDSTILL;
+  if (readings.some(({ isBehind }) => isBehind)) return Infinity;
   const firstValues = new Map<string, unknown>();
   for (const reading of readings) {
     if (!('value' in reading)) continue;
     if (!firstValues.has(reading.operation)) firstValues.set(reading.operation, reading.value);
-    else if (!isDeepStrictEqual(reading.value, firstValues.get(reading.operation))) return MAX_STANDSTILL;
+    else if (!isDeepStrictEqual(reading.value, firstValues.get(reading.operation))) return Infinity;
   }
-  if (readings.some(({ operation }) => !firstValues.has(operation))) return MAX_STANDSTILL;
+  if (readings.some(({ operation }) => !firstValues.has(operation))) return Infinity;
   return readings.every((reading) => 'value' in reading) ? 0 : MAX_STANDSTILL_WITH_ERRORS;
 }

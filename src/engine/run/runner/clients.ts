@@ -51,8 +51,8 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const acknowledged = new Map<string, number>();
   const migrations = createMigrationTracker(run);
   const ended: EndedOperation[] = [];
-  const { isComplete, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
-  const keepsEnded = (isComplete ?? createCatchUpReader ?? requestsFor) !== undefined;
+  const { isComplete, mayLag, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
+  const keepsEnded = (isComplete ?? mayLag ?? createCatchUpReader ?? requestsFor) !== undefined;
   let openCount = 0;
   let completedCount = 0;
   let harnessTarget: string | undefined;
@@ -118,7 +118,8 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
 
 function createBuiltInSession(run: RunContext, relay: Relay, client: string, nextMsgId?: () => number): ClientSession {
   relay.started(client, 1);
-  return createSession(client, run.scenario.limits.timeout, {
+  const { timeout, patience = timeout } = run.scenario.limits;
+  return createSession(client, client === harnessOf(run.header) ? patience : timeout, {
     now: run.host.now,
     schedule: run.scheduleTimeout,
     record: run.record,

@@ -6,6 +6,7 @@ import { traitsOf } from '../../../history/traits.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { hasAdminClient } from '../header.js';
+import { patienceOf } from '../patience.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { createRoundReader } from './agreed-reads.js';
@@ -103,12 +104,8 @@ function findLacking({ nodes, clientProcesses, supervisor }: RunComponents, feat
 /** Heals all faults and waits until the system is quiescent, or until the settle timeout expires. */
 const settling: PhaseHandler = {
   enter(active) {
-    const { run, components } = active;
-    components.relay.heal();
-    components.relay.whenSteady(() => {
-      if (run.phase() !== 'settling') return;
-      run.host.endStalls?.();
-      run.record({ v: 'run', k: 'healed' });
+    const { run } = active;
+    endFaults(active, 'healed', () => {
       const { recovery } = run.scenario.limits;
       if (recovery === undefined) settle(active);
       else run.scheduleTimeout(run.host.now() + recovery, () => settle(active));
@@ -119,6 +116,18 @@ const settling: PhaseHandler = {
     return isNodeUnresponsive(components, id) || (supervisor.isAlive(id) && supervisor.isUnavailable(id));
   },
 };
+
+/** Records `event` and calls `then` once all faults are over, unless the run has left its phase by then. */
+function endFaults({ run, components: { relay } }: ActiveRun, event: 'calm' | 'healed', then: () => void): void {
+  const phase = run.phase();
+  relay.heal();
+  relay.whenSteady(() => {
+    if (run.phase() !== phase) return;
+    run.host.endStalls?.();
+    run.record({ v: 'run', k: event });
+    then();
+  });
+}
 
 function settle(active: ActiveRun): void {
   awaitRunSettled(active, (inTime) => {
@@ -291,6 +300,8 @@ function createDriverContext(active: ActiveRun): DriverContext {
       });
     },
     recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
+    patience: patienceOf(run.scenario),
+    beginCalm: (then) => endFaults(active, 'calm', then),
     recordWarmedUp: () => void run.record({ v: 'run', k: 'warmed-up' }),
     recordSkipped: (operations, why) =>
       void run.record({ v: 'run', k: 'skipped', why, body: JSON.stringify({ operations }) }),

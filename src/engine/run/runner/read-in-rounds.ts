@@ -1,4 +1,5 @@
 import type { OperationCompletion } from '../../../runtime/clients/session.js';
+import { patienceOf } from '../patience.js';
 import type { RunComponents } from './dispatch.js';
 import type { RunContext } from './run-context.js';
 
@@ -31,22 +32,39 @@ export interface RoundReader {
 /** Performs the reader's rounds, one request at a time, and then stops the run. */
 export function readInRounds(run: RunContext, { clients }: RunComponents, reader: RoundReader): void {
   const clock = () => run.host.now() - (run.host.lagTime?.() ?? 0);
-  const deadline = clock() + reader.timeout;
-  let lastProgress = clock();
+  const start = clock();
+  let lastProgress = start;
+  const patience = patienceOf(run.scenario);
+  /** For each node: how long its requests have timed out since its last reply. */
+  const silences = new Map<string, number>();
+
+  /** With patience, a request that times out is repeated until its node has been silent for all of it. */
+  function read(request: RoundRequest, done: (completion?: OperationCompletion) => void): void {
+    const { node: at, operation: name, arguments: args } = request;
+    const sent = { at, name, operation: run.system.operations[name]!, arguments: args };
+    if (patience === undefined) return clients.harness.perform(sent, done);
+    const silence = silences.get(at) ?? 0;
+    const timeout = Math.max(patience.firstTimeout, Math.min(silence, patience.total - silence));
+    clients.harness.perform({ ...sent, timeout }, (completion) => {
+      silences.set(at, completion?.timedOut ? silence + timeout : 0);
+      if (completion?.timedOut && patience.needsEveryNode && silence < patience.total) read(request, done);
+      else done(completion);
+    });
+  }
 
   function continueRound(round: ReadRound, completion?: OperationCompletion): void {
     const step = round.next(completion);
     if (step.done) return endRound(step.value);
-    const { node: at, operation: name, arguments: args } = step.value;
-    const request = { at, name, operation: run.system.operations[name]!, arguments: args };
-    clients.harness.perform(request, (next) => continueRound(round, next));
+    read(step.value, (next) => continueRound(round, next));
   }
 
   function endRound(hasProgress: boolean): void {
     if (hasProgress) lastProgress = clock();
     const pause = reader.pauseAfterRound(clock() - lastProgress);
-    if (pause === undefined || clock() >= deadline) return run.advanceTo('stopping');
-    run.scheduleTimeout(run.host.now() + pause, () => {
+    if (pause === undefined || clock() >= start + reader.timeout) return run.advanceTo('stopping');
+    // A long wait would otherwise fill the history with equal reads.
+    const backoff = patience === undefined || pause === 0 ? 0 : Math.floor((clock() - start) / 4);
+    run.scheduleTimeout(run.host.now() + Math.max(pause, backoff), () => {
       if (run.phase() !== 'final reads') return;
       if (reader.supersedesEarlierRounds) run.record({ v: 'run', k: 'settled' });
       continueRound(reader.round(clock() - lastProgress));

@@ -1,5 +1,5 @@
 import { BUSIEST, FOLLOWER } from '../../../runtime/faults/dynamic-targets.js';
-import { type EventPattern, type Fault, FaultError, type PlannedFault } from '../../../runtime/faults/fault.js';
+import { type Fault, FaultError, type PlannedFault } from '../../../runtime/faults/fault.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
@@ -75,7 +75,7 @@ function resolveFault(
   const until =
     entry.until === undefined
       ? undefined
-      : (resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']) as EventPattern);
+      : resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']);
   const options = resolveOptions(document, fault, name, entry, withDynamicTargets(names, entry), path);
   if (trigger === undefined || options === undefined) return undefined;
   const why = fault.unsupported?.(options.value)[names.host as 'sim'];

@@ -11,6 +11,7 @@ import type { ConfigError, System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { Scenario, ScenarioLimits } from '../scenario.js';
+import { DEFAULT_PATIENCE } from '../scenario.js';
 import { resolveChecks, resolveExpectation } from './checks.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
 import { resolveFaults } from './faults.js';
@@ -50,6 +51,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     nodes: [...nodes, ...(members?.others ?? [])],
     clients,
     roles: Object.keys(roles),
+    services: traits.services,
     areRolesUnknown: system?.groups !== undefined && groups === undefined,
     messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
     events:
@@ -224,23 +226,36 @@ function resolveLimits(
 ): ScenarioLimits {
   const raw = { ...ofSystem, ...(document.value.limits as System['limits']) };
   const maxIdle = maxIdleMs * 1e6;
+  const patience = resolvePatience(document, raw.patience);
   const defaults = {
     ...DEFAULT_LIMITS,
     ...(hasMembers && { timeout: MEMBER_TIMEOUT }),
     quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
-    settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle),
+    settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle, patience ?? 0),
   };
-  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery'>): number => {
+  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery' | 'patience'>): number => {
     if (raw[name] === undefined) return defaults[name];
     return resolvePositiveDuration(document, ['limits', name], raw[name]);
   };
-  const limits = { quiet: limit('quiet'), settle: limit('settle'), timeout: limit('timeout'), start: limit('start') };
+  const limits = {
+    quiet: limit('quiet'),
+    settle: limit('settle'),
+    timeout: limit('timeout'),
+    start: limit('start'),
+    ...(patience && { patience }),
+  };
   if (raw.quiet === undefined && limits.settle <= maxIdle) {
     const message = `settle is too short: nodes of this system can stay idle for ${maxIdleMs} ms and then continue`;
     document.report({ path: ['limits', 'settle'], message, expected: 'a longer duration, or an explicit "quiet"' });
   }
   if (raw.recovery === undefined) return limits;
   return { ...limits, recovery: resolveDuration(document, ['limits', 'recovery'], raw.recovery) };
+}
+
+function resolvePatience(document: ScenarioDocument, raw: unknown): number | undefined {
+  if (raw !== undefined) return resolvePositiveDuration(document, ['limits', 'patience'], raw);
+  const { calm } = (document.value.workload ?? {}) as { calm?: unknown };
+  return calm === undefined ? undefined : DEFAULT_PATIENCE;
 }
 
 /** Leaves time for several consecutive elections and retries. */

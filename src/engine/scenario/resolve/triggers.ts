@@ -22,6 +22,7 @@ export interface KnownNames extends FaultTargets {
   /** The system's message types and local event kinds. Both are empty if the system is unknown. */
   messages: readonly string[];
   events: readonly string[];
+  services: readonly string[];
   /** True if nodes may also use types and kinds of their own. */
   allowsUndeclaredNames?: boolean | undefined;
   /** True if role names cannot be checked, because they depend on a configuration that has errors. */
@@ -148,7 +149,7 @@ export function resolveMessagePattern(
   path: FieldPath,
 ): MessagePattern {
   const pattern: MessagePattern = {};
-  const participants = [...names.nodes, ...names.clients, ...(names.aliases ?? [])];
+  const participants = [...names.nodes, ...names.clients, ...names.services, ...(names.aliases ?? [])];
   const valid = { message: names.allowsUndeclaredNames ? [] : names.messages, from: participants, to: participants };
   for (const key of ['message', 'from', 'to'] as const) {
     if (raw[key] === undefined) continue;

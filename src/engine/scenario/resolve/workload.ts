@@ -4,7 +4,7 @@ import { transferShareOf } from '../../../runtime/clients/operation.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
-import type { ScenarioWorkload } from '../scenario.js';
+import type { ScenarioWorkload, WorkloadPeriod } from '../scenario.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan } from './durations.js';
 import { type ReshardFields, requireMigration, resolveReshardRequest } from './resharding.js';
 
@@ -13,10 +13,13 @@ type Share = number | string;
 
 /** A `workload` that matches its schema. */
 interface WorkloadFields
-  extends Partial<Pick<ScenarioWorkload, 'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route'>> {
+  extends Partial<
+    Pick<ScenarioWorkload, 'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm'>
+  > {
   duration?: string;
   warmup?: string;
   think?: unknown;
+  periods?: { at: string; for: string; think?: unknown; contend?: boolean }[];
   reshard?: ReshardFields & { at?: number | string };
   reads?: Share;
   crossShard?: Share;
@@ -38,6 +41,7 @@ const CONFLICTS = [
   ['operations', 'duration', 'each of them says when the workload ends'],
   ['mix', 'reads', 'each of them says which operations to run'],
   ['rate', 'think', 'each of them says when an operation starts'],
+  ['rate', 'periods', 'each of them says when an operation starts'],
 ] as const;
 
 /** The keys that describe a benchmark. In a sharded system, any of them makes `sticky` the default route. */
@@ -81,6 +85,8 @@ export function resolveWorkload(
     amount,
     think: resolveSpan(document, ['workload', 'think'], raw.think),
     route: raw.route ?? (isBenchmark && system?.groups !== undefined ? 'sticky' : 'own'),
+    ...(raw.periods && { periods: resolvePeriods(document, raw.periods) }),
+    ...(raw.calm && { calm: raw.calm }),
   };
   if ((raw.keys ?? raw.crossShard) !== undefined) workload.keys = resolveKeys(document, raw.keys);
   if (raw.crossShard !== undefined) {
@@ -103,6 +109,20 @@ export function resolveWorkload(
       expected: 'more clusters',
     });
   return workload;
+}
+
+function resolvePeriods(document: ScenarioDocument, periods: NonNullable<WorkloadFields['periods']>): WorkloadPeriod[] {
+  return periods.map((period, i) => {
+    const path = ['workload', 'periods', i];
+    const from = resolveDuration(document, [...path, 'at'], period.at);
+    const to = from + resolvePositiveDuration(document, [...path, 'for'], period.for);
+    return {
+      from,
+      to,
+      think: resolveSpan(document, [...path, 'think'], period.think),
+      contend: period.contend === true,
+    };
+  });
 }
 
 function resolveReshardStart(

@@ -75,14 +75,18 @@ const scopeKeys: Record<string, GrammarSchema> = {
   },
 };
 
-const until = recordSchema(
-  {
-    event: { title: 'local event', type: 'string', description: 'The kind of the event.' },
-    node: { title: 'node', type: 'string', description: 'The node that reports the event. Default: any node.' },
-  },
-  ['event'],
-  'Ends the fault at the next matching local event, if that comes before "for" has passed.',
-);
+const until: GrammarSchema = {
+  ...recordSchema(
+    {
+      event: { title: 'local event', type: 'string', description: 'The kind of the event.' },
+      node: { title: 'node', type: 'string', description: 'The node that reports the event. Default: any node.' },
+      message: { title: 'message type', type: 'string', description: 'The type of the message, instead of an event.' },
+    },
+    [],
+    'Ends the fault at the next matching local event or message, if that comes before "for" has passed.',
+  ),
+  minProperties: 1,
+};
 
 /** Returns the schema of `faults`. Each entry has one trigger (`at` or `when`) and one fault with its options. */
 export function faultsSchema(registries: CompleteRegistries): GrammarSchema {

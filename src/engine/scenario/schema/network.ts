@@ -41,12 +41,17 @@ export function limitsSchema(duration: GrammarSchema, description: string): Gram
         settle: {
           ...duration,
           description:
-            'The maximum time that the run may take to settle, and that an "until" step waits. Default: 30s, or ten times the longest idle time if that is longer.',
+            'The maximum time that the run may take to settle, and that an "until" step waits. Default: 30s, or ten times the longest idle time or "patience" if that is longer.',
         },
         recovery: {
           ...duration,
           description:
             'How long the nodes keep running after the last operation and all faults have ended, before the run settles and reads the final state. Default: no wait.',
+        },
+        patience: {
+          ...duration,
+          description:
+            'How long the system may take to reply, to recover or to converge while no fault is active. Final reads are repeated for this long, and a shorter wait violates no rule of progress. Default: 150s if the workload has "calm", and otherwise none.',
         },
         timeout: {
           ...duration,

@@ -51,6 +51,21 @@ const keyDistribution: GrammarSchema = {
   examples: ['uniform', 'zipf', '{zipf: 1.2}', 'hotspot', '{hotspot: {accounts: 10%, accesses: 80%}}', 'clustered'],
 };
 
+const period = recordSchema(
+  {
+    at: { ...schemaRef('duration'), description: 'When the period begins, from the start of the workload.' },
+    for: { ...schemaRef('duration'), description: 'How long it lasts.' },
+    think: { ...schemaRef('span'), description: 'How long a client pauses between operations. Default: no pause.' },
+    contend: {
+      description:
+        'Gives most operations the same keys and values, which are often the lowest or highest of their range.',
+      type: 'boolean',
+      default: false,
+    },
+  },
+  ['at', 'for'],
+);
+
 const reshard: GrammarSchema = {
   ...recordSchema(
     {
@@ -129,6 +144,17 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
         default: [1, 10],
       },
       think: { ...schemaRef('span'), description: 'How long a client pauses between operations. Default: no pause.' },
+      periods: {
+        description: 'Times with another load. Where they overlap, the first one applies.',
+        type: 'array',
+        maxItems: 100,
+        items: period,
+      },
+      calm: {
+        description:
+          'Adds a calm phase: all faults end, and clients try all kinds of operation, or only reads, on every node until the system works again or `limits.patience` has passed.',
+        enum: ['all', 'reads'],
+      },
       route: {
         description:
           'own: client i always uses node i. any: each operation goes to a random node. sticky: all clients use one node of each cluster until it stops replying. Default: sticky in a sharded system if the workload has duration, warmup, rate, reads, crossShard or keys, and otherwise own.',

@@ -33,15 +33,18 @@ export interface GeneratorScope {
 
 /** The number of unique values that is reserved for one call of a user's function. */
 const UNIQUES_PER_FUNCTION = 100;
+/** A number from a wider range may be meant as an ID, which two operations must not share. */
+const MAX_SHARED_RANGE = 10_000;
 const MAX_DEPTH = 8;
 const MAX_VALUES = 10_000;
 
 /** `stride` is the maximum number of unique values that any operation of the system uses. */
 export function startGeneration(context: GenerationContext, stride: number): Generation {
-  const { ordinal, client, at, nodes, accounts } = context;
+  const { ordinal, client, at, nodes, accounts, draw, drawDistinct = draw } = context;
   let [draws, uniques] = [0, 0];
-  const random = () => context.draw(`argument ${draws++}`);
-  const int = (low: number, high: number) => integerIn(random(), low, high);
+  const random = () => drawDistinct(`argument ${draws++}`);
+  const int = (low: number, high: number) =>
+    integerIn(high - low > MAX_SHARED_RANGE ? random() : draw(`argument ${draws++}`), low, high);
   const unique = () => {
     if (uniques === stride) throw new RangeError(`one operation can use at most ${stride} unique values`);
     return ordinal * stride + ++uniques;

@@ -1,9 +1,12 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
+import { CHECKERS } from '../../../../checkers/registry.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
 import type { EndedOperation, SetupRequest, System } from '../../../systems/api/system.js';
+import { isPossibleSum } from '../../../systems/maelstrom/counters.js';
 import { distinctKeys } from '../../../systems/maelstrom/key-pool.js';
+import { hasAllElements } from '../../../systems/maelstrom/sets.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
@@ -39,7 +42,22 @@ export function compileFinalRead(
       });
   }
   // Replicas of a set may list the same elements in different orders.
-  return { operations: names, ...(spec.checks.includes('set') && { comparable: withSortedLists }) };
+  return {
+    operations: names,
+    ...(spec.checks.includes('set') && { comparable: withSortedLists }),
+    mayLag: (result, ended) => mayLag(spec, result, ended),
+  };
+}
+
+/** Nothing says what a system's own checker expects of the final state, so that state may always lag. */
+function mayLag({ checks }: Checks, result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean {
+  const accepted = ended.filter(({ result }) => result.ok !== false);
+  const value = result.value ?? result.messages;
+  return checks.some((check) => {
+    if (check === 'set') return value !== undefined && !hasAllElements(value, accepted);
+    if (check === 'counter') return value !== undefined && !isPossibleSum(result, accepted);
+    return !Object.hasOwn(CHECKERS, check);
+  });
 }
 
 function requiredArgumentsOf(operation: Operations[string] | undefined): string[] {

@@ -19,6 +19,8 @@ export interface SimulatorOptions {
   inbox: number;
   /** Where goroutines stall. By default they do not. */
   stalls?: LinkStalls;
+  /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
+  onTimer?: ((delay: number) => void) | undefined;
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
   /**
@@ -121,6 +123,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       stalled: (stall) => listener.stalled?.(node, incarnation, stall),
       now: queue.now,
       after(delay, action) {
+        options.onTimer?.(delay);
         // A timer that comes due during a pause is deferred, and an earlier deferred callback may still cancel it.
         const timer = queue.schedule(queue.now() + delay, () =>
           runCallback(instance.paused ? () => timer.isCanceled || action() : action),

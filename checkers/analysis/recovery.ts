@@ -1,0 +1,104 @@
+import { ERROR_CODES } from '../../src/history/error-codes.js';
+import type { History } from '../../src/history/history.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { faultImpactOf } from '../core/exercise/faults.js';
+import { isUpdate } from '../core/exercise/updates.js';
+import { oncePerHistory } from './once-per-history.js';
+import { clientOperationsOf, ENDED_OK } from './operations.js';
+import { clientRepliesOf } from './replies.js';
+
+/** A kind of operation that failed every time from some point to the end of the run, although no fault was active. */
+export interface LastingOutage {
+  name: string;
+  /** Set if this node did not reply at all. Otherwise no node served the operation. */
+  silentNode?: string;
+  /** The event from which the outage counts: the end of the last fault, or a later success. */
+  since: number;
+  /** The last operation that worked, if any, and the failed ones after `since`, as indexes into `clientOperationsOf`. */
+  lastSuccess: number | undefined;
+  attempts: number[];
+  /** How long after `since` every node that might serve the operation was still tried in vain, in ns. */
+  provenFor: number;
+  /** True if the errors may be the system's way to decline, because other updates still work. */
+  mayBeDeclined: boolean;
+}
+
+/** Fewer failures prove nothing, because a request may be what makes a system notice its state and recover. */
+export const MIN_RECOVERY_ATTEMPTS = 3;
+
+const codesOf = (...names: (keyof typeof ERROR_CODES)[]): readonly unknown[] =>
+  names.map((name) => ERROR_CODES[name].code);
+const FINAL_ANSWERS = codesOf(
+  'notSupported',
+  'malformedRequest',
+  'keyDoesNotExist',
+  'keyAlreadyExists',
+  'preconditionFailed',
+);
+const UNAVAILABLE = codesOf('timeout', 'nodeNotFound', 'temporarilyUnavailable', 'crash');
+
+/** Whether an error is about the request or the data, so that a healthy system may return it any number of times. */
+export function isFinalAnswerCode(code: unknown): boolean {
+  return FINAL_ANSWERS.includes(code);
+}
+
+/** What became of an operation, in ascending order of how much of the system must have worked. */
+const [NO_REPLY, WAS_UNAVAILABLE, OTHER_ERROR, SERVED] = [0, 1, 2, 3];
+
+/** Returns the outages that lasted to the end of a run, however short. Silent nodes come first. */
+export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage[] => {
+  const { invoke, end, ending, at, args, isHarness } = clientOperationsOf(history);
+  const { spec } = history.header;
+  if (ending.every((one) => one === ENDED_OK)) return [];
+  const outcomes = classifyOutcomes(history);
+  const { lastEnd } = faultImpactOf(history);
+
+  /** Returns the outage at the end of `operations`, if their last ones all have a lower outcome than `needed`. */
+  function findOutage(operations: readonly number[], needed: number): LastingOutage[] {
+    const lastSuccess = operations.findLast((i) => outcomes[i] >= needed);
+    const since = Math.max(0, lastEnd, lastSuccess === undefined ? 0 : end[lastSuccess]);
+    const attempts = operations.filter((i) => invoke[i] > since);
+    if (attempts.length === 0) return [];
+    const nodes = needed === SERVED ? history.header.nodes : [history.participants[at[attempts[0]]]];
+    const lastTries = nodes.map((node) => attempts.findLast((i) => history.participants[at[i]] === node));
+    const provenUntil = Math.min(...lastTries.map((i) => history.time[i === undefined ? since : invoke[i]]));
+    const name = String(args(attempts[0]).do);
+    return [{ name, since, lastSuccess, attempts, provenFor: provenUntil - history.time[since], mayBeDeclined: false }];
+  }
+
+  // A snapshot may stay incomplete for good, and snapshot-consistency checks whether it should have.
+  const own = [...invoke.keys()].filter((i) => !isHarness(i) && end[i] >= 0 && args(i).do !== spec.snapshots?.collect);
+  const kinds = [...groupByKey(own, (i) => `${args(i).do} ${isUpdate(args(i))}`).values()];
+  const silences = kinds.flatMap((operations) =>
+    [...groupByKey(operations, (i) => history.participants[at[i]])].flatMap(([silentNode, sent]) =>
+      findOutage(sent, WAS_UNAVAILABLE).map((outage) => ({ ...outage, silentNode })),
+    ),
+  );
+  const lastUpdate = own.findLast((i) => ending[i] === ENDED_OK && isUpdate(args(i))) ?? -1;
+  const refusals = kinds
+    .filter((operations) => operations.some((i) => ending[i] === ENDED_OK))
+    .flatMap((operations) => findOutage(operations, SERVED))
+    .map((outage) => {
+      const later = outage.attempts.slice(outage.attempts.length >> 1);
+      const isOnlyKind = isUpdate(args(later[0])) && lastUpdate < later[0];
+      return { ...outage, mayBeDeclined: !isOnlyKind && later.some((i) => outcomes[i] === OTHER_ERROR) };
+    });
+  return [...silences, ...refusals];
+});
+
+/** A reply counts even if the client had given up, because the timeout is ours and not the system's. */
+function classifyOutcomes(history: History): Uint8Array {
+  const outcomes = clientOperationsOf(history).ending.map((one) => (one === ENDED_OK ? SERVED : NO_REPLY));
+  for (const { operation, row, isExtra } of clientRepliesOf(history)) {
+    if (outcomes[operation] === SERVED) continue;
+    const isError = history.types[history.type[row]] === 'error';
+    const outcome = isError ? classifyError(history.body(row).code) : isExtra ? SERVED : OTHER_ERROR;
+    outcomes[operation] = Math.max(outcomes[operation], outcome);
+  }
+  return outcomes;
+}
+
+function classifyError(code: unknown): number {
+  if (isFinalAnswerCode(code)) return SERVED;
+  return UNAVAILABLE.includes(code) ? WAS_UNAVAILABLE : OTHER_ERROR;
+}

@@ -1,0 +1,42 @@
+import { pluralize } from '../../src/support/pluralize.js';
+import { nodeAt } from '../analysis/incarnations.js';
+import { clientOperationsOf } from '../analysis/operations.js';
+import { type LastingOutage, lastingOutagesOf, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
+import { faultImpactOf } from '../core/exercise/faults.js';
+import { type FindingsBuilder, step } from '../core/findings.js';
+import { formatWait } from '../diagnosis/gave-up.js';
+
+/** Reports the outages that outlasted `limits.patience`. Without that limit, nothing says how long a recovery may take. */
+export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean): void {
+  const { patience } = findings.history.header;
+  if (patience === undefined) return;
+  for (const outage of lastingOutagesOf(findings.history)) {
+    const { provenFor, attempts, mayBeDeclined, silentNode } = outage;
+    const isRequired = silentNode === undefined ? !mayBeDeclined : needsEveryNode;
+    if (isRequired && provenFor >= patience && attempts.length >= MIN_RECOVERY_ATTEMPTS) report(findings, outage);
+  }
+}
+
+function report({ history, violation }: FindingsBuilder, outage: LastingOutage): void {
+  const { name, silentNode, since, lastSuccess, attempts } = outage;
+  const { invoke, end, args } = clientOperationsOf(history);
+  const { lastEnd } = faultImpactOf(history);
+  const [first, last] = [attempts[0], attempts.at(-1)!];
+  const what =
+    silentNode === undefined ? `no node serves "${name}" any more` : `${silentNode} does not reply to "${name}"`;
+  const length = formatWait(history.time[end[last]] - history.time[since]);
+  const describe = (i: number) => `${nodeAt(history, invoke[i])}'s "${name}" at ${args(i).at}`;
+  const failure = (i: number, verb: string) =>
+    step(`${describe(i)} ${verb}: ${history.why(end[i])}`, invoke[i], end[i]);
+  const before = [
+    ...(lastSuccess === undefined ? [] : [{ text: `${describe(lastSuccess)} is answered`, row: end[lastSuccess] }]),
+    { text: 'the last fault is over', row: lastEnd },
+  ].sort((a, b) => a.row - b.row);
+  violation(
+    'unrecovered',
+    `${what}. ${pluralize(attempts.length, 'attempt')} failed in ${length} without any fault. If recovery may take longer, raise limits.patience.`,
+    ...before.map(({ text, row }) => step(text, row)),
+    failure(first, 'fails'),
+    failure(last, 'still fails'),
+  );
+}

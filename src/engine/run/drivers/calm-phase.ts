@@ -1,0 +1,73 @@
+import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
+import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
+import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import type { ScenarioWorkload } from '../../scenario/scenario.js';
+import type { Patience } from '../patience.js';
+import type { DriverContext } from './driver.js';
+import type { RequestGenerator } from './requests.js';
+
+export type CalmPorts = Pick<DriverContext, 'nodes' | 'operations' | 'clients' | 'now' | 'schedule' | 'beginCalm'>;
+
+type CalmStep = { pause: number } | { client: string; request: OperationRequest };
+
+/**
+ * Ends all faults, and then sends each kind of operation to each node, in rounds, until the system works again or the
+ * patience is spent. It only gathers the evidence; checkers/analysis/recovery.ts judges it.
+ *
+ * Requests go one at a time, so that a conflict between them cannot be the reason for a failure.
+ */
+export function runCalmPhase(
+  { mix, calm }: ScenarioWorkload,
+  patience: Patience,
+  requests: RequestGenerator,
+  ports: CalmPorts,
+  done: () => void,
+): void {
+  const used = Object.keys(mix).filter((name) => mix[name]! > 0 && ports.operations[name]!.feature === undefined);
+  // Reads come first, because an update may overwrite the damage that they would show.
+  const reads = used.filter((name) => !isUpdate({ do: name }));
+  const names = calm === 'reads' ? reads : [...new Set([...reads, ...used])];
+  const steps = probeInRounds(names, patience, requests, ports);
+
+  function advance(completion?: OperationCompletion): void {
+    const { value: step } = steps.next(completion);
+    if (step === undefined) done();
+    else if ('pause' in step) ports.schedule(ports.now() + step.pause, () => advance());
+    else
+      ports.clients.get(step.client)!.perform(step.request, (next) => ports.schedule(ports.now(), () => advance(next)));
+  }
+  ports.beginCalm(advance);
+}
+
+function* probeInRounds(
+  names: readonly string[],
+  patience: Patience,
+  requests: RequestGenerator,
+  { nodes, clients, now }: CalmPorts,
+): Generator<CalmStep, undefined, OperationCompletion | undefined> {
+  const unserved = new Set(names);
+  const unanswered = new Set(
+    patience.needsEveryNode ? nodes.flatMap((at) => names.map((name) => `${at} ${name}`)) : [],
+  );
+  const hasRecovered = () => unserved.size + unanswered.size === 0;
+  const clientNames = [...clients.keys()];
+  // Nodes restart during the first pause, and the patience counts from the last restart.
+  const deadline = now() + patience.firstPause + patience.total;
+  for (let round = 0, isLast = false; !isLast && !hasRecovered(); round++) {
+    yield { pause: Math.max(0, Math.min(patience.firstPause * 2 ** round, deadline - now())) };
+    isLast = now() >= deadline && round + 1 >= MIN_RECOVERY_ATTEMPTS;
+    for (const [index, at] of nodes.entries()) {
+      // A node's own clients take turns, because only one of them may be able to release what it holds.
+      const own = clientNames.filter((_, i) => i % nodes.length === index % clientNames.length);
+      const client = own[round % own.length]!;
+      for (const name of names) {
+        if (round > 0 && hasRecovered()) return;
+        const request = requests.generateFor(client, clientNames.indexOf(client), { at, name });
+        const timeout = Math.max(patience.firstTimeout, Math.min(patience.firstTimeout * 2 ** round, deadline - now()));
+        const completion = yield { client, request: { ...request, timeout } };
+        if (completion?.kind === 'ok' || isFinalAnswerCode(completion?.errorCode)) unserved.delete(name);
+        if (completion?.timedOut !== true) unanswered.delete(`${at} ${name}`);
+      }
+    }
+  }
+}

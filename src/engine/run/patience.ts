@@ -1,0 +1,28 @@
+import type { Scenario } from '../scenario/scenario.js';
+
+/** How the harness waits for a system once its faults have ended. Durations are in ns. */
+export interface Patience {
+  /** `limits.patience`. */
+  total: number;
+  /** A request may have been dropped, so it is repeated. These two double with each attempt. */
+  firstTimeout: number;
+  firstPause: number;
+  /** False if a node may ignore requests, as long as another one serves them. */
+  needsEveryNode: boolean;
+}
+
+/** Leaves room for about five attempts. */
+const FIRST_ATTEMPT_SHARE = 1 / 30;
+
+/** Returns undefined if the scenario has no `limits.patience`. */
+export function patienceOf({ limits, checks }: Pick<Scenario, 'limits' | 'checks'>): Patience | undefined {
+  const { patience: total, timeout, quiet } = limits;
+  if (total === undefined) return undefined;
+  const firstAttempt = Math.ceil(total * FIRST_ATTEMPT_SHARE);
+  return {
+    total,
+    firstTimeout: Math.min(timeout, firstAttempt),
+    firstPause: Math.min(quiet, firstAttempt),
+    needsEveryNode: checks.find(({ name }) => name === 'progress')?.options.everyNode !== false,
+  };
+}
