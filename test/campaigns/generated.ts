@@ -34,7 +34,7 @@ export const generatedCampaign: Campaign = {
     return tallyOfBatch(trySeeds(scenarioOf, first, count, undefined, undefined, searchPolicyOf(source)));
   },
   findProblems(name, tally) {
-    const { kind, because } = evaluateExploration({ verdict: 'pass' }, tally);
+    const { kind, because } = evaluateExploration({ verdict: 'pass' }, tally, { isGenerated: true });
     return kind === 'as expected' ? [] : [`${name}: ${because}`];
   },
 };

@@ -1,8 +1,8 @@
 import { INTERRUPTED_REASON } from '../../engine/explore/collector.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
 import { type ExplorationOutcome, evaluateExploration } from '../../engine/explore/outcome.js';
+import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import type { ExplorationShard } from '../../engine/explore/seed-range.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
 import { EXIT } from '../exit-code.js';
 import { describeEarlyStop } from './early-stop.js';
 
@@ -10,13 +10,16 @@ const MAX_NAMED_REASONS = 5;
 
 /** An exploration is never as expected if some of its seeds did not run. A failure that it found still counts. */
 export function concludeExploration(
-  scenario: Scenario,
+  scenario: ScenarioSource,
   exploration: Exploration,
   shard: ExplorationShard | undefined,
 ): ExplorationOutcome {
   const { tally, stop, notRun, interrupted } = exploration;
   const isIncomplete = stop !== undefined || notRun.length > 0 || interrupted;
-  const outcome = evaluateExploration(scenario.expect, tally, { isPart: isIncomplete || (shard?.count ?? 1) > 1 });
+  const outcome = evaluateExploration(scenario.expect, tally, {
+    isPart: isIncomplete || (shard?.count ?? 1) > 1,
+    isGenerated: scenario.generator !== undefined,
+  });
   // The run at which a search fails fast settles the outcome by itself.
   if (!isIncomplete || (stop?.reason === 'failure' && notRun.length === 0)) return outcome;
   if (stop?.reason === 'failure') return concludeExploration(scenario, { ...exploration, stop: undefined }, shard);

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { parseFindingId } from '../../../checkers/core/finding-id.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
 import { listOmittedFaults } from '../../engine/explore/generate/generate.js';
-import { type ExplorationOutcome, hasTooFewVerdicts } from '../../engine/explore/outcome.js';
+import { type ExplorationOutcome, isMostlyStarved } from '../../engine/explore/outcome.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../engine/explore/seed-range.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
@@ -263,7 +263,7 @@ function findingsByRule(tally: SeedTally): [string, SeedFinding][] {
 
 /** Returns the reasons of undecided runs. Those of starved runs matter only if they keep a search from passing. */
 export function listUndecided(tally: SeedTally): [string, SeedFinding][] {
-  const isOnlyCause = hasTooFewVerdicts(tally) && Object.keys({ ...tally.rules, ...tally.unmet }).length === 0;
+  const isOnlyCause = isMostlyStarved(tally) && Object.keys({ ...tally.rules, ...tally.unmet }).length === 0;
   return [...sortByRunCount(tally.undecided), ...(isOnlyCause ? sortByRunCount(tally.starved) : [])];
 }
 

@@ -1,3 +1,4 @@
+import { FAULT_TARGETS } from '../../../checkers/core/exercise/fault-touch.js';
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { ScenarioExpectation } from '../scenario/scenario.js';
 import { listViolatedRules, type SeedTally } from './tally.js';
@@ -16,12 +17,12 @@ export interface ExplorationOutcome {
  * least one seed, and no other rule on any seed. Undecided seeds make an expected `pass` undecided, but do not count
  * against an expected failure. `isPart` means that the tally has only some of the exploration's seeds.
  *
- * The starved runs of generated scenarios do not count as undecided, provided that at least half of all runs passed.
+ * The starved runs of generated scenarios do not count as undecided, provided that they are at most half of all runs.
  */
 export function evaluateExploration(
   expect: ScenarioExpectation,
   tally: SeedTally,
-  { isPart = false } = {},
+  { isPart = false, isGenerated = false } = {},
 ): ExplorationOutcome {
   if (tally.runs === 0) return { kind: 'undecided', because: 'no seed ran' };
   const expectedRules = 'fail' in expect ? expect.fail : [];
@@ -48,6 +49,14 @@ export function evaluateExploration(
   }
   if (expectedRules.length > 0) return { kind: 'as expected', because: `violated: ${expectedRules.join(', ')}` };
   const expectedVerdict = 'verdict' in expect ? expect.verdict : 'pass';
+  const mayPass = expectedVerdict === 'pass' && tally.unknown === 0;
+  const doubt = mayPass
+    ? ((isGenerated ? whyTooLittleExercise(tally) : undefined) ?? whyFaultsMissed(tally))
+    : undefined;
+  if (doubt !== undefined)
+    return isPart
+      ? { kind: 'deferred', because: `${doubt}. The merge decides` }
+      : { kind: 'undecided', because: doubt };
   if (tally.asExpected === tally.runs) {
     return { kind: 'as expected', because: `${expectedVerdict} on ${tally.runs} of ${seeds}` };
   }
@@ -57,13 +66,29 @@ export function evaluateExploration(
       because: 'the scenario expects the verdict unknown, but some seeds were decided',
     };
   if (tally.unknown > 0) return { kind: 'undecided', because: `undecided on ${tally.unknown} of ${seeds}` };
-  const passed = `pass on ${tally.pass} of ${seeds}`;
-  return hasTooFewVerdicts(tally)
-    ? { kind: 'undecided', because: `${passed}, but at least half must pass; the other runs were starved` }
-    : { kind: 'as expected', because: `${passed}; the other runs were starved` };
+  return { kind: 'as expected', because: `pass on ${tally.pass} of ${seeds}; the other runs were starved` };
 }
 
-/** Whether most runs were so starved that they have no verdict. */
-export function hasTooFewVerdicts({ starved, runs, pass }: SeedTally): boolean {
-  return Object.keys(starved).length > 0 && 2 * pass < runs;
+export function isMostlyStarved({ starvedRuns, runs }: SeedTally): boolean {
+  return 2 * starvedRuns > runs;
+}
+
+function whyTooLittleExercise(tally: SeedTally): string | undefined {
+  if (!isMostlyStarved(tally)) return undefined;
+  return `${tally.starvedRuns} of ${tally.runs} runs exercised too little to show a bug. Find out why so few operations succeed, raise limits.timeout in a system file, or generate fewer kinds of fault`;
+}
+
+/** A delay affects any message that is sent, so only these faults show that the nodes cope with an unreachable peer. */
+const CUTTING_FAULTS = ['partition', 'loss'];
+
+/** Nodes that send each other nothing are immune to faults on messages, so those need no effect. */
+function whyFaultsMissed({ fired, talkingRuns }: SeedTally): string | undefined {
+  const planned = Object.keys(fired)
+    .filter((kind) => talkingRuns > 0 || FAULT_TARGETS[kind] !== 'message')
+    .sort();
+  const missed = [planned, planned.filter((kind) => CUTTING_FAULTS.includes(kind))].find(
+    (kinds) => kinds.length > 0 && kinds.every((kind) => fired[kind] === 0),
+  );
+  if (missed === undefined) return undefined;
+  return `no ${missed.join(' or ')} fault had an effect in any run, so the search did not test that. Run more seeds, or write a scenario whose faults last until the nodes act`;
 }

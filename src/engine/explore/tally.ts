@@ -6,7 +6,12 @@ import { reachedNamesOf } from '../../../checkers/invariants/events.js';
 import { createNameLimiter } from '../../../checkers/invariants/names.js';
 import type { History } from '../../history/history.js';
 import type { RunResult } from '../run/result.js';
-import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
+import {
+  EMPTY_EXPLORATION_COVERAGE,
+  type ExplorationCoverage,
+  hasMessageBetweenNodes,
+  measureRunCoverage,
+} from './coverage.js';
 
 /** Aggregated results of many runs of one scenario. `mergeTally` combines two tallies. */
 export interface SeedTally {
@@ -16,6 +21,8 @@ export interface SeedTally {
   unknown: number;
   /** Runs that were starved, whatever their verdict. See `isStarved`. */
   starvedRuns: number;
+  /** Runs in which a node sent a message to another one. */
+  talkingRuns: number;
   /** Runs that met the scenario's expectation, each considered on its own. */
   asExpected: number;
   /** Violated rules, keyed by finding ID: checker/rule, and the name of an invariant. */
@@ -68,7 +75,7 @@ const MAX_FINDINGS_PER_GROUP = 1000;
 
 export function createSeedTally(): SeedTally {
   const findings = { rules: {}, undecided: {}, starved: {}, unmet: {}, broken: {}, warnings: {} };
-  const counts = { runs: 0, pass: 0, unknown: 0, starvedRuns: 0, asExpected: 0 };
+  const counts = { runs: 0, pass: 0, unknown: 0, starvedRuns: 0, talkingRuns: 0, asExpected: 0 };
   return { ...counts, ...findings, covered: { ...EMPTY_EXPLORATION_COVERAGE }, reached: {}, fired: {} };
 }
 
@@ -108,7 +115,7 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   }
   tally.starvedRuns = Number(isStarved(run));
   if (verdict.verdict === 'unknown' && broken === undefined) {
-    const isExcused = isGenerated && isStarved(run) && !checks.some(({ reason }) => DEFECTS.includes(reason));
+    const isExcused = isGenerated && isStarved(run) && !hasDefect(run);
     tally.unknown = Number(!isExcused);
     setFinding(
       isExcused ? tally.starved : tally.undecided,
@@ -123,6 +130,7 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
     for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
       setFinding(tally.warnings, key, finding(summary));
   if (log !== undefined) {
+    tally.talkingRuns = Number(hasMessageBetweenNodes(log));
     tally.covered = measureRunCoverage(log);
     tally.reached = Object.fromEntries(reachedNamesOf(log).map((name) => [name, 1]));
   }
@@ -139,13 +147,25 @@ function listScheduleWarnings({ log, verdict: { exercise } }: TalliedRun): strin
   return gaps.filter(({ about }) => about === 'faults' || about === 'load').map(({ text }) => text);
 }
 
-/** A run is starved if most of its operations got no answer, or if it is undecided only because it exercised too little. */
-function isStarved({ verdict, broken }: TalliedRun): boolean {
-  return broken === undefined && (verdict.exercise?.starved === true || verdict.lacksExercise === true);
+/** This many answers exercise a system, even if it rejects more requests, as the followers of some designs always do. */
+const ENOUGH_ANSWERS = 20;
+
+/** A run is starved if few of its operations got an answer, or if it is undecided only because it exercised too little. */
+function isStarved({ verdict: { exercise, lacksExercise }, broken }: TalliedRun): boolean {
+  const hasFewAnswers =
+    exercise?.starved === true && exercise.operations.tookEffect + exercise.operations.declined < ENOUGH_ANSWERS;
+  return broken === undefined && (hasFewAnswers || lacksExercise === true);
 }
 
 /** The reasons for an undecided check that no fault can explain. */
 const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
+
+/** Patient final reads come after the faults, so these cannot explain a key that no node returned either. */
+function hasDefect({ checks, log, verdict: { exercise } }: TalliedRun): boolean {
+  const { by, read = 0, total = 0 } = exercise?.finalReads ?? {};
+  const hasUnreadState = log?.header.patience !== undefined && by === 'harness' && read < total;
+  return hasUnreadState || checks.some(({ reason }) => DEFECTS.includes(reason));
+}
 
 /** Returns the keys of `rules`, causes first. Those that share their first seed are ordered as in that run's report. */
 export function listViolatedRules({ rules }: Pick<SeedTally, 'rules'>): string[] {
@@ -192,6 +212,7 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
   into.pass += from.pass;
   into.unknown += from.unknown;
   into.starvedRuns += from.starvedRuns;
+  into.talkingRuns += from.talkingRuns;
   into.asExpected += from.asExpected;
   for (const group of FINDING_GROUPS) mergeFindings(into[group], from[group]);
   mergeCounts(into.reached, from.reached);

@@ -25,6 +25,7 @@ const TALLY = closedRecord(
     pass: COUNT,
     unknown: COUNT,
     starvedRuns: COUNT,
+    talkingRuns: COUNT,
     asExpected: COUNT,
     reached: COUNTS,
     fired: COUNTS,

@@ -63,8 +63,15 @@ const GENERATOR = closedRecord({
   },
   profile: {
     type: 'object',
-    required: ['scaleMs', 'startupMs'],
-    properties: { scaleMs: { ...AMOUNT, minimum: 1 }, startupMs: AMOUNT },
+    required: ['scaleMs', 'startupMs', 'latencyMs', 'timersMs', 'idleStepsPerSecond', 'retryStepsPerSecond'],
+    properties: {
+      scaleMs: { ...AMOUNT, minimum: 1 },
+      startupMs: AMOUNT,
+      latencyMs: AMOUNT,
+      timersMs: { type: 'array', maxItems: 100, items: AMOUNT },
+      idleStepsPerSecond: AMOUNT,
+      retryStepsPerSecond: AMOUNT,
+    },
   },
 });
 

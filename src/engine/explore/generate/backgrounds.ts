@@ -1,5 +1,13 @@
 import { toDuration } from './draws.js';
-import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare } from './ingredient.js';
+import { clockStep, wholeStorm } from './fault-entries.js';
+import {
+  type FaultContext,
+  type FaultEntry,
+  type Ingredient,
+  isNonEmpty,
+  pickRare,
+  pickServiceRequest,
+} from './ingredient.js';
 
 /** Conditions that last for the whole run, and that the nodes should be able to work under. */
 export const BACKGROUNDS: readonly Ingredient[] = [
@@ -28,6 +36,18 @@ export const BACKGROUNDS: readonly Ingredient[] = [
     create: throughout(({ draw, scale, nodes }) => {
       const [from, to] = draw.sample(nodes, 2);
       return { delay: { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 2]))] }, only: { from, to } };
+    }),
+  },
+  {
+    // Maelstrom's services lose nothing, but they may be slow.
+    name: 'a slow service',
+    weight: 3,
+    applies: ({ profile }) => isNonEmpty(profile.serviceRequests),
+    create: throughout((context) => {
+      const { draw, scale } = context;
+      const request = pickServiceRequest(context);
+      const delay = { uniform: ['0ms', toDuration(scale * draw.pick([0.1, 0.5, 2]))] };
+      return { delay, only: draw.pick([request, { from: request.to }]) };
     }),
   },
   {
@@ -88,12 +108,10 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   {
     name: 'a wrong clock',
     applies: ({ tolerates }) => tolerates.skew,
-    create: throughout(({ draw, scale, nodes }) => ({
-      skew: { node: draw.pick(nodes), by: draw.pick(['', '-']) + toDuration(draw.magnitude(scale, 100 * scale)) },
-    })),
+    create: throughout((context) => clockStep(context, context.draw.pick(context.nodes))),
   },
 ];
 
 function throughout(create: (context: FaultContext) => FaultEntry): Ingredient['create'] {
-  return (context) => [{ at: '0ms', for: toDuration(context.end), ...create(context) }];
+  return (context) => [{ ...wholeStorm(context), ...create(context) }];
 }

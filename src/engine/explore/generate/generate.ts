@@ -4,12 +4,16 @@ import { BUSIEST } from '../../../runtime/faults/dynamic-targets.js';
 import type { SearchSetup, System } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasGoroutines } from '../user-programs.js';
+import { AIMED_FAULTS } from './aimed-faults.js';
 import { BACKGROUNDS } from './backgrounds.js';
-import { createDraws, type Draws, toDuration } from './draws.js';
-import type { FaultContext, FaultEntry, Ingredient, Tolerances } from './ingredient.js';
-import { AIMED_FAULTS, OUTAGES } from './outages.js';
-import type { SystemProfile } from './profile.js';
-import { deriveScenario } from './setups.js';
+import { createDraws, toDuration } from './draws.js';
+import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, type Tolerances } from './ingredient.js';
+import { drawBursts, drawWorkload, hasFinalRead, thinkTimeFor } from './load.js';
+import { OUTAGES } from './outages.js';
+import { drawPrelude } from './preludes.js';
+import { isFragile, type SystemProfile } from './profile.js';
+import { CHECKS_FOR_SILENT_FOLLOWERS, deriveScenario } from './setups.js';
+import { choosePatience, drawStormLength, drawTimeScale } from './time-scales.js';
 
 /** Everything from which a seed generates a scenario. */
 export interface ScenarioSpace {
@@ -19,95 +23,143 @@ export interface ScenarioSpace {
   profile: SystemProfile;
 }
 
-/**
- * Generates the scenario of a seed. It has only a few ingredients, because faults hide each other: with all of them at once, the
- * nodes get too little done to go wrong.
- */
-export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed: number): Scenario {
-  const system = pilot.definition;
+/** Generates the scenario of a seed. */
+export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
+  const share = hasGoroutines(space.pilot) ? CONTENTION_SHARES.goroutines : CONTENTION_SHARES.otherwise;
+  return createDraws(seed, 'contention').chance(share)
+    ? generateContention(space, seed)
+    : generateStorm(space, seed, { mayHavePrelude: true });
+}
+
+/** Generates a run with faults: possibly a prelude, then a storm of short faults, and then the calm phase. */
+export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelude = false } = {}): Scenario {
+  const { pilot, profile } = space;
   const draw = createDraws(seed, 'plan');
-  const supported = setups.filter(({ mix = {} }) =>
-    Object.keys(mix).every((name) => [undefined, ...profile.features].includes(system.operations[name]?.feature)),
-  );
-  const [setup = setups[0]!] = draw.sample(supported, 1, ({ weight = 1 }) => weight);
-  if (hasGoroutines(pilot) && createDraws(seed, 'contention').chance(CONTENTION_SHARE))
-    return generateContention({ pilot, profile }, setup, seed);
-  const first = traitsOf(system.spec).firstNodeNumber;
-  const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
-  const config = system.configure(setup.config ?? {}, nodes);
-  const { scaleMs: scale, startupMs: start } = profile;
-  const end = start + scale * draw.pick(LENGTHS);
-  const hasFinalRead = system.finalRead !== undefined || traitsOf(system.spec).hasStandardFinalRead;
-  const { workload, limits, isPatient } = drawWorkload(
-    createDraws(seed, 'workload'),
-    pilot,
-    setup,
-    profile,
-    end + scale * (hasFinalRead ? 1 : RECOVERY_LENGTH),
-  );
-  const meanDelay = scale * draw.pick(DELAYS);
-  const context = {
-    ...{ scale, hop: meanDelay + HANDLING_MS, start, end, nodes, profile },
-    ...findLeadership({ definition: system, config, nodes: nodes.map((id) => ({ id })) }, profile),
-    clients: Array.from({ length: workload.clients }, (_, i) => `c${i + 1}`),
-    tolerates: tolerancesOf(system, setup, profile),
+  const setup = drawSetup(space, seed);
+  const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
+  const workload = drawWorkload(createDraws(seed, 'workload'), pilot, setup, profile, scale);
+  // A longer time scale does not slow the network, because the nodes' short timeouts still apply.
+  const meanDelay = Math.min(scale, profile.scaleMs) * draw.pick(DELAYS);
+  const length = drawStormLength(draw, scale, profile);
+  const fromStartup: FaultContext = {
+    ...describeParticipants(space, setup, workload.clients),
+    ...{ draw, scale, hop: meanDelay + HANDLING_MS, profile, sparseness: 1 },
+    ...{ earliest: 0, start: profile.startupMs, end: profile.startupMs + length },
   };
-  const choose = (ingredients: readonly Ingredient[], count: number) =>
-    draw.sample(
-      ingredients.filter(({ applies }) => applies?.(context) ?? true),
-      count,
-      ({ weight = 1 }) => weight,
-    );
-  const outages = [...choose(OUTAGES, draw.pick(OUTAGE_COUNTS)), ...choose(AIMED_FAULTS, draw.pick(AIMED_COUNTS))];
-  const chosen = [...choose(BACKGROUNDS, draw.pick(BACKGROUND_COUNTS)), ...outages];
-  const faults = chosen.flatMap(({ name, create }) =>
-    create({ ...context, draw: createDraws(seed, name), crowding: outages.length } satisfies FaultContext),
-  );
-  // An impatient client's timeout says nothing about the nodes. `progress` excuses timeouts while any fault is active.
-  const all: FaultEntry[] = isPatient ? faults : [{ at: '0ms', delay: '1us' }, ...faults];
+  const prelude = mayHavePrelude ? drawPrelude({ ...fromStartup, draw: createDraws(seed, 'prelude') }) : undefined;
+  const context = {
+    ...fromStartup,
+    ...(prelude && { earliest: prelude.end, start: prelude.end, end: prelude.end + length / 2 }),
+  };
+  const storm = drawStorm(context, seed);
+  const faults = [...(prelude?.faults ?? []), ...storm.faults];
+  const bursts = drawBursts({ ...context, draw: createDraws(seed, 'bursts') }, storm.faults);
+  const periods = [...(prelude?.periods ?? []), ...bursts];
+  const duration = context.end + scale * (hasFinalRead(pilot) && !isFragile(profile) ? 1 : RECOVERY_LENGTH);
+  // Only a patient client can show a missing reply, but it would spend the whole run waiting for a request that was lost.
+  const isPatient = profile.failoverMessages.length === 0 && !faults.some(mayLoseRequests) && draw.chance(0.8);
+  const timeout = isPatient ? undefined : Math.max(scale, profile.scaleMs) * draw.pick([2, 4]);
+  const names = [...(prelude ? [prelude.name] : []), ...storm.names, ...(bursts.length > 0 ? ['bursts'] : [])];
   return deriveScenario(pilot, setup.nodes, {
-    scenario: `${system.name} with ${chosen.map(({ name }) => name).join(', ') || 'no faults'}`,
+    scenario: `${pilot.definition.name} with ${names.join(', ')}`,
     seed,
     config: setup.config,
-    workload,
+    workload: { ...workload, duration: toDuration(duration), ...(periods.length > 0 && { periods }) },
     network: { delay: { exponential: toDuration(meanDelay) } },
-    ...(all.length > 0 && { faults: all }),
-    limits,
+    ...(faults.length > 0 && { faults }),
+    ...chooseRequirements(space, duration, timeout),
   });
+}
+
+/**
+ * A storm has only a few ingredients, because faults hide each other: with all of them at once, the nodes get too little
+ * done to go wrong.
+ */
+function drawStorm(context: FaultContext, seed: number): { names: string[]; faults: FaultEntry[] } {
+  const { draw, profile } = context;
+  const choose = (ingredients: readonly Ingredient[], counts: readonly number[]) =>
+    draw.sample(
+      ingredients.filter(({ applies }) => applies?.(context) ?? true),
+      draw.pick(counts),
+      ({ weight = 1 }) => weight,
+    );
+  const outages = [...choose(OUTAGES, OUTAGE_COUNTS), ...choose(AIMED_FAULTS, AIMED_COUNTS)];
+  const chosen = [...choose(BACKGROUNDS, BACKGROUND_COUNTS), ...outages];
+  const sparseness = Math.sqrt(outages.length) * (isFragile(profile) ? FRAGILE_SPARSENESS : 1);
+  return {
+    names: chosen.map(({ name }) => name),
+    faults: chosen.flatMap(({ name, create }) => create({ ...context, draw: createDraws(seed, name), sparseness })),
+  };
+}
+
+function mayLoseRequests(fault: FaultEntry): boolean {
+  return fault.drop === true || ['loss', 'crash', 'failed-sync'].some((kind) => kind in fault);
 }
 
 /**
  * Generates a short run without faults, in which every node handles several requests at once. Goroutines race only within
  * the few milliseconds of a stall, and the other scenarios spread their operations over many failovers.
  */
-function generateContention(
-  { pilot, profile }: Omit<ScenarioSpace, 'setups'>,
-  setup: SearchSetup,
-  seed: number,
-): Scenario {
+function generateContention(space: ScenarioSpace, seed: number): Scenario {
+  const { pilot, profile } = space;
+  const setup = drawSetup(space, seed);
   const draw = createDraws(seed, 'concurrent requests');
   const { startupMs, scaleMs, failoverMessages } = profile;
   // Nodes with a leader may need several elections before they serve a request. Others may have periodic work.
   const duration = 2 * startupMs + draw.pick(failoverMessages.length > 0 ? [3 * scaleMs] : [100, 300, 2 * scaleMs]);
   const clients = setup.nodes * draw.pick([3, 5]);
-  const { duration: _, ...workload } = drawWorkload(draw, pilot, setup, profile, duration).workload;
-  const think = { uniform: ['0ms', toDuration((2 * clients * duration) / CONTENTION_OPERATIONS)] };
+  const workload = drawWorkload(draw, pilot, setup, profile, scaleMs);
+  const think = thinkTimeFor((clients * duration) / CONTENTION_OPERATIONS);
   return deriveScenario(pilot, setup.nodes, {
     scenario: `${pilot.definition.name} with concurrent requests`,
     seed,
     config: setup.config,
     workload: { ...workload, clients, think, operations: CONTENTION_OPERATIONS },
     network: { delay: { exponential: '1ms' } },
-    limits: { timeout: toDuration(patientTimeoutOf(profile)) },
+    ...chooseRequirements(space, duration),
   });
 }
 
-const CONTENTION_SHARE = 0.4;
-const CONTENTION_OPERATIONS = 200;
+function drawSetup({ pilot, setups, profile }: ScenarioSpace, seed: number): SearchSetup {
+  const { operations } = pilot.definition;
+  const supported = setups.filter(({ mix = {} }) =>
+    Object.keys(mix).every((name) => [undefined, ...profile.features].includes(operations[name]?.feature)),
+  );
+  return createDraws(seed, 'setup').sample(supported, 1, ({ weight = 1 }) => weight)[0] ?? setups[0]!;
+}
 
-/** How long faults go on, in multiples of the time scale. */
-const LENGTHS = [12, 18, 24];
-/** Without final reads, only the workload can show the damage, so it outlasts the last fault. */
+function describeParticipants({ pilot: { definition }, profile }: ScenarioSpace, setup: SearchSetup, clients: number) {
+  const first = traitsOf(definition.spec).firstNodeNumber;
+  const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
+  const config = definition.configure(setup.config ?? {}, nodes);
+  return {
+    nodes,
+    clients: Array.from({ length: clients }, (_, i) => `c${i + 1}`),
+    ...findLeadership({ definition, config, nodes: nodes.map((id) => ({ id })) }, profile),
+    tolerates: tolerancesOf(definition, setup, profile),
+  };
+}
+
+/** Returns the `limits` and `checks` of a scenario. Without `timeoutMs`, clients are patient. The system's limits win. */
+function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: number, timeoutMs?: number) {
+  const { spec, limits: stated } = pilot.definition;
+  const { scaleMs, ignoresRequests } = profile;
+  const patience = stated?.patience ?? `${choosePatience(profile, durationMs) / 1000}s`;
+  // Where no reply is owed, a longer wait would prove nothing.
+  const patientTimeout = traitsOf(spec).toleratesErrors ? toDuration(Math.max(1000, 10 * scaleMs)) : patience;
+  const limits = {
+    timeout: timeoutMs === undefined ? patientTimeout : toDuration(timeoutMs),
+    patience,
+    ...(scaleMs * 1e6 > 2 * pilot.limits.quiet && { quiet: toDuration(scaleMs) }),
+  };
+  return { limits: { ...limits, ...stated }, ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }) };
+}
+
+const CONTENTION_SHARES = { goroutines: 0.4, otherwise: 0.03 };
+const CONTENTION_OPERATIONS = 200;
+const FRAGILE_SPARSENESS = 1.7;
+
+/** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */
 const RECOVERY_LENGTH = 6;
 /** The mean delay of a message, in the same unit. */
 const DELAYS = [1 / 200, 1 / 40, 1 / 40, 1 / 15];
@@ -120,7 +172,7 @@ const BACKGROUND_COUNTS = [0, 1, 1, 1, 2, 2];
 /** Finds the targets that stand for a leader: the roles that the nodes report, or else the busiest node. */
 export function findLeadership(
   { definition, config, nodes }: Pick<Scenario, 'definition' | 'config'> & { nodes: readonly { id: string }[] },
-  { events, failoverMessages }: SystemProfile,
+  { events, messages, failoverMessages }: SystemProfile,
 ): Pick<FaultContext, 'leaders' | 'elections'> {
   const groups = definition.groups?.(
     config,
@@ -128,6 +180,8 @@ export function findLeadership(
   );
   const roles = Object.entries(rolesOf({ spec: definition.spec, ...(groups && { groups }) }));
   const reported = roles.filter(([, { gained }]) => Object.hasOwn(events, gained));
+  // Nodes that send each other nothing have no busiest one.
+  if (reported.length === 0 && !isNonEmpty(messages)) return { leaders: nodes.map(({ id }) => id), elections: [] };
   if (reported.length === 0)
     return { leaders: [BUSIEST], elections: failoverMessages.slice(-1).map((message) => ({ message })) };
   return { leaders: reported.map(([name]) => name), elections: reported.map(([, { gained }]) => ({ event: gained })) };
@@ -136,7 +190,7 @@ export function findLeadership(
 /** Returns the keys of `tolerates` whose faults are never generated for the system. */
 export function listOmittedFaults(system: System, { setups, profile }: Omit<ScenarioSpace, 'pilot'>): string[] {
   const tolerates = tolerancesOf(system, setups[0]!, profile);
-  return (['loss', 'reordering', 'duplication', 'crashes'] as const).filter((kind) => !tolerates[kind]);
+  return (['loss', 'reordering', 'duplication', 'crashes', 'skew'] as const).filter((kind) => !tolerates[kind]);
 }
 
 function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCalls }: SystemProfile): Tolerances {
@@ -152,36 +206,6 @@ function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCa
     diskFaults: survivesCrashes && usesDisk,
     clientCrashes: survivesCrashes && Object.values(operations).some((operation) => 'program' in operation),
     retries: setup.idempotent ?? [],
-    skew: setup.skew === true,
+    skew: spec.tolerates.skew ?? setup.skew === true,
   };
 }
-
-/**
- * A client that waits for a reply sends nothing to a deposed leader or to its successor. Clients are therefore many, and
- * give up after about one failover. Only patient clients can show a missing reply, and they suit nodes that never fail over.
- */
-function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, duration: number) {
-  const scale = profile.scaleMs;
-  const failsOver = profile.failoverMessages.length > 0;
-  const isPatient = draw.chance(failsOver ? 0.15 : 0.8);
-  const clients = setup.nodes * draw.pick(failsOver ? [2, 3, 4] : [1, 2]);
-  const weights = setup.mix ?? pilot.workload!.mix;
-  const workload = {
-    clients,
-    duration: toDuration(duration),
-    think: { uniform: ['0ms', toDuration((2 * clients * scale) / draw.pick(OPERATIONS_PER_SCALE))] },
-    mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
-    ...(setup.amount && { amount: setup.amount }),
-    route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
-  };
-  const timeout = isPatient ? patientTimeoutOf(profile) : scale * draw.pick([2, 4]);
-  return { isPatient, workload, limits: { timeout: toDuration(timeout) } };
-}
-
-function patientTimeoutOf({ scaleMs }: SystemProfile): number {
-  return Math.max(MIN_PATIENT_TIMEOUT_MS, 20 * scaleMs);
-}
-
-/** The load on a system that answers at once. */
-const OPERATIONS_PER_SCALE = [4, 8, 16];
-const MIN_PATIENT_TIMEOUT_MS = 10_000;

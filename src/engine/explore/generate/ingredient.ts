@@ -17,15 +17,16 @@ export interface Tolerances extends Conditions {
 /** What an ingredient knows about the scenario. Times are in ms from the start of the workload. */
 export interface FaultContext {
   draw: Draws;
-  /** See `SystemProfile.scaleMs`. */
+  /** The unit of fault durations. See `drawTimeScale`. */
   scale: number;
   /** About how long a message takes to arrive and be handled. */
   hop: number;
-  /** Faults begin between these times. */
+  /** Outages begin between `start` and `end`. Other faults apply from `earliest` on, which may be before the nodes work. */
+  earliest: number;
   start: number;
   end: number;
-  /** The number of outages in the scenario. The more there are, the rarer each must be. */
-  crowding: number;
+  /** How much rarer than usual each outage must be, for the nodes to get something done. */
+  sparseness: number;
   nodes: readonly string[];
   clients: readonly string[];
   /** The targets that stand for a leader. A sharded system has one per cluster. */
@@ -42,7 +43,7 @@ export interface Ingredient {
   name: string;
   /** How often it is chosen. The default is 1. */
   weight?: number;
-  applies?(context: Omit<FaultContext, 'draw' | 'crowding'>): boolean;
+  applies?(context: FaultContext): boolean;
   create(context: FaultContext): FaultEntry[];
 }
 
@@ -53,4 +54,10 @@ export function pickRare(draw: Draws, counts: Readonly<Record<string, number>>):
 
 export function isNonEmpty(counts: object): boolean {
   return Object.keys(counts).length > 0;
+}
+
+/** Picks a pattern for one type of request to one service. */
+export function pickServiceRequest({ draw, profile }: FaultContext): { message: string; to: string } {
+  const [to, ...type] = pickRare(draw, profile.serviceRequests).split(' ');
+  return { message: type.join(' '), to: to! };
 }

@@ -1,4 +1,15 @@
 import { toDuration } from './draws.js';
+import {
+  clockStep,
+  cut,
+  cutOff,
+  drawReaction,
+  drawShape,
+  drawTimes,
+  hasPeers,
+  restart,
+  wholeStorm,
+} from './fault-entries.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare } from './ingredient.js';
 
 /** Faults that begin again and again, and that the nodes must recover from each time. */
@@ -56,9 +67,9 @@ export const OUTAGES: readonly Ingredient[] = [
     weight: 3,
     applies: ({ profile }) => profile.failoverMessages.length > 0,
     create(context) {
-      const { draw, scale, end, nodes, leaders, tolerates, profile } = context;
+      const { draw, scale, nodes, leaders, tolerates, profile } = context;
       const by = { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 1, 2]))] };
-      const late = { at: '0ms', for: toDuration(end), only: { message: draw.pick(profile.failoverMessages) } };
+      const late = { ...wholeStorm(context), only: { message: draw.pick(profile.failoverMessages) } };
       const depose = () => [
         tolerates.crashes
           ? restart(context, draw.pick([nodes, draw.pick(leaders)]))
@@ -77,6 +88,46 @@ export const OUTAGES: readonly Ingredient[] = [
         ...(tolerates.crashes && draw.chance(0.7) ? drawTimes(context, 0.3).map(forget) : []),
       ];
     },
+  },
+  {
+    // A message of one recovery arrives, or fails to, when the next one has begun.
+    name: 'moving partitions',
+    weight: 3,
+    applies: (context) => context.nodes.length > 2 && isNonEmpty(context.profile.messages),
+    create(context) {
+      const { draw, scale, nodes, leaders, tolerates, profile } = context;
+      const rare = Object.entries(profile.messages).filter(([type]) => !Object.hasOwn(profile.routineMessages, type));
+      const candidates = rare.length > 0 && draw.chance(0.8) ? Object.fromEntries(rare) : profile.messages;
+      return drawTimes(context, 1.6).flatMap((time) => {
+        const [at, message] = [toDuration(time), pickRare(draw, candidates)];
+        const when = { message, since: at, nth: draw.pick([1, 1, 2]) };
+        const held = { delay: toDuration(scale * draw.between(0.5, 2)), overtake: tolerates.reordering };
+        const next = draw.pick([{ isolate: 'receiver' }, { isolate: 'sender' }, { bridge: draw.pick(nodes) }]);
+        return [
+          { at, ...cutOff(context, draw.pick(leaders)), until: { message } },
+          {
+            at,
+            for: toDuration(3 * scale),
+            ...held,
+            only: { message: draw.pick([message, pickRare(draw, candidates)]) },
+          },
+          { when, ...cut(context, next, scale * draw.between(0.5, 3)), ...(draw.chance(0.5) && { drop: false }) },
+          ...(tolerates.crashes && draw.chance(0.4) ? [{ when, ...restart(context, 'sender') }] : []),
+        ];
+      });
+    },
+  },
+  {
+    name: 'clock steps',
+    weight: 5,
+    applies: ({ tolerates }) => tolerates.skew,
+    create: repeat((context) => {
+      const { draw, scale, nodes, leaders } = context;
+      const [leader, length] = [draw.pick(leaders), scale * draw.between(2, 4)];
+      const step = { for: toDuration(length), ...clockStep(context, draw.pick([leader, draw.pick(nodes)])) };
+      // A lease matters only while its holder cannot renew it.
+      return hasPeers(context) && draw.chance(0.7) ? [step, cutOff(context, leader, length)] : [step];
+    }, 1.3),
   },
   {
     name: 'stopped leaders',
@@ -139,114 +190,8 @@ export const OUTAGES: readonly Ingredient[] = [
   },
 ];
 
-/** Faults that wait for the nodes to do something. They join the outages, which provoke the rare messages and events. */
-export const AIMED_FAULTS: readonly Ingredient[] = [
-  {
-    name: 'isolation after an event',
-    applies: (context) => hasPeers(context) && isNonEmpty(context.profile.events),
-    create: trigger('event', (context) => cutOff(context, 'sender'), 1),
-  },
-  {
-    name: 'isolation after a message',
-    applies: (context) => hasPeers(context) && isNonEmpty(context.profile.messages),
-    create: trigger('message', (context) => cutOff(context, context.draw.pick(['sender', 'receiver'])), 1.5),
-  },
-  {
-    name: 'restarts after an event',
-    applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.events),
-    create: trigger('event', (context) => restart(context, 'sender'), 1),
-  },
-  {
-    name: 'restarts after a message',
-    weight: 3,
-    applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.messages),
-    create: trigger('message', (context) => restart(context, 'sender'), 0.5),
-  },
-  {
-    name: 'crashes between disk calls',
-    weight: 4,
-    applies: ({ tolerates }) => tolerates.diskFaults,
-    create: (context) => [
-      ...(context.draw.chance(0.5) ? [{ at: '0ms', for: toDuration(context.end), 'torn-write': context.nodes }] : []),
-      ...trigger('disk', () => restart(context, context.draw.chance(0.25) ? context.nodes : 'sender'), 0.6)(context),
-    ],
-  },
-];
-
-function hasPeers({ nodes }: Pick<FaultContext, 'nodes'>): boolean {
-  return nodes.length > 1;
-}
-
-/** Returns the times at which an ingredient acts. `spacing` stretches the gaps between them. */
-function drawTimes({ draw, scale, start, end, crowding }: FaultContext, spacing: number): number[] {
-  const gap = scale * spacing * draw.between(2, 3.5) * Math.sqrt(crowding);
-  const times: number[] = [];
-  for (let at = start + draw.between(0, gap); at < end; at += gap * draw.between(0.3, 1.7)) times.push(at);
-  return times;
-}
-
 /** Repeats a group of faults that begin together. */
 function repeat(create: (context: FaultContext) => FaultEntry[], spacing = 1): Ingredient['create'] {
   return (context) =>
     drawTimes(context, spacing).flatMap((at) => create(context).map((fault) => ({ at: toDuration(at), ...fault })));
-}
-
-/** Repeats a fault that waits for one message type, event kind or disk call, and begins at once or a moment later. */
-function trigger(
-  key: 'message' | 'event' | 'disk',
-  create: (context: FaultContext) => FaultEntry,
-  spacing: number,
-): Ingredient['create'] {
-  return (context) => {
-    const { draw, profile } = context;
-    const name = pickRare(draw, { message: profile.messages, event: profile.events, disk: profile.diskCalls }[key]);
-    return [0, ...drawTimes(context, spacing)].map((since) => ({
-      when: {
-        [key]: name,
-        ...(since > 0 && { since: toDuration(since) }),
-        // Occurrences come in bursts, as the calls that replace a file do.
-        nth: draw.pick([1, 1, 1, 2, 2, 3]),
-        ...drawReaction(context),
-      },
-      ...create(context),
-    }));
-  };
-}
-
-/** A fault comes before the next step of its trigger's node, or during the next few exchanges of messages. */
-function drawReaction({ draw, hop }: FaultContext, atLeast = 0): { after?: string } {
-  const after = atLeast + (draw.chance(0.5) ? 0 : hop * draw.between(0, 8));
-  return after === 0 ? {} : { after: toDuration(after) };
-}
-
-/** A partition that lasts long enough for the other side to react. */
-function cut(
-  { draw, scale, tolerates }: FaultContext,
-  shape: unknown,
-  length = scale * draw.between(1.3, 3.3),
-): FaultEntry {
-  return { for: toDuration(length), partition: shape, drop: tolerates.loss && draw.chance(0.8) };
-}
-
-/** Separates a node from a majority, alone or with as many others as a minority can have. */
-function cutOff(context: FaultContext, target: string, length?: number): FaultEntry {
-  const canHaveCompany = context.nodes.length >= 5 && context.leaders.length === 1;
-  return cut(context, { [canHaveCompany && context.draw.chance(0.5) ? 'minority' : 'isolate']: target }, length);
-}
-
-function drawShape({ draw, nodes }: FaultContext): unknown {
-  const node = draw.pick(nodes);
-  const others = nodes.filter((other) => other !== node);
-  return draw.pick([
-    { isolate: node },
-    { oneWay: [[node], others] },
-    { oneWay: [others, [node]] },
-    [[node], [draw.pick(others)]],
-    ...(nodes.length > 2 ? [{ minority: node }, { bridge: node }] : []),
-  ]);
-}
-
-/** A crash that is over before the other nodes can notice it. */
-function restart({ draw, scale }: FaultContext, target: unknown): FaultEntry {
-  return { for: toDuration(scale * draw.magnitude(0.005, 0.3)), crash: target };
 }

@@ -1,93 +1,149 @@
 import type { History } from '../../../history/history.js';
-import { checkInSimulation } from '../../run/simulate.js';
+import { traitsOf } from '../../../history/traits.js';
+import { recordInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { extractOperations } from '../shrink/freeze.js';
 import { toDuration } from './draws.js';
-import { findLeadership, generateScenario } from './generate.js';
+import { findLeadership, generateStorm } from './generate.js';
 import {
   countTriggers,
   findCommonFeatures,
+  measureAnsweredShare,
   measureOperations,
   measureReaction,
+  measureRetryRate,
   type SystemProfile,
+  summarizeTimers,
 } from './profile.js';
 import { deriveScenario } from './setups.js';
+import { affordableMs, LONGEST_HIDDEN_TIMEOUT_MS } from './time-scales.js';
 
-/** The longest reaction that a pilot waits for, and the time scale of nodes that have no timers. */
-const MAX_SCALE_MS = 8000;
+/** The time scale of nodes that have no timers. */
 const MIN_SCALE_MS = 20;
 /** A fault must outlast a few retransmissions or operations to matter. */
 const RETRIES_PER_SCALE = 3;
 const OPERATIONS_PER_SCALE = 5;
 /** Runs under faults show the rare messages, such as those of elections and state transfers. */
 const STORM_SEEDS = [1, 2, 3, 4];
+/** How long an isolation lasts at first: this many ms, or this many of the nodes' longest timers. */
+const MIN_ISOLATION_MS = 8000;
+const TIMERS_PER_ISOLATION = 30;
+/** An isolation must last this many failovers, for the heartbeats after one to outnumber its own messages. */
+const FAILOVERS_PER_ISOLATION = 10;
 
 /**
- * Measures a system's nodes with a few simulated runs: a calm one, one in which the leader is isolated, and some under
- * generated faults. Their verdicts do not matter. Throws NotSimulableError.
+ * Measures a system's nodes with a few simulated runs: some without faults, one in which the leader is isolated, and some
+ * under generated faults. Their verdicts do not matter. Throws NotSimulableError.
  */
 export function measureProfile(pilot: Scenario): SystemProfile {
-  const { log, broken, hung } = checkInSimulation({ ...pilot, seed: 1, checks: [] });
-  const calm = log!;
-  const { startupMs, latencyMs } = measureOperations(calm);
-  const profile = {
+  const calm = observe({ ...pilot, seed: 1 }, { skipsSettling: false });
+  const { isEveryNodeHeard, ...operations } = measureOperations(calm.log);
+  const triggers = countTriggers([calm.log]);
+  const unscaled: SystemProfile = {
+    ...operations,
+    ...triggers,
     scaleMs: MIN_SCALE_MS,
+    timersMs: summarizeTimers(calm.timers),
+    idleStepsPerSecond: 0,
+    retryStepsPerSecond: 0,
     failoverMessages: [],
-    startupMs: Math.round(startupMs),
-    features: findCommonFeatures(calm),
-    ...countTriggers([calm]),
+    routineMessages: triggers.messages,
+    ignoresRequests: !isEveryNodeHeard && traitsOf(pilot.definition.spec).toleratesErrors,
+    answeredShareInFaults: 1,
+    features: findCommonFeatures(calm.log),
   };
   // The search will report this failure, and further runs would only repeat it.
-  if (broken !== undefined || hung) return profile;
-  const isolation = pilot.nodes.length < 2 ? calm : simulate(createIsolationScenario(pilot, profile, calm));
-  const { failoverMs, failoverMessages, retryMs } = measureReaction(isolation);
-  const longest = Math.max(MIN_SCALE_MS, failoverMs, RETRIES_PER_SCALE * retryMs, OPERATIONS_PER_SCALE * latencyMs);
+  if (calm.broken !== undefined) return unscaled;
+  const profile = { ...unscaled, idleStepsPerSecond: measureIdleRate(pilot, unscaled, calm.log) };
+  const { isolation, failoverMs, failoverMessages, retryMs } = observeIsolation(pilot, profile, calm.log);
+  // The period of a rare message, such as a nightly repair, must not make every run that long.
+  const retries = Math.min(RETRIES_PER_SCALE * retryMs, affordableMs(profile) / FAILOVERS_PER_ISOLATION);
   const scaled = {
     ...profile,
-    scaleMs: Math.round(Math.min(longest, MAX_SCALE_MS)),
+    scaleMs: Math.round(Math.max(MIN_SCALE_MS, failoverMs, retries, OPERATIONS_PER_SCALE * profile.latencyMs)),
+    timersMs: summarizeTimers([...calm.timers, ...isolation.timers]),
+    retryStepsPerSecond: measureRetryRate(isolation.log),
     failoverMessages,
-    ...countTriggers([calm, isolation]),
+    ...countTriggers([calm.log, isolation.log]),
   };
   const { config } = pilot.source as { config?: Record<string, unknown> };
   const setups = [{ nodes: pilot.nodes.length, ...(config && { config }), mix: pilot.workload!.mix }];
-  const storms = STORM_SEEDS.map((seed) => simulate(generateScenario({ pilot, setups, profile: scaled }, seed)));
+  const storms = STORM_SEEDS.map((seed) => observe(generateStorm({ pilot, setups, profile: scaled }, seed)).log);
   const stormy = countTriggers(storms);
   return {
     ...scaled,
+    answeredShareInFaults: measureAnsweredShare(storms),
     messages: { ...scaled.messages, ...stormy.messages },
+    serviceRequests: { ...scaled.serviceRequests, ...stormy.serviceRequests },
     events: { ...scaled.events, ...stormy.events },
     diskCalls: { ...scaled.diskCalls, ...stormy.diskCalls },
   };
 }
 
-function simulate(scenario: Scenario): History {
-  return checkInSimulation({ ...scenario, checks: [] }).log!;
+/** Runs a scenario without its checks. `timers` has the delay of each timer that a node set, in ms. */
+function observe(scenario: Scenario, { skipsSettling = true } = {}) {
+  const timers: number[] = [];
+  const run = recordInSimulation(scenario, Infinity, { skipsSettling, onTimer: (ns) => timers.push(ns / 1e6) });
+  return { ...run, timers };
 }
 
-/** Isolates the leader of an idle system, waits for the reaction, and then repeats some of the calm run's operations. */
-function createIsolationScenario(pilot: Scenario, profile: SystemProfile, calm: History): Scenario {
-  const operations = extractOperations(calm).slice(0, 2 * pilot.nodes.length);
+const IDLE_SAMPLE_MS = 3000;
+
+/** Compares two runs that differ only in how long the nodes are left alone. */
+function measureIdleRate(pilot: Scenario, { startupMs, timersMs }: SystemProfile, calm: History): number {
+  const sampleMs = Math.max(IDLE_SAMPLE_MS, Math.min(LONGEST_HIDDEN_TIMEOUT_MS, 2 * Math.max(...timersMs)));
+  const [short, long] = [1, 1 + sampleMs].map((ms) => {
+    const steps = [...repeatRequests(calm, 1), { wait: toDuration(startupMs + ms) }];
+    const { log, timers } = observe(createStepScenario(pilot, steps));
+    return log.length + timers.length;
+  });
+  return Math.max(0, (1000 * (long! - short!)) / sampleMs);
+}
+
+/** Isolates the leader, and does so again for longer if the reaction was slow or absent. */
+function observeIsolation(pilot: Scenario, profile: SystemProfile, calm: History) {
+  const limit = Math.max(MIN_ISOLATION_MS, affordableMs(profile));
+  const isolateFor = (ms: number) => {
+    const isolation = observe(createIsolationScenario(pilot, profile, calm, ms));
+    return { isolation, ...measureReaction(isolation.log) };
+  };
+  const first = Math.min(limit, Math.max(MIN_ISOLATION_MS, TIMERS_PER_ISOLATION * Math.max(...profile.timersMs)));
+  const reaction = isolateFor(first);
+  const second = Math.min(2 * limit, FAILOVERS_PER_ISOLATION * (reaction.failoverMs || LONGEST_HIDDEN_TIMEOUT_MS / 4));
+  return second > first ? isolateFor(second) : reaction;
+}
+
+/** Isolates the leader of an idle system and waits. Then it repeats some of the calm run's operations, and waits for retries. */
+function createIsolationScenario(pilot: Scenario, profile: SystemProfile, calm: History, waitMs: number): Scenario {
+  const partition = { isolate: findLeadership(pilot, profile).leaders[0] };
+  return createStepScenario(pilot, [
+    { wait: toDuration(2 * profile.startupMs + waitMs / 8) },
+    ...(pilot.nodes.length > 1 ? [{ fault: { partition, drop: pilot.definition.spec.tolerates.loss } }] : []),
+    { wait: toDuration(waitMs) },
+    ...repeatRequests(calm, 4 * pilot.nodes.length),
+    { wait: toDuration(Math.min(waitMs / 4, Math.max(MIN_ISOLATION_MS, 8 * Math.max(...profile.timersMs)))) },
+  ]);
+}
+
+/** Returns the steps that perform a run's first operations at once. */
+function repeatRequests(history: History, count: number): object[] {
+  const requests = extractOperations(history)
+    .slice(0, count)
+    .map(({ at, operation, arguments: args }, index) => ({
+      client: `c${index + 1}`,
+      at,
+      do: Object.keys(args).length === 0 ? operation : { [operation]: args },
+    }));
+  return requests.length > 0 ? [{ together: requests }] : [];
+}
+
+function createStepScenario(pilot: Scenario, steps: readonly object[]): Scenario {
   const { config } = pilot.source as { config?: unknown };
-  const requests = operations.map(({ at, operation, arguments: args }, index) => ({
-    client: `c${index + 1}`,
-    at,
-    do: Object.keys(args).length === 0 ? operation : { [operation]: args },
-  }));
   return deriveScenario(pilot, pilot.nodes.length, {
     scenario: 'pilot',
     seed: 1,
     config,
-    steps: [
-      { wait: toDuration(2 * profile.startupMs + 500) },
-      {
-        fault: {
-          partition: { isolate: findLeadership(pilot, profile).leaders[0] },
-          drop: pilot.definition.spec.tolerates.loss,
-        },
-      },
-      { wait: toDuration(MAX_SCALE_MS) },
-      ...(requests.length > 0 ? [{ together: requests }] : []),
-    ],
-    limits: { timeout: '3s' },
+    steps,
+    limits: { timeout: '1s' },
   });
 }

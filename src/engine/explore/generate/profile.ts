@@ -1,5 +1,8 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { operationEffectsOf, UNANSWERED } from '../../../../checkers/analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
+import { clientRepliesOf } from '../../../../checkers/analysis/replies.js';
+import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
 import type { DiskCall } from '../../../runtime/node-api/machine-faults.js';
@@ -7,33 +10,91 @@ import { groupByKey } from '../../../support/collections.js';
 
 /** What pilot runs have shown about a system's nodes. It is all that the generator knows about them. */
 export interface SystemProfile {
-  /** How long the nodes take to react to a lost peer, such as an election timeout. Fault durations are multiples of it. */
+  /** How long the nodes take to react to a lost peer, such as an election timeout. It is the usual time scale. */
   scaleMs: number;
+  /** The delays of the nodes' timers, each at most half of the one before. */
+  timersMs: number[];
+  /** The events and timers per second while no client is active. */
+  idleStepsPerSecond: number;
+  /** The further events per second that each operation causes while a node is unreachable. */
+  retryStepsPerSecond: number;
   /** The types of message with which nodes replace a lost peer, such as votes. Empty if they wait for it instead. */
   failoverMessages: string[];
-  /** The time from the start of the workload to the first successful operation. */
+  /** The time from the start of the workload to the first successful update. */
   startupMs: number;
+  /** How long a typical operation of the slowest kind takes. */
+  latencyMs: number;
+  /** The share of the operations that get an answer: without faults once the nodes have started, and under faults. */
+  answeredShare: number;
+  answeredShareInFaults: number;
+  /** Whether some nodes ignore requests even without faults, as Maelstrom lets followers do. */
+  ignoresRequests: boolean;
   /** The optional features that the nodes support. */
   features: string[];
   /** How often each type of message between nodes, kind of local event and disk call occurs in a run. */
   messages: Record<string, number>;
+  /** The messages that are sent without any fault. */
+  routineMessages: Record<string, number>;
+  /** Keyed by the service and the type, with a space between them. */
+  serviceRequests: Record<string, number>;
   events: Record<string, number>;
   diskCalls: Partial<Record<DiskCall, number>>;
 }
 
+/** Nodes that need all their peers answer less than this share of the usual requests under faults. */
+const FRAGILE_SHARE = 0.7;
+
+/** Whether the nodes neither replace a lost peer nor work without it. They need time between faults to get anything done. */
+export function isFragile({ failoverMessages, answeredShare, answeredShareInFaults }: SystemProfile): boolean {
+  return failoverMessages.length === 0 && answeredShareInFaults < FRAGILE_SHARE * answeredShare;
+}
+
 const MS = 1e6;
 
-/** Returns when the first operation succeeded, and how long a typical one took. */
-export function measureOperations(history: History): { startupMs: number; latencyMs: number } {
-  const { count, invoke, end, ending, isHarness } = clientOperationsOf(history);
-  const own = Array.from({ length: count }, (_, i) => i).filter((i) => !isHarness(i));
+/** Measures the clients' operations in a run without faults. */
+export function measureOperations(history: History) {
+  const { invoke, end, ending, at, args, isHarness } = clientOperationsOf(history);
+  const own = [...invoke.keys()].filter((i) => !isHarness(i));
   const succeeded = own.filter((i) => ending[i] === ENDED_OK);
-  if (succeeded.length === 0) return { startupMs: 0, latencyMs: 0 };
+  if (succeeded.length === 0) return { startupMs: 0, latencyMs: 0, answeredShare: 1, isEveryNodeHeard: true };
   const { time } = history;
+  const updates = succeeded.filter((i) => isUpdate(args(i)));
+  const started = Math.min(...(updates.length > 0 ? updates : succeeded).map((i) => end[i]!));
+  // Earlier operations may have waited for the first election.
+  const kinds = groupByKey(
+    succeeded.filter((i) => invoke[i]! > started),
+    (i) => args(i).do,
+  );
+  const latencies = [...kinds.values()].map((kind) => median(kind.map((i) => time[end[i]!]! - time[invoke[i]!]!)));
+  const targetOf = (i: number) => `${at[i]} ${args(i).do}`;
+  const heard = new Set([...succeeded, ...clientRepliesOf(history).map(({ operation }) => operation)].map(targetOf));
   return {
-    startupMs: (Math.min(...succeeded.map((i) => time[end[i]!]!)) - time[invoke[own[0]!]!]!) / MS,
-    latencyMs: median(succeeded.map((i) => time[end[i]!]! - time[invoke[i]!]!)) / MS,
+    startupMs: Math.round((time[started]! - time[invoke[own[0]!]!]!) / MS),
+    latencyMs: Math.max(0, ...latencies) / MS,
+    answeredShare: measureAnsweredShare([history], started),
+    isEveryNodeHeard: own.every((i) => heard.has(targetOf(i))),
   };
+}
+
+/** Returns the share of the clients' operations after the event `since` that got an answer. It is never 0. */
+export function measureAnsweredShare(histories: readonly History[], since = 0): number {
+  const effects = histories.flatMap((history) => {
+    const { invoke, isHarness } = clientOperationsOf(history);
+    return [...operationEffectsOf(history)].filter((_, i) => !isHarness(i) && invoke[i]! > since);
+  });
+  return (1 + effects.filter((effect) => effect !== UNANSWERED).length) / (1 + effects.length);
+}
+
+/** Shorter timers only yield to other work, and longer ones only keep a process alive. */
+const TIMER_RANGE_MS = [5, 600_000] as const;
+
+/** Reduces the delays of all timers to `SystemProfile.timersMs`. */
+export function summarizeTimers(delaysMs: readonly number[]): number[] {
+  const [shortest, longest] = TIMER_RANGE_MS;
+  const kept: number[] = [];
+  for (const ms of [...new Set(delaysMs.map(Math.round))].sort((a, b) => b - a))
+    if (ms >= shortest && ms <= longest && 2 * ms <= (kept.at(-1) ?? Infinity)) kept.push(ms);
+  return kept;
 }
 
 /**
@@ -83,6 +144,17 @@ export function measureReaction(history: History): { failoverMs: number; failove
   };
 }
 
+/** Compares the end of a run with the time before its first request, and returns `SystemProfile.retryStepsPerSecond`. */
+export function measureRetryRate(history: History): number {
+  const { count, invoke } = clientOperationsOf(history);
+  if (count === 0) return 0;
+  const { time } = history;
+  const [requested, end] = [time[invoke[0]!]!, time[history.length - 1]!];
+  const window = Math.max(MS, (end - requested) / 2);
+  const eventsBefore = (limit: number) => time.filter((at) => at >= limit - window && at < limit).length;
+  return (Math.max(0, eventsBefore(end) - eventsBefore(requested)) * 1000 * MS) / window / count;
+}
+
 /** Fewer repetitions of a message may just be the clients' requests. */
 const MIN_RETRIES = 4;
 const MAX_FAILOVER_SHARE = 0.15;
@@ -101,7 +173,9 @@ const CALLS_BY_DISK_EVENT: Readonly<Record<string, DiskCall>> = {
 const ROUTINE_EVENTS = ['recv', 'timer', 'synced', 'agree', 'monotonic', 'assert'];
 
 /** Counts what can trigger a fault. A name's count is its mean over the runs in which it occurred. */
-export function countTriggers(histories: readonly History[]): Pick<SystemProfile, 'messages' | 'events' | 'diskCalls'> {
+export function countTriggers(
+  histories: readonly History[],
+): Pick<SystemProfile, 'messages' | 'serviceRequests' | 'events' | 'diskCalls'> {
   const meanCounts = (namesOf: (history: History) => string[]) => {
     const counts = histories.flatMap((history) => [...groupByKey(namesOf(history), (name) => name)]);
     return Object.fromEntries(
@@ -115,6 +189,9 @@ export function countTriggers(histories: readonly History[]): Pick<SystemProfile
     Array.from(history.kind, (kind) => history.kinds[kind]!).flatMap(({ v, k }) => (v === source ? [k] : []));
   return {
     messages: meanCounts((history) => listNodeMessages(history).map(({ type }) => type)),
+    serviceRequests: meanCounts((history) =>
+      listNodeMessages(history, history.header.services ?? []).map(({ to, type }) => `${to} ${type}`),
+    ),
     events: meanCounts((history) => kindsFrom('node')(history).filter((kind) => !ROUTINE_EVENTS.includes(kind))),
     diskCalls: meanCounts((history) => kindsFrom('disk')(history).flatMap((kind) => CALLS_BY_DISK_EVENT[kind] ?? [])),
   };
@@ -129,13 +206,17 @@ export function findCommonFeatures(history: History): string[] {
   return lists[0]?.filter((feature) => lists.every((list) => list.includes(feature))) ?? [];
 }
 
-function listNodeMessages(history: History): { row: number; time: number; from: string; to: string; type: string }[] {
+/** Lists the messages from nodes to other nodes, or to the given receivers. */
+function listNodeMessages(
+  history: History,
+  receivers = history.header.nodes,
+): { row: number; time: number; from: string; to: string; type: string }[] {
   const { nodes } = history.header;
   return [...rowsOfKind(history, 'relay', 'send')].flatMap((row) => {
     const from = history.processes[history.process[row]!]!.participant;
     const [to, type] = [history.participants[history.to[row]!]!, history.types[history.type[row]!]];
-    const isBetweenNodes = from !== to && nodes.includes(from) && nodes.includes(to);
-    return isBetweenNodes && type !== undefined ? [{ row, time: history.time[row]!, from, to, type }] : [];
+    const isListed = from !== to && nodes.includes(from) && receivers.includes(to);
+    return isListed && type !== undefined ? [{ row, time: history.time[row]!, from, to, type }] : [];
   });
 }
 

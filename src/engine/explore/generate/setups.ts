@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../history/traits.js';
 import type { SearchSetup, System } from '../../../systems/api/system.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { systemLocator } from '../../run/open-system.js';
@@ -14,16 +15,31 @@ export function searchSetupsOf(system: System): readonly SearchSetup[] {
   return system.searchSetups ?? DEFAULT_SETUPS;
 }
 
-/** Returns a calm scenario, which lasts long enough for the nodes to elect a leader and serve some operations. */
+export const CHECKS_FOR_SILENT_FOLLOWERS = ['default', { progress: { everyNode: false } }];
+
+/** Nothing is known about the nodes' timers yet, and their first election may take several timeouts. */
+const PILOT_PATIENCE = '300s';
+
+/** Returns a scenario without faults, which lasts long enough for the nodes to elect a leader and serve some operations. */
 export function createPilotScenario(system: System, { nodes, config, mix }: SearchSetup): Scenario {
+  const { toleratesErrors } = traitsOf(system.spec);
+  const { patience = PILOT_PATIENCE } = system.limits ?? {};
   const document = {
     scenario: `generated scenarios for ${system.name}`,
     system: systemLocator(system),
     host: 'sim',
     nodes: { count: nodes },
     ...(config && { config }),
-    workload: { operations: 15 * nodes, clients: nodes, think: { uniform: ['0ms', '400ms'] }, ...(mix && { mix }) },
+    workload: {
+      duration: '3s',
+      clients: nodes,
+      calm: 'all',
+      think: { uniform: ['0ms', '400ms'] },
+      ...(mix && { mix }),
+    },
     network: { delay: '1ms' },
+    ...(toleratesErrors && { checks: CHECKS_FOR_SILENT_FOLLOWERS }),
+    limits: { patience, ...(!toleratesErrors && { timeout: patience }), ...system.limits },
   };
   return parseScenario(JSON.stringify(document), systemLocator(system), SCENARIO_CONTEXT, system);
 }

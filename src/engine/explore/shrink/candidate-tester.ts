@@ -12,6 +12,10 @@ import { ScenarioError } from '../../scenario/scenario-error.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
 import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
+/** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
+export const MANY_SEEDS = 60;
+export const FEW_SEEDS = 8;
+
 /**
  * Runs the candidates of one shrink. Its budget is counted in events, so the result is the same on every machine unless
  * time runs out first.

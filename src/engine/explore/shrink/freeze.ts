@@ -50,8 +50,16 @@ export function freezeRandomFaults(
     ...(to < Infinity && { for: formatScenarioDuration(Math.max(1, to - from)) }),
     ...entry,
   }));
-  const declared = faults.map((fault, i) => withActualDuration(fault, i + 1, history));
+  const declared = faults.flatMap((fault, i) =>
+    wasPreventedByCalm(i + 1, history) ? [] : [withActualDuration(fault, i + 1, history)],
+  );
   return [...declared.filter((fault) => !('random' in fault || 'nemesis' in fault)), ...explicit];
+}
+
+/** Steps have no calm phase, so such a fault could begin during the operations of that phase. */
+function wasPreventedByCalm(number: number, history: History): boolean {
+  const hasFired = (k: string) => rowsOfKind(history, 'fault', k).some((row) => history.seq[row] === number);
+  return rowsOfKind(history, 'run', 'calm').length > 0 && !hasFired('begin') && !hasFired('strike');
 }
 
 /** The end of a workload cuts a fault short, but the end of the steps that replace it may not. */
@@ -59,7 +67,9 @@ function withActualDuration(fault: ScenarioFields, number: number, history: Hist
   const [begins, ends] = ['begin', 'end'].map((k) =>
     rowsOfKind(history, 'fault', k).filter((row) => history.seq[row] === number),
   );
-  if (fault.for === undefined || fault.until !== undefined || ends.length !== 1) return fault;
+  if (fault.for === undefined || ends.length !== 1) return fault;
+  if (fault.until !== undefined && history.time[ends[0]] !== history.time[rowsOfKind(history, 'run', 'calm')[0]])
+    return fault;
   const actual = Math.max(1, history.time[ends[0]] - history.time[begins[0]]);
   return actual < parseDuration(fault.for)! ? { ...fault, for: formatScenarioDuration(actual) } : fault;
 }
@@ -111,8 +121,8 @@ export function freezeMessageOutcomes(history: History, baseDelayNs: number): Sc
     const send = history.ref[row]!;
     if ((kind !== kinds.deliver && kind !== kinds.drop) || !patterns.has(send)) continue;
     const when = patterns.get(send)!;
-    const isBetweenNodes = [row, send].every(
-      (eventRow) => history.processes[history.process[eventRow]!]?.role === 'node',
+    const isBetweenServers = [row, send].every(
+      (eventRow) => history.processes[history.process[eventRow]!]?.role !== 'client',
     );
     if (kind === kinds.drop) {
       if (isLoss(history.why(row))) faults.push({ when, loss: 1 });
@@ -121,8 +131,8 @@ export function freezeMessageOutcomes(history: History, baseDelayNs: number): Sc
       faults.push({ when, duplicate: 1, ...(by > 0 && { by: formatScenarioDuration(by) }) });
     } else {
       deliveredAt.set(send, history.time[row]!);
-      // The network delay applies only to links between nodes.
-      const delay = history.time[row]! - history.time[send]! - (isBetweenNodes ? baseDelayNs : 0);
+      // The network delay does not apply to clients.
+      const delay = history.time[row]! - history.time[send]! - (isBetweenServers ? baseDelayNs : 0);
       if (delay > 0) faults.push({ when, delay: formatScenarioDuration(delay) });
     }
   }
@@ -134,9 +144,7 @@ function patternFor(history: History, row: number, sendCounts: Map<string, numbe
   const message = history.types[history.type[row]!];
   const from = history.processes[history.process[row]!]!.participant;
   const to = history.participants[history.to[row]!];
-  const isExemptFromFaults = (name: string) =>
-    name === harnessOf(history.header) || history.header.services?.includes(name);
-  if (message === undefined || to === undefined || isExemptFromFaults(from) || isExemptFromFaults(to)) return undefined;
+  if (message === undefined || to === undefined || [from, to].includes(harnessOf(history.header))) return undefined;
   const key = `${message} ${from} ${to}`;
   const nth = (sendCounts.get(key) ?? 0) + 1;
   sendCounts.set(key, nth);

@@ -11,7 +11,6 @@ import {
   candidateToDocument,
   candidateToScenario,
   countParts,
-  formatScenarioDuration,
   type PlannedOperation,
   type ScenarioFields,
   type ShrinkCandidate,
@@ -20,16 +19,18 @@ import {
   type CandidateTester,
   createCandidateTester,
   type FailingRun,
+  FEW_SEEDS,
   findRuleViolation,
+  MANY_SEEDS,
   type ShrinkLimits,
   type ShrinkTarget,
   withCheckerOf,
 } from './candidate-tester.js';
-import { classifyOperations } from './classify-operations.js';
-import { extractOperations, freezeRandomFaults, measureTailNs, selectNodeFaults } from './freeze.js';
+import { findFirstCandidate } from './first-candidate.js';
+import { extractOperations, freezeRandomFaults, selectNodeFaults } from './freeze.js';
 import { type RemovalTrial, tryRemovals } from './necessity.js';
-import { findFailingPrefix } from './prefix-search.js';
 import { freezeSchedule, minimizeFaults } from './schedule.js';
+import { withPatienceOf, withShortWaits } from './short-waits.js';
 import {
   configSimplifications,
   foldOntoFewerNodes,
@@ -44,7 +45,7 @@ import {
   valueSimplifications,
 } from './simplify.js';
 import { searchSlices } from './slice-search.js';
-import { findShortRace, minimizeStalls, readStallSetting, reduceStalls } from './stalls.js';
+import { minimizeStalls, reduceStalls } from './stalls.js';
 
 /** The result of shrinking a failing run. */
 export interface ShrunkScenario {
@@ -77,6 +78,8 @@ export interface ShrinkOptions {
   onProgress?(text: string): void;
   /** The clock for `timeoutMs`. */
   now?(): number;
+  /** Waits as long as the scenario says in every run, which is slower. */
+  keepsWaits?: boolean;
 }
 
 /**
@@ -94,18 +97,6 @@ const CLEANUP_TIME_SHARE = 0.15;
 const TRIAL_TIME_SHARE = 0.25;
 /** The share of the time that a checker may search one history. A few histories would otherwise take all of it. */
 const CHECK_TIME_SHARE = 0.04;
-/** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
-const MANY_SEEDS = 60;
-const FEW_SEEDS = 8;
-/** Settle timeout during shrinking. With a longer one, a system that never settles would use up most of the budget. */
-const SHORT_SETTLE_NS = 3e9;
-/** A failure that followed more faults than this probably needs one, so such a prefix is tried with only one seed. */
-const FEW_FAULTS = 3;
-/**
- * A fault in a step waits for the operations before it, but a candidate's fault has a fixed time. The reference
- * implementation may be slower than the failing node, and cannot pass if the fault cuts all of its operations short.
- */
-const STEP_FAULT_DELAYS_NS = [0, 2e6, 5e6, 20e6, 100e6];
 
 /**
  * Shrinks a simulated run that violates `rule`:
@@ -123,7 +114,7 @@ const STEP_FAULT_DELAYS_NS = [0, 2e6, 5e6, 20e6, 100e6];
 export async function shrink(
   original: Scenario,
   rule: string,
-  { timeoutMs = Infinity, signal, onProgress, now = () => performance.now() }: ShrinkOptions = {},
+  { timeoutMs = Infinity, signal, onProgress, now = () => performance.now(), keepsWaits }: ShrinkOptions = {},
 ): Promise<ShrunkScenario | undefined> {
   const startedAt = now();
   let timedOut = false;
@@ -140,12 +131,10 @@ export async function shrink(
     return { isOver: () => hasPassed((deadline ??= now() + timeoutMs * CHECK_TIME_SHARE)) };
   }
   const isUserProgram = hasUserPrograms(original);
-  // A correct node of a user may need longer to settle than the reference does, so a short timeout could accuse it.
-  const quickFailure = isUserProgram
-    ? undefined
-    : reproduceFailure(withShortSettle(original), rule, createCheckBudget());
-  const failure =
-    quickFailure?.reference === 'obeys-rule' ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
+  const hurried = keepsWaits ? undefined : withShortWaits(original, rule);
+  const quickFailure = hurried && reproduceFailure(hurried, rule, createCheckBudget());
+  const isHurried = quickFailure !== undefined && (isUserProgram || quickFailure.reference === 'obeys-rule');
+  const failure = isHurried ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
   const { checks, powerLoss } = scenario.source as ScenarioFields;
@@ -182,7 +171,7 @@ export async function shrink(
     maxGrowth: 2,
     isOutOfTime: deadlineAt(1 - CLEANUP_TIME_SHARE),
   });
-  const frozen = await toCandidate(failure, tester);
+  const frozen = await findFirstCandidate(failure, tester);
   if (frozen === undefined) {
     if (!timedOut || signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
@@ -192,11 +181,17 @@ export async function shrink(
   }
   let small = frozen;
   for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
-  const best = await cleanUp(small, testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) }));
+  const clean = await cleanUp(small, testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) }));
   if (signal?.aborted) return undefined;
+  // A slow node needs the patience in order to pass once its bug is fixed.
+  const best = { ...clean, limits: withPatienceOf(original, clean.limits) };
   const shrunk = candidateToScenario(base, best);
   const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
   const remaining = findRuleViolation(result.checks, rule);
+  if (remaining === undefined && isHurried) {
+    const timeLeft = Math.max(0, startedAt + timeoutMs - now());
+    return shrink(original, rule, { timeoutMs: timeLeft, signal, onProgress, now, keepsWaits: true });
+  }
   // Only a node that is not deterministic can pass a candidate that it failed before.
   if (remaining === undefined) return undefined;
   const trialsEnd = now() + timeoutMs * TRIAL_TIME_SHARE;
@@ -249,78 +244,6 @@ function observeReference(scenario: Scenario, rule: string, budget: TimeBudget |
   if (findRuleViolation(checks, rule) !== undefined) return 'any';
   // Only a user's shrunk scenario expects to pass.
   return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
-}
-
-/** Caps the scenario's settle timeout at a value that is enough for most systems. */
-function withShortSettle(scenario: Scenario): Scenario {
-  const { limits, source } = scenario;
-  if (limits.settle <= SHORT_SETTLE_NS) return scenario;
-  const shortened = {
-    ...(source as ScenarioFields),
-    limits: {
-      ...((source as ScenarioFields).limits as ScenarioFields),
-      settle: formatScenarioDuration(SHORT_SETTLE_NS),
-    },
-  };
-  return { ...scenario, limits: { ...limits, settle: SHORT_SETTLE_NS }, source: shortened };
-}
-
-/**
- * Converts the run to a failing candidate. Tries a short prefix without faults, then the operations before the
- * violation, then all operations. Other seeds come last, because they are unlikely to fail.
- */
-async function toCandidate(failure: Failure, tester: CandidateTester): Promise<ShrinkCandidate | undefined> {
-  const { scenario, log, violation } = failure;
-  const end = (violation.events.at(-1) ?? log.length) + 1;
-  const source = scenario.source as ScenarioFields;
-  // With its position as its stream, a fault keeps its random choices when others are removed.
-  const declaredFaults = ((source.faults as ScenarioFields[]) ?? []).map((fault, i) => ({
-    ...fault,
-    stream: fault.stream ?? i + 1,
-  }));
-  const whole: ShrinkCandidate = {
-    seed: scenario.seed,
-    nodes: scenario.nodes,
-    operations: extractOperations(log),
-    inSequence: false,
-    network: (source.network as ScenarioFields) ?? {},
-    // Faults that steps began and ended need explicit times, because the steps are replaced.
-    faults: scenario.steps === undefined ? declaredFaults : freezeRandomFaults(declaredFaults, log),
-    config: {
-      ...(source.config as ScenarioFields),
-      ...(source.consistency !== undefined && { consistency: source.consistency }),
-    },
-    limits: (source.limits as ScenarioFields) ?? {},
-    ...readStallSetting(scenario, log),
-  };
-  const operations = classifyOperations(whole, scenario.definition, tester);
-  const before = operations.slice(0, Math.max(1, extractOperations(log, end).length));
-  const faults = freezeRandomFaults(declaredFaults, log, end);
-  const tailNs = measureTailNs(log);
-  async function searchWithStepFaults(): Promise<ShrinkCandidate | undefined> {
-    if (scenario.steps === undefined || faults.length === 0) return undefined;
-    for (const laterNs of STEP_FAULT_DELAYS_NS) {
-      const later = freezeRandomFaults(declaredFaults, log, end, laterNs);
-      const found = await tester.search({ ...whole, operations: before, faults: later }, 0);
-      if (found !== undefined) return found;
-    }
-    return undefined;
-  }
-  return (
-    (await findFailingPrefix(
-      { ...whole, operations, faults: [] },
-      tester,
-      faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
-    )) ??
-    (await findShortRace({ ...whole, operations }, tester)) ??
-    (await searchWithStepFaults()) ??
-    (await tester.search({ ...whole, operations: before, faults }, 0)) ??
-    (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0)) ??
-    (await tester.search({ ...whole, operations, tailNs }, 0)) ??
-    (await tester.search({ ...whole, operations: before, faults }, MANY_SEEDS)) ??
-    (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log) }, MANY_SEEDS)) ??
-    (await tester.search({ ...whole, operations }, MANY_SEEDS))
-  );
 }
 
 /** The reduction passes, in order. Those that shorten runs come first, because they make all later passes cheaper. */

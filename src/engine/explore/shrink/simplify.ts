@@ -31,7 +31,10 @@ export function configSimplifications({
   config,
 }: Pick<ShrinkCandidate, 'limits' | 'config'>): Simplification[] {
   return [
-    ...withoutEachKey(limits).map((reduced) => override({ limits: reduced })),
+    // Without its patience, a run could fail only because it gave up too early.
+    ...withoutEachKey(limits)
+      .filter(({ patience }) => patience === limits.patience)
+      .map((reduced) => override({ limits: reduced })),
     // Another consistency level would change what counts as a violation.
     ...withoutEachKey(config)
       .filter((reduced) => reduced.consistency === config.consistency)

@@ -1,0 +1,67 @@
+import { traitsOf } from '../../../history/traits.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
+import type { SearchSetup } from '../../../systems/api/system.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { type Draws, toDuration } from './draws.js';
+import type { FaultContext, FaultEntry } from './ingredient.js';
+import type { SystemProfile } from './profile.js';
+
+/** An entry of a workload's `periods`. */
+export type PeriodEntry = Readonly<Record<string, unknown>>;
+
+/** The load on a system that answers at once. */
+const OPERATIONS_PER_SCALE = [4, 8, 16];
+/** Nodes that reject most requests, as followers may, get up to this many times as many. */
+const MAX_EXTRA_LOAD = 3;
+/**
+ * An update can overwrite a lost value or make a node send its state again, and so hide the damage from the final reads. This
+ * share of the calm phases therefore has only reads.
+ */
+const READ_ONLY_CALM_SHARE = 0.3;
+
+/**
+ * Draws a workload without its length. A client that waits for a reply sends nothing to a deposed leader or to its
+ * successor, so there are several per node.
+ */
+export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, scale: number) {
+  const clients = setup.nodes * draw.pick(profile.failoverMessages.length > 0 ? [2, 3, 4] : [1, 2, 3]);
+  const operations = draw.pick(OPERATIONS_PER_SCALE) * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
+  const weights = setup.mix ?? pilot.workload!.mix;
+  return {
+    clients,
+    think: thinkTimeFor((clients * scale) / operations),
+    mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
+    ...(setup.amount && { amount: setup.amount }),
+    route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
+    calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
+  };
+}
+
+export function hasFinalRead({ definition: { finalRead, spec } }: Scenario): boolean {
+  return finalRead !== undefined || traitsOf(spec).hasStandardFinalRead;
+}
+
+export function thinkTimeFor(meanMs: number): { uniform: string[] } {
+  return { uniform: ['0ms', toDuration(2 * meanMs)] };
+}
+
+const BURST_SHARE = 0.3;
+const MAX_BURSTS = 4;
+
+/** Draws bursts for some of the faults that begin at a known time. */
+export function drawBursts(context: FaultContext, faults: readonly FaultEntry[]): PeriodEntry[] {
+  const { draw, start } = context;
+  if (!draw.chance(BURST_SHARE)) return [];
+  const times = [...new Set(faults.map(({ at }) => (parseDuration(at) ?? 0) / 1e6))].filter((at) => at > start + 1);
+  return draw.sample(times, MAX_BURSTS).map((at) => burstAt(context, at));
+}
+
+/** Every idle client sends a request within a few round trips of `at`, so that a fault catches them at every stage. */
+export function burstAt({ draw, hop }: FaultContext, at: number): PeriodEntry {
+  return {
+    at: toDuration(at - 5 * hop),
+    for: toDuration(6 * hop),
+    think: thinkTimeFor(3 * hop),
+    contend: draw.chance(0.7),
+  };
+}

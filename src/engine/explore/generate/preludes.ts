@@ -1,0 +1,85 @@
+import { toDuration } from './draws.js';
+import { cut, cutOff, drawReaction, hasPeers, restart } from './fault-entries.js';
+import { type FaultContext, type FaultEntry, pickRare } from './ingredient.js';
+import { burstAt, type PeriodEntry, thinkTimeFor } from './load.js';
+import { affordableMs, LONGEST_HIDDEN_TIMEOUT_MS } from './time-scales.js';
+
+/** What happens before a run's ordinary faults, to take the nodes to a state that a short, small run never reaches. */
+export interface Prelude {
+  name: string;
+  /** When it is over, in ms from the start of the workload. */
+  end: number;
+  faults: FaultEntry[];
+  periods: PeriodEntry[];
+}
+
+const HEAVY_LOAD_SHARE = 0.07;
+/** A rare outage may cost this many budgets. With more, an isolated node would exceed its quota of messages. */
+const MAX_OVERSPENDING = 6;
+const LONG_OUTAGE_SHARES = { min: 0.06, max: 0.2 };
+
+/** Most seeds get no prelude, because one costs as much as several ordinary runs. */
+export function drawPrelude(context: FaultContext): Prelude | undefined {
+  const { draw, profile } = context;
+  if (draw.chance(HEAVY_LOAD_SHARE)) return createHeavyLoad(context);
+  const { min, max } = LONG_OUTAGE_SHARES;
+  const shortest = Math.max(LONGEST_HIDDEN_TIMEOUT_MS / 4, 15 * profile.scaleMs);
+  const length = draw.magnitude(shortest, 12 * shortest);
+  // The busier idle nodes are, the fewer long outages they get.
+  const share = Math.min(max, Math.max(min, (0.5 * max * affordableMs(profile)) / length));
+  const limit = MAX_OVERSPENDING * affordableMs(profile);
+  return draw.chance(share) ? createLongOutage(context, Math.min(length, limit)) : undefined;
+}
+
+/** Fills logs, segments, batches and caches. A node may miss it all and have to catch up, or restart and have to load it. */
+function createHeavyLoad(context: FaultContext): Prelude {
+  const { draw, start, hop, nodes, clients, profile, tolerates } = context;
+  const operations = draw.magnitude(350, 2800);
+  const latency = profile.latencyMs + 3 * hop;
+  // Clients think twice as long as they wait, so that conflicts leave most operations alone.
+  const length = Math.min((3 * latency * operations) / clients.length, 2 * affordableMs(profile, 0));
+  const end = start + length;
+  const faults: FaultEntry[] = [];
+  if (hasPeers(context) && length < affordableMs(profile, operations / 2) * MAX_OVERSPENDING && draw.chance(0.25))
+    faults.push({ at: toDuration(start), ...cut(context, { isolate: draw.pick(nodes) }, length) });
+  if (tolerates.crashes && draw.chance(0.7))
+    faults.push({ at: toDuration(end), ...restart(context, draw.pick([nodes, nodes, draw.pick(nodes)])) });
+  const period = { at: toDuration(start), for: toDuration(length), think: thinkTimeFor(2 * latency) };
+  return { name: 'heavy load', end, faults, periods: [period] };
+}
+
+/** Outlasts leases, sessions, retry limits and other timeouts, with work in progress when it begins. */
+function createLongOutage(context: FaultContext, length: number): Prelude {
+  const { draw, start, clients } = context;
+  const scale = Math.min(context.scale, length / 10);
+  const at = start + scale * draw.between(1, 3);
+  // Clients keep their pace for a moment at both ends, and otherwise send a few requests or none.
+  const pause = draw.chance(0.3) ? toDuration(length) : thinkTimeFor((length * clients.length) / 12);
+  const lull = { at: toDuration(at + 2 * scale), for: toDuration(length - 3 * scale), think: pause };
+  return {
+    name: 'a long outage',
+    end: at + length + 2 * scale,
+    faults: [drawLongFault(context, at, length)],
+    periods: [burstAt(context, at), lull],
+  };
+}
+
+function drawLongFault(context: FaultContext, at: number, length: number): FaultEntry {
+  const { draw, scale, nodes, leaders, profile, tolerates } = context;
+  const stop = (target: string): FaultEntry =>
+    hasPeers(context) && draw.chance(0.6)
+      ? cutOff(context, target, length)
+      : { for: toDuration(length), [tolerates.crashes && draw.chance(0.5) ? 'crash' : 'pause']: target };
+  if (Object.keys(profile.routineMessages).length === 0 || draw.chance(0.25))
+    return { at: toDuration(at), ...stop(draw.pick(draw.pick([nodes, leaders]))) };
+  const message = pickRare(draw, profile.routineMessages);
+  if (draw.chance(0.7)) {
+    const when = { message, since: toDuration(at), nth: draw.pick([1, 1, 2]), ...drawReaction(context) };
+    return { when, ...stop(draw.pick(['sender', 'receiver'])) };
+  }
+  const effect =
+    tolerates.loss && draw.chance(0.5)
+      ? { for: toDuration(length), loss: 1 }
+      : { for: toDuration(2 * scale), delay: toDuration(length), overtake: tolerates.reordering };
+  return { at: toDuration(at), ...effect, only: { message } };
+}
