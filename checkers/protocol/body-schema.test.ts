@@ -12,7 +12,6 @@ const { events, messages } = messageContractOf(minimalHeader().spec);
 
 test.each([
   ['recv', 'delivery', 1],
-  ['now', 'ns', 0],
   ['synced', 'sync', 1],
   ['timer', 'timer', 1],
 ])('requires the common event "%s" to have an integer "%s" of at least %i', (kind, field, min) => {
@@ -22,6 +21,11 @@ test.each([
     `${field} must be >= ${min}`,
     `the body must have required property '${field}'`,
   ]);
+});
+
+test('allows a negative time in a "now" event, because a clock may be set back', () => {
+  const problems = [{ ns: -1 }, {}].map((body) => problemOf(body, events.get('now')!));
+  expect(problems).toEqual([undefined, "the body must have required property 'ns'"]);
 });
 
 test('requires an error message to have an integer code', () => {

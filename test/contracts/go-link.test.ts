@@ -41,7 +41,7 @@ func main() {
 		start := link.Monotonic()
 		link.After(time.Millisecond, func() { link.Logf("stopped") }).Stop()
 		link.After(1500*time.Millisecond, func() {
-			link.Logf("timer %v", link.Monotonic()-start)
+			link.Logf("timer %v", (link.Monotonic()-start).Round(time.Microsecond))
 			file.Write([]byte("!"))
 			link.Logf("sync fails %v", errors.Is(file.Sync(), syscall.EIO))
 		})
