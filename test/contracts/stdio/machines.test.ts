@@ -77,6 +77,14 @@ function testClocks(program: string, file: string): void {
 describe('Node.js', () => testClocks('node', 'probe.mjs'));
 describe('Python', () => testClocks('python3', 'probe.py'));
 
+test.each([
+  ['invariants/assert from a search', 2],
+  ['protocol/died from a search', 2],
+  ['read/write from a follower', undefined],
+])('the title %j implies the revision %s', (scenario, revision) => {
+  expect(open({ scenario, host: 'sim' }).workloadRevision).toBe(revision);
+});
+
 test.each(['50ms', '150ms'])('a pause from %s outlasts a restart', (at) => {
   const faults = [
     { at: '100ms', for: '100ms', crash: 'n0' },

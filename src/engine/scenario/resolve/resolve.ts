@@ -98,7 +98,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
   const checkOptions = config && system?.checkOptionsFor?.(config);
   const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
-  const workloadRevision = resolveRevision(document);
+  const workloadRevision = resolveRevision(document, checks);
   const delaysReorder =
     traits.delaysReorder && (system?.spec.tolerates.reordering === true || predatesRevision({ workloadRevision }, 3));
   const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
@@ -142,9 +142,11 @@ const DEFAULT_INBOX = 2e6;
 const MEMBER_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
 
-/** Scenarios that were shrunk before the key `revision` existed can be recognized only by their title. */
-function resolveRevision({ value }: ScenarioDocument): number | undefined {
-  const isShrunk = value.host === 'sim' && 'steps' in value && /^[\w-]+\/[\w-]+ from /.test(String(value.scenario));
+/** Scenarios that were shrunk before the key `revision` existed can be recognized only by their title, `CHECKER/RULE from ...`. */
+function resolveRevision({ value }: ScenarioDocument, checks: Scenario['checks']): number | undefined {
+  const checker = /^([^/]+)\/\S+ from /.exec(String(value.scenario))?.[1];
+  const namesCheck = checker === 'invariants' || checks.some(({ name }) => name === checker);
+  const isShrunk = value.host === 'sim' && 'steps' in value && namesCheck;
   return (value.revision as number | undefined) ?? (isShrunk ? 2 : undefined);
 }
 
