@@ -82,11 +82,7 @@ function applyUpTo(index) {
     if (entry.type === 'send') result.offset = (topics[entry.key] ??= []).push(entry.msg) - 1;
     for (const [key, offset] of Object.entries(entry.offsets ?? {})) offsets[key] = Math.max(offsets[key] ?? 0, offset);
     if (entry.keys)
-      result.offsets = Object.fromEntries(
-        entry.keys
-          .filter((k) => (bug === 'offset-zero-is-none' ? offsets[k] : k in offsets))
-          .map((k) => [k, offsets[k]]),
-      );
+      result.offsets = Object.fromEntries(entry.keys.filter((k) => k in offsets).map((k) => [k, offsets[k]]));
     if (waiting.delete(hw)) ok(w.client, w.request, result);
   }
 }
