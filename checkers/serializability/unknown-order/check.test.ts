@@ -240,3 +240,9 @@ test('reports an anomaly from a window with the indexes of the whole log', () =>
   ]);
   expect(findCertificateFlaw(certificate, history)).toBeUndefined();
 });
+
+test('after a failure, checks the weaker levels even in a long log', () => {
+  const writeSkew = ['0: r x -; w y 1', '1: r y -; w x 1'];
+  const log = parseRegisterLog([...writeSkew, ...Array(10_000).fill('2: r z -')]);
+  expect(check(log, 'strong-session-serializable').holds).toMatchObject({ 'strong-session-snapshot-isolation': true });
+});

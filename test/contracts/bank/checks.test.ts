@@ -190,3 +190,18 @@ describe('consistency levels', () => {
     expect(() => bankScenario(gossipBank, twice)).toThrow('consistency is also set in config');
   });
 });
+
+test("a read that reflects only one of two equal transfers is unknown, because it may be the client's own", () => {
+  let firstBalances: unknown;
+  const program = withReplies(createPrimaryBank(), (reply, client) => {
+    if (reply.type !== 'read_ok' || !client.startsWith('c')) return reply;
+    firstBalances ??= structuredClone(reply.balances);
+    return { ...reply, balances: firstBalances };
+  });
+  const steps = ['c2', 'c1'].flatMap((client) => [
+    { client, at: 'n1', do: { transfer: { from: 'a1', to: 'a2', amount: 1 } } },
+    { client, at: 'n1', do: 'read' },
+  ]);
+  const result = runBank(program, { workload: undefined, steps, consistency: 'read-your-writes' });
+  expect(verdictOf(result)).toMatch(/^unknown: .*seems older than/);
+});

@@ -109,3 +109,9 @@ test.each(['read-committed', 'read-atomic'] as const)(
     }
   },
 );
+
+test('vector clocks follow the order of a session that is in a later batch than the writer', () => {
+  const others = Array.from({ length: 20 }, (_, i) => `${i + 1}: r k${i} 1; w k${i + 1} 1`);
+  const log = parseRegisterLog(['0: w k0 1', ...others, '20: r k0 -'], { enforcesSessionOrder: true });
+  expect(inferByClocks(indexReadsFrom(log)).staleInitialReads).toMatchObject([{ writer: 0 }]);
+});
