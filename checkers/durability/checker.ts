@@ -69,6 +69,9 @@ function createAcknowledgmentCheck(
   const [send, deliver] = ['send', 'deliver'].map((k) => history.kindOf('relay', k));
   const [vote, promise] = [spec.messages.vote, spec.messages.promise].map(history.typeOf);
   const arrivals = createArrivals(history, spec);
+  const needsSync = history.header.spec.tolerates.powerLoss !== false;
+  const isSafe = (disk: ObservedDisk, since: number) =>
+    relyOnWriteAfter(disk, since) || (!needsSync && hasUnsyncedChangeAfter(disk, since));
 
   return (row: number): void => {
     const [kind, type] = [history.kind[row], history.type[row]];
@@ -91,9 +94,9 @@ function createAcknowledgmentCheck(
     counts.acknowledged++;
     const since = Math.max(...receivedRows);
     const disk = disks.diskOf(node);
-    if (relyOnWriteAfter(disk, since)) return;
+    if (isSafe(disk, since)) return;
     const unreadable = arrivals.firstUnreadable(node);
-    if (relyOnWriteAfter(disk, unreadable))
+    if (isSafe(disk, unreadable))
       return findings.unjudged('unsafe', 'unsupported', `${node} received an unreadable message (event ${unreadable})`);
     // A rename to a new name may be the rotation of a log whose records recovery finds under either name.
     const renamed = findUnsyncedRename(disk, since);
@@ -113,6 +116,12 @@ function createAcknowledgmentCheck(
       ];
     });
   };
+}
+
+/** Without power loss, such a change survives a crash. */
+function hasUnsyncedChangeAfter({ files, changes }: ObservedDisk, since: number): boolean {
+  const pending = [changes, ...[...files.values()].map(({ unsynced }) => unsynced)];
+  return pending.some((list) => list.length > 0 && list.at(-1)!.row > since);
 }
 
 /** Explains why nothing that a node wrote after the event `since` is durable. */

@@ -1,10 +1,11 @@
 import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
-import type { ExplorationProgress } from '../app/explore/exploration-progress.js';
+import type { ExplorationProgress, FailureNeed } from '../app/explore/exploration-progress.js';
 import { type ExploreReport, formatExploreReport } from '../app/explore/explore-report.js';
 import { type ExploredScenario, exploreScenario } from '../app/explore/explore-scenario.js';
 import { exploreSystem } from '../app/explore/explore-system.js';
 import { openExploredScenario } from '../app/explore/explore-target.js';
+import { omittedFaultsOf } from '../app/explore/fault-choice.js';
 import { measureSearchProgress } from '../app/explore/search-progress.js';
 import { SETUP_OPTIONS } from '../app/options/option-table.js';
 import type { RunRequest } from '../app/options/run-request.js';
@@ -33,6 +34,8 @@ export interface ExploreResult extends SearchSummary, ExplorationProgress {
   passed: number;
   /** The violated rules, most important first. */
   violations: ExploredViolation[];
+  /** If the scenarios were generated: the kinds of fault that were left out. */
+  omitted?: string[];
 }
 
 /** A rule that some seeds violate. */
@@ -51,6 +54,8 @@ export interface ExploredViolation {
   histories: string[];
   /** If the scenarios were generated: the paths of their files, which `run` accepts. */
   scenarios?: string[];
+  /** If the failure was rerun under stronger assumptions: what it passed without. */
+  needs?: FailureNeed[];
 }
 
 /**
@@ -99,11 +104,21 @@ export function toExploreResult(report: ExploreReport, code: number, request: Ru
     runs: tally.runs,
     passed: tally.pass,
     ...measureSearchProgress(report.exploration),
+    ...(report.scenario.generator && { omitted: omittedFaultsOf(report.scenario) }),
     violations: listViolatedRules(tally).map((rule) => {
       const { runs, seeds, summary } = tally.rules[rule]!;
       const pathsIn = (files: Map<number, string>) => seeds.flatMap((seed) => files.get(seed) ?? []);
       const scenarios = report.scenario.generator && { scenarios: pathsIn(report.scenarioFiles) };
-      return { ...parseFindingId(rule), runs, seeds, summary, histories: pathsIn(report.histories), ...scenarios };
+      const needs = report.needs?.get(rule);
+      return {
+        ...parseFindingId(rule),
+        runs,
+        seeds,
+        summary,
+        histories: pathsIn(report.histories),
+        ...scenarios,
+        ...(needs && { needs }),
+      };
     }),
   };
 }

@@ -77,6 +77,10 @@ export interface ExploreScenarioOptions extends CommonOptions {
   config?: readonly string[];
   /** With a system: run this mutant instead of the reference implementation. */
   mutant?: string;
+  /** With a system: also generate these kinds of fault, such as `['skew']`, and require it to tolerate them. */
+  withFaults?: readonly string[];
+  /** With a system: never generate these kinds of fault, such as `['power-loss']` or `['all']`. */
+  withoutFaults?: readonly string[];
   /** Shrink the first failure to a minimal scenario. The default is true for a system, and false for a scenario. */
   shrink?: boolean;
   /** With `shrink`: shrink the first failure of each of these rules, given as `checker/rule`. */

@@ -12,3 +12,15 @@ export interface ExplorationProgress {
   /** The kinds of fault that were planned, but affected nothing in any run. */
   neverFired: string[];
 }
+
+/** Something without which reruns of a failure passed. */
+export interface FailureNeed {
+  /** `power-loss`, `reorder`, `skew` or `duplicate`, or `nodes` for more than one node. */
+  kind: string;
+  /** The number of reruns that passed. None violated the rule. */
+  reruns: number;
+  /** False if the reruns may have passed only because their timing or their scenarios differed. */
+  conclusive: boolean;
+  /** The sentence in the report. */
+  summary: string;
+}

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path';
 import { parseFindingId } from '../../../checkers/core/finding-id.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
-import { listOmittedFaults } from '../../engine/explore/generate/generate.js';
 import { type ExplorationOutcome, isMostlyStarved } from '../../engine/explore/outcome.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../engine/explore/seed-range.js';
@@ -19,6 +18,8 @@ import type { OptionFlags } from '../options/run-request.js';
 import { formatOptions } from '../options/run-request.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from '../run/host-choice.js';
 import { describeEarlyStop, formatDivergence } from './early-stop.js';
+import type { FailureNeed } from './exploration-progress.js';
+import { formatOmittedFaults, omittedFaultsOf } from './fault-choice.js';
 import { formatBriefProgress, formatSearchProgress, measureSearchProgress } from './search-progress.js';
 import { shrunkFileToJson } from './shrink-report.js';
 
@@ -40,6 +41,8 @@ export interface ExploreReport {
   /** True if the histories come from other machines, so that no output of the nodes lies beside them. */
   hasRemoteHistories: boolean;
   shrunk: ShrunkFile[];
+  /** What the failures of a system's search passed without, by rule. */
+  needs?: Map<string, FailureNeed[]>;
   /** The part of a larger exploration that this one is, and the file with its result. */
   shard?: (ExplorationShard & { file: string }) | undefined;
   /** Why nothing was shrunk, if `--shrink` was given and the result was unexpected. */
@@ -87,10 +90,11 @@ export function formatExploreWarnings(exploration: Exploration): string[] {
   });
 }
 
-function formatOmittedFaults({ definition, generator }: ExploreReport['scenario']): string[] {
-  const omitted = generator === undefined || 'cluster' in generator ? [] : listOmittedFaults(definition, generator);
-  if (omitted.length === 0) return [];
-  return [`${omitted.join(', ')}: not among the faults that the system tolerates (see "tolerates" in a system file)`];
+/** Formats what the failures need, which is known only after shrinking. */
+export function formatFailureNeeds({ needs }: ExploreReport, layout: TextLayout): string[] {
+  return [...(needs ?? [])].flatMap(([rule, found]) =>
+    found.flatMap(({ summary }) => wrapText('needs    ', 9, `${rule} ${summary}`, layout)),
+  );
 }
 
 /** Formats the outcome, the coverage, and the failures grouped by rule, each with a command that reproduces it. */
@@ -147,6 +151,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
   // The same time limit would not give the same seeds again.
   const ranges = durationMs === undefined ? requested : ran;
   if (ranges.length > 0) lines.push('', ...ranges.map((range) => `rerun    ${rerunRangeCommand(report, range)}`));
+  lines.push(...formatFailureNeeds(report, layout));
   return `${lines.join('\n')}\n`;
 }
 
@@ -191,13 +196,14 @@ export function explorationToJson(report: ExploreReport): object {
       summary,
       histories: seeds.flatMap((seed) => histories.get(seed) ?? []),
       ...(scenario.generator && { scenarios: seeds.flatMap((seed) => report.scenarioFiles.get(seed) ?? []) }),
+      ...(report.needs?.has(name) && { needs: report.needs.get(name) }),
       again: rerunSeedCommand(report, seeds[0]!),
     }));
   return {
     version: VERSION,
     scenario: scenario.name,
     file: scenario.file,
-    ...(scenario.generator && { generated: true, system: scenario.system }),
+    ...(scenario.generator && { generated: true, system: scenario.system, omitted: omittedFaultsOf(scenario) }),
     host: hostChoice.kind,
     firstSeed,
     seeds,

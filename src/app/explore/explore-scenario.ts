@@ -23,6 +23,7 @@ import { UsageError, unknownValueError } from '../usage-error.js';
 import { fileSystemErrorMessage } from '../write-errors.js';
 import { concludeExploration, exitCodeOfExploration } from './exploration-outcome.js';
 import { type ExploreReport, listReportedFindings } from './explore-report.js';
+import { findFailureNeeds, type SingleNodePlanner } from './failure-needs.js';
 import { type PlannedSearch, type SearchResult, type SeedSearch, searchSeeds } from './search-seeds.js';
 import { selectSeeds } from './seed-selection.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from './shrink-failures.js';
@@ -61,12 +62,16 @@ export async function exploreScenario(
   return explorePlanned(planExploration(given, request, context), request, context, hooks);
 }
 
-/** Explores a scenario or a generator whose programs and host have been chosen. */
+/**
+ * Explores a scenario or a generator whose programs and host have been chosen. The search of a system passes
+ * `planSingleNode`, and its failures are then rerun to find what they need.
+ */
 export async function explorePlanned(
   planned: PlannedSearch,
   request: RunRequest,
   context: AppContext,
   hooks: ExploreHooks,
+  planSingleNode?: SingleNodePlanner,
 ): Promise<ExploredScenario> {
   const { scenario, hostChoice } = planned;
   const histories = new Map<number, string>();
@@ -112,6 +117,16 @@ export async function explorePlanned(
       if (exploration.interrupted) return;
     }
   });
+  if (planSingleNode !== undefined && isRepeatable && isUnexplained && !exploration.interrupted)
+    await context.interruptible(async (signal) => {
+      report.needs = await findFailureNeeds(
+        report,
+        rulesToShrink(scenario, exploration, request),
+        planSingleNode,
+        signal,
+      );
+      exploration.interrupted = signal.aborted;
+    });
   if (stop?.reason === 'not-simulable')
     error ??= new UsageError(
       (nameOf) => `${stop.message}\nAn exploration runs in real time only with ${nameOf('--nats')}.`,

@@ -1,11 +1,14 @@
+import { DISK_FAULT_KINDS } from '../../engine/explore/generate/fault-model.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
+import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import type { SearchSetup, System } from '../../systems/api/system.js';
-import type { AppContext } from '../context.js';
+import { type AppContext, createSilentContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -15,6 +18,7 @@ import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
 import { exploreMembers } from './explore-members.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
+import { parseFaultChoice, refuseFaultKinds } from './fault-choice.js';
 
 /**
  * Explores a system with one generated scenario per seed. By default it stops at the first failure and shrinks it. Throws
@@ -30,9 +34,25 @@ export async function exploreSystem(
   if (system.cluster !== undefined) return exploreMembers(system, nameOrPath, given, context, hooks);
   ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
-  const unplanned = withMutant({ ...createPilotScenario(system, setups[0]!), file: nameOrPath }, given.mutant);
+  const faults = parseFaultChoice(given);
+  if (setups.every(({ nodes }) => nodes === 1)) refuseFaultKinds(faults, ['partition'], 'there is only one node');
+  const createPilot = (setup: SearchSetup) =>
+    withMutant({ ...createPilotScenario(system, setup, faults), file: nameOrPath }, given.mutant);
+  const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? true };
   const { pilot, hostChoice, request, stop } = chooseTransport(unplanned, { ...given, ...defaults }, context);
+
+  function planSingleNode(): ScenarioSource | undefined {
+    try {
+      const small = restrictSetups(system, { ...request, nodes: '1' });
+      const run = runPilot(createPilot(small[0]!), request, createSilentContext(context));
+      if (run.stop !== undefined || faults.partition) return undefined;
+      return { ...run.pilot, generator: { setups: small, profile: measureProfile(run.pilot, faults), faults } };
+    } catch (error) {
+      if ([UsageError, ScenarioError, NotSimulableError].some((type) => error instanceof type)) return undefined;
+      throw error;
+    }
+  }
 
   /** The pilot is an ordinary scenario, so its failure is reported, saved and shrunk like that of any other. */
   function reportPilot(): Promise<ExploredScenario> {
@@ -40,13 +60,16 @@ export async function exploreSystem(
     const name = `the pilot run of ${system.name}, without faults`;
     const seeds = { firstSeed: pilot.seed, seeds: 1, for: undefined };
     const planned = { scenario: { ...pilot, name, file }, hostChoice };
-    return explorePlanned(planned, { ...request, ...seeds }, context, { ...hooks, search: undefined });
+    return explorePlanned(planned, { ...request, ...seeds }, context, { ...hooks, search: undefined }, planSingleNode);
   }
 
   if (stop?.reason === 'not-simulable') throw notSimulableError(stop.message);
   if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure')) return reportPilot();
-  const source = { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
-  const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks);
+  const profile = measureProfile(pilot, faults);
+  if (Object.keys(profile.diskCalls).length === 0)
+    refuseFaultKinds(faults, DISK_FAULT_KINDS, 'the nodes did not use their disks in the pilot runs');
+  const source = { ...pilot, generator: { setups, profile, faults } };
+  const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks, planSingleNode);
   const hidesFailure = stop !== undefined && (explored.code === EXIT.asExpected || explored.code === EXIT.undecided);
   return hidesFailure && explored.error === undefined ? reportPilot() : explored;
 }

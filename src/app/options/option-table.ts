@@ -125,6 +125,16 @@ export const RUN_OPTIONS = {
     help: 'take the argument as a system, even if it also names a scenario, as echo does',
     value: VALUES.switch,
   },
+  withFaults: {
+    flag: '--with-faults <kinds>',
+    help: 'with a system: also generate these kinds of fault, such as skew,duplicate, and require it to tolerate them',
+    value: VALUES.list,
+  },
+  withoutFaults: {
+    flag: '--without-faults <kinds>',
+    help: 'with a system: never generate these kinds of fault, such as power-loss,reorder, or all',
+    value: VALUES.list,
+  },
   shrink: {
     flag: '--shrink',
     help: 'shrink the first failure, and write a minimal scenario that fails in the same way',
@@ -285,8 +295,8 @@ export const OPTION_NAMES = Object.keys(RUN_OPTIONS) as OptionName[];
 export const PROGRAM_OPTIONS = optionsAffecting('programs');
 export const VERDICT_OPTIONS = optionsAffecting('verdict');
 export const BENCHMARK_OPTIONS = optionsAffecting('benchmark');
-/** The options that restrict the clusters of generated scenarios. */
-export const SETUP_OPTIONS = ['nodes', 'config', 'mutant'] as const;
+/** The options that choose the clusters and faults of generated scenarios. */
+export const SETUP_OPTIONS = ['nodes', 'config', 'mutant', 'withFaults', 'withoutFaults'] as const;
 /** The options for nodes that the user starts with `touchstone join`. */
 export const EXTERNAL_OPTIONS = ['external', 'listen', 'joinTimeout'] as const;
 

@@ -1,5 +1,10 @@
 import { Option } from 'commander';
-import { type ExploreReport, formatExploreJson, formatExploreReport } from '../../app/explore/explore-report.js';
+import {
+  type ExploreReport,
+  formatExploreJson,
+  formatExploreReport,
+  formatFailureNeeds,
+} from '../../app/explore/explore-report.js';
 import { type ExploreHooks, exploreScenario } from '../../app/explore/explore-scenario.js';
 import { exploreSystem } from '../../app/explore/explore-system.js';
 import { openExploredScenario } from '../../app/explore/explore-target.js';
@@ -41,6 +46,8 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     declareOption('nodes', 'with a system: the number of nodes (default: each seed chooses)'),
     declareOption('config', 'with a system: fix a key of its configuration, such as items=1000 (repeatable)'),
     declareOption('mutant', 'with a system: run this mutant instead of the reference implementation'),
+    'withFaults',
+    'withoutFaults',
     'generate',
     declareOption(
       'seeds',
@@ -86,6 +93,7 @@ Examples:
   touchstone explore bank --node "python3 my_bank.py" --transport stdio
   touchstone explore lin-kv --node ./my_node --for 10m --nodes 5
   touchstone explore ./lock.yaml --seeds 200 --no-fail-fast
+  touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
   touchstone explore mutex-ledger --mutant stale-replies
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
   touchstone explore my-scenario.yaml --seeds 100000 --first-seed 1 --jobs 8
@@ -154,6 +162,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const { report, code, error } = await (scenario === undefined
     ? exploreSystem(file, request, context, hooks)
     : exploreScenario(scenario, request, context, hooks));
+  for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
   if (report.shrunk.length > 0) writeHtml(report);
   if (flags.json === true) console.out(formatExploreJson(report));
   if (error !== undefined) throw error;

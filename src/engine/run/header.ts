@@ -4,7 +4,7 @@ import { traitsOf } from '../../history/traits.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import { VERSION } from '../../support/package-root.js';
 import type { System } from '../../systems/api/system.js';
-import { conditionsOf } from '../scenario/conditions.js';
+import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
 import type { PlannedNode, Scenario } from '../scenario/scenario.js';
 import { recordedScenarioSource } from './outside.js';
 import { recordSystem } from './recorded-system.js';
@@ -20,6 +20,7 @@ export function createRunHeader(
   const nodes = scenario.nodes.map((node) => node.id);
   const groups = system.groups?.(scenario.config, nodes);
   const { harness, services } = traitsOf(system.spec);
+  const recorded = recordSystem(system);
   return {
     touchstone: 'history',
     format: groups === undefined ? HISTORY_FORMAT : GROUPED_HISTORY_FORMAT,
@@ -28,7 +29,8 @@ export function createRunHeader(
     sealed: true,
     host: where.host,
     system: scenario.system,
-    ...recordSystem(system),
+    ...recorded,
+    ...(scenario.tolerates && { spec: { ...recorded.spec, tolerates: faultModelOf(scenario) } }),
     config: scenario.config,
     accounts: system.accounts(scenario.config, nodes),
     ...(groups && { groups }),

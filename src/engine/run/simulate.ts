@@ -10,6 +10,7 @@ import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.j
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import type { System } from '../../systems/api/system.js';
+import { faultModelOf } from '../scenario/conditions.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
@@ -126,7 +127,7 @@ export function startSimulation(
       inbox: scenario.network.inbox,
       stalls: planStalls(scenario),
       onTimer,
-      powerLoss: scenario.powerLoss ?? true,
+      powerLoss: faultModelOf(scenario).powerLoss ?? true,
       hasLegacyClocks: predatesRevision(scenario, 3),
     },
     runner.listener,

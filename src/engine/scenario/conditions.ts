@@ -1,6 +1,11 @@
-import type { Conditions } from '../../history/header.js';
+import type { Conditions, FaultModel } from '../../history/header.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import type { Scenario } from './scenario.js';
+
+/** Returns the faults that the system must tolerate in this scenario. */
+export function faultModelOf({ definition, tolerates }: Pick<Scenario, 'definition' | 'tolerates'>): FaultModel {
+  return { ...definition.spec.tolerates, ...tolerates };
+}
 
 /** Returns which of the conditions in a spec's `tolerates` the scenario's network and faults can cause. */
 export function conditionsOf({ network, faults, live }: Pick<Scenario, 'network' | 'faults' | 'live'>): Conditions {

@@ -1,3 +1,4 @@
+import type { FaultModel } from '../../history/header.js';
 import type { KeyDistribution } from '../../runtime/clients/account-sampler.js';
 import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
@@ -35,8 +36,8 @@ export interface Scenario {
   /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
   network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
   faults: PlannedFault[];
-  /** Set if a simulated crash keeps unsynced writes. */
-  powerLoss?: false;
+  /** Overrides the system's fault model. See `faultModelOf`. */
+  tolerates?: Partial<FaultModel>;
   /** If set, goroutines stall only as listed. Otherwise they stall at random. */
   stalls?: ListedStall[];
   outside?: OutsidePlan;

@@ -107,16 +107,22 @@ describe('the fault model', () => {
 
   test('without power loss, a crash keeps unsynced writes', () => {
     const system = systemWith({ tolerates: { powerLoss: false, skew: true } });
-    expect([violated({ system }), violated({ powerLoss: false })]).toEqual([[], []]);
-    expect(violated({ system, powerLoss: true })).toEqual(['invariants/monotonic']);
+    expect([violated({ system }), violated({ tolerates: { powerLoss: false } })]).toEqual([[], []]);
+    expect(violated({ system, tolerates: { powerLoss: true } })).toEqual(['invariants/monotonic']);
   });
 
   test('shrinking keeps the setting', async () => {
     const nodes = { count: 2, run: { mutant: 'credit-forgotten' } };
-    const fields = { system: 'mutex-ledger', nodes, steps: undefined, workload: { operations: 10 }, powerLoss: false };
+    const fields = {
+      system: 'mutex-ledger',
+      nodes,
+      steps: undefined,
+      workload: { operations: 10 },
+      tolerates: { powerLoss: false },
+    };
     const scenario = open(fields);
     const [rule] = violatedRules(runInSimulation(scenario).checks);
-    expect((await shrink(scenario, rule!))!.document.powerLoss).toBe(false);
+    expect((await shrink(scenario, rule!))!.document.tolerates).toEqual({ powerLoss: false });
   });
 
   test('a variable delay reorders messages only if the system tolerates that', () => {

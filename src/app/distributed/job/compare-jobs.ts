@@ -37,6 +37,11 @@ export function findJobDifference(a: JobDescription, b: JobDescription, sides: S
     findNodeDifference(a.programs, b.programs, sides) ??
     findProgramDifference('client', a.client, b.client, sides);
   if (code !== undefined) return code;
+  const [faultsA, faultsB] = [a, b].map(
+    ({ generator }) => generator && ('cluster' in generator ? generator.cluster.kinds : generator.faults),
+  );
+  if (faultsA && faultsB && !isDeepStrictEqual(faultsA, faultsB))
+    return `${first} and ${second} generate different kinds of fault (see --with-faults and --without-faults)`;
   const [setupsA, setupsB] = [a, b].map(({ generator }) => generator && { ...generator, profile: undefined });
   if (!isDeepStrictEqual(setupsA, setupsB))
     return `${first} and ${second} do not generate scenarios for the same clusters`;

@@ -51,29 +51,35 @@ const FILES = { type: 'object', additionalProperties: TEXT };
 const AMOUNT = { type: 'number', minimum: 0, maximum: 1e9 };
 
 /** What the generator makes of this data is parsed like any scenario, so only the sizes of its loops need checking here. */
-const GENERATOR = closedRecord({
-  setups: {
-    type: 'array',
-    minItems: 1,
-    items: {
+const GENERATOR = closedRecord(
+  {
+    setups: {
+      type: 'array',
+      minItems: 1,
+      items: {
+        type: 'object',
+        required: ['nodes'],
+        properties: { nodes: { type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES } },
+      },
+    },
+    profile: {
       type: 'object',
-      required: ['nodes'],
-      properties: { nodes: { type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES } },
+      required: ['scaleMs', 'startupMs', 'latencyMs', 'timersMs', 'idleStepsPerSecond', 'retryStepsPerSecond'],
+      properties: {
+        scaleMs: { ...AMOUNT, minimum: 1 },
+        startupMs: AMOUNT,
+        latencyMs: AMOUNT,
+        timersMs: { type: 'array', maxItems: 100, items: AMOUNT },
+        idleStepsPerSecond: AMOUNT,
+        retryStepsPerSecond: AMOUNT,
+      },
     },
   },
-  profile: {
-    type: 'object',
-    required: ['scaleMs', 'startupMs', 'latencyMs', 'timersMs', 'idleStepsPerSecond', 'retryStepsPerSecond'],
-    properties: {
-      scaleMs: { ...AMOUNT, minimum: 1 },
-      startupMs: AMOUNT,
-      latencyMs: AMOUNT,
-      timersMs: { type: 'array', maxItems: 100, items: AMOUNT },
-      idleStepsPerSecond: AMOUNT,
-      retryStepsPerSecond: AMOUNT,
-    },
-  },
-});
+  { faults: { type: 'object', additionalProperties: { type: 'boolean' } } },
+);
+
+/** Only shard files have this, because workers run no real servers. */
+const MEMBER_GENERATOR = closedRecord({ cluster: { type: 'object' } });
 
 const DESCRIPTION_SCHEMA = closedRecord(
   {
@@ -90,7 +96,7 @@ const DESCRIPTION_SCHEMA = closedRecord(
       Object.fromEntries(VERDICT_OPTIONS.map((name) => [name, RUN_OPTIONS[name].value.schema])),
     ),
   },
-  { client: closedRecord({ words: TEXTS, files: FILES }), generator: GENERATOR },
+  { client: closedRecord({ words: TEXTS, files: FILES }), generator: { anyOf: [GENERATOR, MEMBER_GENERATOR] } },
 );
 
 /** Returns a value from a queue or a file as a description, or undefined if it lacks a field or has an unknown one. */

@@ -1,13 +1,14 @@
 import { rolesOf } from '../../../history/groups.js';
 import { traitsOf } from '../../../history/traits.js';
 import { BUSIEST } from '../../../runtime/faults/dynamic-targets.js';
-import type { SearchSetup, System } from '../../../systems/api/system.js';
+import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasGoroutines } from '../user-programs.js';
 import { AIMED_FAULTS } from './aimed-faults.js';
 import { BACKGROUNDS } from './backgrounds.js';
 import { createDraws, toDuration } from './draws.js';
-import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, type Tolerances } from './ingredient.js';
+import { type FaultChoice, isAllowedFault, labelFaultKinds, tolerancesOf } from './fault-model.js';
+import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty } from './ingredient.js';
 import { drawBursts, drawWorkload, hasFinalRead, thinkTimeFor } from './load.js';
 import { OUTAGES } from './outages.js';
 import { drawPrelude } from './preludes.js';
@@ -21,6 +22,7 @@ export interface ScenarioSpace {
   pilot: Scenario;
   setups: readonly SearchSetup[];
   profile: SystemProfile;
+  faults?: FaultChoice;
 }
 
 /** Generates the scenario of a seed. */
@@ -46,7 +48,8 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     ...{ draw, scale, hop: meanDelay + HANDLING_MS, profile, sparseness: 1 },
     ...{ earliest: 0, start: profile.startupMs, end: profile.startupMs + length },
   };
-  const prelude = mayHavePrelude ? drawPrelude({ ...fromStartup, draw: createDraws(seed, 'prelude') }) : undefined;
+  const drawn = mayHavePrelude ? drawPrelude({ ...fromStartup, draw: createDraws(seed, 'prelude') }) : undefined;
+  const prelude = drawn?.faults.every((fault) => isAllowedFault(fault, fromStartup.tolerates)) ? drawn : undefined;
   const context = {
     ...fromStartup,
     ...(prelude && { earliest: prelude.end, start: prelude.end, end: prelude.end + length / 2 }),
@@ -61,7 +64,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   const timeout = isPatient ? undefined : Math.max(scale, profile.scaleMs) * draw.pick([2, 4]);
   const names = [...(prelude ? [prelude.name] : []), ...storm.names, ...(bursts.length > 0 ? ['bursts'] : [])];
   return deriveScenario(pilot, setup.nodes, {
-    scenario: `${pilot.definition.name} with ${names.join(', ')}`,
+    scenario: `${pilot.definition.name} with ${names.join(', ') || 'no faults'}`,
     seed,
     config: setup.config,
     workload: { ...workload, duration: toDuration(duration), ...(periods.length > 0 && { periods }) },
@@ -76,20 +79,23 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
  * done to go wrong.
  */
 function drawStorm(context: FaultContext, seed: number): { names: string[]; faults: FaultEntry[] } {
-  const { draw, profile } = context;
+  const { draw, profile, tolerates } = context;
+  function prepare({ name, create }: Ingredient, sparseness = 1) {
+    const all = create({ ...context, draw: createDraws(seed, name), sparseness });
+    const faults = all.filter((fault) => isAllowedFault(fault, tolerates));
+    // An ingredient's name may describe the faults that were removed.
+    return { names: faults.length === all.length ? [name] : labelFaultKinds(faults), faults };
+  }
+  const isUsable = (ingredient: Ingredient) =>
+    (ingredient.applies?.(context) ?? true) &&
+    (tolerates.excluded.length === 0 || prepare(ingredient).faults.length > 0);
   const choose = (ingredients: readonly Ingredient[], counts: readonly number[]) =>
-    draw.sample(
-      ingredients.filter(({ applies }) => applies?.(context) ?? true),
-      draw.pick(counts),
-      ({ weight = 1 }) => weight,
-    );
+    draw.sample(ingredients.filter(isUsable), draw.pick(counts), ({ weight = 1 }) => weight);
   const outages = [...choose(OUTAGES, OUTAGE_COUNTS), ...choose(AIMED_FAULTS, AIMED_COUNTS)];
-  const chosen = [...choose(BACKGROUNDS, BACKGROUND_COUNTS), ...outages];
+  const chosen = [...choose(BACKGROUNDS, outages.length > 0 ? BACKGROUND_COUNTS : [1, 2]), ...outages];
   const sparseness = Math.sqrt(outages.length) * (isFragile(profile) ? FRAGILE_SPARSENESS : 1);
-  return {
-    names: chosen.map(({ name }) => name),
-    faults: chosen.flatMap(({ name, create }) => create({ ...context, draw: createDraws(seed, name), sparseness })),
-  };
+  const parts = chosen.map((ingredient) => prepare(ingredient, sparseness));
+  return { names: [...new Set(parts.flatMap(({ names }) => names))], faults: parts.flatMap(({ faults }) => faults) };
 }
 
 function mayLoseRequests(fault: FaultEntry): boolean {
@@ -128,7 +134,11 @@ function drawSetup({ pilot, setups, profile }: ScenarioSpace, seed: number): Sea
   return createDraws(seed, 'setup').sample(supported, 1, ({ weight = 1 }) => weight)[0] ?? setups[0]!;
 }
 
-function describeParticipants({ pilot: { definition }, profile }: ScenarioSpace, setup: SearchSetup, clients: number) {
+function describeParticipants(
+  { pilot: { definition }, profile, faults }: ScenarioSpace,
+  setup: SearchSetup,
+  clients: number,
+) {
   const first = traitsOf(definition.spec).firstNodeNumber;
   const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
   const config = definition.configure(setup.config ?? {}, nodes);
@@ -136,7 +146,7 @@ function describeParticipants({ pilot: { definition }, profile }: ScenarioSpace,
     nodes,
     clients: Array.from({ length: clients }, (_, i) => `c${i + 1}`),
     ...findLeadership({ definition, config, nodes: nodes.map((id) => ({ id })) }, profile),
-    tolerates: tolerancesOf(definition, setup, profile),
+    tolerates: tolerancesOf(definition, setup, { profile, faults }),
   };
 }
 
@@ -185,27 +195,4 @@ export function findLeadership(
   if (reported.length === 0)
     return { leaders: [BUSIEST], elections: failoverMessages.slice(-1).map((message) => ({ message })) };
   return { leaders: reported.map(([name]) => name), elections: reported.map(([, { gained }]) => ({ event: gained })) };
-}
-
-/** Returns the keys of `tolerates` whose faults are never generated for the system. */
-export function listOmittedFaults(system: System, { setups, profile }: Omit<ScenarioSpace, 'pilot'>): string[] {
-  const tolerates = tolerancesOf(system, setups[0]!, profile);
-  return (['loss', 'reordering', 'duplication', 'crashes', 'skew'] as const).filter((kind) => !tolerates[kind]);
-}
-
-function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCalls }: SystemProfile): Tolerances {
-  const { loss, reordering, duplication, crashes } = spec.tolerates;
-  const { assumesOnlyPartitions } = traitsOf(spec);
-  const usesDisk = Object.keys(diskCalls).length > 0;
-  const survivesCrashes = crashes && (usesDisk || !assumesOnlyPartitions);
-  return {
-    loss,
-    reordering,
-    duplication: duplication && !assumesOnlyPartitions,
-    crashes: survivesCrashes,
-    diskFaults: survivesCrashes && usesDisk,
-    clientCrashes: survivesCrashes && Object.values(operations).some((operation) => 'program' in operation),
-    retries: setup.idempotent ?? [],
-    skew: spec.tolerates.skew ?? setup.skew === true,
-  };
 }

@@ -12,6 +12,8 @@ export interface Tolerances extends Conditions {
   /** The types of request that clients may repeat. */
   retries: readonly string[];
   skew: boolean;
+  /** The kinds that are off although no field above says so. The generator removes them from what ingredients create. */
+  excluded: readonly string[];
 }
 
 /** What an ingredient knows about the scenario. Times are in ms from the start of the workload. */

@@ -4,6 +4,7 @@ import { systemLocator } from '../../run/open-system.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { createDraws, type Draws, toDuration } from './draws.js';
+import { type FaultChoice, stateFaultChoice } from './fault-model.js';
 
 /** What the faults of a real cluster are drawn from. It takes the place of a pilot's profile. */
 export interface MemberSpace {
@@ -23,8 +24,12 @@ const RECOVERY_MS = 2000;
 const LOADS = [100, 200, 400];
 
 /** Returns the scenario that names the system of a search. It is never run. */
-export function createMemberPilot(system: System, setup: SearchSetup): Scenario {
-  return parseMemberScenario(system, setup, { scenario: `generated scenarios for ${system.name}`, workload: {} });
+export function createMemberPilot(system: System, setup: SearchSetup, faults: FaultChoice = {}): Scenario {
+  return parseMemberScenario(system, setup, {
+    scenario: `generated scenarios for ${system.name}`,
+    workload: {},
+    ...stateFaultChoice(faults),
+  });
 }
 
 /** Generates the scenario of a seed: a steady workload, and a series of outages of one or two kinds, some of which overlap. */
@@ -33,7 +38,7 @@ export function generateMemberScenario(pilot: Scenario, space: MemberSpace, seed
   const members = [...pilot.nodes.map(({ id }) => id), ...pilot.definition.spec.members!.others];
   const kinds = draw.sample(space.kinds, draw.pick([1, 1, 2]), (kind) => (kind === 'partition' ? 2 : 1));
   const faults = [];
-  let end = 0;
+  let end = kinds.length === 0 ? MIN_RUN_MS : 0;
   for (let at = draw.between(...GAP_MS); end < MIN_RUN_MS; ) {
     const kind = draw.pick(kinds);
     const lasts = draw.chance(0.5) ? draw.between(...OUTAGE_MS) : draw.magnitude(...OUTAGE_MS);
@@ -45,7 +50,7 @@ export function generateMemberScenario(pilot: Scenario, space: MemberSpace, seed
   const clients = Math.max(6, pilot.nodes.length * draw.pick([2, 4]));
   const weights = Object.entries(pilot.workload!.mix).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])]);
   return parseMemberScenario(pilot.definition, space.setup, {
-    scenario: `${pilot.system} with ${kinds.join(', ')}`,
+    scenario: `${pilot.system} with ${kinds.join(', ') || 'no faults'}`,
     seed,
     workload: {
       clients,
@@ -53,7 +58,8 @@ export function generateMemberScenario(pilot: Scenario, space: MemberSpace, seed
       think: { uniform: ['0ms', toDuration((2000 * clients) / draw.pick(LOADS))] },
       mix: Object.fromEntries(weights),
     },
-    faults,
+    tolerates: pilot.tolerates,
+    ...(faults.length > 0 && { faults }),
   });
 }
 

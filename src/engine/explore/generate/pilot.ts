@@ -4,6 +4,7 @@ import { recordInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { extractOperations } from '../shrink/freeze.js';
 import { toDuration } from './draws.js';
+import { type FaultChoice, selectFaultKinds } from './fault-model.js';
 import { findLeadership, generateStorm } from './generate.js';
 import {
   countTriggers,
@@ -35,7 +36,7 @@ const FAILOVERS_PER_ISOLATION = 10;
  * Measures a system's nodes with a few simulated runs: some without faults, one in which the leader is isolated, and some
  * under generated faults. Their verdicts do not matter. Throws NotSimulableError.
  */
-export function measureProfile(pilot: Scenario): SystemProfile {
+export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): SystemProfile {
   const calm = observe({ ...pilot, seed: 1 }, { skipsSettling: false });
   const { isEveryNodeHeard, ...operations } = measureOperations(calm.log);
   const triggers = countTriggers([calm.log]);
@@ -55,7 +56,7 @@ export function measureProfile(pilot: Scenario): SystemProfile {
   // The search will report this failure, and further runs would only repeat it.
   if (calm.broken !== undefined) return unscaled;
   const profile = { ...unscaled, idleStepsPerSecond: measureIdleRate(pilot, unscaled, calm.log) };
-  const { isolation, failoverMs, failoverMessages, retryMs } = observeIsolation(pilot, profile, calm.log);
+  const { isolation, failoverMs, failoverMessages, retryMs } = observeIsolation(pilot, profile, calm.log, faults);
   // The period of a rare message, such as a nightly repair, must not make every run that long.
   const retries = Math.min(RETRIES_PER_SCALE * retryMs, affordableMs(profile) / FAILOVERS_PER_ISOLATION);
   const scaled = {
@@ -68,7 +69,9 @@ export function measureProfile(pilot: Scenario): SystemProfile {
   };
   const { config } = pilot.source as { config?: Record<string, unknown> };
   const setups = [{ nodes: pilot.nodes.length, ...(config && { config }), mix: pilot.workload!.mix }];
-  const storms = STORM_SEEDS.map((seed) => observe(generateStorm({ pilot, setups, profile: scaled }, seed)).log);
+  const storms = STORM_SEEDS.map(
+    (seed) => observe(generateStorm({ pilot, setups, profile: scaled, faults }, seed)).log,
+  );
   const stormy = countTriggers(storms);
   return {
     ...scaled,
@@ -101,10 +104,10 @@ function measureIdleRate(pilot: Scenario, { startupMs, timersMs }: SystemProfile
 }
 
 /** Isolates the leader, and does so again for longer if the reaction was slow or absent. */
-function observeIsolation(pilot: Scenario, profile: SystemProfile, calm: History) {
+function observeIsolation(pilot: Scenario, profile: SystemProfile, calm: History, faults: FaultChoice) {
   const limit = Math.max(MIN_ISOLATION_MS, affordableMs(profile));
   const isolateFor = (ms: number) => {
-    const isolation = observe(createIsolationScenario(pilot, profile, calm, ms));
+    const isolation = observe(createIsolationScenario(pilot, profile, calm, ms, faults));
     return { isolation, ...measureReaction(isolation.log) };
   };
   const first = Math.min(limit, Math.max(MIN_ISOLATION_MS, TIMERS_PER_ISOLATION * Math.max(...profile.timersMs)));
@@ -114,15 +117,31 @@ function observeIsolation(pilot: Scenario, profile: SystemProfile, calm: History
 }
 
 /** Isolates the leader of an idle system and waits. Then it repeats some of the calm run's operations, and waits for retries. */
-function createIsolationScenario(pilot: Scenario, profile: SystemProfile, calm: History, waitMs: number): Scenario {
-  const partition = { isolate: findLeadership(pilot, profile).leaders[0] };
+function createIsolationScenario(
+  pilot: Scenario,
+  profile: SystemProfile,
+  calm: History,
+  waitMs: number,
+  faults: FaultChoice,
+): Scenario {
+  const fault = chooseIsolation(pilot, profile, faults);
   return createStepScenario(pilot, [
     { wait: toDuration(2 * profile.startupMs + waitMs / 8) },
-    ...(pilot.nodes.length > 1 ? [{ fault: { partition, drop: pilot.definition.spec.tolerates.loss } }] : []),
+    ...(fault ? [{ fault }] : []),
     { wait: toDuration(waitMs) },
     ...repeatRequests(calm, 4 * pilot.nodes.length),
     { wait: toDuration(Math.min(waitMs / 4, Math.max(MIN_ISOLATION_MS, 8 * Math.max(...profile.timersMs)))) },
   ]);
+}
+
+/** To the other nodes, a stopped leader looks like an isolated one, so any of these faults shows their reaction. */
+function chooseIsolation(pilot: Scenario, profile: SystemProfile, faults: FaultChoice): object | undefined {
+  if (pilot.nodes.length === 1) return undefined;
+  const [leader] = findLeadership(pilot, profile).leaders;
+  const isOn = selectFaultKinds(pilot.definition, { nodes: pilot.nodes.length }, { profile, faults });
+  if (isOn.partition) return { partition: { isolate: leader }, drop: isOn.loss };
+  if (isOn.pause) return { pause: leader };
+  return isOn.crash ? { crash: leader } : undefined;
 }
 
 /** Returns the steps that perform a run's first operations at once. */

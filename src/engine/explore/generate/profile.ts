@@ -105,7 +105,8 @@ export function summarizeTimers(delaysMs: readonly number[]): number[] {
 export function measureReaction(history: History): { failoverMs: number; failoverMessages: string[]; retryMs: number } {
   const [cut] = rowsOfKind(history, 'fault', 'begin');
   if (cut === undefined) return { failoverMs: 0, failoverMessages: [], retryMs: 0 };
-  const [[isolated]] = (history.body(cut) as { options: { form: { groups: string[][] } } }).options.form.groups;
+  const { form, nodes } = history.body(cut).options as { form?: { groups: string[][] }; nodes?: string[] };
+  const isolated = (form?.groups[0] ?? nodes)?.[0];
   const { ofNode } = holdersOf(history.header);
   const healed = rowsOfKind(history, 'fault', 'end')[0] ?? history.length;
   // Idle nodes that send nothing have no busiest node, so their cut begins only after the first request.

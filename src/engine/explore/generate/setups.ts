@@ -4,6 +4,7 @@ import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { systemLocator } from '../../run/open-system.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { type FaultChoice, stateFaultChoice } from './fault-model.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -21,7 +22,11 @@ export const CHECKS_FOR_SILENT_FOLLOWERS = ['default', { progress: { everyNode: 
 const PILOT_PATIENCE = '300s';
 
 /** Returns a scenario without faults, which lasts long enough for the nodes to elect a leader and serve some operations. */
-export function createPilotScenario(system: System, { nodes, config, mix }: SearchSetup): Scenario {
+export function createPilotScenario(
+  system: System,
+  { nodes, config, mix }: SearchSetup,
+  faults: FaultChoice = {},
+): Scenario {
   const { toleratesErrors } = traitsOf(system.spec);
   const { patience = PILOT_PATIENCE } = system.limits ?? {};
   const document = {
@@ -38,6 +43,7 @@ export function createPilotScenario(system: System, { nodes, config, mix }: Sear
       ...(mix && { mix }),
     },
     network: { delay: '1ms' },
+    ...stateFaultChoice(faults),
     ...(toleratesErrors && { checks: CHECKS_FOR_SILENT_FOLLOWERS }),
     limits: { patience, ...(!toleratesErrors && { timeout: patience }), ...system.limits },
   };
@@ -47,7 +53,15 @@ export function createPilotScenario(system: System, { nodes, config, mix }: Sear
 /** Returns a scenario that has these fields, on `count` nodes that run the programs of the pilot. */
 export function deriveScenario(pilot: Scenario, count: number, { scenario, seed, ...fields }: Fields): Scenario {
   const { system, nodes } = pilot.source as { system: string; nodes: Fields };
-  const document = { scenario, system, seed, host: 'sim', nodes: { ...nodes, count }, ...fields };
+  const document = {
+    scenario,
+    system,
+    seed,
+    host: 'sim',
+    nodes: { ...nodes, count },
+    tolerates: pilot.tolerates,
+    ...fields,
+  };
   const parsed = parseScenario(JSON.stringify(document), pilot.file, SCENARIO_CONTEXT, pilot.definition);
   // The document has the commands only as they are recorded, without passwords.
   const runOf = (index: number) => (pilot.nodes[index] ?? pilot.nodes.at(-1)!).run;

@@ -48,7 +48,7 @@ export interface CandidateBase {
   name: string;
   system: System;
   checks?: unknown;
-  powerLoss?: unknown;
+  tolerates?: unknown;
   revision?: number | undefined;
   /** The user's client, which a scenario file cannot name. */
   client?: Scenario['client'];
@@ -78,7 +78,7 @@ export function candidateToDocument(
     steps: [...(isSequence ? steps : [{ together: steps }]), ...end],
     ...(isNonEmpty(rest.network) && { network: rest.network }),
     ...(isNonEmpty(rest.faults) && { faults: rest.faults }),
-    ...(base.powerLoss !== undefined && { powerLoss: base.powerLoss }),
+    ...(base.tolerates !== undefined && { tolerates: base.tolerates }),
     ...(rest.stalls !== undefined && { stalls: rest.stalls }),
     ...(base.checks !== undefined && { checks: base.checks }),
     ...(isNonEmpty(rest.limits) && { limits: rest.limits }),

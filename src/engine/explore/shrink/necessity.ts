@@ -4,6 +4,7 @@ import { listFindingIds, selectsFinding } from '../../../../checkers/core/findin
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
+import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import { type CandidateBase, candidateToScenario, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 
@@ -49,7 +50,8 @@ export async function tryRemovals(
     // A simulation blocks the event loop, so an abort can arrive only here.
     await setImmediate();
     const skipped = trials.length >= MAX_TRIALS ? 'too many parts' : limits.isOutOfTime() ? 'time ran out' : undefined;
-    trials.push({ ...part, ...(skipped ? { result: 'not-run', because: skipped } : run(base, rest, rule, limits)) });
+    const open = () => candidateToScenario(base, rest);
+    trials.push({ ...part, ...(skipped ? { result: 'not-run', because: skipped } : runTrial(open, rule, limits)) });
   }
   return trials;
 }
@@ -81,14 +83,14 @@ function listRemovals(candidate: ShrinkCandidate): [ScenarioPart, ShrinkCandidat
   ];
 }
 
-function run(
-  base: CandidateBase,
-  candidate: ShrinkCandidate,
+/** Runs a variant of a scenario that violates `rule`. `open` may throw ScenarioError. */
+export function runTrial(
+  open: () => Scenario,
   rule: string,
   { maxEventsPerRun, createCheckBudget }: TrialLimits,
 ): Omit<RemovalTrial, keyof ScenarioPart> {
   try {
-    const scenario = candidateToScenario(base, candidate);
+    const scenario = open();
     const { checks, verdict, broken, log } = checkInSimulation(scenario, maxEventsPerRun, undefined, {
       budget: createCheckBudget(),
     });

@@ -67,7 +67,7 @@ export interface ShrunkScenario {
   /** True if time ran out, so that a smaller scenario may exist. */
   timedOut: boolean;
   /** The shrunk run, and the runs without each of its parts. It has no trials if time ran out before the first candidate. */
-  evidence: { run: RunResult; trials: RemovalTrial[] };
+  evidence: { scenario: Scenario; run: RunResult; trials: RemovalTrial[] };
 }
 
 export interface ShrinkOptions {
@@ -137,13 +137,13 @@ export async function shrink(
   const failure = isHurried ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
-  const { checks, powerLoss } = scenario.source as ScenarioFields;
+  const { checks, tolerates } = scenario.source as ScenarioFields;
   const name = `${rule} from ${scenario.name}`.slice(0, 200);
   const base: CandidateBase = {
     name,
     system: scenario.definition,
     checks,
-    powerLoss,
+    tolerates,
     revision: scenario.workloadRevision,
     client: scenario.client,
   };
@@ -176,7 +176,7 @@ export async function shrink(
     if (!timedOut || signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
     const document = { ...(original.source as ScenarioFields), host: 'sim' };
-    const evidence = { run: failure.run, trials: [] };
+    const evidence = { scenario: original, run: failure.run, trials: [] };
     return { rule, document, summary: violation.summary, ...size, runs, timedOut, evidence };
   }
   let small = frozen;
@@ -203,7 +203,7 @@ export async function shrink(
   });
   if (signal?.aborted) return undefined;
   return {
-    evidence: { run: result, trials },
+    evidence: { scenario: shrunk, run: result, trials },
     rule,
     document: {
       ...candidateToDocument(base, best),

@@ -99,8 +99,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const checkOptions = config && system?.checkOptionsFor?.(config);
   const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
   const workloadRevision = resolveRevision(document, checks);
-  const delaysReorder =
-    traits.delaysReorder && (system?.spec.tolerates.reordering === true || predatesRevision({ workloadRevision }, 3));
+  const tolerates = value.tolerates as Scenario['tolerates'];
+  const mayReorder = tolerates?.reordering ?? system?.spec.tolerates.reordering;
+  const delaysReorder = traits.delaysReorder && (mayReorder === true || predatesRevision({ workloadRevision }, 3));
   const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
   const targets = resolveTargets(document, checks);
   const stalls = resolveStalls(document, nodes);
@@ -122,7 +123,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
     faults: resolveFaults(document, registries.faults, names),
-    ...((value.powerLoss ?? system?.spec.tolerates.powerLoss) === false && { powerLoss: false }),
+    ...(tolerates && { tolerates }),
     ...(stalls && { stalls }),
     ...(outside && { outside }),
     checks,

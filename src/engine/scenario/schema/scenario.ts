@@ -10,6 +10,7 @@ import { OUTSIDE_SCHEMA } from './outside.js';
 import { STALLS_SCHEMA } from './stalls.js';
 import { FINALLY_SCHEMA, stepsSchema } from './steps.js';
 import { TARGETS_SCHEMA } from './targets.js';
+import { toleratesSchema } from './tolerates.js';
 import { workloadSchema } from './workload.js';
 
 /**
@@ -110,11 +111,7 @@ function topLevelSchema(
     network: NETWORK_SCHEMA,
     outside: OUTSIDE_SCHEMA,
     faults: faultsSchema(registries),
-    powerLoss: {
-      description:
-        "Whether a simulated crash may lose unsynced writes. If false, a crashed node keeps all that it has written. The default is the system's tolerates.powerLoss, or else true.",
-      type: 'boolean',
-    },
+    tolerates: toleratesSchema("Overrides these keys of the system's tolerates, for the run and its checks."),
     stalls: STALLS_SCHEMA,
     checks: checksSchema(registries),
     expect: expectationSchema(registries),

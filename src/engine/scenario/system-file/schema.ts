@@ -13,6 +13,7 @@ import {
 import { MEMBERS_SCHEMA } from '../schema/members.js';
 import { limitsSchema } from '../schema/network.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
+import { toleratesSchema } from '../schema/tolerates.js';
 import { SPEC_SECTIONS } from './definition.js';
 import { generatorSchema } from './generator-schema.js';
 
@@ -116,22 +117,9 @@ const EVENT_SCHEMA = orEmpty(
   ),
 );
 
-const tolerated = (description: string) => ({ description, type: 'boolean', default: false });
-
-const TOLERATES_SCHEMA = recordSchema(
-  {
-    loss: tolerated('Messages may be lost.'),
-    duplication: tolerated('Messages may be delivered more than once.'),
-    reordering: tolerated('Messages may be delivered out of order.'),
-    crashes: tolerated('Nodes may crash.'),
-    powerLoss: {
-      ...tolerated('A crash may lose unsynced writes. If false, a crashed node keeps all that it has written.'),
-      default: true,
-    },
-    skew: tolerated('Clocks may be wrong, and may jump in either direction.'),
-  },
-  [],
+const TOLERATES_SCHEMA = toleratesSchema(
   'The faults under which the system still makes progress and converges. Generated scenarios have only these. In a scenario file, safety is checked under all faults.',
+  { hasDefaults: true },
 );
 
 export const SYSTEM_LIMITS_SCHEMA = limitsSchema(

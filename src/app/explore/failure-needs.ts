@@ -1,0 +1,72 @@
+import { setImmediate } from 'node:timers/promises';
+import { FAULT_KIND_LABELS, TOLERATES_KEYS } from '../../engine/explore/generate/fault-model.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
+import { formatSeedRange } from '../../engine/explore/seed-range.js';
+import { runTrial, type TrialLimits } from '../../engine/explore/shrink/necessity.js';
+import { findNeededFaults, type NeededFault } from '../../engine/explore/shrink/needed-faults.js';
+import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
+import { pluralize } from '../../support/pluralize.js';
+import type { FailureNeed } from './exploration-progress.js';
+import type { ExploreReport } from './explore-report.js';
+
+/** Returns what the same command would search with `--nodes 1`, or undefined if that is impossible or its pilot fails. */
+export type SingleNodePlanner = () => ScenarioSource | undefined;
+
+const TIME_LIMIT_MS = 20_000;
+const MAX_EVENTS_PER_RUN = 500_000;
+const SINGLE_NODE_SEEDS = 5;
+
+/** Reruns the first failure of each rule under stronger assumptions, and returns by rule those under which it passes. */
+export async function findFailureNeeds(
+  { scenario, exploration, shrunk }: ExploreReport,
+  rules: readonly string[],
+  planSingleNode: SingleNodePlanner,
+  signal: AbortSignal,
+): Promise<Map<string, FailureNeed[]>> {
+  const deadline = performance.now() + TIME_LIMIT_MS;
+  const isOutOfTime = () => signal.aborted || performance.now() > deadline;
+  const limits = {
+    maxEventsPerRun: MAX_EVENTS_PER_RUN,
+    isOutOfTime,
+    createCheckBudget: () => ({ isOver: isOutOfTime }),
+  };
+  const needs = new Map<string, FailureNeed[]>();
+  let singleNode: FailureNeed[] | undefined;
+  for (const rule of rules) {
+    const [seed] = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], exploration.stop);
+    if (seed === undefined || isOutOfTime()) continue;
+    const file = shrunk.find((one) => one.rule === rule);
+    const failing = file && 'shrunk' in file ? file.shrunk.evidence.scenario : scenarioOfSeed(scenario, seed);
+    const found = (await findNeededFaults(failing, rule, limits)).map(describeNeededFault);
+    if (failing.nodes.length > 1 && !isOutOfTime()) {
+      singleNode ??= await trySingleNode(planSingleNode(), seed, rule, limits);
+      found.push(...singleNode);
+    }
+    needs.set(rule, found);
+  }
+  return needs;
+}
+
+function describeNeededFault({ kind, reruns, isConclusive }: NeededFault): FailureNeed {
+  const [label, count] = [FAULT_KIND_LABELS[kind], pluralize(reruns, 'rerun')];
+  const finding = isConclusive
+    ? `fails only with ${label}: ${count} passed without`
+    : `passes without ${label} in ${count}, but also depends on timing`;
+  const setting = `--without-faults ${kind}, or tolerates: {${TOLERATES_KEYS[kind]}: false} in a system file`;
+  return { kind, reruns, conclusive: isConclusive, summary: `${finding}. To rule that out, use ${setting}` };
+}
+
+async function trySingleNode(
+  source: ScenarioSource | undefined,
+  first: number,
+  rule: string,
+  limits: TrialLimits,
+): Promise<FailureNeed[]> {
+  if (source === undefined) return [];
+  for (let seed = first; seed < first + SINGLE_NODE_SEEDS; seed++) {
+    await setImmediate();
+    if (limits.isOutOfTime() || runTrial(() => scenarioOfSeed(source, seed), rule, limits).result !== 'pass') return [];
+  }
+  const summary = `passes with --nodes 1 on ${formatSeedRange({ first, count: SINGLE_NODE_SEEDS })}`;
+  return [{ kind: 'nodes', reruns: SINGLE_NODE_SEEDS, conclusive: false, summary }];
+}

@@ -1,0 +1,81 @@
+import {
+  FAULT_KIND_LABELS,
+  FAULT_KINDS,
+  type FaultChoice,
+  type FaultKind,
+  listOmittedFaults,
+  MEMBER_FAULT_KINDS,
+  TOLERATES_KEYS,
+  withPrerequisites,
+} from '../../engine/explore/generate/fault-model.js';
+import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
+import { FAULTS } from '../../runtime/faults/registry.js';
+import type { RunRequest } from '../options/run-request.js';
+import { UsageError, unknownValueError } from '../usage-error.js';
+
+/** Parses `--with-faults` and `--without-faults`. Equivalent flags give identical results. Throws UsageError. */
+export function parseFaultChoice({
+  withFaults = [],
+  withoutFaults = [],
+}: Pick<RunRequest, 'withFaults' | 'withoutFaults'>): FaultChoice {
+  const added = splitNames(withFaults).map((name) => parseKind('--with-faults', name));
+  const removedNames = splitNames(withoutFaults);
+  const removed = removedNames.filter((name) => name !== 'all').map((name) => parseKind('--without-faults', name));
+  const choice: FaultChoice = {};
+  for (const kind of FAULT_KINDS) {
+    const addedBy = added.find((other) => withPrerequisites(other).includes(kind));
+    const removedBy = withPrerequisites(kind).find((other) => removed.includes(other));
+    if (addedBy !== undefined && removedBy !== undefined) throw contradictionError(addedBy, removedBy);
+    if (addedBy !== undefined) choice[kind] = true;
+    else if (removedBy !== undefined || removedNames.includes('all')) choice[kind] = false;
+  }
+  return choice;
+}
+
+function splitNames(lists: readonly string[]): string[] {
+  return lists.flatMap((list) => list.split(',')).map((name) => name.trim());
+}
+
+function parseKind(flag: string, name: string): FaultKind {
+  const kind = FAULT_KINDS.find((one) => one === name || TOLERATES_KEYS[one] === name);
+  if (kind !== undefined) return kind;
+  if (!Object.hasOwn(FAULTS, name))
+    throw unknownValueError('fault', name, FAULT_KINDS, (nameOf) => ` Correct ${nameOf(flag)}.`);
+  throw new UsageError(
+    (nameOf) =>
+      `the fault ${name} is never generated, and only a scenario file can inject it. ${nameOf(flag)} accepts ${FAULT_KINDS.join(', ')}.`,
+  );
+}
+
+function contradictionError(added: FaultKind, removed: FaultKind): UsageError {
+  const reason = added === removed ? '' : `, because ${added} needs ${removed}`;
+  return new UsageError(
+    (nameOf) =>
+      `${nameOf('--with-faults')} ${added} contradicts ${nameOf('--without-faults')} ${removed}${reason}. Remove one of the two.`,
+  );
+}
+
+/** Throws UsageError if the user has asked for one of these kinds, because a pass would say nothing about it. */
+export function refuseFaultKinds(choice: FaultChoice, kinds: readonly FaultKind[], why: string): void {
+  const kind = kinds.find((one) => choice[one]);
+  if (kind !== undefined)
+    throw new UsageError(
+      (nameOf) => `cannot generate ${kind}, because ${why}. Remove it from ${nameOf('--with-faults')}.`,
+    );
+}
+
+/** Returns the kinds of fault that a search leaves out. */
+export function omittedFaultsOf({ definition, generator }: ScenarioSource): FaultKind[] {
+  if (generator === undefined) return [];
+  if ('cluster' in generator) return MEMBER_FAULT_KINDS.filter((kind) => !generator.cluster.kinds.includes(kind));
+  return listOmittedFaults(definition, generator);
+}
+
+export function formatOmittedFaults(source: ScenarioSource): string[] {
+  const kinds = omittedFaultsOf(source);
+  if (kinds.length === 0) return [];
+  const labels = kinds.map((kind) => FAULT_KIND_LABELS[kind]).join(', ');
+  return [
+    `${labels}. If the system tolerates ${kinds.length === 1 ? 'that' : 'them'}, use --with-faults ${kinds.join(',')}`,
+  ];
+}

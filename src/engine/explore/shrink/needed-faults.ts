@@ -1,0 +1,97 @@
+import { setImmediate } from 'node:timers/promises';
+import type { PlannedFault } from '../../../runtime/faults/fault.js';
+import { conditionsOf, faultModelOf } from '../../scenario/conditions.js';
+import { withSeed } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { FaultKind } from '../generate/fault-model.js';
+import { runTrial, type TrialLimits } from './necessity.js';
+
+/** A kind of fault without which a failing scenario passes on its own seed, and does not fail on a few others. */
+export interface NeededFault {
+  kind: FaultKind;
+  reruns: number;
+  /** False if the failure is so rare that any change of timing might have hidden it. */
+  isConclusive: boolean;
+}
+
+interface Removal {
+  kind: FaultKind;
+  changesTiming?: true;
+  isPresent(scenario: Scenario): boolean;
+  remove(scenario: Scenario): Scenario;
+}
+
+/** The faults that a design may reasonably rule out. */
+const REMOVALS: readonly Removal[] = [
+  {
+    kind: 'power-loss',
+    // The durability check demands syncs even in a run without a crash.
+    isPresent: (scenario) =>
+      faultModelOf(scenario).powerLoss !== false &&
+      (conditionsOf(scenario).crashes || scenario.checks.some(({ name }) => name === 'durability')),
+    remove: (scenario) => ({ ...scenario, tolerates: { ...scenario.tolerates, powerLoss: false } }),
+  },
+  {
+    kind: 'reorder',
+    changesTiming: true,
+    isPresent: (scenario) => conditionsOf(scenario).reordering,
+    remove: (scenario) => ({
+      ...scenario,
+      network: { ...scenario.network, order: 'fifo' },
+      faults: scenario.faults.map(withoutOvertaking),
+    }),
+  },
+  {
+    kind: 'skew',
+    isPresent: ({ faults }) => faults.some(({ fault }) => fault === 'skew'),
+    remove: (scenario) => withoutKind(scenario, 'skew'),
+  },
+  {
+    kind: 'duplicate',
+    changesTiming: true,
+    isPresent: (scenario) => conditionsOf(scenario).duplication,
+    remove: (scenario) => withoutKind(scenario, 'duplicate'),
+  },
+];
+
+const OTHER_SEEDS = 4;
+
+/** Reruns a generated or shrunk scenario that violates `rule` without each kind of fault in `REMOVALS`. */
+export async function findNeededFaults(failing: Scenario, rule: string, limits: TrialLimits): Promise<NeededFault[]> {
+  async function run(scenario: Scenario, offset: number) {
+    // A simulation blocks the event loop, so an abort can arrive only here.
+    await setImmediate();
+    if (limits.isOutOfTime()) return 'not-run';
+    return runTrial(() => withSeed(scenario, failing.seed + offset), rule, limits).result;
+  }
+  async function runOtherSeeds(scenario: Scenario) {
+    const results = [];
+    for (let offset = 1; offset <= OTHER_SEEDS; offset++) results.push(await run(scenario, offset));
+    return results;
+  }
+
+  const needed: NeededFault[] = [];
+  let otherFailures: number | undefined;
+  for (const { kind, changesTiming, remove } of REMOVALS.filter(({ isPresent }) => isPresent(failing))) {
+    const without = remove(failing);
+    if ((await run(without, 0)) !== 'pass') continue;
+    const others = await runOtherSeeds(without);
+    if (others.includes('fail')) continue;
+    if (changesTiming) otherFailures ??= (await runOtherSeeds(failing)).filter((result) => result === 'fail').length;
+    const reruns = 1 + others.filter((result) => result === 'pass').length;
+    needed.push({ kind, reruns, isConclusive: !changesTiming || 2 * otherFailures! >= OTHER_SEEDS });
+  }
+  return needed;
+}
+
+function withoutKind(scenario: Scenario, kind: FaultKind): Scenario {
+  return { ...scenario, faults: scenario.faults.filter(({ fault }) => fault !== kind) };
+}
+
+/** Keeps the delays, so that a failure that needs only a late message is not blamed on its order. */
+function withoutOvertaking(planned: PlannedFault): PlannedFault {
+  const { by, ...options } = { ...(planned.options as Record<string, unknown>) };
+  if (planned.fault === 'reorder') return { ...planned, fault: 'delay', options: { span: by, overtake: false } };
+  if (planned.fault === 'delay') return { ...planned, options: { ...options, overtake: false } };
+  return planned.fault === 'duplicate' ? { ...planned, options } : planned;
+}

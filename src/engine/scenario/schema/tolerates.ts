@@ -1,0 +1,19 @@
+import { type GrammarSchema, recordSchema } from './definitions.js';
+
+const DESCRIPTIONS = {
+  loss: 'Messages may be lost.',
+  duplication: 'Messages may be delivered more than once.',
+  reordering: 'Messages may be delivered out of order.',
+  crashes: 'Nodes may crash.',
+  powerLoss: 'A crash may lose unsynced writes. If false, a crashed node keeps all that it has written.',
+  skew: 'Clocks may be wrong, and may jump in either direction.',
+};
+
+/** The key `tolerates` of a system file, or of a scenario, which takes its defaults from the system. */
+export function toleratesSchema(description: string, { hasDefaults = false } = {}): GrammarSchema {
+  const properties = Object.entries(DESCRIPTIONS).map(([key, text]) => [
+    key,
+    { description: text, type: 'boolean', ...(hasDefaults && { default: key === 'powerLoss' }) },
+  ]);
+  return recordSchema(Object.fromEntries(properties), [], description);
+}
