@@ -12,7 +12,7 @@ import type { ExploreReport } from './explore-report.js';
 /** Returns what the same command would search with `--nodes 1`, or undefined if that is impossible or its pilot fails. */
 export type SingleNodePlanner = () => ScenarioSource | undefined;
 
-const TIME_LIMIT_MS = 20_000;
+const TIME_LIMIT_MS = 60_000;
 const MAX_EVENTS_PER_RUN = 500_000;
 const SINGLE_NODE_SEEDS = 5;
 

@@ -1,8 +1,8 @@
 import type { FaultModel } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { SearchSetup, System } from '../../../systems/api/system.js';
-import type { ScenarioSpace } from './generate.js';
 import { type FaultEntry, isNonEmpty, type Tolerances } from './ingredient.js';
+import type { SystemProfile } from './profile.js';
 
 /** Decides which kinds of fault a search generates: those that the system tolerates, as amended by the user's flags. */
 
@@ -60,7 +60,10 @@ export function stateFaultChoice(choice: FaultChoice): { tolerates?: Partial<Fau
   return isNonEmpty(tolerates) ? { tolerates } : {};
 }
 
-type ModelInputs = Pick<ScenarioSpace, 'profile' | 'faults'>;
+interface ModelInputs {
+  profile: SystemProfile;
+  faults?: FaultChoice;
+}
 
 /** Returns for each kind whether the scenarios of a setup may have it. */
 export function selectFaultKinds(
@@ -109,7 +112,10 @@ export function tolerancesOf(system: System, setup: SearchSetup, inputs: ModelIn
 }
 
 /** Returns the kinds that are never generated. Disk faults are listed only for nodes that use a disk. */
-export function listOmittedFaults(system: System, space: Omit<ScenarioSpace, 'pilot'>): FaultKind[] {
+export function listOmittedFaults(
+  system: System,
+  space: ModelInputs & { setups: readonly SearchSetup[] },
+): FaultKind[] {
   const selections = space.setups.map((setup) => selectFaultKinds(system, setup, space));
   const isRelevant = (kind: FaultKind) => isNonEmpty(space.profile.diskCalls) || !DISK_FAULT_KINDS.includes(kind);
   return FAULT_KINDS.filter((kind) => isRelevant(kind) && !selections.some((isOn) => isOn[kind]));

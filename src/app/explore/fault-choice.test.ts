@@ -1,0 +1,54 @@
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
+import { FAULT_KINDS, withPrerequisites } from '../../engine/explore/generate/fault-model.js';
+import { generateScenario } from '../../engine/explore/generate/generate.js';
+import { measureProfile } from '../../engine/explore/generate/pilot.js';
+import { createPilotScenario } from '../../engine/explore/generate/setups.js';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import { checkInSimulation } from '../../engine/run/simulate.js';
+import { conditionsOf, faultModelOf } from '../../engine/scenario/conditions.js';
+import { parseFaultChoice } from './fault-choice.js';
+
+const system = SYSTEMS.bank!;
+const setup = { nodes: 3 };
+const profile = measureProfile(createPilotScenario(system, setup), { partition: false });
+
+/** Returns the kinds of fault in the scenarios of some seeds, including those that a setting or an option causes. */
+function generatedKinds(withFaults: string[], withoutFaults: string[]): Set<string> {
+  const faults = parseFaultChoice({ withFaults, withoutFaults });
+  const space = { pilot: createPilotScenario(system, setup, faults), setups: [setup], profile, faults };
+  const kinds = new Set<string>();
+  for (let seed = 1; seed <= 20; seed++) {
+    const scenario = generateScenario(space, seed);
+    const { loss, reordering, crashes } = conditionsOf(scenario);
+    for (const { fault } of scenario.faults) kinds.add(fault);
+    if (loss) kinds.add('loss');
+    if (reordering) kinds.add('reorder');
+    if (crashes && faultModelOf(scenario).powerLoss !== false) kinds.add('power-loss');
+    if (faults.partition === false) expect(scenario.name).not.toMatch(/partition|isolat/);
+  }
+  return kinds;
+}
+
+test.each(FAULT_KINDS)('%s can be left out, or generated alone', (kind) => {
+  expect(generatedKinds([], [kind])).not.toContain(kind);
+  expect(generatedKinds([kind], ['all'])).toEqual(new Set(withPrerequisites(kind)));
+});
+
+test('the pilot finds an election without a partition', () => {
+  expect(profile.failoverMessages).toContain('request_vote');
+});
+
+test.each([
+  ['skwe', 'all', 'Did you mean skew?'],
+  ['bit-flip', 'all', 'never generated'],
+  ['loss,reordering', 'reorder', '--with-faults reorder contradicts --without-faults reorder.'],
+  ['torn-write', 'powerLoss', 'torn-write needs power-loss'],
+])('refuses to add %s and remove %s', (added, removed, message) => {
+  expect(() => parseFaultChoice({ withFaults: [added], withoutFaults: [removed] })).toThrow(message);
+});
+
+test('a vote needs no sync without power loss', () => {
+  const scenario = openScenario('scenarios/paxos-bank/mutant-vote-before-sync.yaml');
+  expect(violatedRules(checkInSimulation({ ...scenario, tolerates: { powerLoss: false } }).checks)).toEqual([]);
+});
