@@ -1,5 +1,7 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
+import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
 import { isUpdate } from '../core/exercise/updates.js';
@@ -42,6 +44,14 @@ export function isFinalAnswerCode(code: unknown): boolean {
   return FINAL_ANSWERS.includes(code);
 }
 
+/**
+ * Whether no request and no state gives a healthy system a reason to decline an operation. An error such as "precondition
+ * failed" then only passes on a failure of the node's own store.
+ */
+export function isUnconditional(spec: SystemSpec, name: string): boolean {
+  return traitsOf(spec).unconditionalUpdates.includes(name);
+}
+
 /** What became of an operation, in ascending order of how much of the system must have worked. */
 const [NO_REPLY, WAS_UNAVAILABLE, OTHER_ERROR, SERVED] = [0, 1, 2, 3];
 
@@ -75,10 +85,16 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
     ),
   );
   const lastUpdate = own.findLast((i) => ending[i] === ENDED_OK && isUpdate(args(i))) ?? -1;
+  // An early fault may leave an operation no time to succeed even once. A calm phase still shows that it is unavailable.
+  const mustRecover = lastEnd >= 0 && history.header.patience !== undefined;
+  const isExpectedToWork = (operations: readonly number[]) =>
+    operations.some((i) => ending[i] === ENDED_OK) ||
+    (mustRecover && operations.every((i) => outcomes[i] <= WAS_UNAVAILABLE));
   const refusals = kinds
-    .filter((operations) => operations.some((i) => ending[i] === ENDED_OK))
+    .filter(isExpectedToWork)
     .flatMap((operations) => findOutage(operations, SERVED))
     .map((outage) => {
+      if (isUnconditional(spec, outage.name)) return outage;
       const later = outage.attempts.slice(outage.attempts.length >> 1);
       const isOnlyKind = isUpdate(args(later[0])) && lastUpdate < later[0];
       return { ...outage, mayBeDeclined: !isOnlyKind && later.some((i) => outcomes[i] === OTHER_ERROR) };
@@ -88,17 +104,19 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
 
 /** A reply counts even if the client had given up, because the timeout is ours and not the system's. */
 function classifyOutcomes(history: History): Uint8Array {
-  const outcomes = clientOperationsOf(history).ending.map((one) => (one === ENDED_OK ? SERVED : NO_REPLY));
+  const { ending, args } = clientOperationsOf(history);
+  const outcomes = ending.map((one) => (one === ENDED_OK ? SERVED : NO_REPLY));
   for (const { operation, row, isExtra } of clientRepliesOf(history)) {
     if (outcomes[operation] === SERVED) continue;
     const isError = history.types[history.type[row]] === 'error';
-    const outcome = isError ? classifyError(history.body(row).code) : isExtra ? SERVED : OTHER_ERROR;
+    const mayDecline = !isUnconditional(history.header.spec, String(args(operation).do));
+    const outcome = isError ? classifyError(history.body(row).code, mayDecline) : isExtra ? SERVED : OTHER_ERROR;
     outcomes[operation] = Math.max(outcomes[operation], outcome);
   }
   return outcomes;
 }
 
-function classifyError(code: unknown): number {
-  if (isFinalAnswerCode(code)) return SERVED;
+function classifyError(code: unknown, mayDecline: boolean): number {
+  if (mayDecline && isFinalAnswerCode(code)) return SERVED;
   return UNAVAILABLE.includes(code) ? WAS_UNAVAILABLE : OTHER_ERROR;
 }

@@ -57,6 +57,8 @@ function conventionTraits(isMaelstrom: boolean) {
     limitsFloods: isMaelstrom,
     /** Whether errors and timeouts are ordinary results, which violate no rule of progress. */
     toleratesErrors: isMaelstrom,
+    /** The updates that are valid in every state. */
+    unconditionalUpdates: isMaelstrom ? ['add', 'broadcast', 'generate', 'send', 'txn', 'write'] : [],
     /** Whether reports show availability and messages per operation, even without `targets`. */
     reportsMessageStatistics: isMaelstrom,
   };

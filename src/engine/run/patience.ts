@@ -1,3 +1,4 @@
+import { isFinalAnswerCode, isUnconditional } from '../../../checkers/analysis/recovery.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /** How the harness waits for a system once its faults have ended. Durations are in ns. */
@@ -9,13 +10,19 @@ export interface Patience {
   firstPause: number;
   /** False if a node may ignore requests, as long as another one serves them. */
   needsEveryNode: boolean;
+  /** Whether an error shows that the system serves an operation, so that waiting would not change it. */
+  acceptsError(operation: string, code: unknown): boolean;
 }
 
 /** Leaves room for about five attempts. */
 const FIRST_ATTEMPT_SHARE = 1 / 30;
 
 /** Returns undefined if the scenario has no `limits.patience`. */
-export function patienceOf({ limits, checks }: Pick<Scenario, 'limits' | 'checks'>): Patience | undefined {
+export function patienceOf({
+  limits,
+  checks,
+  definition,
+}: Pick<Scenario, 'limits' | 'checks' | 'definition'>): Patience | undefined {
   const { patience: total, timeout, quiet } = limits;
   if (total === undefined) return undefined;
   const firstAttempt = Math.ceil(total * FIRST_ATTEMPT_SHARE);
@@ -24,5 +31,6 @@ export function patienceOf({ limits, checks }: Pick<Scenario, 'limits' | 'checks
     firstTimeout: Math.min(timeout, firstAttempt),
     firstPause: Math.min(quiet, firstAttempt),
     needsEveryNode: checks.find(({ name }) => name === 'progress')?.options.everyNode !== false,
+    acceptsError: (operation, code) => isFinalAnswerCode(code) && !isUnconditional(definition.spec, operation),
   };
 }

@@ -1,4 +1,4 @@
-import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
+import { MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
 import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
@@ -65,7 +65,7 @@ function* probeInRounds(
         const request = requests.generateFor(client, clientNames.indexOf(client), { at, name });
         const timeout = Math.max(patience.firstTimeout, Math.min(patience.firstTimeout * 2 ** round, deadline - now()));
         const completion = yield { client, request: { ...request, timeout } };
-        if (completion?.kind === 'ok' || isFinalAnswerCode(completion?.errorCode)) unserved.delete(name);
+        if (completion?.kind === 'ok' || patience.acceptsError(name, completion?.errorCode)) unserved.delete(name);
         if (completion?.timedOut !== true) unanswered.delete(`${at} ${name}`);
       }
     }
