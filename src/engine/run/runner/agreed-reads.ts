@@ -67,7 +67,8 @@ function readUntilAgreed(
 
   return {
     get timeout() {
-      return settle + (patience ?? 0) * (readings.some(({ isBehind }) => isBehind) ? MAX_PATIENT_WAITS : 0);
+      const waits = readings.some(({ isBehind }) => isBehind) ? MAX_PATIENT_WAITS : 1;
+      return Math.max(settle, waits * (patience ?? 0));
     },
     supersedesEarlierRounds: true,
     round() {
