@@ -2,6 +2,7 @@ import type { History } from '../../../history/history.js';
 import { traitsOf } from '../../../history/traits.js';
 import { recordInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import type { PlannedOperation } from '../shrink/candidate.js';
 import { extractOperations } from '../shrink/freeze.js';
 import { toDuration } from './draws.js';
 import { type FaultChoice, selectFaultKinds } from './fault-model.js';
@@ -9,6 +10,7 @@ import { findLeadership, generateStorm } from './generate.js';
 import {
   countTriggers,
   findCommonFeatures,
+  hasIgnoredRequest,
   measureAnsweredShare,
   measureOperations,
   measureReaction,
@@ -38,10 +40,9 @@ const FAILOVERS_PER_ISOLATION = 10;
  */
 export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): SystemProfile {
   const calm = observe({ ...pilot, seed: 1 }, { skipsSettling: false });
-  const { isEveryNodeHeard, ...operations } = measureOperations(calm.log);
   const triggers = countTriggers([calm.log]);
   const unscaled: SystemProfile = {
-    ...operations,
+    ...measureOperations(calm.log),
     ...triggers,
     scaleMs: MIN_SCALE_MS,
     timersMs: summarizeTimers(calm.timers),
@@ -49,13 +50,17 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
     retryStepsPerSecond: 0,
     failoverMessages: [],
     routineMessages: triggers.messages,
-    ignoresRequests: !isEveryNodeHeard && traitsOf(pilot.definition.spec).toleratesErrors,
+    ignoresRequests: false,
     answeredShareInFaults: 1,
     features: findCommonFeatures(calm.log),
   };
   // The search will report this failure, and further runs would only repeat it.
   if (calm.broken !== undefined) return unscaled;
-  const profile = { ...unscaled, idleStepsPerSecond: measureIdleRate(pilot, unscaled, calm.log) };
+  const profile = {
+    ...unscaled,
+    idleStepsPerSecond: measureIdleRate(pilot, unscaled, calm.log),
+    ignoresRequests: traitsOf(pilot.definition.spec).toleratesErrors && probeForSilence(pilot, unscaled, calm.log),
+  };
   const { isolation, failoverMs, failoverMessages, retryMs } = observeIsolation(pilot, profile, calm.log, faults);
   // The period of a rare message, such as a nightly repair, must not make every run that long.
   const retries = Math.min(RETRIES_PER_SCALE * retryMs, affordableMs(profile) / FAILOVERS_PER_ISOLATION);
@@ -88,6 +93,17 @@ function observe(scenario: Scenario, { skipsSettling = true } = {}) {
   const timers: number[] = [];
   const run = recordInSimulation(scenario, Infinity, { skipsSettling, onTimer: (ns) => timers.push(ns / 1e6) });
   return { ...run, timers };
+}
+
+/**
+ * Sends each kind of request to each node, and returns true if one gets no reply. The first run cannot tell, because it may
+ * end with the first election, before which nodes treat requests differently.
+ */
+function probeForSilence(pilot: Scenario, { startupMs, latencyMs }: SystemProfile, calm: History): boolean {
+  const byTarget = new Map(extractOperations(calm).map((one) => [`${one.at} ${one.operation}`, one]));
+  const pause = { wait: toDuration(IDLE_SAMPLE_MS + 2 * startupMs + OPERATIONS_PER_SCALE * latencyMs) };
+  const steps = [pause, ...[...byTarget.values()].map(toRequestStep), pause];
+  return hasIgnoredRequest(observe(createStepScenario(pilot, steps)).log);
 }
 
 const IDLE_SAMPLE_MS = 3000;
@@ -146,14 +162,12 @@ function chooseIsolation(pilot: Scenario, profile: SystemProfile, faults: FaultC
 
 /** Returns the steps that perform a run's first operations at once. */
 function repeatRequests(history: History, count: number): object[] {
-  const requests = extractOperations(history)
-    .slice(0, count)
-    .map(({ at, operation, arguments: args }, index) => ({
-      client: `c${index + 1}`,
-      at,
-      do: Object.keys(args).length === 0 ? operation : { [operation]: args },
-    }));
+  const requests = extractOperations(history).slice(0, count).map(toRequestStep);
   return requests.length > 0 ? [{ together: requests }] : [];
+}
+
+function toRequestStep({ at, operation, arguments: args }: PlannedOperation, index: number): object {
+  return { client: `c${index + 1}`, at, do: Object.keys(args).length === 0 ? operation : { [operation]: args } };
 }
 
 function createStepScenario(pilot: Scenario, steps: readonly object[]): Scenario {

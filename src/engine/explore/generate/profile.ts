@@ -53,10 +53,10 @@ const MS = 1e6;
 
 /** Measures the clients' operations in a run without faults. */
 export function measureOperations(history: History) {
-  const { invoke, end, ending, at, args, isHarness } = clientOperationsOf(history);
+  const { invoke, end, ending, args, isHarness } = clientOperationsOf(history);
   const own = [...invoke.keys()].filter((i) => !isHarness(i));
   const succeeded = own.filter((i) => ending[i] === ENDED_OK);
-  if (succeeded.length === 0) return { startupMs: 0, latencyMs: 0, answeredShare: 1, isEveryNodeHeard: true };
+  if (succeeded.length === 0) return { startupMs: 0, latencyMs: 0, answeredShare: 1 };
   const { time } = history;
   const updates = succeeded.filter((i) => isUpdate(args(i)));
   const started = Math.min(...(updates.length > 0 ? updates : succeeded).map((i) => end[i]!));
@@ -66,14 +66,18 @@ export function measureOperations(history: History) {
     (i) => args(i).do,
   );
   const latencies = [...kinds.values()].map((kind) => median(kind.map((i) => time[end[i]!]! - time[invoke[i]!]!)));
-  const targetOf = (i: number) => `${at[i]} ${args(i).do}`;
-  const heard = new Set([...succeeded, ...clientRepliesOf(history).map(({ operation }) => operation)].map(targetOf));
   return {
     startupMs: Math.round((time[started]! - time[invoke[own[0]!]!]!) / MS),
     latencyMs: Math.max(0, ...latencies) / MS,
     answeredShare: measureAnsweredShare([history], started),
-    isEveryNodeHeard: own.every((i) => heard.has(targetOf(i))),
   };
+}
+
+/** Whether some operation of a client got no reply, not even a late one. */
+export function hasIgnoredRequest(history: History): boolean {
+  const { ending, isHarness } = clientOperationsOf(history);
+  const replied = new Set(clientRepliesOf(history).map(({ operation }) => operation));
+  return ending.some((one, i) => one !== ENDED_OK && !isHarness(i) && !replied.has(i));
 }
 
 /** Returns the share of the clients' operations after the event `since` that got an answer. It is never 0. */
