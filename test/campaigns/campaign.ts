@@ -14,6 +14,8 @@ export interface Campaign {
   minSeeds?: number;
   /** True if cases are slow, so that `--percent` also runs only a sample of them. */
   isSampled?: true;
+  /** The number of cases in that sample, if it is not the usual one. */
+  sampleSize?: number;
   /** Returns the names of the cases. */
   cases(): string[];
   /** Returns the scenario that a case simulates for each seed. */

@@ -44,7 +44,7 @@ async function run(given: string, options: Options): Promise<void> {
   const isPartial = (options.percent ?? 100) < 100;
   const all = campaign.cases().filter((name) => name.includes(options.only ?? ''));
   if (all.length === 0) program.error(`campaign ${name} has no case whose name contains "${options.only}"`);
-  const step = isPartial && campaign.isSampled ? Math.ceil(all.length / SAMPLED_CASES) : 1;
+  const step = isPartial && campaign.isSampled ? Math.ceil(all.length / (campaign.sampleSize ?? SAMPLED_CASES)) : 1;
   const cases = all.filter((_, i) => i % step === 0);
   const planned = cases.reduce((sum, one) => sum + (campaign.seedsFor?.(one, seeds) ?? seeds), 0);
   process.stderr.write(

@@ -1,5 +1,6 @@
 import { banksAndQueuesCampaign } from './banks-and-queues.js';
 import { brokerCampaign } from './broker.js';
+import { bugWitnessesCampaign } from './bug-witnesses.js';
 import type { Campaign } from './campaign.js';
 import { corruptedHistoriesCampaign } from './corrupted-histories.js';
 import { crashPointsCampaign } from './crash-points.js';
@@ -21,6 +22,7 @@ import { randomFaultsCampaign } from './random-faults.js';
 import { registerSearchCampaign } from './register-search.js';
 import { replayCampaign } from './replay.js';
 import { reshardPlannerCampaign } from './reshard-planner.js';
+import { saboteursCampaign } from './saboteurs.js';
 import { scenariosCampaign } from './scenarios.js';
 import { transactionsCampaign } from './transactions/campaign.js';
 
@@ -28,6 +30,7 @@ import { transactionsCampaign } from './transactions/campaign.js';
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'banks-and-queues': banksAndQueuesCampaign,
   broker: brokerCampaign,
+  'bug-witnesses': bugWitnessesCampaign,
   'corrupted-histories': corruptedHistoriesCampaign,
   'crash-points': crashPointsCampaign,
   disk: diskCampaign,
@@ -49,6 +52,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'register-search': registerSearchCampaign,
   replay: replayCampaign,
   'reshard-planner': reshardPlannerCampaign,
+  saboteurs: saboteursCampaign,
   scenarios: scenariosCampaign,
   transactions: transactionsCampaign,
 };

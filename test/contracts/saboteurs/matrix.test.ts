@@ -9,6 +9,7 @@ import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
 import type { System } from '../../../src/systems/api/system.js';
 import { MAELSTROM_SYSTEMS } from '../../../src/systems/maelstrom/workloads.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
+import { LEGAL } from '../../support/saboteurs/legal.js';
 import {
   discardsRequests,
   SABOTEURS,
@@ -18,35 +19,6 @@ import {
 } from '../../support/saboteurs/saboteurs.js';
 
 // Every saboteur runs against every system with default settings. None may pass, unless LEGAL says why it should.
-
-const STATELESS = 'an echo server has no state';
-
-const IDEMPOTENT = 'a bank applies a transaction ID at most once';
-
-const LEGAL: Record<keyof typeof SABOTEURS, Record<string, string>> = {
-  'loses all state': { echo: STATELESS },
-  'loses all state after the last operation': { echo: STATELESS },
-  'answers only with errors': {},
-  'answers writes only with errors': {},
-  'acknowledges without effect': { echo: STATELESS },
-  'truncates replies': {},
-  'serves old replies': {
-    echo: 'equal requests have equal replies',
-    kafka: 'a poll need not return the latest messages',
-  },
-  'repeats a write late': {
-    bank: IDEMPOTENT,
-    'branch-bank': IDEMPOTENT,
-    'mutex-ledger': IDEMPOTENT,
-    'shard-bank': IDEMPOTENT,
-    'snapshot-bank': IDEMPOTENT,
-    'paxos-bank': IDEMPOTENT,
-    echo: STATELESS,
-    'unique-ids': 'IDs may have gaps',
-    broadcast: 'adding an element to a set twice changes nothing',
-    'g-set': 'adding an element to a set twice changes nothing',
-  },
-};
 
 /** These allow reads of any age. */
 const WEAK_MODELS = ['read-uncommitted', 'read-committed'];

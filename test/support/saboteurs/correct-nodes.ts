@@ -2,6 +2,7 @@ import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { Body, Message } from '../../../src/runtime/node-api/message.js';
 import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
 import type { System } from '../../../src/systems/api/system.js';
+import { createReliableBroadcast } from './reliable-broadcast.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: the fields of a request differ per workload.
 type Fields = Record<string, any>;
@@ -29,6 +30,47 @@ function servedByPrimary(createMachine: StateMachine): NodeProgram<never> {
       forward: ({ src, body: { request } }) =>
         node.send(src, { type: 'forwarded', request, reply: execute(request as Message) }),
       forwarded: ({ body }) => node.reply(body.request as Message, body.reply as Body),
+    };
+  };
+}
+
+/** Like `correctNodeOf`, but the node has timers, replicates its state and recovers from every fault. */
+export function replicatedNodeOf({ name, program }: System): NodeProgram<never> {
+  return program ?? replicate(STATE_MACHINES[name]!, !COMMUTATIVE.includes(name));
+}
+
+const COMMUTATIVE = ['echo', 'broadcast', 'g-set', 'g-counter', 'pn-counter'];
+
+/**
+ * Every node executes every request. If their order matters, the first node decides it by publishing the others' requests
+ * again. Otherwise a node replies on its own, and the others hear of the request at its next tick.
+ */
+function replicate(createMachine: StateMachine, needsOrder: boolean): NodeProgram<never> {
+  return (node) => {
+    const machine = createMachine();
+    const [sequencer] = [node.id, ...node.peers].sort();
+    const idOf = ({ src, body }: Message) => `${src} ${body.msg_id}`;
+    const execute = ({ body }: Message): Body => ({ type: `${body.type}_ok`, ...machine[body.type]!(body) });
+    const unanswered = new Set<string>();
+    const { handlers, publish, recovered } = createReliableBroadcast(node, { isLazy: !needsOrder, deliver });
+    const ordered = new Set(recovered.filter(([origin]) => origin === sequencer).map(([, request]) => idOf(request)));
+
+    function deliver(origin: string, request: Message): void {
+      if (!needsOrder || origin === sequencer) {
+        const reply = execute(request);
+        if (unanswered.delete(idOf(request))) node.reply(request, reply);
+      } else if (node.id === sequencer && !ordered.has(idOf(request))) publish(request);
+    }
+
+    function serve(request: Message): void {
+      if (!needsOrder && request.body.type === 'read') return node.reply(request, execute(request));
+      unanswered.add(idOf(request));
+      publish(request);
+    }
+    return {
+      ...handlers,
+      ...Object.fromEntries(Object.keys(machine).map((type) => [type, serve])),
+      topology: (request) => node.reply(request, { type: 'topology_ok' }),
     };
   };
 }

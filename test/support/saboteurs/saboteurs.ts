@@ -111,7 +111,7 @@ export const discardsRequests =
   (request) =>
     request.body.type === type ? request.reply({ type: `${type}_ok` }) : request.execute();
 
-const UNAVAILABLE = { type: 'error', code: ERROR_CODES.temporarilyUnavailable.code };
+export const UNAVAILABLE = { type: 'error', code: ERROR_CODES.temporarilyUnavailable.code };
 
 /** Removes the last entry of each list or map in a reply. A reply without any loses its last field. */
 function truncate({ type, ...fields }: Body): Body {
@@ -138,7 +138,7 @@ export function sabotageProgram(
   const reads = [system.standardMix?.read ?? [], finalReads].flat();
   /** What to do with the reply to each request, by its sender and msg_id. Any node may send that reply. */
   const awaited = new Map<string, (reply: Body) => void>();
-  const wipes: (() => void)[] = [];
+  const wipes = new Map<string, () => void>();
   let requests = 0;
   let repeatedMsgId = FIRST_REPEATED_MSG_ID;
 
@@ -193,13 +193,13 @@ export function sabotageProgram(
         executeAgain: () => execute({ ...message, body: { ...body, msg_id: repeatedMsgId++ } }, () => {}),
         reply,
         wipeCluster() {
-          for (const wipe of wipes) wipe();
+          for (const wipe of wipes.values()) wipe();
         },
       });
     }
 
     start(node.disk);
-    wipes.push(() => start(createMemoryDisk((done) => void node.after(0, done))));
+    wipes.set(node.id, () => start(createMemoryDisk((done) => void node.after(0, done))));
     return Object.fromEntries(Object.keys(handlers!).map((type) => [type, receive]));
   };
   return Object.assign(program, correct.features && { features: correct.features });
