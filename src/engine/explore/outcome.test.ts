@@ -63,7 +63,7 @@ test.each([
   ['a generated run lacks evidence', sum(pass, pass, unknownRun(false, true)), 'undecided'],
   ["a run of the user's own scenario is starved", sum(pass, pass, unknownRun(true, false)), 'undecided'],
 ])('evaluates a search in which %s', (_what, tally, kind) => {
-  expect(evaluateExploration({ verdict: 'pass' }, tally).kind).toBe(kind);
+  expect(evaluateExploration({ verdict: 'pass' }, tally, { isGenerated: true }).kind).toBe(kind);
 });
 
 test('merging tallies sums the counts and keeps the lowest seeds and the first summary', () => {
