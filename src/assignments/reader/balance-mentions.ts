@@ -13,6 +13,8 @@ export function findObservedBalance(tokens: readonly OutputToken[]): number | un
   if (expectation < 0 || tokens.some(({ text }) => text === 'to')) return undefined;
   const terms = collectBalanceTerms(tokens).filter(({ role }) => role !== 'N');
   if (!/^A[BX]{2}$/.test(terms.map(({ role }) => role).join(''))) return undefined;
+  // Adjacent numbers, as in `P1 want lock, queue={9 1}`, are a list and not a comparison.
+  if (tokens.slice(terms[1].at + 1, terms[2].at).every(({ text }) => text === ',')) return undefined;
   return terms[expectation < terms[1].at ? 2 : 1].at;
 }
 
