@@ -30,7 +30,7 @@ export function runSelectedChecks(
   const checks = runCheckers(history, selectChecks(history, selection), onProgress, budget);
   const skippedWrite = skippedWriteOf(history);
   // A failure that may stem from a misreading is no pass either, even if the other checks pass.
-  const doubt = checks.some(({ verdict }) => verdict === 'fail') ? whyVerdictIsRuledOut(history, 'fail') : undefined;
+  const doubt = describeDoubtfulFailure(history, checks);
   const supported = checks.map((check) => {
     // A write that the checker did not see can explain an apparent violation, and can hide a real one.
     if (skippedWrite !== undefined)
@@ -42,6 +42,14 @@ export function runSelectedChecks(
     return why === undefined ? check : withoutVerdict(check, { why });
   });
   return withImportWarnings(supported, importWarningsOf(history));
+}
+
+/** Returns why a failure cannot be trusted, and the violation, which may be on another line than the doubt. */
+function describeDoubtfulFailure(history: History, checks: readonly Verdict[]): string | undefined {
+  const violation = checks.find(({ verdict }) => verdict === 'fail')?.violations[0];
+  const doubt = whyVerdictIsRuledOut(history, 'fail');
+  if (violation === undefined || doubt === undefined) return undefined;
+  return `${endSentence(doubt)} Possible violation: ${violation.summary.replace(/\.$/, '')}`;
 }
 
 function withoutVerdict(

@@ -95,3 +95,49 @@ describe('an output that is not right', () => {
     expect(verdicts).toEqual(['pass', 'unknown']);
   });
 });
+
+describe('a line with unknown words that pairs an account with a number', () => {
+  const INPUT = '1,"(1, 2, 4)","[n1, n2, n3, n4, n5, n6, n7, n8, n9]"\n';
+  const check = (prints: string) => checkAssignmentOutput('paxos-bank', INPUT, `Set 1\n(1, 2, 4) committed\n${prints}`);
+  const onEachNode = (print: string) => ['1', '2', '3'].map((node) => print.replace('#', node)).join('');
+  const TABLE = onEachNode('Server n# => {1: 6, 2: 14, 7: 10}\n');
+
+  test('must be right if another line with its words was read as a balance', () => {
+    const prints = onEachNode('nodo #\ncuenta 1 tiene 6\ncuenta 2 tiene 14\ncuenta 7 tiene 10\n');
+    expect(check(prints).verdict).toBe('pass');
+    for (const { 0: balance, index } of prints.matchAll(/(?<=tiene )\d+/g))
+      expect(check(`${prints.slice(0, index)}15${prints.slice(index + balance.length)}`)).toMatchObject({
+        verdict: 'unknown',
+        because: expect.stringMatching(/(?:tiene|returned) 15/),
+      });
+  });
+
+  test.each([
+    ['Summary: account 2 ends with #', 14, 15],
+    ['Summary: account 2 ends with #', 14, 10],
+    ['Summary: account 7 ends with #', 10, 11],
+    ['Done: client 2 is left with # coins', 14, 4],
+    ['Finally account 1 owns 6 and account 2 owns #', 14, 15],
+    ['Account 2 gained #', 4, 5],
+  ])('must agree with the table: "%s" with %d, but not %d', (summary, right, wrong) => {
+    const fill = (value: number) => summary.replace('#', String(value));
+    for (const table of [TABLE, `PrintDB\n${TABLE}`]) {
+      expect(check(table + fill(right)).verdict).toBe('pass');
+      expect(check(table + fill(wrong))).toMatchObject({
+        verdict: 'unknown',
+        because: expect.stringContaining(fill(wrong)),
+      });
+    }
+  });
+
+  test.each(['Client 2 listening on 5002', 'worker 2 handled 57'])('may be about something else: %s', (line) => {
+    expect(check(TABLE + line).verdict).toBe('pass');
+  });
+
+  test.each([
+    ['2: 14', '2: 15', /Possible violation: .*\b15\b/],
+    ['7: 10', '7: 11', /Possible violation: .*balance 11 for account 7/],
+  ])('does not hide that the table changes "%s" to "%s"', (right, wrong, reason) => {
+    expect(check(`${TABLE.replaceAll(right, wrong)}Summary: account 2 ends with 14`).because).toMatch(reason);
+  });
+});

@@ -2,6 +2,7 @@ import type { OutputFact, OutputFactOf, TokenizedLine } from '../reader/facts.js
 import { createOutputReader } from '../reader/output-reader.js';
 import type { OutputContext } from '../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import { createAccountPairFinder } from './account-pairs.js';
 import { findListingRows, findRowMentions } from './balance-listings.js';
 import { type BalanceCell, groupBalanceCells, type RequestedPrints } from './balance-prints.js';
 import { type PrintedLog, parsePrintedLog } from './log-parser.js';
@@ -24,6 +25,7 @@ export function parseClusterOutput(
   const ignored: OutputFactOf<'other'>[] = [];
   const reader = createOutputReader(context);
   const listingRows = findListingRows(sources, context);
+  const pairs = createAccountPairFinder();
   const outcomes = createOutcomeMatcher();
   const moves =
     resharding &&
@@ -181,12 +183,14 @@ export function parseClusterOutput(
       reader.startSection('other');
       if (!/balance\b/i.test(source.text)) continue;
     }
-    if (!readFixedFormat(source)) for (const fact of reader.read(source)) addFact(fact, source);
+    if (readFixedFormat(source)) continue;
+    const facts = reader.read(source);
+    for (const fact of [...facts, ...pairs.find(source, facts)]) addFact(fact, source);
   }
   closePrint();
   requireAnswer();
   moves?.close();
-  return { lines, ignored };
+  return { lines: lines.filter((entry) => !pairs.isUnrelated(entry)), ignored };
 }
 
 /** Finds the transfer of an outcome that stands on a line of its own. */

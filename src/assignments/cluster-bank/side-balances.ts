@@ -180,6 +180,7 @@ function listSequentialReads(commands: readonly InputCommand[], initial: (accoun
 /** Whether a line calls its number a balance. Beside real prints, other numbers are ports, counts and the like. */
 function claimsBalance(entry: ClusterOutputLine, hasKnownAccount: boolean): boolean {
   if (entry.kind === 'read' && entry.isListed) return true;
+  if (entry.kind === 'mention' && entry.isPair) return true;
   if (entry.kind === 'mention' || entry.kind === 'read') return entry.isLabeled && hasKnownAccount;
   return hasKnownAccount || (showsBalances(entry) && !entry.isGuess && (entry.isTitled === true || !entry.isPartial));
 }

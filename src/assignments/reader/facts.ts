@@ -38,6 +38,8 @@ export type OutputFact = { line: number; wording: string } /** Without a name, i
       value: number;
       when: MentionTime;
       isLabeled: boolean;
+      /** Whether the line has only accounts, each with one number. That number may be a balance even without a label. */
+      isPair?: boolean;
       /** Whether the number may also be the amount by which the balance changed. */
       mayBeChange?: boolean;
     }
