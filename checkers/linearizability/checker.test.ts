@@ -1,6 +1,6 @@
 import { detectLogFormat, LOG_FORMATS } from '../../src/history/import/formats.js';
 import { createLogSource } from '../../src/history/import/source.js';
-import { historyFromEvents } from '../../src/history/io/hand-written.js';
+import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { runChecker } from '../core/run-checker.js';
 import { linearizability } from './checker.js';
 
@@ -99,4 +99,31 @@ test('a single result of a bank that could not be parsed makes the verdict unkno
     verdict: 'unknown',
     why: expect.stringContaining('line 2 is not a balance'),
   });
+});
+
+test('a drain of two values gets no certificate, because its dequeues share one invocation', () => {
+  const certificateOf = (...operations: string[]) => {
+    const source = createLogSource(Buffer.from(toEdn(...twoEnqueues, ...operations)), 'log.edn');
+    return linearizability.check(LOG_FORMATS[detectLogFormat(source)]!.read(source, { preloaded: true }), {})
+      .certificate;
+  };
+  expect(certificateOf('0 dequeue nil ok 1', '0 dequeue nil ok 2')).toBeDefined();
+  expect(certificateOf('0 drain nil ok [1 2]')).toBeUndefined();
+});
+
+test('a drain must list the values in the order of their enqueues', () => {
+  expect(checkLog(toEdn(...twoEnqueues, '0 drain nil ok [2 1]'))).toMatch(/^fail: .*1 was enqueued earlier/);
+});
+
+test('a recorded read may miss a write that overlaps it, but not one that precedes it', () => {
+  const write = { v: 'client', k: 'invoke', node: 'c1', op: 1, body: '{"do":"write","value":1}' } as const;
+  const written = { ...write, k: 'ok', body: '{}' } as const;
+  const read = { ...write, node: 'c2', body: '{"do":"read"}' } as const;
+  const missed = { ...read, k: 'ok', body: '{"value":null}' } as const;
+  const spec = { ...minimalHeader().spec, open: true };
+  const verdicts = [
+    [write, read, written, missed],
+    [write, written, read, missed],
+  ].map((events) => runChecker(linearizability, historyFromEvents({ spec }, events), { model: 'register' }).verdict);
+  expect(verdicts).toEqual(['pass', 'fail']);
 });

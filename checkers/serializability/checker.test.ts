@@ -87,3 +87,9 @@ test('is undecided when a value is written twice', () => {
   setTransactions(history, builder.done());
   expect(runChecker(serializability, history, {})).toMatchObject({ verdict: 'unknown', reason: 'precondition' });
 });
+
+test('a read of an empty key is an observation only if another transaction writes that key', () => {
+  const own = sequentialHistory(['c1', ['r', 'x', []], ['append', 'x', 1]], ['c2', ['append', 'y', 1]]);
+  const other = sequentialHistory(['c1', ['r', 'x', []]], ['c2', ['append', 'x', 1]]);
+  expect([own, other].map((history) => runChecker(serializability, history).verdict)).toEqual(['unknown', 'pass']);
+});

@@ -1,0 +1,13 @@
+import { findMovements } from './subsets.js';
+
+const DEBIT = { from: 'a', amount: 3 };
+const reach = (balance: number, steps: number) =>
+  findMovements([{ account: 'a', min: balance, max: balance }], () => 10, [DEBIT], { steps });
+
+test('finds the movements that give a balance', () => {
+  expect([7, 10, 8, 13].map((balance) => reach(balance, 1000))).toEqual([[DEBIT], [], 'none', 'none']);
+});
+
+test('does not search once the steps have run out', () => {
+  expect(reach(10, -1)).toBe('undecided');
+});
