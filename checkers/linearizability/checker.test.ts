@@ -101,14 +101,14 @@ test('a single result of a bank that could not be parsed makes the verdict unkno
   });
 });
 
-test('a drain of two values gets no certificate, because its dequeues share one invocation', () => {
+test('a drain gets no certificate, because its dequeues share one invocation', () => {
   const certificateOf = (...operations: string[]) => {
     const source = createLogSource(Buffer.from(toEdn(...twoEnqueues, ...operations)), 'log.edn');
     return linearizability.check(LOG_FORMATS[detectLogFormat(source)]!.read(source, { preloaded: true }), {})
       .certificate;
   };
   expect(certificateOf('0 dequeue nil ok 1', '0 dequeue nil ok 2')).toBeDefined();
-  expect(certificateOf('0 drain nil ok [1 2]')).toBeUndefined();
+  expect(certificateOf('0 dequeue nil ok 1', '0 drain nil ok [2]')).toBeUndefined();
 });
 
 test('a drain must list the values in the order of their enqueues', () => {
