@@ -19,9 +19,9 @@ export interface LastingOutage {
   /** The last operation that worked, if any, and the failed ones after `since`, as indexes into `clientOperationsOf`. */
   lastSuccess: number | undefined;
   attempts: number[];
-  /** How long after `since` every node that might serve the operation was still tried in vain, in ns. */
-  provenFor: number;
-  /** True if the errors may be the system's way to decline, because other updates still work. */
+  /** True if every node that might serve the operation still failed when `limits.patience` had passed. */
+  outlastsPatience: boolean;
+  /** True if the errors may be the system's way to decline, because it defines them or other updates still work. */
   mayBeDeclined: boolean;
 }
 
@@ -53,12 +53,14 @@ export function isUnconditional(spec: SystemSpec, name: string): boolean {
 }
 
 /** What became of an operation, in ascending order of how much of the system must have worked. */
-const [NO_REPLY, WAS_UNAVAILABLE, OTHER_ERROR, SERVED] = [0, 1, 2, 3];
+const [NO_REPLY, WAS_UNAVAILABLE, OTHER_ERROR, OWN_ERROR, SERVED] = [0, 1, 2, 3, 4];
+/** From this code up, a system defines the meaning, which may be "sold out". */
+const FIRST_OWN_CODE = 1000;
 
 /** Returns the outages that lasted to the end of a run, however short. Silent nodes come first. */
 export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage[] => {
   const { invoke, end, ending, at, args, isHarness } = clientOperationsOf(history);
-  const { spec } = history.header;
+  const { spec, patience = Infinity } = history.header;
   if (ending.every((one) => one === ENDED_OK)) return [];
   const outcomes = classifyOutcomes(history);
   const { lastEnd } = faultImpactOf(history);
@@ -73,7 +75,8 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
     const lastTries = nodes.map((node) => attempts.findLast((i) => history.participants[at[i]] === node));
     const provenUntil = Math.min(...lastTries.map((i) => history.time[i === undefined ? since : invoke[i]]));
     const name = String(args(attempts[0]).do);
-    return [{ name, since, lastSuccess, attempts, provenFor: provenUntil - history.time[since], mayBeDeclined: false }];
+    const outlastsPatience = provenUntil - history.time[since] >= patience && attempts.length >= MIN_RECOVERY_ATTEMPTS;
+    return [{ name, since, lastSuccess, attempts, outlastsPatience, mayBeDeclined: false }];
   }
 
   // A snapshot may stay incomplete for good, and snapshot-consistency checks whether it should have.
@@ -86,7 +89,7 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
   );
   const lastUpdate = own.findLast((i) => ending[i] === ENDED_OK && isUpdate(args(i))) ?? -1;
   // An early fault may leave an operation no time to succeed even once. A calm phase still shows that it is unavailable.
-  const mustRecover = lastEnd >= 0 && history.header.patience !== undefined;
+  const mustRecover = lastEnd >= 0 && patience < Infinity;
   const isExpectedToWork = (operations: readonly number[]) =>
     operations.some((i) => ending[i] === ENDED_OK) ||
     (mustRecover && operations.every((i) => outcomes[i] <= WAS_UNAVAILABLE));
@@ -97,7 +100,7 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
       if (isUnconditional(spec, outage.name)) return outage;
       const later = outage.attempts.slice(outage.attempts.length >> 1);
       const isOnlyKind = isUpdate(args(later[0])) && lastUpdate < later[0];
-      return { ...outage, mayBeDeclined: !isOnlyKind && later.some((i) => outcomes[i] === OTHER_ERROR) };
+      return { ...outage, mayBeDeclined: later.some((i) => outcomes[i] >= (isOnlyKind ? OWN_ERROR : OTHER_ERROR)) };
     });
   return [...silences, ...refusals];
 });
@@ -118,5 +121,6 @@ function classifyOutcomes(history: History): Uint8Array {
 
 function classifyError(code: unknown, mayDecline: boolean): number {
   if (mayDecline && isFinalAnswerCode(code)) return SERVED;
+  if (Number(code) >= FIRST_OWN_CODE) return OWN_ERROR;
   return UNAVAILABLE.includes(code) ? WAS_UNAVAILABLE : OTHER_ERROR;
 }

@@ -29,7 +29,7 @@ test.each([
   [request('lamport'), 'unknown checker "lamport"; did you mean "lamport-clock"?'],
   [request('zzz'), `unknown checker "zzz"; available checkers: ${Object.keys(CHECKERS).join(', ')}`],
   [request('toString'), `unknown checker "toString"; available checkers: ${Object.keys(CHECKERS).join(', ')}`],
-  [request('progress', { fast: true }), 'checker progress takes no options, but was given "fast"'],
+  [request('stats', { fast: true }), 'checker stats takes no options, but was given "fast"'],
   [request('hash-chain', { profil: 'x' }), 'checker hash-chain has no option "profil"; did you mean "profile"?'],
   [
     request('hash-chain', { profile: 'md5' }),

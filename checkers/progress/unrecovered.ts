@@ -1,19 +1,18 @@
 import { pluralize } from '../../src/support/pluralize.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { clientOperationsOf } from '../analysis/operations.js';
-import { type LastingOutage, lastingOutagesOf, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
+import { type LastingOutage, lastingOutagesOf } from '../analysis/recovery.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 import { formatWait } from '../diagnosis/gave-up.js';
 
 /** Reports the outages that outlasted `limits.patience`. Without that limit, nothing says how long a recovery may take. */
 export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean): void {
-  const { patience } = findings.history.header;
-  if (patience === undefined) return;
+  if (findings.history.header.patience === undefined) return;
   for (const outage of lastingOutagesOf(findings.history)) {
-    const { provenFor, attempts, mayBeDeclined, silentNode } = outage;
+    const { outlastsPatience, mayBeDeclined, silentNode } = outage;
     const isRequired = silentNode === undefined ? !mayBeDeclined : needsEveryNode;
-    if (isRequired && provenFor >= patience && attempts.length >= MIN_RECOVERY_ATTEMPTS) report(findings, outage);
+    if (isRequired && outlastsPatience) report(findings, outage);
   }
 }
 

@@ -25,6 +25,8 @@ export const stats: Checker = {
  * this may be chance, so they are left to the account of what the run exercised.
  */
 const MIN_FAILED_COMPARISONS = 50;
+/** A search has thousands of runs, so it meets rarer coincidences. Its scenarios have `limits.patience`. */
+const MIN_FAILED_COMPARISONS_IN_SEARCH = 200;
 
 /**
  * A node may fail an operation during a fault, and for a while after it, as during an election. Once faults have hit, a kind
@@ -61,6 +63,7 @@ function check(history: History): Findings {
   const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
   for (const [name, { attempts, ok, declined, undisturbed, last }] of kinds) {
     if (ok > 0 || (declined === attempts && (attempts < MIN_FAILED_COMPARISONS || !hasWritten))) continue;
+    if (history.header.patience !== undefined && declined > 0 && declined < MIN_FAILED_COMPARISONS_IN_SEARCH) continue;
     if (declined < attempts && undisturbed < MIN_UNDISTURBED_FAILURES && isDisturbed(-1, end[last])) {
       findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but faults may be the cause`);
       continue;

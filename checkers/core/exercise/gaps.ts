@@ -281,17 +281,18 @@ const NOTABLE_OUTAGES = [
 function findLastingOutage(history: History): ExerciseGap[] {
   if (!asksForEffects(history) || runMilestonesOf(history).healed < 0) return [];
   const { invoke } = clientOperationsOf(history);
-  return lastingOutagesOf(history).flatMap(({ name, silentNode, since, attempts, mayBeDeclined }) => {
+  return lastingOutagesOf(history).flatMap(({ name, silentNode, since, attempts, mayBeDeclined, outlastsPatience }) => {
     const length = history.time[invoke[attempts.at(-1)!]] - history.time[since];
     const isNotable = NOTABLE_OUTAGES.some((least) => attempts.length >= least.attempts && length >= least.ns);
     if (silentNode !== undefined || !isNotable) return [];
     // After a success without faults, a run of failures may be chance: in some designs, only the leader serves requests.
     const isFromFault = since === faultImpactOf(history).lastEnd && !mayBeDeclined;
-    if (!isFromFault && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
+    if (!isFromFault && !outlastsPatience && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
     const group = `"${name}" stopped succeeding`;
-    const advice =
-      history.header.patience === undefined ? '. To see whether it recovers, give the workload "calm: all"' : '';
-    const text = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} without any fault${advice}`;
+    const advice = mayBeDeclined
+      ? 'If its error is a normal answer, map the code under "errors" in the system file'
+      : 'A workload with "calm: all" waits for a recovery';
+    const text = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} without any fault. ${advice}`;
     return gap('recovery', true, text, group);
   });
 }

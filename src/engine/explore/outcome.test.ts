@@ -66,6 +66,17 @@ test.each([
   expect(evaluateExploration({ verdict: 'pass' }, tally, { isGenerated: true }).kind).toBe(kind);
 });
 
+test.each<[string, Partial<SeedTally>, string]>([
+  ['no fault had an effect', { fired: { crash: 0 } }, 'undecided'],
+  ['only delays had an effect', { fired: { partition: 0, loss: 0, delay: 9 }, talkingRuns: 9 }, 'undecided'],
+  ['one kind of fault had no effect', { fired: { partition: 1, loss: 0 }, talkingRuns: 9 }, 'as expected'],
+  ['the nodes sent each other nothing', { fired: { partition: 0 } }, 'as expected'],
+  ['most runs passed with few answers', { starvedRuns: 6 }, 'undecided'],
+])('evaluates ten passing seeds in which %s', (_what, counts, kind) => {
+  const tally = { ...sum(...Array(10).fill(pass)), ...counts };
+  expect(evaluateExploration({ verdict: 'pass' }, tally, { isGenerated: true }).kind).toBe(kind);
+});
+
 test('merging tallies sums the counts and keeps the lowest seeds and the first summary', () => {
   const late = { ...fails('a/b'), rules: { 'a/b': { runs: 2, seeds: [8, 9], summary: 'late' } } };
   const early = {

@@ -69,13 +69,17 @@ export function evaluateExploration(
   return { kind: 'as expected', because: `pass on ${tally.pass} of ${seeds}; the other runs were starved` };
 }
 
-export function isMostlyStarved({ starvedRuns, runs }: SeedTally): boolean {
+/** Of fewer runs, most may be starved by chance. Only those without a verdict then count. */
+const MIN_RUNS_FOR_SHARE = 10;
+
+export function isMostlyStarved({ starvedRuns, starved, pass, runs }: SeedTally): boolean {
+  if (runs < MIN_RUNS_FOR_SHARE) return Object.keys(starved).length > 0 && 2 * pass < runs;
   return 2 * starvedRuns > runs;
 }
 
 function whyTooLittleExercise(tally: SeedTally): string | undefined {
   if (!isMostlyStarved(tally)) return undefined;
-  return `${tally.starvedRuns} of ${tally.runs} runs exercised too little to show a bug. Find out why so few operations succeed, raise limits.timeout in a system file, or generate fewer kinds of fault`;
+  return `${tally.starvedRuns} of ${tally.runs} runs exercised too little to show a bug. Find out why so few operations succeed, raise limits.timeout in a system file, or leave out kinds of fault with --without-faults`;
 }
 
 /** A delay affects any message that is sent, so only these faults show that the nodes cope with an unreachable peer. */

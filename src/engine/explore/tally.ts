@@ -1,3 +1,4 @@
+import { lastingOutagesOf } from '../../../checkers/analysis/recovery.js';
 import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
 import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { UnknownReason } from '../../../checkers/core/verdict.js';
@@ -160,11 +161,13 @@ function isStarved({ verdict: { exercise, lacksExercise }, broken }: TalliedRun)
 /** The reasons for an undecided check that no fault can explain. */
 const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
 
-/** Patient final reads come after the faults, so these cannot explain a key that no node returned either. */
+/** Whether a run is undecided for a reason that faults cannot explain. Nothing that outlasts `limits.patience` is theirs. */
 function hasDefect({ checks, log, verdict: { exercise } }: TalliedRun): boolean {
+  if (checks.some(({ reason }) => DEFECTS.includes(reason))) return true;
+  if (log?.header.patience === undefined) return false;
   const { by, read = 0, total = 0 } = exercise?.finalReads ?? {};
-  const hasUnreadState = log?.header.patience !== undefined && by === 'harness' && read < total;
-  return hasUnreadState || checks.some(({ reason }) => DEFECTS.includes(reason));
+  if (by === 'harness' && read < total) return true;
+  return lastingOutagesOf(log).some(({ outlastsPatience, mayBeDeclined }) => outlastsPatience && mayBeDeclined);
 }
 
 /** Returns the keys of `rules`, causes first. Those that share their first seed are ordered as in that run's report. */
