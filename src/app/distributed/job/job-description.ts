@@ -64,11 +64,20 @@ const GENERATOR = closedRecord(
     },
     profile: {
       type: 'object',
-      required: ['scaleMs', 'startupMs', 'latencyMs', 'timersMs', 'idleStepsPerSecond', 'retryStepsPerSecond'],
+      required: [
+        'scaleMs',
+        'startupMs',
+        'latencyMs',
+        'maxDelayMs',
+        'timersMs',
+        'idleStepsPerSecond',
+        'retryStepsPerSecond',
+      ],
       properties: {
         scaleMs: { ...AMOUNT, minimum: 1 },
         startupMs: AMOUNT,
         latencyMs: AMOUNT,
+        maxDelayMs: AMOUNT,
         timersMs: { type: 'array', maxItems: 100, items: AMOUNT },
         idleStepsPerSecond: AMOUNT,
         retryStepsPerSecond: AMOUNT,

@@ -40,8 +40,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   const setup = drawSetup(space, seed);
   const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
   const workload = drawWorkload(createDraws(seed, 'workload'), pilot, setup, profile, scale);
-  // A longer time scale does not slow the network, because the nodes' short timeouts still apply.
-  const meanDelay = Math.min(scale, profile.scaleMs) * draw.pick(DELAYS);
+  const meanDelay = profile.maxDelayMs * Math.min(1, scale / profile.scaleMs) * draw.pick(DELAYS);
   const length = drawStormLength(draw, scale, profile);
   const fromStartup: FaultContext = {
     ...describeParticipants(space, setup, workload.clients),
@@ -171,8 +170,8 @@ const FRAGILE_SPARSENESS = 1.7;
 
 /** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */
 const RECOVERY_LENGTH = 6;
-/** The mean delay of a message, in the same unit. */
-const DELAYS = [1 / 200, 1 / 40, 1 / 40, 1 / 15];
+/** The mean delay of a message, as a share of the highest. A longer time scale leaves the nodes' timeouts as they are. */
+const DELAYS = [0.075, 0.375, 0.375, 1];
 /** The simulator's own delays for an inbox and a sync. */
 const HANDLING_MS = 2;
 const OUTAGE_COUNTS = [1, 1, 2];

@@ -10,7 +10,7 @@ import {
   restart,
   wholeStorm,
 } from './fault-entries.js';
-import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare } from './ingredient.js';
+import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty } from './ingredient.js';
 
 /** Faults that begin again and again, and that the nodes must recover from each time. */
 export const OUTAGES: readonly Ingredient[] = [
@@ -90,41 +90,48 @@ export const OUTAGES: readonly Ingredient[] = [
     },
   },
   {
-    // A message of one recovery arrives, or fails to, when the next one has begun.
+    // A message of one recovery arrives when the partition has moved on, or when its sender has restarted.
     name: 'moving partitions',
     weight: 3,
     applies: (context) => context.nodes.length > 2 && isNonEmpty(context.profile.messages),
     create(context) {
       const { draw, scale, nodes, leaders, tolerates, profile } = context;
-      const rare = Object.entries(profile.messages).filter(([type]) => !Object.hasOwn(profile.routineMessages, type));
-      const candidates = rare.length > 0 && draw.chance(0.8) ? Object.fromEntries(rare) : profile.messages;
-      return drawTimes(context, 1.6).flatMap((time) => {
-        const [at, message] = [toDuration(time), pickRare(draw, candidates)];
-        const when = { message, since: at, nth: draw.pick([1, 1, 2]) };
+      const all = Object.keys(profile.messages);
+      const rare = all.filter(
+        (type) => profile.failoverMessages.includes(type) || !Object.hasOwn(profile.routineMessages, type),
+      );
+      const types = rare.length > 0 && draw.chance(0.8) ? rare : all;
+      const restarts = tolerates.crashes && draw.chance(0.5);
+      return drawTimes(context, 1.4).flatMap((time) => {
+        const [at, message] = [toDuration(time), draw.pick(types)];
+        const when = { message, since: at, nth: 1 };
         const held = { delay: toDuration(scale * draw.between(0.5, 2)), overtake: tolerates.reordering };
-        const next = draw.pick([{ isolate: 'receiver' }, { isolate: 'sender' }, { bridge: draw.pick(nodes) }]);
+        const length = scale * draw.between(0.5, 3);
+        // A partition that holds messages keeps the receiver from acting on this one, and from telling others.
+        const next = draw.chance(0.5)
+          ? { ...cut(context, { isolate: 'receiver' }, length), drop: false }
+          : cut(
+              context,
+              draw.pick([{ isolate: 'sender' }, { isolate: 'receiver' }, { bridge: draw.pick(nodes) }]),
+              length,
+            );
         return [
           { at, ...cutOff(context, draw.pick(leaders)), until: { message } },
-          {
-            at,
-            for: toDuration(3 * scale),
-            ...held,
-            only: { message: draw.pick([message, pickRare(draw, candidates)]) },
-          },
-          { when, ...cut(context, next, scale * draw.between(0.5, 3)), ...(draw.chance(0.5) && { drop: false }) },
-          ...(tolerates.crashes && draw.chance(0.4) ? [{ when, ...restart(context, 'sender') }] : []),
+          { at, for: toDuration(3 * scale), ...held, only: { message: draw.pick([message, draw.pick(types)]) } },
+          { when, ...next },
+          ...(restarts ? [{ when, ...restart(context, 'sender') }] : []),
         ];
       });
     },
   },
   {
     name: 'clock steps',
-    weight: 5,
+    weight: 8,
     applies: ({ tolerates }) => tolerates.skew,
     create: repeat((context) => {
       const { draw, scale, nodes, leaders } = context;
       const [leader, length] = [draw.pick(leaders), scale * draw.between(2, 4)];
-      const step = { for: toDuration(length), ...clockStep(context, draw.pick([leader, draw.pick(nodes)])) };
+      const step = { for: toDuration(length), ...clockStep(context, draw.pick([leader, leader, draw.pick(nodes)])) };
       // A lease matters only while its holder cannot renew it.
       return hasPeers(context) && draw.chance(0.7) ? [step, cutOff(context, leader, length)] : [step];
     }, 1.3),

@@ -45,6 +45,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
     ...measureOperations(calm.log),
     ...triggers,
     scaleMs: MIN_SCALE_MS,
+    maxDelayMs: MIN_DELAY_MS,
     timersMs: summarizeTimers(calm.timers),
     idleStepsPerSecond: 0,
     retryStepsPerSecond: 0,
@@ -64,9 +65,11 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
   const { isolation, failoverMs, failoverMessages, retryMs } = observeIsolation(pilot, profile, calm.log, faults);
   // The period of a rare message, such as a nightly repair, must not make every run that long.
   const retries = Math.min(RETRIES_PER_SCALE * retryMs, affordableMs(profile) / FAILOVERS_PER_ISOLATION);
+  const scaleMs = Math.round(Math.max(MIN_SCALE_MS, failoverMs, retries, OPERATIONS_PER_SCALE * profile.latencyMs));
   const scaled = {
     ...profile,
-    scaleMs: Math.round(Math.max(MIN_SCALE_MS, failoverMs, retries, OPERATIONS_PER_SCALE * profile.latencyMs)),
+    scaleMs,
+    maxDelayMs: findMaxDelay(pilot, { ...profile, scaleMs }, calm.log),
     timersMs: summarizeTimers([...calm.timers, ...isolation.timers]),
     retryStepsPerSecond: measureRetryRate(isolation.log),
     failoverMessages,
@@ -100,10 +103,34 @@ function observe(scenario: Scenario, { skipsSettling = true } = {}) {
  * end with the first election, before which nodes treat requests differently.
  */
 function probeForSilence(pilot: Scenario, { startupMs, latencyMs }: SystemProfile, calm: History): boolean {
-  const byTarget = new Map(extractOperations(calm).map((one) => [`${one.at} ${one.operation}`, one]));
   const pause = { wait: toDuration(IDLE_SAMPLE_MS + 2 * startupMs + OPERATIONS_PER_SCALE * latencyMs) };
-  const steps = [pause, ...[...byTarget.values()].map(toRequestStep), pause];
+  const steps = [pause, ...requestEachKindAtEachNode(calm), pause];
   return hasIgnoredRequest(observe(createStepScenario(pilot, steps)).log);
+}
+
+function requestEachKindAtEachNode(calm: History): object[] {
+  const byTarget = new Map(extractOperations(calm).map((one) => [`${one.at} ${one.operation}`, one]));
+  return [...byTarget.values()].map(toRequestStep);
+}
+
+/** The delay of the first run, and the share of the time scale that a delay may reach. */
+const MIN_DELAY_MS = 1;
+const MAX_DELAY_SHARE = 1 / 15;
+
+/**
+ * Lowers the delay until the nodes answer as they do on a fast network. The delay lasts through the calm phase, so nodes with
+ * a long lease and a short timeout for their calls would otherwise be blamed for it.
+ */
+function findMaxDelay(pilot: Scenario, { startupMs, scaleMs }: SystemProfile, calm: History): number {
+  const steps = [{ wait: toDuration(2 * (startupMs + scaleMs)) }, ...requestEachKindAtEachNode(calm)];
+  const answeredAt = (ms: number) => {
+    const settings = { network: { delay: toDuration(ms) }, limits: { timeout: toDuration(4 * scaleMs) } };
+    return measureAnsweredShare([observe(createStepScenario(pilot, steps, settings)).log]);
+  };
+  const usual = answeredAt(MIN_DELAY_MS);
+  let delay = scaleMs * MAX_DELAY_SHARE;
+  while (delay > MIN_DELAY_MS && answeredAt(delay) < 0.95 * usual) delay /= 3;
+  return delay;
 }
 
 const IDLE_SAMPLE_MS = 3000;
@@ -170,7 +197,7 @@ function toRequestStep({ at, operation, arguments: args }: PlannedOperation, ind
   return { client: `c${index + 1}`, at, do: Object.keys(args).length === 0 ? operation : { [operation]: args } };
 }
 
-function createStepScenario(pilot: Scenario, steps: readonly object[]): Scenario {
+function createStepScenario(pilot: Scenario, steps: readonly object[], settings?: object): Scenario {
   const { config } = pilot.source as { config?: unknown };
   return deriveScenario(pilot, pilot.nodes.length, {
     scenario: 'pilot',
@@ -178,5 +205,6 @@ function createStepScenario(pilot: Scenario, steps: readonly object[]): Scenario
     config,
     steps,
     limits: { timeout: '1s' },
+    ...settings,
   });
 }

@@ -1,6 +1,6 @@
 import { toDuration } from './draws.js';
 import { cut, cutOff, drawReaction, hasPeers, restart } from './fault-entries.js';
-import { type FaultContext, type FaultEntry, pickRare } from './ingredient.js';
+import { type FaultContext, type FaultEntry, isNonEmpty } from './ingredient.js';
 import { burstAt, type PeriodEntry, thinkTimeFor } from './load.js';
 import { affordableMs, LONGEST_HIDDEN_TIMEOUT_MS } from './time-scales.js';
 
@@ -59,21 +59,23 @@ function createLongOutage(context: FaultContext, length: number): Prelude {
   return {
     name: 'a long outage',
     end: at + length + 2 * scale,
-    faults: [drawLongFault(context, at, length)],
+    faults: Array.from({ length: draw.pick([1, 2]) }, () => drawLongFault(context, at, length)),
     periods: [burstAt(context, at), lull],
   };
 }
 
 function drawLongFault(context: FaultContext, at: number, length: number): FaultEntry {
   const { draw, scale, nodes, leaders, profile, tolerates } = context;
+  const { routineMessages } = profile;
   const stop = (target: string): FaultEntry =>
     hasPeers(context) && draw.chance(0.6)
       ? cutOff(context, target, length)
       : { for: toDuration(length), [tolerates.crashes && draw.chance(0.5) ? 'crash' : 'pause']: target };
-  if (Object.keys(profile.routineMessages).length === 0 || draw.chance(0.25))
+  if (!isNonEmpty(routineMessages) || draw.chance(0.25))
     return { at: toDuration(at), ...stop(draw.pick(draw.pick([nodes, leaders]))) };
-  const message = pickRare(draw, profile.routineMessages);
-  if (draw.chance(0.7)) {
+  // A rare message might not be sent in time.
+  const [message] = draw.sample(Object.keys(routineMessages), 1, (type) => Math.sqrt(routineMessages[type]!));
+  if (draw.chance(0.6)) {
     const when = { message, since: toDuration(at), nth: draw.pick([1, 1, 2]), ...drawReaction(context) };
     return { when, ...stop(draw.pick(['sender', 'receiver'])) };
   }

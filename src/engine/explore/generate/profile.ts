@@ -12,6 +12,8 @@ import { groupByKey } from '../../../support/collections.js';
 export interface SystemProfile {
   /** How long the nodes take to react to a lost peer, such as an election timeout. It is the usual time scale. */
   scaleMs: number;
+  /** The highest mean delay of messages under which the nodes work. */
+  maxDelayMs: number;
   /** The delays of the nodes' timers, each at most half of the one before. */
   timersMs: number[];
   /** The events and timers per second while no client is active. */
@@ -41,12 +43,13 @@ export interface SystemProfile {
   diskCalls: Partial<Record<DiskCall, number>>;
 }
 
-/** Nodes that need all their peers answer less than this share of the usual requests under faults. */
-const FRAGILE_SHARE = 0.7;
+/** Nodes that fail over are expected to miss many requests, because most faults aim at their leader. */
+const FRAGILE_SHARES = { withFailover: 0.3, otherwise: 0.7 };
 
-/** Whether the nodes neither replace a lost peer nor work without it. They need time between faults to get anything done. */
+/** Whether the nodes answer so few of the usual requests under faults that they need more time between them. */
 export function isFragile({ failoverMessages, answeredShare, answeredShareInFaults }: SystemProfile): boolean {
-  return failoverMessages.length === 0 && answeredShareInFaults < FRAGILE_SHARE * answeredShare;
+  const share = failoverMessages.length > 0 ? FRAGILE_SHARES.withFailover : FRAGILE_SHARES.otherwise;
+  return answeredShareInFaults < share * answeredShare;
 }
 
 const MS = 1e6;

@@ -1,3 +1,4 @@
+import { WORKLOAD_REVISION } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { SearchSetup, System } from '../../../systems/api/system.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
@@ -57,6 +58,7 @@ export function deriveScenario(pilot: Scenario, count: number, { scenario, seed,
     scenario,
     system,
     seed,
+    revision: WORKLOAD_REVISION,
     host: 'sim',
     nodes: { ...nodes, count },
     tolerates: pilot.tolerates,

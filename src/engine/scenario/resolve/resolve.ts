@@ -148,7 +148,15 @@ function resolveRevision({ value }: ScenarioDocument, checks: Scenario['checks']
   const checker = /^([^/]+)\/\S+ from /.exec(String(value.scenario))?.[1];
   const namesCheck = checker === 'invariants' || checks.some(({ name }) => name === checker);
   const isShrunk = value.host === 'sim' && 'steps' in value && namesCheck;
-  return (value.revision as number | undefined) ?? (isShrunk ? 2 : undefined);
+  return (value.revision as number | undefined) ?? (isShrunk || looksGenerated(value) ? 2 : undefined);
+}
+
+/** The generator of that time always wrote a title such as `bank with restarts`, and these keys in this order. */
+function looksGenerated(value: ScenarioDocument['value']): boolean {
+  const keys = Object.keys(value).filter((key) => key !== 'config' && key !== 'faults');
+  const { think, route } = (value.workload ?? {}) as Record<string, unknown>;
+  const hasKeys = keys.join(' ') === 'scenario system seed host nodes workload network limits';
+  return hasKeys && think !== undefined && route !== undefined && /^\S+ with /.test(String(value.scenario));
 }
 
 function resolveConfig(
