@@ -86,9 +86,9 @@ test('prints the warnings that occur on most seeds, even if all seeds pass', asy
   const start = 'scenario: late\nsystem: mutex-ledger\nworkload: {operations: 20, mix: {transfer: 1}}\n';
   writeFileSync(file, `${start}${late}\n`);
   const { code, out } = await runExplore(file, '--seeds', '2');
-  expect(code).toBe(EXIT.asExpected);
+  expect(code).toBe(EXIT.undecided);
   expect(out).toMatch(
-    /^AS EXPECTED {2}pass on 2 of 2 seeds\n {2}on 2 of 2 seeds: fault 1 \(partition\) never fired\n\n/,
+    /^UNDECIDED {2}no partition fault had an effect in any run[\s\S]*\n {2}on 2 of 2 seeds: fault 1 \(partition\) never fired\n\n/,
   );
   writeFileSync(file, `${start}${alone}\n`);
   const { remarks: warnings } = JSON.parse((await runExplore(file, '--seeds', '2', '--json')).out);

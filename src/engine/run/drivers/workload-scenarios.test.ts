@@ -110,6 +110,7 @@ test.each(['uniform', 'zipf', '{zipf: 3}', 'hotspot'])('the shares hold with key
       ...clusters.map((nodes, i) => ({ nodes, accounts: [`${100 * i}..${100 * i + 99}`] })),
     ),
     operations: SYSTEMS['paxos-bank']!.operations,
+    now: () => 0,
   } as unknown as WorkloadContext;
   const { generate } = createRequestGenerator(workload!, context);
   const drawn = Array.from({ length: 5000 }, (_, n) => generate('c1', 0, n).arguments);
