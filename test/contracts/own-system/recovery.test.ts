@@ -48,7 +48,7 @@ test('without a calm phase, a run whose updates never succeed again is undecided
 
 test('a failure to recover shrinks to a scenario that fails until the node is fixed', async () => {
   const { shrunk } = await explore('ids.yaml', 'ids.cjs silent', 50);
-  const [{ file }] = shrunk;
+  const [{ path: file }] = shrunk;
   expect(readFileSync(file, 'utf8')).toContain('steps:');
   expect((await run(file, 'ids.cjs silent')).because).toContain('progress/unrecovered');
   expect((await run(file, 'ids.cjs')).verdict).toBe('pass');
