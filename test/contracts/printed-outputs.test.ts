@@ -141,3 +141,59 @@ describe('a line with unknown words that pairs an account with a number', () => 
     expect(check(`${TABLE.replaceAll(right, wrong)}Summary: account 2 ends with 14`).because).toMatch(reason);
   });
 });
+
+describe.each([
+  ['paxos-bank', 'n', ''],
+  ['shard-bank', 'S', ',"[S1, S4, S7]"'],
+])('a summary below a PrintBalance of %s', (system, prefix, contacts) => {
+  const nodes = Array.from({ length: 9 }, (_, i) => `${prefix}${i + 1}`);
+  const input = `1,"(1, 2, 4)","[${nodes.join(', ')}]"${contacts}\n,PrintBalance(2),\n`;
+  const rows = nodes.slice(0, 3).map((node) => `  ${node} => 14\n`);
+  const output = `Set 1\n(1, 2, 4) committed\nPrintBalance(2)\n${rows.join('')}`;
+
+  test.each([
+    ['Final balances: 1=#, 2=14, 9=10', 6],
+    ['Final balances: 1=6, 2=14, 9=#', 10],
+    ['Final balances: 9=#', 10],
+    ['Final balances: 50=#', 10],
+    ['Final: 1=# 2=14 9=10', 6],
+    ['Account 50 has #', 10],
+    ['Balances after all transfers: 1=6, 50=#', 10],
+  ])('"%s" passes with %d, but not with an impossible balance', (summary, right) => {
+    const check = (value: number) => checkAssignmentOutput(system, input, output + summary.replace('#', String(value)));
+    expect(check(right)).toMatchObject({ verdict: 'pass' });
+    expect(check(77).verdict).not.toBe('pass');
+  });
+});
+
+describe("a ledger's output", () => {
+  const OUTPUT = 'Transaction SUCCESS!\nClient 1: $6\nClient 2: $14\nClient 3: $10\n';
+  const check = (output: string) =>
+    checkAssignmentOutput('mutex-ledger', 'transfer 1 2 4\nprint balance table\n', output);
+
+  test.each([
+    ['Summary: client 3 ends with $#', 10, 77],
+    ['Summary: client 3 ends with #', 10, 4],
+    ['Final: C1=# C2=14 C3=10', 6, 77],
+    ['Final: C1=#', 6, 0],
+    ['Client 2 walks away with $#', 14, 77],
+    ['Client 2 gained $#', 4, 77],
+  ])('may end in "%s" with %d, but not %d', (summary, right, wrong) => {
+    const verdicts = [right, wrong].map((value) => check(OUTPUT + summary.replace('#', String(value))).verdict);
+    expect(verdicts).toEqual(['pass', 'unknown']);
+  });
+
+  test.each([
+    'Final clocks: C1=77 C2=3 C3=5',
+    'Client 1 has clock value 77',
+    'Client 1 has message 3',
+    'Client 1 is short by $1',
+    'Total: $30',
+  ])('may end in "%s"', (line) => {
+    expect(check(OUTPUT + line).verdict).toBe('pass');
+  });
+
+  test('fails at the wrong row of its table', () => {
+    expect(check(OUTPUT.replace('14', '77')).because).toContain('line 3 ');
+  });
+});

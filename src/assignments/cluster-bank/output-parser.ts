@@ -1,8 +1,8 @@
+import { createAccountPairFinder } from '../reader/account-pairs.js';
 import type { OutputFact, OutputFactOf, TokenizedLine } from '../reader/facts.js';
 import { createOutputReader } from '../reader/output-reader.js';
 import type { OutputContext } from '../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
-import { createAccountPairFinder } from './account-pairs.js';
 import { findListingRows, findRowMentions } from './balance-listings.js';
 import { type BalanceCell, groupBalanceCells, type RequestedPrints } from './balance-prints.js';
 import { type PrintedLog, parsePrintedLog } from './log-parser.js';

@@ -39,6 +39,16 @@ export function createExtraTest(transfers: readonly Transfer[], final: LedgerReq
   };
 }
 
+/** Whether a number is the amount of a transfer, or what its account has sent, received or gained in total. */
+export function isBalanceChange({ account, value }: LedgerValueOf<'balance'>, transfers: readonly Transfer[]): boolean {
+  const [sent, received] = (['from', 'to'] as const).map((party) =>
+    transfers.filter((one) => one.succeeds && one[party] === account).reduce((sum, { amount }) => sum + amount, 0),
+  );
+  const inCents = (dollars: number) => Math.round(100 * Math.abs(dollars));
+  const changes = [sent, received, received - sent, ...transfers.map(({ amount }) => amount)];
+  return changes.some((change) => inCents(change) === inCents(value));
+}
+
 /**
  * Returns the first wrong line of a statement such as "Balance after". They must all stand on the same side of their results.
  */

@@ -1,6 +1,12 @@
 import { groupByKey } from '../../support/collections.js';
 import { isSameTransferTuple } from '../reader/transfer-tuple.js';
-import { areExtrasRegular, findWrongBlock, findWrongTransferBalance, isRightResult } from './output-extras.js';
+import {
+  areExtrasRegular,
+  findWrongBlock,
+  findWrongTransferBalance,
+  isBalanceChange,
+  isRightResult,
+} from './output-extras.js';
 import type { LedgerRequest, LedgerRequestOf, LedgerResponse, LedgerValue, LedgerValueOf } from './output-responses.js';
 
 export interface LedgerMatch {
@@ -198,6 +204,7 @@ function reviewExtras(
   const mustBeRight = (value: LedgerValue) =>
     value.kind === 'balance'
       ? value.isLabeled ||
+        (value.isPair && !isBalanceChange(value, transfers)) ||
         (hasGuessedAnswer && !value.isGuess && value.account !== undefined) ||
         isAnswering(value, choice, 'balance') ||
         isAnswering(value, choice, 'table')
@@ -262,10 +269,11 @@ function isRightAnswer(found: readonly LedgerValue[], request: LedgerRequest): b
   );
 }
 
-function toResponse(found: readonly LedgerValue[], { kind }: LedgerRequest): LedgerResponse {
+function toResponse(found: readonly LedgerValue[], request: LedgerRequest): LedgerResponse {
+  const { kind } = request;
   const [first] = found;
-  const { line } = first;
-  if (first.kind === 'block') return { kind: 'chain', entries: found as Block[], line };
+  if (first.kind === 'block') return { kind: 'chain', entries: found as Block[], line: first.line };
   if (kind !== 'table') return first;
+  const { line } = found.find((cell) => !isRightAnswer([cell], request)) ?? first;
   return { kind, cells: (found as LedgerValueOf<'balance'>[]).map(({ account, value }) => [account!, value]), line };
 }

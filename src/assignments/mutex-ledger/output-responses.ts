@@ -1,5 +1,6 @@
 import { groupByKey } from '../../support/collections.js';
 import type { AssignmentCommand } from '../../systems/api/assignment.js';
+import { pairsAccountsWithMoney, statesHoldings } from '../reader/account-pairs.js';
 import { findObservedBalance } from '../reader/balance-mentions.js';
 import type { MentionTime, OutputFact, TokenizedLine } from '../reader/facts.js';
 import type { TransferTuple } from '../reader/transfer-tuple.js';
@@ -31,8 +32,18 @@ export type LedgerValue = {
   isGuess: boolean;
 } & (
   | { kind: 'transfer'; succeeded: boolean; isVague: boolean; tuple?: TransferTuple }
-  /** `isAlone`: its line has no other balance. `isLabeled`: its line calls it a balance, so it must be right. */
-  | { kind: 'balance'; account?: string; value: number; when: MentionTime; isAlone: boolean; isLabeled: boolean }
+  | {
+      kind: 'balance';
+      account?: string;
+      value: number;
+      when: MentionTime;
+      /** Its line has no other balance. */
+      isAlone: boolean;
+      /** Its line calls it a balance, so it must be right. */
+      isLabeled: boolean;
+      /** Its line pairs accounts with money, so it must be a balance or a change of one. */
+      isPair: boolean;
+    }
   /** `chain` has all blocks that were printed together. */
   | ({ kind: 'block'; chain: LedgerValueOf<'block'>[]; isTitled: boolean; number?: string } & TransferTuple)
 );
@@ -136,7 +147,9 @@ function readResult(facts: readonly OutputFact[], { text }: TokenizedLine) {
   return { succeeded: fact.result === 'done', tuple, isGuess, isVague: isGuess };
 }
 
-function readBalances(facts: readonly OutputFact[], { text, tokens }: TokenizedLine) {
+function readBalances(facts: readonly OutputFact[], source: TokenizedLine) {
+  const { text, tokens } = source;
+  const isPair = pairsAccountsWithMoney(source);
   const label = tokens.findIndex((token) => /^(?:bal|balances?|table|before|after)$/.test(token.text));
   const labeled = new Set(label < 0 ? [] : tokens.slice(label).map(({ value }) => value));
   const observed = findObservedBalance(tokens);
@@ -145,8 +158,11 @@ function readBalances(facts: readonly OutputFact[], { text, tokens }: TokenizedL
     if ((fact.kind !== 'mention' && fact.kind !== 'balance') || typeof fact.value !== 'number') return [];
     const { account, value } = fact;
     const isGuess = fact.kind === 'mention' || fact.isGuess;
-    const isLabeled = labeled.has(value) || (!isGuess && account !== undefined && text.includes('$'));
-    return { account, value, when: fact.kind === 'mention' ? fact.when : ('now' as const), isGuess, isLabeled };
+    const isLabeled =
+      labeled.has(value) ||
+      (isPair && statesHoldings(source)) ||
+      (!isGuess && account !== undefined && text.includes('$'));
+    return { account, value, when: fact.kind === 'mention' ? fact.when : ('now' as const), isGuess, isLabeled, isPair };
   });
 }
 
