@@ -1,6 +1,6 @@
 import { pluralize } from '../../src/support/pluralize.js';
 import { nodeAt } from '../analysis/incarnations.js';
-import { clientOperationsOf } from '../analysis/operations.js';
+import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { type LastingOutage, lastingOutagesOf } from '../analysis/recovery.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
@@ -18,7 +18,7 @@ export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean
 
 function report({ history, violation }: FindingsBuilder, outage: LastingOutage): void {
   const { name, silentNode, since, lastSuccess, attempts } = outage;
-  const { invoke, end, args } = clientOperationsOf(history);
+  const { invoke, end, ending, args } = clientOperationsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const [first, last] = [attempts[0], attempts.at(-1)!];
   const what =
@@ -31,9 +31,14 @@ function report({ history, violation }: FindingsBuilder, outage: LastingOutage):
     ...(lastSuccess === undefined ? [] : [{ text: `${describe(lastSuccess)} is answered`, row: end[lastSuccess] }]),
     { text: 'the last fault is over', row: lastEnd },
   ].sort((a, b) => a.row - b.row);
+  const isServed = ending.some((one, i) => one === ENDED_OK && args(i).do === name);
+  const mayBeFollower = silentNode !== undefined && lastSuccess === undefined && isServed;
+  const advice = mayBeFollower
+    ? 'It has never replied to one, but another node has. If followers may ignore requests, add "progress: {everyNode: false}" to the checks'
+    : 'If recovery may take longer, raise limits.patience';
   violation(
     'unrecovered',
-    `${what}. ${pluralize(attempts.length, 'attempt')} failed in ${length} without any fault. If recovery may take longer, raise limits.patience.`,
+    `${what}. ${pluralize(attempts.length, 'attempt')} failed in ${length} without any fault. ${advice}.`,
     ...before.map(({ text, row }) => step(text, row)),
     failure(first, 'fails'),
     failure(last, 'still fails'),

@@ -33,6 +33,7 @@ function writeRestartScenario(workload: object): string {
 
 test.each([
   ['silent', 'fail', 'progress/unrecovered: n'],
+  ['follower', 'fail', 'progress: {everyNode: false}'],
   ['errors', 'fail', 'progress/unrecovered: no node serves "generate"'],
   ['own-code', 'unknown', 'map the code under "errors"'],
   ['slow', 'pass', 'passed'],
