@@ -180,6 +180,8 @@ function checkAssert(
     if (body.ok || !addIfAbsent(reportedKeys, `assert ${nodeAt(history, row)} ${body.name}`)) continue;
     lazyViolation(limitName({ rule: 'assert', name: truncateMessage(body.name as string) }), () => {
       const { kind, name, ok, ...others } = body;
+      // Over stdio, an event carries its order evidence as a field.
+      if (others.seen === history.seen[row]) delete others.seen;
       const node = formatIncarnation(history, process);
       const fields = Object.entries(others).map(([field, value]) => `${field} = ${formatReported(value)}`);
       return [
