@@ -51,7 +51,7 @@ export function scenarioDataOf(scenario: Scenario): ScenarioData {
 /** The keys that a job's scenario may have. A key that is added to the language is refused until it is listed here. */
 const DOCUMENT_KEYS = new Set([
   ...['scenario', 'system', 'seed', 'host', 'nodes', 'config', 'consistency', 'workload', 'steps', 'finally'],
-  ...['network', 'faults', 'tolerates', 'stalls', 'checks', 'expect', 'targets', 'recorded', 'limits'],
+  ...['network', 'faults', 'tolerates', 'stalls', 'checks', 'expect', 'targets', 'recorded', 'limits', 'revision'],
 ]);
 
 /** Returns a top-level key of a scenario document that a worker does not accept. */
