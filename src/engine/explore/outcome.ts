@@ -69,7 +69,7 @@ export function evaluateExploration(
   return { kind: 'as expected', because: `pass on ${tally.pass} of ${seeds}; the other runs were starved` };
 }
 
-/** Of fewer runs, most may be starved by chance. Only those without a verdict then count. */
+/** In a shorter search, most runs may be starved by chance, so only the undecided ones count. */
 const MIN_RUNS_FOR_SHARE = 10;
 
 export function isMostlyStarved({ starvedRuns, starved, pass, runs }: SeedTally): boolean {

@@ -161,7 +161,7 @@ function isStarved({ verdict: { exercise, lacksExercise }, broken }: TalliedRun)
 /** The reasons for an undecided check that no fault can explain. */
 const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
 
-/** Whether a run is undecided for a reason that faults cannot explain. Nothing that outlasts `limits.patience` is theirs. */
+/** Whether a run is undecided for a reason that faults cannot explain, such as an outage that outlasts `limits.patience`. */
 function hasDefect({ checks, log, verdict: { exercise } }: TalliedRun): boolean {
   if (checks.some(({ reason }) => DEFECTS.includes(reason))) return true;
   if (log?.header.patience === undefined) return false;

@@ -170,7 +170,7 @@ const FRAGILE_SPARSENESS = 1.7;
 
 /** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */
 const RECOVERY_LENGTH = 6;
-/** The mean delay of a message, as a share of the highest. A longer time scale leaves the nodes' timeouts as they are. */
+/** The mean delay of a message, as a share of `maxDelayMs`. A longer time scale does not raise it, because the nodes' timeouts still apply. */
 const DELAYS = [0.075, 0.375, 0.375, 1];
 /** The simulator's own delays for an inbox and a sync. */
 const HANDLING_MS = 2;
