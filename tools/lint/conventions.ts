@@ -138,6 +138,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'jest-circus': ['tools/jest'],
   esbuild: ['tools'],
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
+  jiti: ['src/support/typescript/user-modules.ts'],
   'js-yaml': ['src/engine/scenario'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
   tinyglobby: ['src/app', 'src/cli/database-starter.ts', 'src/runtime/outside/members/requirements.ts'],

@@ -129,7 +129,7 @@ function topLevelSchema(
 
 const SYSTEM_PATH: GrammarSchema = {
   type: 'string',
-  pattern: '\\.([yY][aA]?[mM][lL]|[cm]?js)$',
+  pattern: '\\.([yY][aA]?[mM][lL]|[cm]?[jt]s)$',
   examples: ['./my-system.yaml'],
 };
 
