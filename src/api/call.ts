@@ -128,7 +128,17 @@ export function summarizeSearch(
     shrunk: files.flatMap((file) => {
       if ('problem' in file) return [];
       const { operations, faults, summary, timedOut } = file.shrunk;
-      return [{ ...parseFindingId(file.rule), path: file.path, operations, faults, summary, timedOut }];
+      return [
+        {
+          ...parseFindingId(file.rule),
+          path: file.path,
+          ...(file.kept && { kept: file.kept }),
+          operations,
+          faults,
+          summary,
+          timedOut,
+        },
+      ];
     }),
     notShrunk: files.filter((file) => 'problem' in file).map((file) => ({ ...file, ...parseFindingId(file.rule) })),
     explain: () =>

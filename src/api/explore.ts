@@ -81,6 +81,7 @@ export async function exploreSeeds(
     'shrink',
     'rules',
     'shrinkTimeout',
+    'saveFailures',
     'generate',
     ...SETUP_OPTIONS,
   ] as const;

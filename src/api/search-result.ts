@@ -23,6 +23,8 @@ export interface ShrunkFailure {
   name?: string;
   /** The scenario file, which `run` accepts. */
   path: string;
+  /** With `saveFailures`: the file in that folder that shows this failure. */
+  kept?: string;
   /** The numbers of operations and faults that are left. */
   operations: number;
   faults: number;

@@ -8,6 +8,7 @@ export const BUNDLE_ENTRIES = [
   'src/app/run/run-worker.ts',
   'src/app/distributed/conformance/record-worker.ts',
   'src/engine/explore/shrink/confirm-worker.ts',
+  'src/engine/explore/variants/worker.ts',
   'src/engine/explore/worker.ts',
   'src/engine/run/child.ts',
   'src/runtime/outside/members/adapter-main.ts',

@@ -19,7 +19,7 @@ export const SLOW_TESTS = [
   'src/**/{checker-files,execute-runs,merge-shards,overview,run-on-workers,stream-input}',
   'src/api/call',
   'src/app/history-report',
-  'src/app/explore/{explore-system,failure-needs,fault-choice}',
+  'src/app/explore/{explore-system,failure-needs,fault-choice,keep-failure}',
   'src/cli/main',
   'test/contracts/cli/{github-action,misbehaving-nodes}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',

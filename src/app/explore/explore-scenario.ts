@@ -15,7 +15,7 @@ import { EXIT } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
 import { flagOfOption, SETUP_OPTIONS } from '../options/option-table.js';
 import type { RunRequest } from '../options/run-request.js';
-import { writeOutputFile } from '../reports/output-paths.js';
+import { ensureDirectoryWritable, writeOutputFile } from '../reports/output-paths.js';
 import { type PlannedRun, planRuns } from '../run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../run/run-one.js';
 import { formatScenarioFor, saveScenarioDocument } from '../scenario-files.js';
@@ -24,6 +24,7 @@ import { fileSystemErrorMessage } from '../write-errors.js';
 import { concludeExploration, exitCodeOfExploration } from './exploration-outcome.js';
 import { type ExploreReport, listReportedFindings } from './explore-report.js';
 import { findFailureNeeds, type SingleNodePlanner } from './failure-needs.js';
+import { keepUnshrunkFailures } from './keep-failure.js';
 import { type PlannedSearch, type SearchResult, type SeedSearch, searchSeeds } from './search-seeds.js';
 import { selectSeeds } from './seed-selection.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from './shrink-failures.js';
@@ -59,7 +60,8 @@ export async function exploreScenario(
       (nameOf) =>
         `${nameOf(flagOfOption(misplaced))} applies only to generated scenarios, but ${given.file} is a scenario. Edit it, or explore a system.`,
     );
-  return explorePlanned(planExploration(given, request, context), request, context, hooks);
+  const completed = request.saveFailures === undefined ? request : { ...request, shrink: request.shrink ?? true };
+  return explorePlanned(planExploration(given, completed, context), completed, context, hooks);
 }
 
 /**
@@ -117,6 +119,10 @@ export async function explorePlanned(
       if (exploration.interrupted) return;
     }
   });
+  if (request.saveFailures !== undefined && !exploration.interrupted) {
+    const keepable = isRepeatable ? rulesToShrink(scenario, exploration, request) : [];
+    error ??= await catchWriteError(() => keepUnshrunkFailures(report, keepable, request, context));
+  }
   if (planSingleNode !== undefined && isRepeatable && isUnexplained && !exploration.interrupted)
     await context.interruptible(async (signal) => {
       report.needs = await findFailureNeeds(
@@ -137,6 +143,14 @@ export async function explorePlanned(
 /** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
 export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
   const hasMembers = scenario.outside?.members !== undefined;
+  if (request.saveFailures !== undefined) {
+    if (hasMembers || request.nats !== undefined)
+      throw new UsageError(
+        (nameOf) =>
+          `a run in real time cannot be repeated exactly, so it cannot be kept as a test. Remove ${nameOf('--save-failures')}.`,
+      );
+    ensureDirectoryWritable(request.saveFailures, '--save-failures');
+  }
   if (hasMembers && request.shrink === true)
     throw new UsageError(
       (nameOf) =>

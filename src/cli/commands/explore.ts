@@ -74,6 +74,7 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     declareOption('shrink', 'do not shrink (the default for a scenario)', '--no-shrink'),
     'rules',
     'shrinkTimeout',
+    'saveFailures',
     declareOption(
       'nats',
       'run a scenario in real time, for nodes that cannot be simulated: embedded (the default), server or a URL',
@@ -92,6 +93,7 @@ const HELP = `
 Examples:
   touchstone explore bank --node "python3 my_bank.py" --transport stdio
   touchstone explore lin-kv --node ./my_node --for 10m --nodes 5
+  touchstone explore ./lock.yaml --save-failures failures
   touchstone explore ./lock.yaml --seeds 200 --no-fail-fast
   touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
   touchstone explore mutex-ledger --mutant stale-replies

@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
-import { findingIdOf, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { RunResult } from '../../run/result.js';
@@ -10,6 +9,7 @@ import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
+import { findRuleViolation } from '../variants/variant.js';
 import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
 /** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
@@ -42,14 +42,6 @@ export interface CandidateTester {
 export interface FailingRun {
   log: History;
   violation: Violation;
-}
-
-/** Returns the first violation of `rule`, given as checker/rule or as a finding ID. */
-export function findRuleViolation(checks: readonly Verdict[], rule: string): Violation | undefined {
-  const [checker] = rule.split('/');
-  return checks
-    .find((verdict) => verdict.checker === checker)
-    ?.violations.find((violation) => selectsFinding(rule, findingIdOf(checker, violation)));
 }
 
 /** Keeps only the checker that `rule` belongs to. Another one may search a failing history for a long time. */

@@ -28,8 +28,8 @@ export function formatShrunkScenario(
     ? 'fails until the bug is fixed'
     : 'expects the violation. Once the bug is fixed, change it to expect: pass';
   return formatScenarioYaml(document, [
-    ...wrapText(`${rule}: ${summary.replaceAll('→', '->')}`),
-    ...wrapText(
+    ...wrapComment(`${rule}: ${summary}`),
+    ...wrapComment(
       `Found by touchstone explore in "${source.name}" with seed ${source.seed}, and ${reduction}. ` +
         `This scenario runs in simulation and ${use}.`,
     ),
@@ -88,10 +88,11 @@ export function runScenarioFile({ path, client }: ScenarioFileTask): ScenarioFil
 }
 
 /** A shrunk scenario and its path, or the reason why shrinking failed. */
-export type ShrunkFile = { rule: string } & (
-  | { path: string; shrunk: ShrunkScenario }
-  | { problem: string; interrupted?: true }
-);
+export type ShrunkFile = {
+  rule: string;
+  /** The file in the folder of `--save-failures`. It equals `path`, unless an earlier file already shows the failure. */
+  kept?: string;
+} & ({ path: string; shrunk: ShrunkScenario } | { problem: string; interrupted?: true });
 
 /**
  * Shrinks the first of `failures` that can be shrunk, writes the result to `folder` and confirms it in new processes.
@@ -124,7 +125,7 @@ export async function shrinkToFile(
 }
 
 /** The names of two invariants may have the same slug. */
-function slugOfFinding(id: string): string {
+export function slugOfFinding(id: string): string {
   return id === ruleOfFinding(id)
     ? slug(id)
     : `${slug(id)}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
@@ -136,9 +137,9 @@ function slug(text: string): string {
 }
 
 /** Wraps text into lines of at most 110 characters. */
-function wrapText(text: string): string[] {
+export function wrapComment(text: string): string[] {
   const lines: string[] = [];
-  for (const word of text.split(/\s+/)) {
+  for (const word of text.replaceAll('→', '->').split(/\s+/)) {
     const last = lines[lines.length - 1];
     if (last === undefined || last.length + word.length > 109) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;

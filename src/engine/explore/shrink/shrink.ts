@@ -6,6 +6,7 @@ import type { RunResult } from '../../run/result.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
+import { findRuleViolation } from '../variants/variant.js';
 import {
   type CandidateBase,
   candidateToDocument,
@@ -20,7 +21,6 @@ import {
   createCandidateTester,
   type FailingRun,
   FEW_SEEDS,
-  findRuleViolation,
   MANY_SEEDS,
   type ShrinkLimits,
   type ShrinkTarget,
