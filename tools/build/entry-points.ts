@@ -11,6 +11,7 @@ export const BUNDLE_ENTRIES = [
   'src/engine/explore/variants/worker.ts',
   'src/engine/explore/worker.ts',
   'src/engine/run/child.ts',
+  'src/support/typescript/compiler-main.ts',
   'src/runtime/outside/members/adapter-main.ts',
   'src/runtime/hosts/sim/lockstep/monitor-worker.ts',
   'src/runtime/nats/embedded-broker/worker.ts',

@@ -165,7 +165,12 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (word === 'exit') {
       if (!/^-?\d{1,10}$/.test(argument!)) throw malformedFrame(last.words);
       const refusal =
-        argument === '0' && context.incarnation === 1 && !hasPublished && !command.wasi && refuseWrapper(command);
+        argument === '0' &&
+        context.incarnation === 1 &&
+        !hasPublished &&
+        !command.wasi &&
+        !command.typescript &&
+        refuseWrapper(command);
       if (refusal) throw refusal;
       return exit({ code: Number(argument), signal: null }, decode(last));
     }
