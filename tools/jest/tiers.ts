@@ -21,7 +21,7 @@ export const SLOW_TESTS = [
   'src/app/history-report',
   'src/app/explore/{explore-system,failure-needs,fault-choice,keep-failure}',
   'src/cli/main',
-  'test/contracts/cli/{github-action,misbehaving-nodes}',
+  'test/contracts/cli/{github-action,misbehaving-nodes,one-screen}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
   'src/app/distributed/job/admit-job',
   'src/engine/explore/{explore,hosting,generate/generate,shrink/shrink,shrink/slice-search}',

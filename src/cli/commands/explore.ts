@@ -12,6 +12,8 @@ import { DEFAULT_EXPLORE_SEEDS } from '../../app/explore/seed-selection.js';
 import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
+import { writeOutputFile } from '../../app/reports/output-paths.js';
+import { ensureReportFilesWritable } from '../../app/reports/report-collector.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -19,11 +21,12 @@ import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, declareOption } from '../flags/option-flags.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../flags/queue-flags.js';
+import { renderExploreJunit } from '../output/explore-junit.js';
 import { buildExploreOverview } from '../output/explore-overview.js';
-import { JSON_OPTION, type ReportFlags, textOutputOf } from '../output/report-files.js';
+import { JSON_OPTION, JUNIT_OPTION, type ReportFlags, textOutputOf, VERBOSE_OPTION } from '../output/report-files.js';
 import { createShrinkPrinter } from '../output/shrink-printer.js';
 
-interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html'> {
+interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html' | 'junit' | 'verbose'> {
   shard?: string;
   merge?: string[];
   jobs?: string;
@@ -82,6 +85,8 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     ),
     declareOption('out', 'the directory for failing histories, shrunk scenarios and shard files'),
     new Option('--html <file>', 'also write an HTML overview, which links to a page for each saved failure'),
+    new Option(...JUNIT_OPTION),
+    new Option(...VERBOSE_OPTION),
     new Option(...JSON_OPTION),
   ]);
   addOptions(addWorkersFlags(command), VERDICT_OPTIONS)
@@ -94,7 +99,7 @@ Examples:
   touchstone explore bank --node "python3 my_bank.py" --transport stdio
   touchstone explore lin-kv --node ./my_node --for 10m --nodes 5
   touchstone explore ./lock.yaml --save-failures failures
-  touchstone explore ./lock.yaml --seeds 200 --no-fail-fast
+  touchstone explore ./lock.yaml --seeds 200 --no-fail-fast --verbose --junit search.xml
   touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
   touchstone explore mutex-ledger --mutant stale-replies
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
@@ -138,6 +143,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const request = await parseRunRequest({ ...flags, nats: flags.nats === true ? 'embedded' : flags.nats });
   const context = contextOf(console);
   const { print, layout } = textOutputOf(flags, console);
+  ensureReportFilesWritable(flags);
   const htmlWriter = createHtmlWriter(flags.html);
   const writeHtml = (report: ExploreReport): void =>
     htmlWriter.write({ isOverview: true, arrange: (saved) => buildExploreOverview(report, saved) });
@@ -167,6 +173,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
   if (report.shrunk.length > 0) writeHtml(report);
   if (flags.json === true) console.out(formatExploreJson(report));
+  if (flags.junit !== undefined) writeOutputFile('--junit', flags.junit, renderExploreJunit(report, flags.verbose));
   if (error !== undefined) throw error;
   return code;
 }

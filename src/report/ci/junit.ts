@@ -26,9 +26,35 @@ export function renderJunit(reports: readonly Report[], skipped: readonly Skippe
     return renderSuite(report, nth === 1 ? name : `${name} (${nth})`);
   });
   suites.push(...skipped.map(renderSkippedSuite));
+  return renderDocument(
+    suites,
+    reports.reduce((sum, { seconds = 0 }) => sum + seconds, 0),
+  );
+}
+
+/** A search over many seeds. */
+export interface SearchSuite {
+  name: string;
+  seconds: number;
+  /** The report as the terminal prints it. */
+  text: string;
+  /** Absent if the search went as expected. */
+  problem?: { element: 'failure' | 'error'; type: string; message: string } | undefined;
+}
+
+/** Renders a search as one test case, whose name is the same whatever it finds, so that a CI server can track it. */
+export function renderSearchJunit({ name, seconds, text, problem }: SearchSuite): string {
+  const { element, type = '', message = '' } = problem ?? {};
+  const children =
+    element === undefined
+      ? systemOut([text])
+      : [`<${element} type="${escapeXml(type)}" message="${escapeXml(message)}">${escapeXml(text)}</${element}>`];
+  return renderDocument([renderSingleCaseSuite(name, { name: 'explore', children }, seconds)], seconds);
+}
+
+function renderDocument(suites: readonly { text: string; totals: Totals }[], time: number): string {
   const total = (attribute: keyof Totals): number => suites.reduce((sum, { totals }) => sum + totals[attribute], 0);
   // Jenkins' schema allows `skipped` on a suite, but not on the root element.
-  const time = reports.reduce((sum, { seconds = 0 }) => sum + seconds, 0);
   const counts = (['tests', 'failures', 'errors'] as const).map((a) => `${a}="${total(a)}"`);
   const attributes = [...counts, `time="${time.toFixed(3)}"`].join(' ');
   return [
@@ -49,12 +75,29 @@ export interface SkippedSuite {
 }
 
 function renderSkippedSuite({ name, why }: SkippedSuite): { text: string; totals: Totals } {
+  return renderSingleCaseSuite(name, { name: 'expectation', children: [`<skipped message="${escapeXml(why)}"/>`] }, 0);
+}
+
+function renderSingleCaseSuite(name: string, testCase: TestCase, seconds: number): { text: string; totals: Totals } {
+  const [totals, time] = [countResults([testCase]), seconds.toFixed(3)];
   const text = [
-    `  <testsuite name="${escapeXml(name)}" tests="1" failures="0" errors="0" skipped="1" time="0.000">`,
-    renderTestCase(name, { name: 'expectation', children: [`<skipped message="${escapeXml(why)}"/>`] }, '0.000'),
+    `  <testsuite ${formatAttributes({ name, ...totals, time })}>`,
+    renderTestCase(name, testCase, time),
     '  </testsuite>',
   ].join('\n');
-  return { text, totals: { tests: 1, failures: 0, errors: 0, skipped: 1 } };
+  return { text, totals };
+}
+
+function countResults(cases: readonly TestCase[]): Totals {
+  const count = (element: string): number =>
+    cases.filter((c) => c.children.some((t) => t.startsWith(`<${element}`))).length;
+  return { tests: cases.length, failures: count('failure'), errors: count('error'), skipped: count('skipped') };
+}
+
+function formatAttributes(values: Record<string, string | number>): string {
+  return Object.entries(values)
+    .map(([key, value]) => `${key}="${escapeXml(String(value))}"`)
+    .join(' ');
 }
 
 function renderSuite(report: Report, name: string): { text: string; totals: Totals } {
@@ -64,14 +107,10 @@ function renderSuite(report: Report, name: string): { text: string; totals: Tota
   const failed = [...names].flatMap((name) => report.checks.filter((one) => one.checker === name && hasFailed(one)));
   const checks = report.checks.map((check) => (hasFailed(check) ? failed.shift()! : check));
   const cases = [...checks.map((check) => checkCase(report, check)), expectationCase(report)];
-  const count = (element: string): number =>
-    cases.filter((c) => c.children.some((t) => t.startsWith(`<${element}`))).length;
-  const totals = { tests: cases.length, failures: count('failure'), errors: count('error'), skipped: count('skipped') };
+  const totals = countResults(cases);
   const time = (report.seconds ?? 0).toFixed(3);
   const { file = report.history } = report;
-  const attributes = Object.entries({ name, ...totals, time, ...(file !== undefined && { file }) }).map(
-    ([key, value]) => `${key}="${escapeXml(String(value))}"`,
-  );
+  const attributes = formatAttributes({ name, ...totals, time, ...(file !== undefined && { file }) });
   const properties = {
     outcome: deriveReportOutcome(report).kind,
     ...(report.system !== '' && { system: report.system, seed: report.seed }),
@@ -80,7 +119,7 @@ function renderSuite(report: Report, name: string): { text: string; totals: Tota
     ...report.metrics,
   };
   const text = [
-    `  <testsuite ${attributes.join(' ')}>`,
+    `  <testsuite ${attributes}>`,
     '    <properties>',
     ...Object.entries(properties).map(
       ([key, value]) => `      <property name="${key}" value="${escapeXml(String(value))}"/>`,

@@ -8,6 +8,8 @@ export interface TextLayout {
   width: number;
   /** On a terminal all text is wrapped. Elsewhere, the lines that scripts search for are left whole. */
   isTerminal: boolean;
+  /** Whether a failure is printed in full. By default it is cut to one screen. */
+  isVerbose?: boolean | undefined;
 }
 
 /** The layout for files, pipes and CI logs. */
