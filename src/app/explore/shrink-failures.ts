@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scenario-file.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -32,6 +33,7 @@ export async function shrinkFailure(
     .interruptible(async (signal): Promise<ShrunkFile> => {
       const file = await shrinkToFile(failures, rule, out, {
         timeoutMs: shrinkTimeout,
+        jobs: request.jobs ?? availableParallelism(),
         signal,
         onProgress: (text) => progress.show('shrinking', text),
       });

@@ -66,16 +66,17 @@ export async function isReproducible(
   signal?: AbortSignal,
 ): Promise<boolean> {
   const results: ScenarioFileResult[] = [];
-  for (let attempt = 0; attempt < 2; attempt++) {
-    const work = [{ path, client }];
-    await runWorkerPool<ScenarioFileTask, ScenarioFileResult>({
-      entry: 'src/engine/explore/shrink/confirm-worker.ts',
-      jobs: 1,
-      ...(signal && { signal }),
-      next: () => work.shift(),
-      onResult: (result) => void results.push(result),
-    });
-  }
+  const work = [
+    { path, client },
+    { path, client },
+  ];
+  await runWorkerPool<ScenarioFileTask, ScenarioFileResult>({
+    entry: 'src/engine/explore/shrink/confirm-worker.ts',
+    jobs: work.length,
+    ...(signal && { signal }),
+    next: () => work.shift(),
+    onResult: (result) => void results.push(result),
+  });
   const [first, second] = results;
   return first?.violated.some((id) => selectsFinding(rule, id)) === true && first.digest === second?.digest;
 }
@@ -92,7 +93,9 @@ export type ShrunkFile = {
   rule: string;
   /** The file in the folder of `--save-failures`. It equals `path`, unless an earlier file already shows the failure. */
   kept?: string;
-} & ({ path: string; shrunk: ShrunkScenario } | { problem: string; interrupted?: true });
+  /** A scenario is then the smallest so far, and may not have been confirmed in new processes. */
+  interrupted?: true;
+} & ({ path: string; shrunk: ShrunkScenario } | { problem: string });
 
 /**
  * Shrinks the first of `failures` that can be shrunk, writes the result to `folder` and confirms it in new processes.
@@ -117,6 +120,7 @@ export async function shrinkToFile(
     const path = writeShrunkScenario(shrunk, failing, folder);
     options.onProgress?.('confirming the failure');
     if (await isReproducible(path, rule, failing.client, options.signal)) return { rule, path, shrunk };
+    if (options.signal?.aborted) return { rule, path, shrunk, interrupted: true };
     problem = `${path} did not reproduce the failure in a separate process`;
   }
   return options.signal?.aborted
