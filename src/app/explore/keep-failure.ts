@@ -34,9 +34,9 @@ export async function keepFailure(
   const options = { jobs: request.jobs ?? availableParallelism(), signal, overrides: checkOverridesOf(request) };
 
   async function stillFails(kept: Scenario): Promise<boolean> {
-    const { checks, serialize } = checkInSimulation(kept);
+    const { checks } = checkInSimulation(kept);
     if (findRuleViolation(checks, rule) !== undefined) return true;
-    for await (const { violated } of tryNearbySchedules(kept, serialize, kept.kept!.nearby, options))
+    for await (const { violated } of tryNearbySchedules(kept, kept.kept!.nearby, options))
       if (violated.some((id) => selectsFinding(rule, id))) return true;
     return false;
   }
@@ -46,11 +46,11 @@ export async function keepFailure(
     onNotice(`Note: ${similar.file} still violates the same rule, so no second file is kept.`);
     return { path: similar.file, isNew: false };
   }
-  const { checks, serialize } = checkInSimulation(failing);
+  const { checks } = checkInSimulation(failing);
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
   let [tried, failures, events] = [0, 0, 0];
-  for await (const nearby of tryNearbySchedules(failing, serialize, MAX_SCHEDULES, options)) {
+  for await (const nearby of tryNearbySchedules(failing, MAX_SCHEDULES, options)) {
     tried = nearby.index;
     failures += Number(nearby.violated.length > 0);
     events += nearby.events;

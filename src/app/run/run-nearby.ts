@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { openNearbySchedule, tryNearbySchedules } from '../../engine/explore/kept/try-nearby.js';
 import { listFaultsHit } from '../../engine/explore/variants/variant.js';
@@ -29,8 +29,7 @@ export async function runNearbySchedules(
 
   const faultsHit = new Set(exact.log && listFaultsHit(exact.log));
   const passed: number[] = [];
-  const history = () => readFileSync(exact.history!);
-  for await (const nearby of tryNearbySchedules(scenario, history, count, { jobs, signal, overrides })) {
+  for await (const nearby of tryNearbySchedules(scenario, count, { jobs, signal, overrides })) {
     onProgress?.(`nearby schedule ${nearby.index} of ${count}`);
     if (nearby.violated.length > 0 || nearby.end !== 'complete') {
       const result = await runInstead(nearby.index);

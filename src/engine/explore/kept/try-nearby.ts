@@ -20,10 +20,9 @@ export function openNearbySchedule(exact: Scenario, index: number): Scenario | u
   }
 }
 
-/** Yields the results of the nearby schedules 1 to `count`, in order. `history` is that of the exact schedule. */
+/** Yields the results of the nearby schedules 1 to `count`, in order. */
 export async function* tryNearbySchedules(
   exact: Scenario,
-  history: () => Uint8Array,
   count: number,
   { jobs, signal, overrides }: VariantRunnerOptions & { overrides: CheckOverrides },
 ): AsyncGenerator<VariantResult & { index: number }> {
@@ -39,7 +38,7 @@ export async function* tryNearbySchedules(
   );
   // A checker that has been loaded cannot be sent to a worker.
   const isPortable = (overrides.checkers ?? []).every((checker) => typeof checker === 'string');
-  const runner = openVariantRunner(exact, history, { jobs: isPortable ? jobs : undefined, signal });
+  const runner = openVariantRunner(exact, { jobs: isPortable ? jobs : undefined, signal });
   try {
     for (let index = 1; index <= count && !signal?.aborted; index++) {
       const result = await runner.run(requests[index - 1], requests.slice(index));

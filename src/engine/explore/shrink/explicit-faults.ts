@@ -1,4 +1,4 @@
-import { parseDistribution, sampleDuration } from '../../../runtime/node-api/duration.js';
+import { parseDistribution, parseDuration, sampleDuration } from '../../../runtime/node-api/duration.js';
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 import { freezeMessageOutcomes } from './freeze.js';
@@ -8,6 +8,7 @@ const PROBABILITY_KEYS = ['loss', 'duplicate', 'reorder'];
 const DISTRIBUTION_KEYS = ['delay', 'by'];
 /** The quantiles of a distribution that are tried as constants. */
 const QUANTILES = [0.5, 0.9, 0.99, 0.2];
+const MAX_SINGLE_DELAYS = 64;
 
 /**
  * Replaces each fault that makes random choices about messages, if the failure allows it: with one that treats all
@@ -48,15 +49,29 @@ async function findUniformFault(candidate: ShrinkCandidate, fault: ScenarioField
 }
 
 async function findSingleMessages(candidate: ShrinkCandidate, fault: ScenarioFields, tester: CandidateTester) {
-  // A history does not show which part of a message's latency comes from which fault.
-  const kind = ['loss', 'duplicate'].find((key) => key in fault);
-  const run = kind && (await tester.fails(candidate));
-  if (!run) return undefined;
-  const singles = freezeMessageOutcomes(run.log, 0).filter((single) => kind in single);
-  const frozen = replaceFault(candidate, fault, singles);
-  if (singles.length > MAX_FROZEN_FAULTS || !(await tester.fails(frozen))) return undefined;
+  const run = await tester.fails(candidate);
+  if (run === undefined) return undefined;
+  const outcomes = freezeMessageOutcomes(run.log, parseDuration(candidate.network.delay) ?? 0);
+  const frozen = replaceFault(candidate, fault, selectEffects(fault, outcomes));
+  if (frozen.faults.length > MAX_FROZEN_FAULTS || !(await tester.fails(frozen))) return undefined;
   const fewer = await minimizeFaults(frozen, tester);
   return fewer.faults.length < candidate.faults.length + MAX_READABLE_FAULTS ? fewer : undefined;
+}
+
+/** Returns those outcomes of single messages that the fault may have caused. */
+function selectEffects(fault: ScenarioFields, outcomes: readonly ScenarioFields[]): ScenarioFields[] {
+  const kind = ['loss', 'duplicate'].find((key) => key in fault) ?? 'delay';
+  const only = Object.entries(fault.only ?? {});
+  const matching = outcomes.filter(
+    (one) => kind in one && only.every(([key, value]) => (one.when as ScenarioFields)[key] === value),
+  );
+  if (kind !== 'delay') return matching;
+  // A history does not show what has delayed a message, but the longest delays are the likeliest to matter.
+  const overtake = 'reorder' in fault || fault.overtake;
+  return matching
+    .sort((a, b) => parseDuration(b.delay)! - parseDuration(a.delay)!)
+    .slice(0, MAX_SINGLE_DELAYS)
+    .map((one) => (overtake === undefined ? one : { ...one, overtake }));
 }
 
 function replaceFault(candidate: ShrinkCandidate, fault: ScenarioFields, others: ScenarioFields[]): ShrinkCandidate {

@@ -255,10 +255,10 @@ steps:
       scenario: 'jobs with pauses, delays',
       system: join(PACKAGE_ROOT, 'src/app/explore/testdata/leased-jobs/jobs.yaml'),
       nodes: { count: 2 },
-      steps: [1, 2, 3].map((element) => ({ client: 'c1', at: 'n1', do: { add: { element } } })),
+      steps: [{ client: 'c1', at: 'n1', do: { add: { element: 1 } } }, { wait: '105ms' }],
       faults: [
         { at: '0ms', for: '1ms', pause: 'n2' },
-        { at: '0ms', for: '350ms', delay: { uniform: ['500ms', '600ms'] }, only: { message: 'lease' } },
+        { at: '0ms', for: '200ms', delay: { uniform: ['285ms', '295ms'] }, only: { message: 'lease' } },
       ],
     };
     const scenario = parseScenario(JSON.stringify(source), 'jobs.yaml', SCENARIO_CONTEXT, openSystemFile);

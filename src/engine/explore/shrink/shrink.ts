@@ -158,7 +158,7 @@ export async function shrink(
   const originalFaults = freezeRandomFaults(declaredFaults, log).length;
   let runs = 0;
   let smallest: ShrinkCandidate | undefined;
-  const runner = openVariantRunner(withCheckerOf(rule, scenario), failure.run.serialize, { jobs, signal });
+  const runner = openVariantRunner(scenario, { jobs, signal });
   const checkLimits = { checkMs: timeoutMs * CHECK_TIME_SHARE, onCheckTimeout: () => (timedOut = true) };
   const testerWithin = (limits: Omit<ShrinkLimits, keyof typeof checkLimits>): CandidateTester =>
     createCandidateTester(base, { rule, reference }, { ...limits, ...checkLimits }, runner, (last) => {
@@ -179,8 +179,8 @@ export async function shrink(
     maxGrowth: 2,
     isOutOfTime: deadlineAt(1 - CLEANUP_TIME_SHARE),
   });
-  const cleaner = testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) });
-  const clean = await reduceFailure(failure, tester, cleaner).finally(runner.close);
+  const createCleaner = () => testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) });
+  const clean = await reduceFailure(failure, tester, createCleaner).finally(runner.close);
   if (clean === undefined) {
     if (!timedOut || signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
@@ -194,9 +194,17 @@ export async function shrink(
   const shrunk = candidateToScenario(base, best);
   const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
   const remaining = findRuleViolation(result.checks, rule);
-  if (remaining === undefined && isHurried && !signal?.aborted) {
+  if (remaining === undefined && (isHurried || jobs !== undefined) && !signal?.aborted) {
     const timeLeft = Math.max(0, startedAt + timeoutMs - now());
-    return shrink(original, rule, { timeoutMs: timeLeft, jobs, signal, onProgress, now, keepsWaits: true });
+    // The failure came from a shortcut: the short waits, or else the hosting of nodes in workers.
+    return shrink(original, rule, {
+      timeoutMs: timeLeft,
+      ...(isHurried && { jobs }),
+      signal,
+      onProgress,
+      now,
+      keepsWaits: true,
+    });
   }
   // Only a node that is not deterministic can pass a candidate that it failed before.
   if (remaining === undefined) return undefined;
@@ -235,7 +243,7 @@ function formatTitle(rule: string, system: string, { faults, stalls = 'off' }: S
 
 interface Failure extends FailingRun {
   scenario: Scenario;
-  run: ReturnType<typeof checkInSimulation>;
+  run: RunResult;
   reference: ShrinkTarget['reference'];
 }
 
@@ -261,16 +269,16 @@ function observeReference(scenario: Scenario, rule: string, budget: TimeBudget |
   return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
 }
 
-/** Returns the smallest failing candidate. `cleaner` has a budget of its own, for making that one easier to read. */
+/** Returns the smallest failing candidate. Each of the last two passes has a budget of its own. */
 async function reduceFailure(
   failure: Failure,
   tester: CandidateTester,
-  cleaner: CandidateTester,
+  createCleaner: () => CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
   let small = await findFirstCandidate(failure, tester);
   if (small === undefined) return undefined;
   for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
-  return cleanUp(await makeFaultsExplicit(small, cleaner), cleaner);
+  return cleanUp(await makeFaultsExplicit(small, createCleaner()), createCleaner());
 }
 
 /** The reduction passes, in order. Those that shorten runs come first, because they make all later passes cheaper. */

@@ -3,9 +3,8 @@ import { nodeArgvOf } from '../../../runtime/hosts/sim/lockstep/hosted/node-scri
 import { stepLimitSeconds } from '../../../runtime/hosts/sim/lockstep/link-process.js';
 import { isBuiltInSystem, toPortableScenario } from '../../run/open-system.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { digestRun } from '../determinism.js';
 import { MAX_RETRIED_SHARE } from '../hosted-work.js';
-import { userCommandsOf } from '../user-programs.js';
+import { hasUserPrograms, userCommandsOf } from '../user-programs.js';
 import { runWorkerPool } from '../worker-pool.js';
 import { simulateVariant, type Variant, type VariantResult } from './variant.js';
 import type { VariantTask } from './worker.js';
@@ -33,17 +32,35 @@ export interface VariantRunnerOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** `history` is that of `original` in the programs' own processes. Variants must have the same system. */
-export function openVariantRunner(
-  original: Scenario,
-  history: () => Uint8Array,
-  { jobs, signal }: VariantRunnerOptions,
-): VariantRunner {
+/** Variants must have the system and the programs of `original`. */
+export function openVariantRunner(original: Scenario, { jobs, signal }: VariantRunnerOptions): VariantRunner {
   const isHostable = userCommandsOf(original).some(nodeArgvOf);
   const isLoadable = original.definition.file !== undefined || isBuiltInSystem(original.definition);
   if (jobs === undefined || !isLoadable || (jobs === 1 && !isHostable)) return createLocalRunner(signal);
-  const hosting = isHostable ? { scenario: toPortableScenario(original), digest: digestRun(history()) } : undefined;
-  return openPooledRunner(jobs, hosting, signal);
+  return isHostable ? openHostingRunner(jobs, signal) : openPooledRunner(jobs, undefined, signal);
+}
+
+/** The first variant runs here, in the programs' own processes. Each worker must reproduce it before it hosts others. */
+function openHostingRunner(jobs: number, signal: AbortSignal | undefined): VariantRunner {
+  const local = createLocalRunner(signal);
+  let pooled: VariantRunner | undefined;
+  return {
+    async run(request, upcoming) {
+      if (pooled !== undefined) return pooled.run(request, upcoming);
+      const variant = request.build();
+      if (variant === undefined) return undefined;
+      const needsDigest = !variant.skipsSettling && hasUserPrograms(variant.scenario);
+      const result = await local.run({ ...request, build: () => ({ ...variant, needsDigest }) });
+      if (result?.digest !== undefined)
+        pooled = openPooledRunner(
+          jobs,
+          { scenario: toPortableScenario(variant.scenario), digest: result.digest },
+          signal,
+        );
+      return result;
+    },
+    close: async () => pooled?.close(),
+  };
 }
 
 function createLocalRunner(signal: AbortSignal | undefined): VariantRunner {

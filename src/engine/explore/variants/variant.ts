@@ -7,6 +7,7 @@ import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-erro
 import type { CheckOverrides } from '../../run/check-run.js';
 import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { digestRun } from '../determinism.js';
 
 /** A changed copy of a scenario to simulate: a candidate of the shrinker, or a nearby schedule of a kept failure. */
 export interface Variant {
@@ -18,6 +19,7 @@ export interface Variant {
   overrides?: CheckOverrides;
   /** Asks for the evidence, if this rule is violated. */
   rule?: string;
+  needsDigest?: boolean;
 }
 
 /** The result of a variant, as plain data. */
@@ -32,6 +34,7 @@ export interface VariantResult {
   /** The numbers of the faults that affected something. */
   faultsHit: number[];
   hasCheckTimedOut?: boolean;
+  digest?: string;
   evidence?: { violation: Violation; history: Uint8Array };
 }
 
@@ -68,6 +71,7 @@ export function simulateVariant(variant: Variant): VariantResult {
       violated: listFindingIds(run.checks),
       faultsHit: listFaultsHit(run.log!),
       hasCheckTimedOut,
+      ...(variant.needsDigest && { digest: digestRun(run.serialize()) }),
       ...(violation && { evidence: { violation, history: run.serialize() } }),
     };
   } catch (error) {
