@@ -32,12 +32,21 @@ export function nodesOmittingEvent(history: History, kind = '', { sent, received
  * was skipped.
  */
 export function excludeIfPeersReport(history: History, kind: string, nodes: ReadonlySet<string>): Set<string> {
+  return excludeSamePrograms(history, nodes, actorsByAction(history).get(`report ${kind}`) ?? []);
+}
+
+/** Removes from `nodes` those that run the same program as one of `peers`. */
+export function excludeSamePrograms(
+  history: History,
+  nodes: ReadonlySet<string>,
+  peers: Iterable<string>,
+): Set<string> {
   const scenario = history.header.scenario as { nodes?: Record<string, { run?: unknown }> & { run?: unknown } } | null;
   // Without a scenario, the program of each node is unknown.
   if (scenario === null) return new Set(nodes);
   const programOf = (node: string) => JSON.stringify(scenario.nodes?.[node]?.run ?? scenario.nodes?.run ?? 'reference');
-  const reported = Array.from(actorsByAction(history).get(`report ${kind}`) ?? [], programOf);
-  return new Set([...nodes].filter((node) => !reported.includes(programOf(node))));
+  const programs = Array.from(peers, programOf);
+  return new Set([...nodes].filter((node) => !programs.includes(programOf(node))));
 }
 
 /** Returns the nodes whose program never reports local events of `kind`. It includes nodes without any event. */

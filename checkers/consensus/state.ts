@@ -4,14 +4,16 @@ import type { History } from '../../src/history/history.js';
 import { appendCompact, getOrCreate } from '../../src/support/collections.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { firstAbove } from '../../src/support/numbers.js';
+import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
-import { excludeIfPeersReport, nodesOmittingEvent } from '../analysis/omitted-events.js';
+import { excludeIfPeersReport, excludeSamePrograms, nodesOmittingEvent } from '../analysis/omitted-events.js';
 import {
   createInstanceMap,
   isLowerBallot,
   type ObservedBallot,
   type PaxosInstance,
   type PaxosValue,
+  parseBallot,
   valuesDiffer,
 } from '../analysis/paxos-fields.js';
 import { createFindings, step } from '../core/findings.js';
@@ -114,12 +116,22 @@ export interface PaxosEvent {
   instances: readonly [PaxosInstance, Record<string, unknown>][];
 }
 
+/** A leader may crash before its first vote, so the other leaders with its program show whether it would have reported one. */
+function findNodesWithoutVoteEvents(history: History, kind: string): Set<string> {
+  const reportingLeaders = new Set<string>();
+  for (const row of rowsOfKind(history, 'node', kind)) {
+    const node = nodeAt(history, row);
+    if (!reportingLeaders.has(node) && parseBallot(history.body(row).ballot)?.node === node) reportingLeaders.add(node);
+  }
+  return excludeSamePrograms(history, nodesOmittingEvent(history, kind), reportingLeaders);
+}
+
 /** The Paxos state of all clusters, as reconstructed from the events read so far. Includes the findings builder. */
 export type PaxosState = ReturnType<typeof createPaxosState>;
 
 export function createPaxosState(history: History, { events, ordered = '' }: ConsensusSpec) {
   const { names, nodes, ofNode } = holdersOf(history.header);
-  const withoutVoteEvents = nodesOmittingEvent(history, events.vote);
+  const withoutVoteEvents = findNodesWithoutVoteEvents(history, events.vote);
   const nodesWithout = (kind = '') => excludeIfPeersReport(history, kind, nodesOmittingEvent(history, kind));
   const alone = nodes.flatMap(([node, ...others], group): [number, string][] =>
     others.length === 0 && withoutVoteEvents.has(node) ? [[group, node]] : [],
