@@ -85,6 +85,19 @@ test.each([
   expect(open({ scenario, host: 'sim' }).workloadRevision).toBe(revision);
 });
 
+test('a scenario in the form that revision 2 generated keeps that revision', () => {
+  const generated = {
+    ...{ scenario: 'echo with pauses', system: 'echo', seed: 1, host: 'sim', nodes: nodesOf('node', 'probe.mjs') },
+    ...{
+      workload: { think: '1ms', route: 'own', duration: '1s' },
+      network: { delay: '1ms' },
+      limits: { timeout: '1s' },
+    },
+  };
+  const revisionOf = (document: object) => openScenario(write(document)).workloadRevision;
+  expect([generated, { ...generated, scenario: 'my test' }].map(revisionOf)).toEqual([2, undefined]);
+});
+
 test.each(['50ms', '150ms'])('a pause from %s outlasts a restart', (at) => {
   const faults = [
     { at: '100ms', for: '100ms', crash: 'n0' },
