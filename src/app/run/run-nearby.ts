@@ -51,9 +51,7 @@ export async function runNearbySchedules(
     );
   }
   const result = exact.asExpected || passed.length === 0 ? exact : await runInstead(passed[0]);
-  if (!result.asExpected) return withRemark(result, `none of ${schedules} passed or failed either`);
-  const because = `${result.verdict.because}; ${passed.length} of ${schedules} passed, and none failed`;
-  return { ...result, verdict: { ...result.verdict, because } };
+  return withRemark(result, `${passed.length} of ${schedules} passed, and none failed`);
 }
 
 function needsNearbySchedules({ scenario: { kept, expect }, host, verdict, unmet, broken }: RunResult): boolean {

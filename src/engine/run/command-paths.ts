@@ -14,13 +14,14 @@ export function resolveCommandPaths(command: readonly string[], folder: string):
 /** Converts a command that works from the current directory to one for a kept failure in `folder`. */
 export function relativizeCommandPaths(command: readonly string[], folder: string): string[] {
   const roots = [resolve(), findRepository(resolve(folder)) ?? resolve(folder, '..')];
+  const isGo = parseGoRunCommand(command) !== undefined;
   function isProjectPath(word: string, isProgram: boolean): boolean {
     if (isAbsolute(word)) return roots.some((root) => `${word}/`.startsWith(`${root}/`));
-    if (RELATIVE_PATH.test(word)) return true;
+    if (isGo || RELATIVE_PATH.test(word)) return true;
     // A bare program comes from PATH, and a bare argument may equal the name of a folder by chance.
     return existsSync(word) && (word.includes('/') || (!isProgram && statSync(word).isFile()));
   }
-  const needsDirectory = parseGoRunCommand(command) !== undefined && findGoDirectory(command) < 0;
+  const needsDirectory = isGo && findGoDirectory(command) < 0;
   return mapPaths(needsDirectory ? command.toSpliced(2, 0, '-C', '.') : command, (word, index) => {
     if (word === process.execPath) return 'node';
     if (!isProjectPath(word, index === 0)) return word;
