@@ -115,8 +115,7 @@ const CHECK_TIME_SHARE = 0.04;
  * 4. Simplifies the remaining values and names.
  *
  * A change is kept only if the same rule is still violated. Shrinking is deterministic unless it times out. Returns
- * undefined if the scenario's seed does not violate the rule, if the run cannot be expressed as explicit steps, or
- * if the signal is aborted before a candidate has failed.
+ * undefined if the scenario's seed does not violate the rule, or if the run cannot be expressed as explicit steps.
  */
 export async function shrink(
   original: Scenario,
@@ -182,7 +181,7 @@ export async function shrink(
   const createCleaner = () => testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) });
   const clean = await reduceFailure(failure, tester, createCleaner).finally(runner.close);
   if (clean === undefined) {
-    if (!timedOut || signal?.aborted) return undefined;
+    if (!timedOut && !signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
     const document = { ...(original.source as ScenarioFields), host: 'sim' };
     const evidence = { scenario: original, run: failure.run, trials: [] };
