@@ -11,8 +11,8 @@ export interface SearchSummary {
   shrunk: ShrunkFailure[];
   /** The failures that could not be shrunk, and why. */
   notShrunk: { rule: string; name?: string; problem: string }[];
-  /** Returns the report that the command prints. */
-  explain(): string;
+  /** Returns the report that the command prints, with or without `--verbose`. */
+  explain(options?: { verbose?: boolean }): string;
 }
 
 /** A minimal scenario that violates a rule. */

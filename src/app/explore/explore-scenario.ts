@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { ruleOfFinding, selectsFinding } from '../../../checkers/core/finding-id.js';
+import { parseFindingId, ruleOfFinding, selectsFinding } from '../../../checkers/core/finding-id.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { Exploration, ExploreOptions } from '../../engine/explore/exploration.js';
@@ -10,6 +10,7 @@ import { ownCheckersOf } from '../../engine/run/open-system.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
+import { didYouMean } from '../../support/did-you-mean.js';
 import { type AppContext, withMinorProgress } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
@@ -77,8 +78,10 @@ export async function explorePlanned(
 ): Promise<ExploredScenario> {
   const { scenario, hostChoice } = planned;
   const histories = new Map<number, string>();
+  const savedRuns = new Map<number, Report>();
   const onSaved = (report: Report, history: History | undefined): void => {
     if (report.history !== undefined) histories.set(report.seed, report.history);
+    savedRuns.set(report.seed, report);
     hooks.onSaved?.(report, history);
   };
   const searchHere = (seeds: ExploreOptions) => searchSeeds(planned, seeds, request, context, onSaved);
@@ -92,7 +95,7 @@ export async function explorePlanned(
   const hasRemoteHistories = saveRemoteHistories !== undefined;
   const report: ExploreReport = {
     ...{ scenario, hostChoice, flags: request.flags, program: context.program },
-    ...{ exploration, outcome, histories, scenarioFiles: new Map(), hasRemoteHistories, shrunk: [], shard },
+    ...{ exploration, outcome, histories, savedRuns, scenarioFiles: new Map(), hasRemoteHistories, shrunk: [], shard },
   };
   const isRepeatable =
     hostChoice.kind === 'sim' && !hasRemoteHistories && !exploration.interrupted && stop?.reason !== 'nondeterministic';
@@ -110,6 +113,7 @@ export async function explorePlanned(
   hooks.onExplored?.(report);
   error ??= await catchWriteError(async () => {
     for (const rule of exploration.interrupted ? [] : (rules ?? [])) {
+      suggestInvariant(rule, exploration, context);
       const failures = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], stop).map((seed) =>
         scenarioOfSeed(scenario, seed),
       );
@@ -215,6 +219,18 @@ function rulesToShrink(scenario: Scenario, { tally }: Exploration, { rules }: Ru
   if (invariants.length > 0) return invariants.slice(0, MAX_SHRUNK_INVARIANTS);
   const rule = chooseRuleToShrink(scenario, violated);
   return rule === undefined ? [] : [rule];
+}
+
+/** Only the runs reveal the names of invariants, so a misspelled one cannot be rejected before the search. */
+function suggestInvariant(rule: string, { tally }: Exploration, context: AppContext): void {
+  const { name } = parseFindingId(rule);
+  if (name === undefined || Object.hasOwn(tally.rules, rule)) return;
+  const violated = listViolatedRules(tally);
+  const names = violated.map((id) => parseFindingId(id).name ?? '');
+  // The name may be right and its rule wrong.
+  const nearest = names.includes(name) ? name : didYouMean(name, names);
+  if (nearest !== undefined)
+    context.onNotice(`No seed violated ${rule}. Did you mean ${violated[names.indexOf(nearest)]}?`);
 }
 
 function whyNotShrunk({ tally }: Exploration): string {

@@ -8,6 +8,7 @@ import {
 import { type ExploreHooks, exploreScenario } from '../../app/explore/explore-scenario.js';
 import { exploreSystem } from '../../app/explore/explore-system.js';
 import { openExploredScenario } from '../../app/explore/explore-target.js';
+import { formatExploration, isSearchCutToScreen } from '../../app/explore/explore-text.js';
 import { DEFAULT_EXPLORE_SEEDS } from '../../app/explore/seed-selection.js';
 import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
@@ -146,8 +147,11 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   ensureReportFilesWritable(flags);
   const htmlWriter = createHtmlWriter(flags.html);
   const writeHtml = (report: ExploreReport): void =>
-    htmlWriter.write({ isOverview: true, arrange: (saved) => buildExploreOverview(report, saved) });
+    htmlWriter.write({ isOverview: true, arrange: (saved, addPage) => buildExploreOverview(report, saved, addPage) });
   const distribution = { shard: flags.shard, merge: flags.merge, workers };
+  // A failure on one screen shows the shrunk run, so it is printed last. Any other report is printed as it grows.
+  let isPrintedLast = false;
+  const printPart = (text: string): void => (isPrintedLast ? undefined : print(text));
   const hooks: ExploreHooks = {
     search: Object.values(distribution).some((value) => value !== undefined)
       ? (await import('../../app/distributed/executors/distribute-search.js')).createDistributedSearch(
@@ -158,19 +162,21 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
     onSaved: htmlWriter.add,
     onExplored(report) {
       const { stop, tally } = report.exploration;
+      isPrintedLast = isSearchCutToScreen(report, layout);
       // If not even the first seed could be simulated, the error says all that there is to say.
-      if (stop?.reason !== 'not-simulable' || tally.runs > 0) print(formatExploreReport(report, layout));
+      if (stop?.reason !== 'not-simulable' || tally.runs > 0) printPart(formatExploreReport(report, layout));
       if (report.outcome.kind === 'as expected' && scenario && hasUndisturbedWorkload(scenario))
         console.err(UNDISTURBED_NOTE);
       // The page is written before shrinking, which the user may interrupt, and again after it.
       writeHtml(report);
     },
-    ...createShrinkPrinter(request, print, console.program),
+    ...createShrinkPrinter(request, printPart, console.program, layout),
   };
   const { report, code, error } = await (scenario === undefined
     ? exploreSystem(file, request, context, hooks)
     : exploreScenario(scenario, request, context, hooks));
-  for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
+  if (isPrintedLast) print(formatExploration(report, layout));
+  else for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
   if (report.shrunk.length > 0) writeHtml(report);
   if (flags.json === true) console.out(formatExploreJson(report));
   if (flags.junit !== undefined) writeOutputFile('--junit', flags.junit, renderExploreJunit(report, flags.verbose));

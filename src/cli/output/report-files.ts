@@ -62,7 +62,7 @@ export interface CommandReports extends ReportCollector, ReturnType<typeof textO
 
 /** Throws UsageError if a requested report file cannot be written. Call it before anything runs. */
 export function openReports(flags: ReportFlags, console: CliConsole): CommandReports {
-  const collector = createReportCollector(flags);
+  const collector = createReportCollector(flags, flags.verbose);
   const reports: CommandReports = {
     ...collector,
     ...textOutputOf(flags, console),

@@ -6,6 +6,7 @@ import { escapeXml } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
+import { renderTerminalReport } from '../terminal/terminal-report.js';
 import { countViolations } from '../violations.js';
 
 /**
@@ -14,16 +15,21 @@ import { countViolations } from '../violations.js';
  * Each run is a suite and each check is a test case. An extra case, `expectation`, reports what no check can: an unmet
  * step, an expected violation that did not occur, or a broken run. Each failure therefore counts once. A check that
  * fails as expected is not a failure, and an undecided check is skipped with its reason. Caveats go into a case's
- * output, because CI servers show nothing else for a passing case.
+ * output, because CI servers show nothing else for a passing case. The failure of a run's first violation has the text of
+ * the terminal, which `textOf` returns.
  */
-export function renderJunit(reports: readonly Report[], skipped: readonly SkippedSuite[] = []): string {
+export function renderJunit(
+  reports: readonly Report[],
+  skipped: readonly SkippedSuite[] = [],
+  textOf = (report: Report) => renderTerminalReport(report, undefined),
+): string {
   const names = new Map<string, number>();
   const suites = reports.map((report) => {
     const name = reportTitle(report);
     const nth = (names.get(name) ?? 0) + 1;
     names.set(name, nth);
     // GitLab drops test cases with duplicate names.
-    return renderSuite(report, nth === 1 ? name : `${name} (${nth})`);
+    return renderSuite(report, nth === 1 ? name : `${name} (${nth})`, textOf);
   });
   suites.push(...skipped.map(renderSkippedSuite));
   return renderDocument(
@@ -100,13 +106,17 @@ function formatAttributes(values: Record<string, string | number>): string {
     .join(' ');
 }
 
-function renderSuite(report: Report, name: string): { text: string; totals: Totals } {
+function renderSuite(
+  report: Report,
+  name: string,
+  textOf: (report: Report) => string,
+): { text: string; totals: Totals } {
   // The failed checks swap places, so that a CI server leads with the same violation as the terminal.
   const names = new Set(violationsInReportOrder(report.checks).map(({ checker }) => checker));
   const hasFailed = ({ violations }: Verdict) => violations.length > 0;
   const failed = [...names].flatMap((name) => report.checks.filter((one) => one.checker === name && hasFailed(one)));
   const checks = report.checks.map((check) => (hasFailed(check) ? failed.shift()! : check));
-  const cases = [...checks.map((check) => checkCase(report, check)), expectationCase(report)];
+  const cases = [...checks.map((check) => checkCase(report, check, textOf)), expectationCase(report)];
   const totals = countResults(cases);
   const time = (report.seconds ?? 0).toFixed(3);
   const { file = report.history } = report;
@@ -143,7 +153,7 @@ function renderTestCase(suiteName: string, { name, children }: TestCase, time: s
   return [`${open}>`, ...children.map((child) => `      ${child}`), '    </testcase>'].join('\n');
 }
 
-function checkCase(report: Report, check: Verdict): TestCase {
+function checkCase(report: Report, check: Verdict, textOf: (report: Report) => string): TestCase {
   const counts = Object.entries(check.coverage.counts).map(([counter, n]) => `${counter}: ${n}`);
   const { warnings, unjudged } = check.coverage;
   const observed = systemOut([
@@ -160,8 +170,13 @@ function checkCase(report: Report, check: Verdict): TestCase {
     };
   const expected = typeof report.expected === 'string' ? [] : report.expected.fail;
   const unexpected = violationsInReportOrder([check]).filter(({ name }) => !expected.includes(name));
-  const failures = unexpected.map(({ violation: { rule, summary, events } }) => {
-    const detail = `${check.checker}/${rule}: ${summary} Events: ${events.join(', ')}.`;
+  const [headline] = violationsInReportOrder(report.checks);
+  const failures = unexpected.map(({ violation }) => {
+    const { rule, summary, events } = violation;
+    const detail =
+      violation === headline?.violation
+        ? textOf(report)
+        : `${check.checker}/${rule}: ${summary} Events: ${events.join(', ')}.`;
     return `<failure type="${escapeXml(`${check.checker}/${rule}`)}" message="${escapeXml(summary)}">${escapeXml(detail)}</failure>`;
   });
   // JUnit readers expect one failure per case. The first violation becomes the failure and the others are counted.

@@ -62,10 +62,10 @@ export function wrapText(
   prefix: string,
   indent: number,
   text: string,
-  { width }: Pick<TextLayout, 'width'>,
+  { width, maxWidth = MAX_TEXT_WIDTH }: Pick<TextLayout, 'width'> & { maxWidth?: number },
   prefixWidth = indent,
 ) {
-  const end = Math.max(Math.min(width, MAX_TEXT_WIDTH), indent + MIN_TEXT_WIDTH);
+  const end = Math.max(Math.min(width, maxWidth), indent + MIN_TEXT_WIDTH);
   const lines: string[] = [];
   let line: string | undefined;
   let column = prefixWidth;

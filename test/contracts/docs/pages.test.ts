@@ -51,6 +51,8 @@ describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => 
       // These two flags print a summary to standard error, and slow benchmarks and shrinking print their progress there.
       if (!/ (--input|--certificate|bench|--shrink|explore [\w-]+)( |$)/.test(line)) expect(done.err).toBe('');
       if (excerpt !== undefined) expect(collapseSpace(done.out)).toContain(collapseSpace(excerpt));
+      if (done.out.startsWith('FAIL') && /touchstone (run|check|explore) (?!.*--verbose)/.test(line))
+        expect(done.out.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
       if (shown === undefined) return;
       // The page shows paths as they are printed in a checkout.
       const out = done.out.replaceAll(`${relative(folder, PACKAGE_ROOT)}/`, '');
