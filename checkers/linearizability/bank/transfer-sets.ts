@@ -11,7 +11,14 @@ export interface TransferPool {
   /** For each account, the indexes of the transfers into it and out of it. */
   credits: readonly (readonly number[])[];
   debits: readonly (readonly number[])[];
+  /**
+   * With many different amounts, few sets give one account its balance. It then pays to settle the account with the fewest
+   * undecided transfers first, and not the one that is closest to a dead end.
+   */
+  hasVariedAmounts: boolean;
 }
+
+const MIN_VARIED_AMOUNTS = 24;
 
 export function createTransferPool(
   unsorted: readonly TransferEntry[],
@@ -25,7 +32,8 @@ export function createTransferPool(
     credits[to].push(index);
     debits[from].push(index);
   });
-  return { transfers, prices: transfers.map(priceOf), credits, debits };
+  const hasVariedAmounts = new Set(transfers.map(({ amount }) => amount)).size >= MIN_VARIED_AMOUNTS;
+  return { transfers, prices: transfers.map(priceOf), credits, debits, hasVariedAmounts };
 }
 
 const UNDECIDED = 0;
@@ -51,7 +59,7 @@ interface Choice {
  * small to close the gap. Each set respects real time: with a transfer, it has all that completed before that one began.
  */
 export function* enumerateTransferSets(
-  { transfers, prices, credits, debits }: TransferPool,
+  { transfers, prices, credits, debits, hasVariedAmounts }: TransferPool,
   balances: BalanceVector,
   { limits, invoke }: ObservationEntry,
   [minPrice, maxPrice]: readonly [number, number],
@@ -65,6 +73,7 @@ export function* enumerateTransferSets(
   const change = balances.map(() => 0);
   const undecidedCredit = [...change];
   const undecidedDebit = [...change];
+  const undecidedCount = credits.map(({ length }, account) => length + debits[account].length);
   for (const { from, to, amount } of transfers) {
     undecidedCredit[to] += amount;
     undecidedDebit[from] += amount;
@@ -79,6 +88,8 @@ export function* enumerateTransferSets(
     const { from, to, amount } = transfers[index];
     undecidedCredit[to] -= direction * amount;
     undecidedDebit[from] -= direction * amount;
+    undecidedCount[to] -= direction;
+    undecidedCount[from] -= direction;
     if (status[index] !== INCLUDED) return;
     change[to] += direction * amount;
     change[from] -= direction * amount;
@@ -117,7 +128,7 @@ export function* enumerateTransferSets(
     let tooLow = 0;
     let tooHigh = 0;
     let candidates: readonly number[] | undefined;
-    let leastSlack = Infinity;
+    let leastFreedom = Infinity;
     for (let i = 0; i < limits.length; i++) {
       const { account } = limits[i];
       const isLow = change[account] < minChange[i];
@@ -128,8 +139,9 @@ export function* enumerateTransferSets(
       if (!(slack >= 0)) return false;
       if (isLow) tooLow++;
       else tooHigh++;
-      if (slack >= leastSlack) continue;
-      leastSlack = slack;
+      const freedom = hasVariedAmounts ? undecidedCount[account] : slack;
+      if (freedom >= leastFreedom) continue;
+      leastFreedom = freedom;
       candidates = isLow ? credits[account] : debits[account];
     }
     // A transfer raises one account and lowers one, and costs at least 1.
