@@ -17,6 +17,8 @@ export interface TransferEntry extends Interval {
   timeout: number;
   /** The transfer completed, but its result does not show whether it was applied. Only the bounds allow for that. */
   isOptional?: boolean;
+  /** A guess that the transfer follows this observation. A search that obeys it may miss an order. */
+  after?: ObservationEntry | undefined;
 }
 
 /**

@@ -85,3 +85,21 @@ test('every method agrees with brute force on tiny histories', () => {
   expect(comparisons.filter(isBad)).toEqual([]);
   expect(comparisons.filter(({ methods }) => methods.bounds === 'agrees').length).toBeGreaterThan(100);
 });
+
+test('finds the transfers that took effect after a long outage', () => {
+  const balances = [1e6, 1e6, 1e6, 1e6, 1e6];
+  const readAll = () => read(`{${balances.map((balance, account) => `${account} ${balance}`).join(', ')}}`);
+  const inDoubt = Array.from({ length: 40 }, (_, k) => [k % 5, (k + 1 + (k % 4)) % 5, 1 + ((7919 * k ** 3) % 9973)]);
+  function applyEveryFourth(first: number): void {
+    for (const [from, to, amount] of inDoubt.filter((_, k) => (k >> 1) % 4 === first)) {
+      balances[from] -= amount;
+      balances[to] += amount;
+    }
+  }
+  const calls = [readAll(), ...inDoubt.map(([from, to, amount], k) => transfer(from, to, amount, 'info', k + 10))];
+  applyEveryFourth(0);
+  calls.push(read(`{0 ${balances[0]}}`));
+  applyEveryFourth(1);
+  calls.push(readAll(), transfer(0, 1, 0), readAll());
+  expect(checkJepsenEvents('bank', calls.flat())).toBe('pass');
+});

@@ -24,7 +24,7 @@ interface Checkpoint {
   /** The latest invocation among the placed entries, and how many of them are completed operations. */
   time: number;
   linearized: number;
-  /** One point for each observation placed, less one for each transfer placed after its client had timed out. */
+  /** One point for each observation placed, less a penalty for transfers placed after their clients had timed out. */
   score: number;
   /** The steps spent on finding successors, and the priority that follows from it. The lowest rank runs first. */
   work: number;
@@ -138,6 +138,16 @@ function openWindow({ entries: all }: BankLedger, checkpoint: Checkpoint): Windo
   return { entries, observations: entries.filter((entry) => entry.is === 'observation'), next };
 }
 
+/** Leaves out the transfers whose `after` is not placed yet, and whatever follows them in real time. */
+function listReadyEntries({ entries: all }: BankLedger, { entries, observations, next }: Window): LedgerEntry[] {
+  const isUnplaced = (read: ObservationEntry) =>
+    observations.includes(read) || read.invoke >= (all[next]?.invoke ?? Infinity);
+  const isWaiting = (entry: LedgerEntry) =>
+    entry.is === 'transfer' && entry.after !== undefined && isUnplaced(entry.after);
+  const firstEnd = entries.filter(isWaiting).reduce((first, { end }) => Math.min(first, end), Infinity);
+  return entries.filter((entry) => entry.invoke <= firstEnd && !isWaiting(entry));
+}
+
 /** Rough sizes of a suspended search for successors, and of the key and lists of a checkpoint. */
 const BYTES_PER_WINDOW = 4000;
 const BYTES_PER_WINDOW_ENTRY = 100;
@@ -148,7 +158,8 @@ const BYTES_PER_OPEN_ENTRY = 16;
 function* findSuccessors(search: Search, checkpoint: Checkpoint): NonNullable<Checkpoint['successors']> {
   const window = openWindow(search.ledger, checkpoint);
   const { balances } = checkpoint;
-  const transfers = window.entries.filter((entry) => entry.is === 'transfer');
+  const ready = listReadyEntries(search.ledger, window);
+  const transfers = ready.filter((entry) => entry.is === 'transfer');
   const bytes = BYTES_PER_WINDOW + BYTES_PER_WINDOW_ENTRY * (window.entries.length + balances.length);
   search.bytes += bytes;
   if (window.observations.length === 0) {
@@ -159,7 +170,7 @@ function* findSuccessors(search: Search, checkpoint: Checkpoint): NonNullable<Ch
   if (urgent.end > (search.furthest?.end ?? -1)) search.furthest = urgent;
 
   const pool = createTransferPool(transfers, balances.length, (transfer) => priceOf(transfer, checkpoint));
-  let targets = window.observations;
+  let targets = ready.filter((entry) => entry.is === 'observation');
   for (let prices: [number, number] = [-1, 0]; targets.length > 0; prices = [prices[1], raisePrice(prices[1])]) {
     const unfinished: ObservationEntry[] = [];
     for (const target of targets) {
@@ -183,6 +194,15 @@ function raisePrice(price: number): number {
 /** A transfer that takes effect after its client has timed out is possible, but rare. */
 function isLate({ end, timeout }: TransferEntry, { time }: Checkpoint): boolean {
   return end === Infinity && timeout < time;
+}
+
+/** Many late transfers of different amounts have one cause, such as the end of a partition that held them. */
+const MAX_PENALTY_FOR_BACKLOG = 3;
+
+function penaltyFor(late: readonly TransferEntry[]): number {
+  if (late.length <= MAX_PENALTY_FOR_BACKLOG) return late.length;
+  const amounts = new Set(late.map(({ amount }) => amount)).size;
+  return Math.min(amounts, MAX_PENALTY_FOR_BACKLOG) + late.length - amounts;
 }
 
 function priceOf(transfer: TransferEntry, checkpoint: Checkpoint): number {
@@ -216,7 +236,7 @@ function* createSuccessor(
   if (search.seen.has(key)) return undefined;
   search.seen.add(key);
   search.bytes += BYTES_PER_CHECKPOINT + BYTES_PER_OPEN_ENTRY * (open.length + balances.length);
-  const late = transfers.filter((transfer) => isLate(transfer, previous)).length;
+  const late = transfers.filter((transfer) => isLate(transfer, previous));
   return {
     previous,
     segment,
@@ -225,7 +245,7 @@ function* createSuccessor(
     next: window.next,
     time: segment.reduce((time, { invoke }) => Math.max(time, invoke), previous.time),
     linearized: previous.linearized + segment.filter(({ end }) => end < Infinity).length,
-    score: previous.score + segment.length - transfers.length - late,
+    score: previous.score + segment.length - transfers.length - penaltyFor(late),
     work: 0,
     rank: 0,
     successors: undefined,

@@ -3,6 +3,7 @@ import type { PartitionResult, PartitionSearch } from '../partition.js';
 import { raceWithGeneralSearch } from '../race.js';
 import { findWitnessError } from '../witness.js';
 import { type BoundsViolation, findBoundsViolation } from './bounds.js';
+import { searchFullReadsFirst } from './full-reads-first.js';
 import { type BankLedger, hasOptionalTransfers, isFullRead, toBankLedger } from './ledger.js';
 import { type AccountGroup, type BankOp, createBankModel } from './model.js';
 import { type ReadToReadResult, searchFromReadToRead } from './read-to-read.js';
@@ -41,10 +42,12 @@ export function* searchBank(
   if (hasOptionalTransfers(ledger)) return yield* searchGenerally();
 
   const { step } = createBankModel(accounts, [], allowsOverdraft);
-  const fromReadToRead = searchFromReadToRead(ledger, (balances, task) => step(balances, tasks[task].op)[0]);
-  const result = yield* hasOnlyFullReads(ledger)
-    ? fromReadToRead
-    : raceWithGeneralSearch(fromReadToRead, searchGenerally());
+  const search = (part: BankLedger) =>
+    searchFromReadToRead(part, (balances, task) => step(balances, tasks[task].op)[0]);
+  const hasPartialReads = !hasOnlyFullReads(ledger);
+  const order = hasPartialReads ? yield* searchFullReadsFirst(ledger, search) : undefined;
+  if (order !== undefined) return { is: 'linearizable', order };
+  const result = yield* hasPartialReads ? raceWithGeneralSearch(search(ledger), searchGenerally()) : search(ledger);
   if (result.is === 'inconclusive') return yield* searchGenerally();
   return 'stuck' in result ? refute(result) : result;
 }

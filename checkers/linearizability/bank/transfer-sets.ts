@@ -20,6 +20,12 @@ export interface TransferPool {
 
 const MIN_VARIED_AMOUNTS = 24;
 
+export function areAmountsVaried(transfers: readonly TransferEntry[]): boolean {
+  return (
+    transfers.length >= MIN_VARIED_AMOUNTS && new Set(transfers.map(({ amount }) => amount)).size >= MIN_VARIED_AMOUNTS
+  );
+}
+
 export function createTransferPool(
   unsorted: readonly TransferEntry[],
   accounts: number,
@@ -32,8 +38,7 @@ export function createTransferPool(
     credits[to].push(index);
     debits[from].push(index);
   });
-  const hasVariedAmounts = new Set(transfers.map(({ amount }) => amount)).size >= MIN_VARIED_AMOUNTS;
-  return { transfers, prices: transfers.map(priceOf), credits, debits, hasVariedAmounts };
+  return { transfers, prices: transfers.map(priceOf), credits, debits, hasVariedAmounts: areAmountsVaried(transfers) };
 }
 
 const UNDECIDED = 0;
