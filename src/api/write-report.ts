@@ -24,7 +24,7 @@ const RENDERERS: Readonly<Record<string, (report: Report, result: Result) => str
       readNodeLogs(report.history, history),
     ),
   '.json': (report) => renderJsonReport(VERSION, [report]),
-  '.xml': (report, result) => renderJunit([report], [], () => result.explain()),
+  '.xml': (report) => renderJunit([report]),
   '.csv': (report) => renderCsv([report]),
   '.md': (report) => renderMarkdown([report]),
 };

@@ -127,7 +127,6 @@ function sendTransfer(to, transfer) {
 }
 
 // A node that joins late replies to `create` once every other node has acknowledged its Hello.
-/** @type {[src: string, body: object][]} */
 const createRequests = [];
 const awaitingHello = new Set();
 function join() {
@@ -190,9 +189,7 @@ function consume(src, body) {
     if (response !== undefined) reply(src, body, response);
     return true;
   }
-  /** @type {Record<string, number>} */
-  const received = body.vclock ?? {};
-  for (const [node, count] of Object.entries(received)) vclock[node] = Math.max(vclock[node] ?? 0, count);
+  for (const [node, count] of Object.entries(body.vclock ?? {})) vclock[node] = Math.max(vclock[node] ?? 0, count);
   if (consumedIds.has(`${src} ${body.msg_id}`)) return false;
   consumedIds.add(`${src} ${body.msg_id}`);
   PEER_HANDLERS[body.type](src, body);

@@ -24,12 +24,7 @@ export interface Screen {
 const PROGRESS_DELAY_MS = 1000;
 
 /** `stream` is where results go. With `--json`, that is standard error. */
-export function createScreen(
-  console: CliConsole,
-  stream: 'out' | 'err',
-  input: LineReader,
-  isVerbose?: boolean,
-): Screen {
+export function createScreen(console: CliConsole, stream: 'out' | 'err', input: LineReader): Screen {
   const progress = createProgressLine(console);
   let task: { label: string; startedAt: number } | undefined;
 
@@ -41,7 +36,7 @@ export function createScreen(
   const format = (lines: readonly string[]): string => lines.map((line) => `${escapeTerminal(line)}\n`).join('');
 
   return {
-    layout: () => layoutFor(console, stream, isVerbose),
+    layout: () => layoutFor(console, stream),
     print: (...lines) => writeTo(stream, format(lines)),
     write: (text) => writeTo(stream, text),
     writeError: (text) => writeTo('err', text),

@@ -1,5 +1,4 @@
 import type { History } from '../../history/history.js';
-import { findDelay } from './delays.js';
 import type { Focus } from './event-label.js';
 import { findBroadcast, findCarrier, findConsumption, findSendOutcome, kindNameAt, participantAt } from './messages.js';
 
@@ -13,8 +12,6 @@ export interface DiagramArrow {
   isAfterLast?: boolean;
   /** How many lines pass before a delivered message arrives. Its arrow slants across them. */
   linesCrossed?: number;
-  /** How long a fault kept the message in the network, in ns. */
-  delay?: number | undefined;
 }
 
 /** One line of a sequence diagram. */
@@ -75,14 +72,7 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
         (crossed.length > 0 && (isAfterLast || rows.includes(arrivals[0]!)));
       const ifUnhindered = arrivals.length === 0 ? 'undelivered' : isLate ? 'late' : 'delivered';
       const outcome = lost !== undefined ? 'lost' : held !== undefined ? 'held' : ifUnhindered;
-      const arrow: DiagramArrow = {
-        from,
-        to,
-        outcome,
-        why: lost ?? held ?? '',
-        isAfterLast,
-        delay: findDelay(history, send)?.length,
-      };
+      const arrow: DiagramArrow = { from, to, outcome, why: lost ?? held ?? '', isAfterLast };
       line.arrows.push(arrow);
       if (outcome === 'delivered') flights.push({ line, arrow, arrivesAt });
       for (const [copy, row] of arrivals.entries()) {

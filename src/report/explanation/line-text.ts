@@ -2,9 +2,8 @@ import type { ViolationStep } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { truncateText } from '../../support/format-text.js';
 import { hasRealTimes } from '../event-times.js';
-import { formatElapsed } from '../format.js';
 import { describeDiskAtCrash, describeDiskBefore } from './crash-label.js';
-import type { DiagramArrow, DiagramRow } from './diagram-rows.js';
+import type { DiagramRow } from './diagram-rows.js';
 import { labelEvent } from './event-label.js';
 import { faultSpansOf } from './faults.js';
 import { findCompletion, followsTimer, isRejection, kindNameAt, mayBeUnreadAt, participantAt } from './messages.js';
@@ -32,7 +31,7 @@ export function describeLines(
   history: History,
   lines: readonly DiagramRow[],
   stepsOfLines: readonly number[][],
-  { focus, repeats }: Pick<Story, 'focus' | 'repeats'>,
+  { focus, repeats }: Omit<Story, 'rows'>,
 ): LineText[] {
   return lines.map((line, i) => {
     const { row, kind, arrows, events } = line;
@@ -64,7 +63,6 @@ export function describeLines(
         ...describeRepeats(history, repeats.get(row) ?? []),
       ],
       warnings: [
-        ...describeDelays(line),
         ...describeOutcomes(history, line, stepsOfLines.slice(i + 1)),
         ...describeLateReply(history, row),
         ...unread,
@@ -139,33 +137,17 @@ function precedesFault(history: History, send: number, why: string, to: string):
 
 /** Returns notes such as `lost`, `to n2 held (partition)` or `arrives after step 2`. */
 function describeOutcomes(history: History, { arrows, row }: DiagramRow, laterSteps: readonly number[][]): string[] {
-  return describeArrows(arrows, ({ to, outcome, why = '', linesCrossed = 0, isAfterLast, delay }) => {
+  const receivers = new Map<string, string[]>();
+  for (const { to, outcome, why = '', linesCrossed = 0, isAfterLast } of arrows) {
     const overtakingStep = laterSteps.slice(0, linesCrossed).flat().at(-1);
-    if (outcome === 'delivered' && overtakingStep === undefined) return undefined;
-    if (outcome === 'late' && delay !== undefined && !isAfterLast) return undefined;
+    if (outcome === 'delivered' && overtakingStep === undefined) continue;
     const reason = why === '' || why === 'loss' ? '' : ` (${truncateText(why, 30)})`;
     const when = outcome === 'lost' && precedesFault(history, row, why, to) ? ' in flight' : '';
-    return outcome === 'delivered'
-      ? `arrives after step ${overtakingStep}`
-      : `${OUTCOME_NOTES[outcome === 'late' && isAfterLast ? 'afterLast' : outcome]}${when}${reason}`;
-  });
-}
-
-function describeDelays({ arrows }: DiagramRow): string[] {
-  return describeArrows(arrows, ({ delay }) =>
-    delay === undefined ? undefined : `delayed by ${formatElapsed(delay)}`,
-  );
-}
-
-/** Returns each distinct note once, with its receivers unless it applies to all. */
-function describeArrows(
-  arrows: readonly DiagramArrow[],
-  describe: (arrow: DiagramArrow) => string | undefined,
-): string[] {
-  const receivers = new Map<string, string[]>();
-  for (const arrow of arrows) {
-    const note = describe(arrow);
-    if (note !== undefined) receivers.set(note, [...(receivers.get(note) ?? []), arrow.to]);
+    const note =
+      outcome === 'delivered'
+        ? `arrives after step ${overtakingStep}`
+        : `${OUTCOME_NOTES[outcome === 'late' && isAfterLast ? 'afterLast' : outcome]}${when}${reason}`;
+    receivers.set(note, [...(receivers.get(note) ?? []), to]);
   }
   return [...receivers].map(([note, names]) =>
     names.length === arrows.length ? note : `to ${names.join(', ')} ${note}`,

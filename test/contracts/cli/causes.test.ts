@@ -178,7 +178,6 @@ test('a shrunk failure says which parts it needs, and where it departs from a pa
     '--jobs',
     '1',
     '--shrink',
-    '--verbose',
     '--json',
     '--out',
     join(folder, 'shrunk'),
