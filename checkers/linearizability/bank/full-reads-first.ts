@@ -3,7 +3,7 @@ import { type BankLedger, isFullRead, type LedgerEntry, type ObservationEntry } 
 import type { ReadToReadResult } from './read-to-read.js';
 import { areAmountsVaried } from './transfer-sets.js';
 
-const MAX_STEPS_PER_STAGE = 20_000_000;
+const MAX_STEPS_PER_STAGE = 50_000_000;
 
 /**
  * Looks for an order after a long outage has left many transfers in doubt. A read of one account then fits countless sets of

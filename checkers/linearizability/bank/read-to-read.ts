@@ -3,7 +3,7 @@ import type { PartitionSearch } from '../partition.js';
 import type { BankLedger, LedgerEntry, ObservationEntry, TransferEntry } from './ledger.js';
 import { type BalanceVector, isExactBalance, maxBalance } from './model.js';
 import { orderTransfers, type StepCounter } from './transfer-order.js';
-import { createTransferPool, enumerateTransferSets } from './transfer-sets.js';
+import { areAmountsVaried, createTransferPool, enumerateTransferSets } from './transfer-sets.js';
 
 export type ReadToReadResult =
   | { is: 'linearizable'; order: number[] }
@@ -170,8 +170,10 @@ function* findSuccessors(search: Search, checkpoint: Checkpoint): NonNullable<Ch
   if (urgent.end > (search.furthest?.end ?? -1)) search.furthest = urgent;
 
   const pool = createTransferPool(transfers, balances.length, (transfer) => priceOf(transfer, checkpoint));
+  const backlog = transfers.filter((transfer) => transfer.end === Infinity && !isLate(transfer, checkpoint));
+  const raise = areAmountsVaried(backlog) ? raisePriceAtOnce : raisePrice;
   let targets = ready.filter((entry) => entry.is === 'observation');
-  for (let prices: [number, number] = [-1, 0]; targets.length > 0; prices = [prices[1], raisePrice(prices[1])]) {
+  for (let prices: [number, number] = [-1, 0]; targets.length > 0; prices = [prices[1], raise(prices[1])]) {
     const unfinished: ObservationEntry[] = [];
     for (const target of targets) {
       const sets = enumerateTransferSets(pool, balances, target, prices, search);
@@ -189,6 +191,11 @@ function* findSuccessors(search: Search, checkpoint: Checkpoint): NonNullable<Ch
 
 function raisePrice(price: number): number {
   return price < 12 ? price + 1 : Math.ceil(price * 1.15);
+}
+
+/** Any share of a large backlog may have taken effect, and each further round would repeat most of the work. */
+function raisePriceAtOnce(price: number): number {
+  return price < 8 ? price + 1 : Infinity;
 }
 
 /** A transfer that takes effect after its client has timed out is possible, but rare. */
