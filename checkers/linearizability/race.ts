@@ -1,17 +1,17 @@
 import type { PartitionResult, PartitionSearch, SearchProgress } from './partition.js';
 
-/** The general search is dropped from a race when it holds this much, so that the other search can go on. */
+/** The second search is dropped from a race when it holds this much, so that the other search can go on. */
 const MAX_RACING_BYTES = 128 * 2 ** 20;
 
 /** Gives both searches the same number of steps. Returns the first verdict, or else the result of the first search. */
-export function* raceWithGeneralSearch<Result>(
+export function* raceSearches<Result>(
   first: PartitionSearch<Result>,
-  general: PartitionSearch,
+  second: PartitionSearch,
 ): PartitionSearch<Result | PartitionResult> {
   let lead = 0;
-  const held = { first: 0, general: 0 };
-  const combined = (progress: SearchProgress) => ({ ...progress, bytes: held.first + held.general });
-  while (held.general < MAX_RACING_BYTES) {
+  const held = { first: 0, second: 0 };
+  const combined = (progress: SearchProgress) => ({ ...progress, bytes: held.first + held.second });
+  while (held.second < MAX_RACING_BYTES) {
     if (lead <= 0) {
       const { done, value } = first.next();
       if (done) return value;
@@ -19,14 +19,14 @@ export function* raceWithGeneralSearch<Result>(
       held.first = value.bytes;
       yield combined(value);
     } else {
-      const { done, value } = general.next();
+      const { done, value } = second.next();
       if (done && value.is !== 'undecided') return value;
       if (done) break;
       lead -= value.steps + 1;
-      held.general = value.bytes;
+      held.second = value.bytes;
       yield combined(value);
     }
   }
-  general.return({ is: 'undecided', reason: 'budget', why: 'dropped from the race' });
+  second.return({ is: 'undecided', reason: 'budget', why: 'dropped from the race' });
   return yield* first;
 }

@@ -1,6 +1,6 @@
 import type { Diagnosis } from '../../core/findings.js';
 import type { PartitionResult, PartitionSearch } from '../partition.js';
-import { raceWithGeneralSearch } from '../race.js';
+import { raceSearches } from '../race.js';
 import { findWitnessError } from '../witness.js';
 import { type BoundsViolation, findBoundsViolation } from './bounds.js';
 import { searchFullReadsFirst } from './full-reads-first.js';
@@ -44,10 +44,9 @@ export function* searchBank(
   const { step } = createBankModel(accounts, [], allowsOverdraft);
   const search = (part: BankLedger) =>
     searchFromReadToRead(part, (balances, task) => step(balances, tasks[task].op)[0]);
-  const hasPartialReads = !hasOnlyFullReads(ledger);
-  const order = hasPartialReads ? yield* searchFullReadsFirst(ledger, search) : undefined;
-  if (order !== undefined) return { is: 'linearizable', order };
-  const result = yield* hasPartialReads ? raceWithGeneralSearch(search(ledger), searchGenerally()) : search(ledger);
+  const result = yield* hasOnlyFullReads(ledger)
+    ? search(ledger)
+    : raceSearches(raceSearches(search(ledger), searchGenerally()), searchFullReadsFirst(ledger, search));
   if (result.is === 'inconclusive') return yield* searchGenerally();
   return 'stuck' in result ? refute(result) : result;
 }

@@ -4,7 +4,7 @@ import type { Diagnosis } from '../../core/findings.js';
 import { withGeneralSearch } from '../general-partition.js';
 import { createObjectTasks, formatObjectSubject, groupOperationsByObject } from '../object-tasks.js';
 import { type PartitionSearch, runSearchWithin, type SearchPartition } from '../partition.js';
-import { raceWithGeneralSearch } from '../race.js';
+import { raceSearches } from '../race.js';
 import type { TimedOp } from '../search.js';
 import { explainRegisterFailure, explainRegisterRefutation, findStateSources, type LoggedRegister } from './explain.js';
 import { listFreeStartValues } from './free-start.js';
@@ -65,7 +65,7 @@ function createRegisterPartition(
 
   function* search(): PartitionSearch {
     const own = searchRegister(tasks, model.initialStates);
-    const result = yield* hasRepeatedAppends(tasks) ? raceWithGeneralSearch(own, general.search()) : own;
+    const result = yield* hasRepeatedAppends(tasks) ? raceSearches(own, general.search()) : own;
     if (result === 'unsupported') return yield* general.search();
     if ('is' in result) return result;
     if ('order' in result) return { is: 'linearizable', order: result.order };
