@@ -11,6 +11,7 @@ import { benchReshard } from './reshard.js';
 import { benchRuns } from './runs.js';
 import { benchSessions } from './sessions.js';
 import { benchSharded } from './sharded.js';
+import { benchShrinking } from './shrinking.js';
 import { benchSimulating } from './simulating.js';
 import { benchSimulatingGo } from './simulating-go.js';
 import { benchSimulatingPrograms } from './simulating-programs.js';
@@ -33,6 +34,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   runs: ({ beside }) => benchRuns(beside),
   sessions: ({ beside }) => benchSessions(1_000_000, beside),
   sharded: ({ only, beside }) => benchSharded(only, beside),
+  shrinking: benchShrinking,
   simulating: benchSimulating,
   'simulating-go': benchSimulatingGo,
   'simulating-programs': benchSimulatingPrograms,
@@ -47,11 +49,13 @@ For the transactions benchmark, --only selects rows by these keywords:
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
 For linearizability, --only selects a part: built-in, or porcupine (users' models beside Porcupine, which needs Go)
 For sharded, --only selects loads: within, 20%, 80%, reads
+For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
   npm run bench -- finding --only raft --seeds 1000
   npm run bench -- sharded --only within --beside ../touchstone-before
+  npm run bench -- shrinking --beside ../touchstone-before
   npm run bench -- simulating --beside ../touchstone-before
   npm run bench -- simulating-programs --only paxos-bank python
   npm run bench -- transactions
@@ -68,11 +72,11 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
   .option(
     '--only <keywords...>',
-    'finding, linearizability, outputs, sharded, simulating-go, simulating-programs, transactions: select rows by keyword',
+    'finding, linearizability, outputs, sharded, shrinking, simulating-go, simulating-programs, transactions: select rows by keyword',
   )
   .option(
     '--beside <folder>',
-    'runs, sessions, sharded, simulating, snapshots: compare with another built checkout (except for sharded, with the same source layout)',
+    'runs, sessions, sharded, shrinking, simulating, snapshots: compare with another built checkout (except for sharded and shrinking, with the same source layout)',
   )
   .option(
     '--seed <n>',

@@ -6,6 +6,7 @@ const { TOUCHSTONE_NATS_URL: servers, TOUCHSTONE_NATS_USER: user, TOUCHSTONE_NAT
 // The nats package reads neither a token nor the host for the certificate check from the URL.
 const { protocol, hostname, username } = new URL(servers);
 const token = decodeURIComponent(username) || undefined;
+/** @type {object | undefined} */
 const tls = protocol === 'tls:' ? { host: hostname.replace(/^\[|\]$/g, '') } : undefined;
 const broker = await connect({ servers: servers.replace(/\/\/.*@/, '//'), user, pass, token, tls, reconnect: false });
 
@@ -28,7 +29,7 @@ function publish(subject, content) {
 }
 
 /** Reports a local event: something that the harness cannot see in the node's messages. */
-export const event = (kind, fields) => publish(events, { kind, ...fields });
+export const event = (kind, fields = {}) => publish(events, { kind, ...fields });
 
 export function send(dest, body) {
   publish(`${out}.${dest}`, { src: id, dest, body: { ...body, msg_id: ++msgId } });
@@ -42,7 +43,7 @@ export async function serve(handle) {
   process.once('SIGTERM', () => broker.close());
   for await (const delivery of broker.subscribe(inbox)) {
     consumed.upTo = Number(delivery.headers.get('Ts-Delivery'));
-    const { src, body } = delivery.json();
+    const { src, body } = JSON.parse(delivery.string());
     handle(src, body);
   }
   process.exit(); // a timer may still be pending

@@ -17,6 +17,7 @@ const isSameBallot = ([a, nodeA], [b, nodeB]) => a === b && nodeA === nodeB;
 export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, write, apply, isExecuted }) {
   const quorum = Math.floor(members.length / 2) + 1;
   // Acceptor state: the promised ballot [number, node], the accepted proposals, their highest slot, and what is chosen.
+  /** @type {[number, string]} */
   let promised = [0, ''];
   const accepted = new Map();
   let lastSlot = 0;
@@ -33,6 +34,7 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
   let round = 0;
   let rounds = new Map();
   let deadline = 0;
+  /** @type {(kind: string, record: unknown) => void} */
   let persist = () => {};
 
   const sendTo = (dest, type, body) => (dest === id ? handle(dest, { type, ...body }) : send(dest, { type, ...body }));

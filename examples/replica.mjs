@@ -7,6 +7,7 @@ import { createPaxos } from './paxos.mjs';
 
 /** The names of all nodes, and the clusters by name. */
 export let names = [];
+/** @type {Record<string, {nodes: string[], accounts: string[]}>} */
 let groups = {};
 const groupByAccount = new Map();
 /** This cluster's accounts by name, and the outcome `{state, details}` of each transfer by tx. */
@@ -38,7 +39,7 @@ export function isValidRequest({ type, account, tx, from, to, amount }) {
  * Runs the replica. `onMessage` receives messages from clients and other clusters, `onApplied` each applied transfer or
  * decision, and `onInit` the configuration. `afterMessage` is called after every message.
  */
-export function run({ onMessage, onApplied = () => {}, onInit, afterMessage = () => {} }) {
+export function run({ onMessage, onApplied = (_transfer) => {}, onInit, afterMessage = () => {} }) {
   const HARNESS_HANDLERS = {
     init(src, body) {
       if (names.length === 0) init(body); // init may be delivered more than once

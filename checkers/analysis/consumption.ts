@@ -1,5 +1,7 @@
 import { type Consumption, computeConsumption } from '../../src/history/consumption.js';
+import { HANDLING_TIMER, NODE_KINDS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /** For each delivered message, the event by which its receiver had certainly consumed it (the `must` bound). */
@@ -45,3 +47,22 @@ export function createConsumptionCursor(
     },
   };
 }
+
+/**
+ * Returns the `deliver` event that the simulator had passed to a program when it produced the event `row`, or `timer`.
+ * Returns undefined if that is not recorded, or if the program reports in which order it consumes its messages.
+ */
+export function findHandledDelivery(history: History, row: number): number | 'timer' | undefined {
+  const { handling, process, kind, seq } = history;
+  if (handling[row] < 0 || selfReportingProcessesOf(history).has(process[row])) return undefined;
+  if (handling[row] === HANDLING_TIMER) return 'timer';
+  const deliver = history.kindOf('relay', 'deliver');
+  for (let earlier = row - 1; earlier >= 0; earlier--)
+    if (kind[earlier] === deliver && process[earlier] === process[row] && seq[earlier] === handling[row])
+      return earlier;
+  return undefined;
+}
+
+const selfReportingProcessesOf = oncePerHistory(
+  (history) => new Set(rowsOfKind(history, 'node', NODE_KINDS.recv).map((row) => history.process[row])),
+);

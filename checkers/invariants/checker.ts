@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { canonicalJson, parseExactJson } from '../../src/history/json/exact-json.js';
 import { addIfAbsent } from '../../src/support/collections.js';
-import { possibleConsumptionOf } from '../analysis/consumption.js';
+import { findHandledDelivery, possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
@@ -225,11 +225,13 @@ function isIncidental(history: History, send: number, report: number): boolean {
 function explainLastMessage(history: History, row: number): ViolationStep[] {
   const { at, delivery, exact } = possibleConsumptionOf(history);
   const process = history.process[row];
-  const last = at.findLastIndex((own) => own <= row && history.process[own] === process);
-  const send = last < 0 ? -1 : history.ref[delivery[last]];
+  const handled = findHandledDelivery(history, row);
+  if (handled === 'timer') return [];
+  const last = handled ?? delivery[at.findLastIndex((own) => own <= row && history.process[own] === process)];
+  const send = last === undefined ? -1 : history.ref[last];
   if (send < 0 || isIncidental(history, send, row)) return [];
   const message = `${history.types[history.type[send]] ?? 'a message'} from ${nodeAt(history, send)}`;
   // A node that does not report what it has consumed may not have read its last delivery yet.
-  const verb = exact[process] === 1 ? 'handles' : 'receives';
-  return [step(`${formatIncarnation(history, process)} ${verb} ${message}`, send, delivery[last])];
+  const verb = handled !== undefined || exact[process] === 1 ? 'handles' : 'receives';
+  return [step(`${formatIncarnation(history, process)} ${verb} ${message}`, send, last)];
 }

@@ -17,12 +17,15 @@ export function plantedBug(...names) {
 }
 
 export class RpcError extends Error {
+  code;
+
   constructor(code, text) {
     super(text);
     this.code = code;
   }
 }
 
+/** @type {Map<number, (reply: object) => void>} */
 const pending = new Map();
 let lastMsgId = 0;
 
@@ -34,7 +37,8 @@ export function send(dest, body) {
 export function rpc(dest, body) {
   const id = ++lastMsgId;
   send(dest, { ...body, msg_id: id });
-  return new Promise((resolve, reject) => {
+  /** @type {Promise<Record<string, any>>} */
+  const replied = new Promise((resolve, reject) => {
     const settle = (reply) => {
       clearTimeout(timer);
       pending.delete(id);
@@ -44,6 +48,7 @@ export function rpc(dest, body) {
     const timer = setTimeout(settle, RPC_TIMEOUT_MS, { type: 'error', code: ERRORS.timeout, text: 'timeout' });
     pending.set(id, settle);
   });
+  return replied;
 }
 
 /** Reads a key from a key-value service. */

@@ -43,7 +43,7 @@ export function splitModule(text: string): SplitModule | undefined {
   const imports: string[] = [];
   const dependencies: string[] = [];
   const exports: { local: string; name: string }[] = [];
-  const constants = new Set<string>();
+  const declared = new Set<string>();
 
   for (const statement of program.body) {
     const { type, start, end } = statement;
@@ -53,10 +53,10 @@ export function splitModule(text: string): SplitModule | undefined {
       if (type === 'ImportDeclaration') imports.push(...statement.specifiers.map(({ local }) => local.name));
       replace(start, end);
     } else if ('declaration' in statement && statement.declaration) {
-      const names = listConstants(statement.declaration);
+      const names = listDeclaredNames(statement.declaration);
       if (names === undefined) return undefined;
       for (const local of names) {
-        constants.add(local);
+        declared.add(local);
         exports.push({ local, name: type === 'ExportDefaultDeclaration' ? 'default' : local });
       }
       replace(start, statement.declaration.start);
@@ -65,12 +65,15 @@ export function splitModule(text: string): SplitModule | undefined {
       for (const { local, exported } of statement.specifiers)
         exports.push({ local: sourceOf(local), name: sourceOf(exported) });
       replace(start, end);
-    } else for (const name of listConstants(statement) ?? []) constants.add(name);
+    } else for (const name of listDeclaredNames(statement) ?? []) declared.add(name);
   }
-  if (!exports.every(({ local }) => constants.has(local) || imports.includes(local))) return undefined;
-  // An exported function or class can be replaced, and a parameter would accept an assignment that an import refuses.
+  if (!exports.every(({ local }) => declared.has(local) || imports.includes(local))) return undefined;
+  // A parameter would accept an assignment that an import refuses.
   const assigned = collectAssignedNames(program, new Set());
-  if ([...imports, ...exports.map(({ local }) => local)].some((name) => assigned.has(name))) return undefined;
+  if (imports.some((name) => assigned.has(name))) return undefined;
+  // Exports are copied when the body ends. Until then they may change, as compiled enums and decorated classes do.
+  const assignedLater = collectAssignedNames(listDeferredCode(program), new Set());
+  if (exports.some(({ local }) => assignedLater.has(local))) return undefined;
 
   const labelAt = (index: number) => tokens[index]?.type.label;
   for (const [index, { start }] of tokens.entries())
@@ -90,13 +93,19 @@ export function splitModule(text: string): SplitModule | undefined {
   };
 }
 
-/** Returns the names that a statement declares, if they are functions, classes or constants. */
-function listConstants(node: Acorn.AnyNode): string[] | undefined {
+/** Returns the names that a statement declares, if they are functions, classes or plain variables. */
+function listDeclaredNames(node: Acorn.AnyNode): string[] | undefined {
   if (node.type === 'FunctionDeclaration' || node.type === 'ClassDeclaration')
     return node.id ? [node.id.name] : undefined;
-  if (node.type !== 'VariableDeclaration' || node.kind !== 'const') return undefined;
+  if (node.type !== 'VariableDeclaration') return undefined;
   const names = node.declarations.flatMap(({ id }) => (id.type === 'Identifier' ? id.name : []));
   return names.length === node.declarations.length ? names : undefined;
+}
+
+/** Returns the outermost functions and class fields, which may run after the module's body. */
+function listDeferredCode(node: Untyped): Acorn.Node[] {
+  if (typeof node !== 'object' || node === null) return [];
+  return /Function|PropertyDefinition/.test(node.type) ? [node] : Object.values(node).flatMap(listDeferredCode);
 }
 
 /** By type of syntax node: the child that it assigns to. */

@@ -6,6 +6,8 @@ import Module from 'node:module';
 import { basename, dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
+import { RUNNER_PACKAGE } from '../../src/support/typescript/runner-command.js';
+import { isTypeScriptFile } from '../../src/support/typescript/user-modules.js';
 import { incarnation, perIncarnation, refuse } from './incarnation.js';
 import { type SplitModule, splitModule } from './module-body.js';
 import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-client.js';
@@ -19,9 +21,11 @@ import {
   locateImport,
   memoize,
   nativeRequireOf,
+  readCommonJs,
   readModuleSource,
   requireResolverOf,
 } from './sources.js';
+import { adoptRunner, listRunnerPreloads, runnerName } from './typescript.js';
 
 const registry = perIncarnation(() => ({
   entryPoint: '',
@@ -66,14 +70,14 @@ function loadShared(specifier: string, id: string, parent: string): Untyped {
 function compileInFile(source: string, parameters: string[], file: string) {
   return vm.compileFunction(source, parameters, {
     filename: file,
-    importModuleDynamically: (specifier: string) => importModule(specifier, file),
+    importModuleDynamically: (specifier: string) => importDynamically(specifier, file),
   } as vm.CompileFunctionOptions);
 }
 
 // CommonJS
 
 /** All incarnations call the same compiled function, so they also share its optimized code. */
-const compileCommonJs = memoize((file) => compileInFile(readModuleSource(file).text, COMMONJS_PARAMETERS, file));
+const compileCommonJs = memoize((file) => compileInFile(readCommonJs(file), COMMONJS_PARAMETERS, file));
 
 function createRequire(file: string): NodeJS.Require {
   const require = (specifier: string) => {
@@ -93,7 +97,6 @@ function loadCommonJs(file: string, parent?: object): Untyped {
   const { commonJs: cache, entryPoint } = registry();
   if (file in cache) return cache[file].exports;
   const { format, text } = readModuleSource(file);
-  if (format === 'module') refuse(`loads the ES module ${basename(file)} with require() instead of import()`);
   const [id, path] = [file === entryPoint ? '.' : file, dirname(file)];
   const module: Untyped = { id, filename: file, path, exports: {}, loaded: false, parent, children: [], paths: [] };
   cache[file] = module;
@@ -112,6 +115,7 @@ function loadCommonJs(file: string, parent?: object): Untyped {
 /** Returns the named exports that Node.js would find in a CommonJS module without running it. */
 const exportNamesOf: (file: string, importers: string[]) => string[] = memoize((file, importers) => {
   const { format, text } = readModuleSource(file);
+  if (format === 'json' && runnerName() === 'tsx') return Object.keys(JSON.parse(text) ?? {});
   if (format !== 'commonjs' || importers.includes(file)) return [];
   const { exports, reexports } = realRequire('cjs-module-lexer').parse(text);
   const inherited = reexports.flatMap((specifier: string) => {
@@ -184,7 +188,7 @@ function createEsModule(file: string): vm.Module {
     // Reusing `cachedData` would save little, and breaks import() on Node.js 20.
     return new vm.SourceTextModule(header ?? text, {
       identifier: file,
-      importModuleDynamically: ((specifier: string) => importModule(specifier, file)) as Untyped,
+      importModuleDynamically: ((specifier: string) => importDynamically(specifier, file)) as Untyped,
       initializeImportMeta(meta: Untyped) {
         if (split === undefined) Object.assign(meta, describeModule(file));
         else meta.runBody = compileBody(file, split).bind(undefined, describeModule(file));
@@ -225,15 +229,37 @@ async function importModule(specifier: string, parent: string): Promise<vm.Modul
   return module;
 }
 
+function importDynamically(specifier: string, parent: string): Promise<vm.Module> {
+  const imported = importModule(specifier, parent);
+  return runnerName() === 'tsx' ? imported.then(unwrapCompiledModule) : imported;
+}
+
+/** Under tsx, import() gives the original exports of an ES module that was compiled to CommonJS, including the default one. */
+async function unwrapCompiledModule(module: vm.Module): Promise<vm.Module> {
+  const exports = registry().commonJs[module.identifier]?.exports;
+  if (!exports?.__esModule || !isTypeScriptFile(module.identifier)) return module;
+  const unwrapped = new vm.SyntheticModule(Object.keys(exports), () => {
+    for (const [name, value] of Object.entries(exports)) unwrapped.setExport(name, value);
+  });
+  await unwrapped.link(() => module);
+  await unwrapped.evaluate();
+  return unwrapped;
+}
+
 /** Runs the program. The promise resolves when its top-level code has finished. */
 export async function runEntryPoint(script: string): Promise<void> {
   const hook = process.execArgv.find((flag) => /^--(import|loader|experimental-loader)\b/.test(flag));
   if (hook !== undefined)
-    refuse(`is started with ${hook.split('=')[0]}, which bypasses the simulator's module loader`, '');
+    refuse(
+      `is started with ${hook.split('=')[0]}, which bypasses the simulator's module loader. Only tsx and ts-node are supported, and must be installed in the current folder or above it`,
+      '',
+    );
+  adoptRunner();
   const file = requireResolverOf(script)(script);
-  if (/\/node_modules\/(tsx|ts-node)\//.test(file))
-    refuse('is started through a TypeScript runner; compile it and start the result with node', '');
+  if (RUNNER_PACKAGE.test(file))
+    refuse('passes tsx or ts-node an option that the simulator cannot apply. Use the form "tsx FILE ARGS"', '');
   registry().entryPoint = file;
+  for (const { specifier, importer } of listRunnerPreloads()) createRequire(importer)(specifier);
   if (readModuleSource(file).format === 'module') await importModule(pathToFileURL(file).href, file);
   else loadCommonJs(file);
 }

@@ -16,7 +16,8 @@ import {
 import { realm, replaceAccessor, replaceProperties, type Untyped } from './real.js';
 import { outputFrameOf, stdinStream } from './stdio.js';
 
-const emit: Untyped = process.emit.bind(process);
+/** A preloaded ts-node replaces `process.emit` with a function that exits on an uncaught exception. */
+const emit: Untyped = Object.getPrototypeOf(process).emit.bind(process);
 const IGNORED_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGWINCH'];
 
 const status = perIncarnation(() => ({ exiting: false }));

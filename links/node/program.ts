@@ -11,6 +11,7 @@ import { installRandomness } from './randomness.js';
 import { installRefusals } from './refusals.js';
 import { deliverToStdin, isAwaitingStdin } from './stdio.js';
 import { installTimers } from './timers.js';
+import { installSourceMaps } from './typescript.js';
 
 /** Node.js's exit code for a program whose top-level `await` can never finish. */
 const UNSETTLED_AWAIT = 13;
@@ -26,6 +27,7 @@ export function installEnvironment(onUncaught: () => void): void {
   installAsyncFiles();
   installRefusals();
   installModules();
+  installSourceMaps();
   installProcess(onUncaught);
 }
 

@@ -1,6 +1,7 @@
 /** Runs the user's program in its own process, once for each incarnation that the simulator starts. */
+import type { ProgramLaunch } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
 import { openChannel } from './channel.js';
-import { applyInput, createIncarnation, incarnation, PROCESS_LAUNCH, switchIncarnation } from './incarnation.js';
+import { applyInput, createIncarnation, incarnation, switchIncarnation } from './incarnation.js';
 import { installEnvironment, takeTurn } from './program.js';
 import { realExit, realSetImmediate } from './real.js';
 import { protectGlobals, restoreSharedState } from './shared-state.js';
@@ -18,7 +19,7 @@ const INCARNATIONS_PER_MEMORY_CHECK = 16;
  */
 const TURNS_PER_BATCH = 256;
 
-export function serveSimulator(inputPath: string, outputPath: string): void {
+export function serveSimulator(inputPath: string, outputPath: string, launch: ProgramLaunch): void {
   const channel = openChannel(inputPath, outputPath);
   const cwd = process.cwd();
   let incarnations = 0;
@@ -34,7 +35,7 @@ export function serveSimulator(inputPath: string, outputPath: string): void {
     // On a hang, the simulator sends the named signal, and --trace-sigint prints the stack.
     channel.write(`ready ${PROTOCOL_VERSION} SIGINT`, `Node.js ${process.versions.node}`);
     channel.flush();
-    switchIncarnation(createIncarnation(channel, PROCESS_LAUNCH, channel.read()));
+    switchIncarnation(createIncarnation(channel, launch, channel.read()));
     process.exitCode = undefined;
     if (process.cwd() !== cwd) process.chdir(cwd);
   }

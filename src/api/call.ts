@@ -2,7 +2,6 @@ import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
-import { formatShrunkFile } from '../app/explore/shrink-report.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
 import { OPTION_NAMES, type OptionName, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../app/options/option-table.js';
 import { parseOptions, type RunRequest } from '../app/options/run-request.js';
@@ -15,6 +14,7 @@ import { parseScenario } from '../engine/scenario/parse.js';
 import type { Scenario } from '../engine/scenario/scenario.js';
 import type { History } from '../history/history.js';
 import type { Report } from '../report/report.js';
+import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { discardPooledProcesses } from '../runtime/hosts/sim/lockstep/pool.js';
 import { realDelay } from '../support/real-timers.js';
 import type { System } from '../systems/api/system.js';
@@ -115,12 +115,11 @@ const OUTCOMES: Readonly<Record<number, SearchSummary['outcome']>> = {
   [EXIT.interrupted]: 'interrupted',
 };
 
-/** Summarizes a search from its exit code. `formatResults` returns the report up to the shrunk scenarios. */
+/** Summarizes a search from its exit code. */
 export function summarizeSearch(
   code: number,
   files: readonly ShrunkFile[],
-  { flags }: RunRequest,
-  formatResults: () => string,
+  formatReport: (layout: TextLayout) => string,
 ): SearchSummary {
   return {
     asExpected: code === EXIT.asExpected,
@@ -128,11 +127,20 @@ export function summarizeSearch(
     shrunk: files.flatMap((file) => {
       if ('problem' in file) return [];
       const { operations, faults, summary, timedOut } = file.shrunk;
-      return [{ ...parseFindingId(file.rule), path: file.path, operations, faults, summary, timedOut }];
+      return [
+        {
+          ...parseFindingId(file.rule),
+          path: file.path,
+          ...(file.kept && { kept: file.kept }),
+          operations,
+          faults,
+          summary,
+          timedOut,
+        },
+      ];
     }),
     notShrunk: files.filter((file) => 'problem' in file).map((file) => ({ ...file, ...parseFindingId(file.rule) })),
-    explain: () =>
-      [formatResults(), ...files.map((file) => formatShrunkFile(file, flags, DEFAULT_INVOCATION))].join('\n'),
+    explain: (options) => formatReport({ ...PLAIN_LAYOUT, isVerbose: options?.verbose }),
   };
 }
 

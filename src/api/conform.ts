@@ -1,11 +1,12 @@
 import { rulesInReportOrder } from '../../checkers/core/violation-order.js';
 import { formatConformanceResults } from '../app/conform/conclusion.js';
 import { testConformance } from '../app/conform/test-conformance.js';
+import { formatShrunkFile } from '../app/explore/shrink-report.js';
 import type { ConformanceRun } from '../report/conformance/conformance-run.js';
 import type { ConformanceSummary } from '../report/conformance/summary.js';
 import { deriveReportOutcome } from '../report/outcome.js';
 import { reportTitle } from '../report/report.js';
-import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
+import type { TextLayout } from '../report/terminal/layout.js';
 import { ensureSystemName, ensureTimersAdvance, performCall, summarizeSearch } from './call.js';
 import { type ExploreResult, toExploreResult } from './explore.js';
 import type { ConformOptions } from './option-types.js';
@@ -65,12 +66,16 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
       const jobs = request.checkers.some((checker) => typeof checker !== 'string') ? 1 : request.jobs;
       const outcome = await testConformance(system, { ...request, jobs }, context);
       const { runs, summary, search, conclusion, shrunk, code } = outcome;
-      const formatResults = () => `${formatConformanceResults(outcome, PLAIN_LAYOUT)}\n${conclusion}\n`;
+      const formatResults = (layout: TextLayout) =>
+        [
+          `${formatConformanceResults(outcome, layout)}\n${conclusion}\n`,
+          ...shrunk.map((file) => formatShrunkFile(file, request.flags, context.program, layout)),
+        ].join('\n');
       return {
-        ...summarizeSearch(code, shrunk, request, formatResults),
+        ...summarizeSearch(code, shrunk, formatResults),
         summary,
         runs: runs.map(toConformRun),
-        ...(search && 'report' in search && { search: toExploreResult(search.report, search.code, request) }),
+        ...(search && 'report' in search && { search: toExploreResult(search.report, search.code) }),
       };
     },
   );

@@ -1,10 +1,11 @@
 import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
 import type { ExplorationProgress, FailureNeed } from '../app/explore/exploration-progress.js';
-import { type ExploreReport, formatExploreReport } from '../app/explore/explore-report.js';
+import type { ExploreReport } from '../app/explore/explore-report.js';
 import { type ExploredScenario, exploreScenario } from '../app/explore/explore-scenario.js';
 import { exploreSystem } from '../app/explore/explore-system.js';
 import { openExploredScenario } from '../app/explore/explore-target.js';
+import { formatExploration } from '../app/explore/explore-text.js';
 import { omittedFaultsOf } from '../app/explore/fault-choice.js';
 import { measureSearchProgress } from '../app/explore/search-progress.js';
 import { SETUP_OPTIONS } from '../app/options/option-table.js';
@@ -12,7 +13,6 @@ import type { RunRequest } from '../app/options/run-request.js';
 import { saveScenarioDocument } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
 import { listViolatedRules } from '../engine/explore/tally.js';
-import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import {
   ensureSystemName,
   ensureTimersAdvance,
@@ -66,7 +66,7 @@ export interface ExploredViolation {
  * @throws If the scenario or an option is invalid, or if a program cannot be simulated. A violation is returned, not thrown.
  * @example
  * const result = await explore('mutex-ledger/reference-contention', { node: 'python3 my_node.py', seeds: 200, shrink: true });
- * if (!result.asExpected) throw new Error(result.explain());
+ * expect(result).toSatisfy();
  */
 export async function exploreSeeds(
   scenario: string | object,
@@ -81,6 +81,7 @@ export async function exploreSeeds(
     'shrink',
     'rules',
     'shrinkTimeout',
+    'saveFailures',
     'generate',
     ...SETUP_OPTIONS,
   ] as const;
@@ -89,16 +90,16 @@ export async function exploreSeeds(
     async (request, context) => {
       const { report, code, error } = await exploreArgument(scenario, request, context);
       if (error !== undefined) throw error;
-      return toExploreResult(report, code, request);
+      return toExploreResult(report, code);
     },
   );
 }
 
 /** @internal Its parameters would bring the types of Node.js into the published declarations. */
-export function toExploreResult(report: ExploreReport, code: number, request: RunRequest): ExploreResult {
+export function toExploreResult(report: ExploreReport, code: number): ExploreResult {
   const { tally, firstSeed } = report.exploration;
   return {
-    ...summarizeSearch(code, report.shrunk, request, () => formatExploreReport(report, PLAIN_LAYOUT)),
+    ...summarizeSearch(code, report.shrunk, (layout) => formatExploration(report, layout)),
     because: report.outcome.because,
     firstSeed,
     runs: tally.runs,

@@ -111,7 +111,7 @@ test.each<[Property, string]>([
 );
 
 test('explains a failure with its events', () => {
-  const explanation = check(skew, 'serializable').explain();
+  const explanation = check(skew, 'serializable').explain({ verbose: true });
   expect(explanation).toMatch(/^FAIL {2}serializability\/write-skew: /);
   expect(explanation).toContain('#2  p0     ok f=txn value=[["append","x",1],["r","y",[]]]');
 });

@@ -1,13 +1,18 @@
 import { createRequire } from 'node:module';
+import { UsageError } from '../app/usage-error.js';
 import { check, type Log, type Property } from './exports.js';
+import { type Result, reportOfApiResult } from './result.js';
+import type { SearchSummary } from './search-result.js';
 import { withTrimmedStack } from './trim-stack.js';
 
 /**
- * A matcher that checks a history. Without a property, it runs the checks that the history's header lists. If the
- * verdict is unknown, both `toSatisfy` and `not.toSatisfy` fail.
+ * A matcher that checks a history. Without a property, it runs the checks that the history's header lists. The result of
+ * `explore` or `conform` satisfies it if the search went as expected. If the verdict is unknown, or the search was
+ * undecided, broken or interrupted, both `toSatisfy` and `not.toSatisfy` fail.
  *
  * @example
  * expect(operations).toSatisfy('serializable');
+ * expect(await explore('./system.yaml', { seeds: 100 })).toSatisfy();
  */
 export function toSatisfy(
   this: unknown,
@@ -19,11 +24,36 @@ export function toSatisfy(
   // Vitest and jest-extended have a matcher with this name that takes a predicate. Keep that usage working.
   if (typeof property === 'function')
     return { pass: Boolean(property(received)), message: () => `${call}\n\nReceived: ${String(received)}` };
-  const result = withTrimmedStack(toSatisfy, () => check(received as Log, property));
+  const result = withTrimmedStack(toSatisfy, () => evaluate(received, property));
   return {
     pass: result.verdict === 'unknown' ? isNot : result.verdict === 'pass',
     message: () => `${call}\n\n${result.explain()}`,
   };
+}
+
+const SEARCH_VERDICTS: Partial<Record<SearchSummary['outcome'], Result['verdict']>> = {
+  'as expected': 'pass',
+  'not as expected': 'fail',
+};
+
+function evaluate(received: unknown, property: Property | undefined): Pick<Result, 'verdict' | 'explain'> {
+  if (isSearchResult(received)) {
+    if (property !== undefined)
+      throw new UsageError(
+        'toSatisfy takes no property for the result of a search. List the checks in the scenario or the system file.',
+      );
+    return { verdict: SEARCH_VERDICTS[received.outcome] ?? 'unknown', explain: received.explain };
+  }
+  const checked = check(received as Log, property);
+  if (property !== undefined || reportOfApiResult(received) === undefined) return checked;
+  // Only the run knows its command, and it may be undecided for a reason that its history does not show.
+  const own = received as Result;
+  return own.verdict === checked.verdict || (own.verdict === 'unknown' && checked.verdict === 'pass') ? own : checked;
+}
+
+function isSearchResult(value: unknown): value is SearchSummary {
+  const { outcome, explain } = (value ?? {}) as Partial<SearchSummary>;
+  return typeof outcome === 'string' && typeof explain === 'function';
 }
 
 function formatProperty(property: unknown): string {
@@ -36,7 +66,7 @@ function formatProperty(property: unknown): string {
 declare global {
   namespace jest {
     interface Matchers<R, T> {
-      /** Checks a history against a checker, an isolation level, or `{checkers, level, model}`. */
+      /** Checks a history against a checker, an isolation level, or `{checkers, level, model}`. The result of a search needs no property. */
       toSatisfy(property?: Property): R;
     }
   }

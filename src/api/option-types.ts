@@ -87,6 +87,8 @@ export interface ExploreScenarioOptions extends CommonOptions {
   rules?: readonly string[];
   /** With `shrink`: how long to shrink one failure. The default is `60s`. */
   shrinkTimeout?: string;
+  /** A folder in which to keep the shrunk failure, as a regression test for `run`. */
+  saveFailures?: string;
 }
 
 /** The options of `conform`. They correspond to the flags of `touchstone conform`. */

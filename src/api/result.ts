@@ -2,6 +2,7 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
 import type { Report } from '../report/report.js';
 import { formatExplanation } from '../report/terminal/explanation.js';
+import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import type { System } from '../systems/api/system.js';
 
 /** The result of `check` or `run`. */
@@ -19,8 +20,8 @@ export interface Result {
   /** The verdict of each checker. */
   checks: readonly Verdict[];
   history: History;
-  /** Returns a readable explanation. For a failure, it lists the steps and events of each violation. */
-  explain(): string;
+  /** Returns a readable explanation. A failure fits one screen, and `verbose` adds the checks and the steps of each violation. */
+  explain(options?: { verbose?: boolean }): string;
 }
 
 const reports = new WeakMap<Result, Report>();
@@ -33,7 +34,7 @@ export function createApiResult(report: Report, history: History, system?: Syste
     asExpected: report.asExpected,
     checks: report.checks,
     history,
-    explain: () => formatExplanation(report, history),
+    explain: (options) => formatExplanation(report, history, { ...PLAIN_LAYOUT, isVerbose: options?.verbose }),
   };
   reports.set(result, report);
   if (system !== undefined) systems.set(result, system);

@@ -11,8 +11,8 @@ export interface SearchSummary {
   shrunk: ShrunkFailure[];
   /** The failures that could not be shrunk, and why. */
   notShrunk: { rule: string; name?: string; problem: string }[];
-  /** Returns the report that the command prints. */
-  explain(): string;
+  /** Returns the report that the command prints, with or without `--verbose`. */
+  explain(options?: { verbose?: boolean }): string;
 }
 
 /** A minimal scenario that violates a rule. */
@@ -23,6 +23,8 @@ export interface ShrunkFailure {
   name?: string;
   /** The scenario file, which `run` accepts. */
   path: string;
+  /** With `saveFailures`: the file in that folder that shows this failure. */
+  kept?: string;
   /** The numbers of operations and faults that are left. */
   operations: number;
   faults: number;

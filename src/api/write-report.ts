@@ -24,7 +24,7 @@ const RENDERERS: Readonly<Record<string, (report: Report, result: Result) => str
       readNodeLogs(report.history, history),
     ),
   '.json': (report) => renderJsonReport(VERSION, [report]),
-  '.xml': (report) => renderJunit([report]),
+  '.xml': (report, result) => renderJunit([report], [], () => result.explain()),
   '.csv': (report) => renderCsv([report]),
   '.md': (report) => renderMarkdown([report]),
 };

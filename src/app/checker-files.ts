@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { Checker } from '../../checkers/core/checker.js';
 import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
 import { CHECKERS } from '../../checkers/registry.js';
+import { importModuleFile } from '../support/typescript/user-modules.js';
 import type { System } from '../systems/api/system.js';
 import { validateCheckerNames } from './check-selection.js';
 import { UsageError, unknownValueError } from './usage-error.js';
@@ -47,12 +47,9 @@ export async function importUserModule(flag: string, file: string): Promise<unkn
   if (!existsSync(path)) throw new UsageError(`${flag}: ${file} does not exist.`);
   let module: Record<string, unknown>;
   try {
-    module = await import(pathToFileURL(path).href);
+    module = await importModuleFile(path);
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const isTypeScript = code === 'ERR_UNKNOWN_FILE_EXTENSION';
-    const why = isTypeScript ? `Node.js ${process.version} cannot load TypeScript. Compile the file first.` : message;
-    throw new UsageError(`${flag} cannot load ${file}: ${why}`);
+    throw new UsageError(`${flag} cannot load ${file}: ${(error as Error).message}`);
   }
   const { default: main } = module;
   // A CommonJS module compiled from TypeScript has its default export one level deeper.

@@ -24,11 +24,11 @@ export interface CliConsole extends Pick<AppContext, 'program' | 'env' | 'interr
  * Returns the layout for a stream. Colors are used only on a terminal, and never if NO_COLOR is set
  * (https://no-color.org).
  */
-export function layoutFor(console: CliConsole, stream: 'out' | 'err'): TextLayout {
+export function layoutFor(console: CliConsole, stream: 'out' | 'err', isVerbose?: boolean): TextLayout {
   const width = console.columns(stream);
-  if (width === undefined) return PLAIN_LAYOUT;
+  if (width === undefined) return { ...PLAIN_LAYOUT, isVerbose };
   const isPlain = (console.env.NO_COLOR ?? '') !== '' || console.env.TERM === 'dumb';
-  return { palette: isPlain ? NO_COLORS : ANSI_COLORS, width, isTerminal: true };
+  return { palette: isPlain ? NO_COLORS : ANSI_COLORS, width, isTerminal: true, isVerbose };
 }
 
 /** The default time between progress lines when the output is not a terminal. */

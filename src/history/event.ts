@@ -93,6 +93,9 @@ export const ADMIN_CLIENT = 'admin';
 /** Valid names for nodes, clients and kinds of local events. */
 export const ID_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
 
+/** The `handling` of an event that a timer caused. Deliveries count from 1. */
+export const HANDLING_TIMER = 0;
+
 /** An event without the two fields that the recorder adds: `i` (its index) and `t` (nanoseconds since the start). */
 export interface EventLine {
   v: EventSourceName;
@@ -119,6 +122,11 @@ export interface EventLine {
   claimedSeq?: number;
   /** The `Ts-Seen` header: the node had consumed all deliveries up to and including this number. */
   seen?: number;
+  /**
+   * For a send or local event of a simulated program that has no `seen`: the number of the delivery that the program was
+   * handling, or HANDLING_TIMER.
+   */
+  handling?: number;
   /** For `deliver`: the delivery number within the receiver's incarnation, counting from 1. */
   delivery?: number;
   /** For `deliver`, `hold` and `drop`: the `node`, `life` and `seq` of the message's `send` event. */

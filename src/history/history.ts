@@ -66,6 +66,8 @@ export interface History {
   readonly seq: Int32Array;
   /** The `Ts-Seen` header of a send or local event: the node had consumed all deliveries up to this number. */
   readonly seen: Int32Array;
+  /** The number of the delivery that a simulated program was handling, or 0 for a timer. No verdict depends on it. */
+  readonly handling: Int32Array;
   /** The `Ts-Seq` header, if it differs from `seq`. */
   readonly claimedSeq: Int32Array;
   /**

@@ -21,9 +21,16 @@ export function withShortCertificate(check: Verdict): Verdict {
 /** The most proof steps that the terminal report prints for one violation. */
 const MAX_PROOF_STEPS = 4;
 
-/** Formats the steps of a violation with their events, if its checker gave a certificate and the proof is short. */
-export function formatShortProof(checks: readonly Verdict[], checker: string, { steps }: Violation): string[] {
+/** Formats the steps of a violation with their events, if they are few, and a certificate backs them or nothing else explains it. */
+export function formatShortProof(
+  checks: readonly Verdict[],
+  checker: string,
+  { steps }: Violation,
+  isOnlyExplanation = false,
+): string[] {
   const isProved = checks.some((check) => check.checker === checker && check.certificate !== undefined);
-  if (!isProved || steps.length < 2 || steps.length > MAX_PROOF_STEPS) return [];
-  return steps.map(({ why, events }) => `- ${why} (${events.map((row) => `#${row}`).join(', ')})`);
+  if (!(isProved || isOnlyExplanation) || steps.length < 2 || steps.length > MAX_PROOF_STEPS) return [];
+  return steps.map(
+    ({ why, events }) => `- ${why}${events.length === 0 ? '' : ` (${events.map((row) => `#${row}`).join(', ')})`}`,
+  );
 }

@@ -4,6 +4,7 @@ import { sampleHistory } from '../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../test/support/report/sample-report.js';
 import { renderJunit } from './ci/junit.js';
 import { formatHistoryOverview } from './terminal/history-overview.js';
+import { PLAIN_LAYOUT } from './terminal/layout.js';
 import { renderTerminalReport } from './terminal/terminal-report.js';
 import { firstViolationPerRule, numberViolations } from './violations.js';
 
@@ -40,7 +41,9 @@ test('counts the violations that a check found but did not list', () => {
 
 test('includes unlisted violations in the counts of every report', () => {
   const report = { ...sampleReport(), checks: [verdictWith({ lost: 30 })] };
-  expect(renderTerminalReport(report, history)).toContain('mutual-exclusion/lost  and 29 more like it');
+  expect(renderTerminalReport(report, history, { ...PLAIN_LAYOUT, isVerbose: true })).toContain(
+    'mutual-exclusion/lost  and 29 more like it',
+  );
   expect(renderJunit([report])).toContain('<system-err>29 further violations</system-err>');
   const lines = [...formatHistoryOverview(history, report.checks, ['show'])].join('\n');
   expect(lines).toContain('30 violations:');

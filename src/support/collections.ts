@@ -31,3 +31,8 @@ export function groupByKey<Item, Key>(items: Iterable<Item>, keyOf: (item: Item)
   for (const item of items) getOrCreate(groups, keyOf(item), () => []).push(item);
   return groups;
 }
+
+/** Converts each item only when it is asked for. */
+export function* mapLazily<Item, Result>(items: Iterable<Item>, convert: (item: Item) => Result): Generator<Result> {
+  for (const item of items) yield convert(item);
+}

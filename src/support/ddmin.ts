@@ -11,15 +11,27 @@ export function ddmin<Item>(items: readonly Item[], fails: (rest: Item[]) => boo
   return next.value;
 }
 
-/** Like `ddmin`, for an asynchronous test. */
+/** Like `ddmin`, for an asynchronous test. `upcoming` has the lists that follow if none fails, for testing them ahead. */
 export async function ddminAsync<Item>(
   items: readonly Item[],
-  fails: (rest: Item[]) => Promise<boolean>,
+  fails: (rest: Item[], upcoming: Iterable<Item[]>) => Promise<boolean>,
 ): Promise<Item[]> {
   const search = proposeDeletions(items);
+  const answers: boolean[] = [];
   let next = search.next();
-  while (!next.done) next = search.next(await fails(next.value));
+  while (!next.done) {
+    answers.push(await fails(next.value, predictDeletions(items, [...answers])));
+    next = search.next(answers.at(-1)!);
+  }
   return next.value;
+}
+
+/** A generator cannot be copied, so this one repeats the search up to its current list. */
+function* predictDeletions<Item>(items: readonly Item[], answers: readonly boolean[]): Generator<Item[]> {
+  const search = proposeDeletions(items);
+  search.next();
+  for (const answer of answers) search.next(answer);
+  for (let next = search.next(false); !next.done; next = search.next(false)) yield next.value;
 }
 
 /** Yields each list to test, and receives whether it fails. */

@@ -9,6 +9,7 @@ import { distributedCampaign } from './distributed/campaign.js';
 import { examplesCampaign } from './examples.js';
 import { exploreCampaign } from './explore.js';
 import { generatedCampaign } from './generated.js';
+import { keptFailuresCampaign } from './kept-failures.js';
 import { linearizabilityCampaign } from './linearizability.js';
 import { malformedNodesCampaign } from './malformed-nodes.js';
 import { migrationCampaign } from './migration.js';
@@ -38,6 +39,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   examples: examplesCampaign,
   explore: exploreCampaign,
   generated: generatedCampaign,
+  'kept-failures': keptFailuresCampaign,
   linearizability: linearizabilityCampaign,
   'malformed-nodes': malformedNodesCampaign,
   migration: migrationCampaign,

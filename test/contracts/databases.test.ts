@@ -51,6 +51,7 @@ for (const [database, scenario, verdict, findForbidden] of [
     for (const seed of ['2', '3'])
       if (verdict.source.startsWith('^FAIL') && result.code === 0) result = await runCli([...args, '--seed', seed]);
     expect(result.out + result.err).toMatch(verdict);
+    if (result.out.startsWith('FAIL')) expect(result.out.trimEnd().split('\n').length).toBeLessThanOrEqual(35);
   });
 
 for (const signal of ['SIGINT', 'SIGKILL'] as const)

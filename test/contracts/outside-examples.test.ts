@@ -19,7 +19,7 @@ afterEach(() => rmSync(out, { recursive: true, force: true }));
 const example = (path: string) => join(PACKAGE_ROOT, 'examples', path);
 
 async function run(scenario: string): Promise<{ code: number; report: string }> {
-  const { code, out: report, err } = await runCli(['run', scenario, '--out', join(out, 'runs')]);
+  const { code, out: report, err } = await runCli(['run', scenario, '--verbose', '--out', join(out, 'runs')]);
   return { code, report: (report + err).replace(/\s+/g, ' ') };
 }
 

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
+import { commandsOf } from '../../test/support/docs/commands.js';
+import { TUTORIAL } from '../../test/support/docs/pages.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -12,19 +14,21 @@ import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 const PAGE = 'docs/library.md';
 const page = parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, PAGE), 'utf8'));
 const TOOLS = join(PACKAGE_ROOT, 'node_modules');
-const home = mkdtempSync(join(tmpdir(), 'package-'));
+const top = mkdtempSync(join(tmpdir(), 'package-'));
+const home = join(top, 'project');
 const installed = join(home, 'node_modules', 'touchstone');
 
 beforeAll(async () => {
+  mkdirSync(home);
   writeFileSync(join(home, 'package.json'), '{}');
   await shell(`node ${compiledEntry('tools/build/tarball.ts')} .`);
   const { code, out, err } = await shell('npm install --prefer-offline --no-audit --no-fund ./touchstone-*.tgz');
   if (code !== 0) throw new Error(`the package cannot be installed:\n${out}${err}`);
   for (const { info, text } of page) if (info.startsWith('js ')) writeFileSync(join(home, info.slice(3)), text);
 });
-afterAll(() => rmSync(home, { recursive: true }));
+afterAll(() => rmSync(top, { recursive: true }));
 
-function shell(command: string): Promise<{ code: number; out: string; err: string }> {
+function shell(command: string, cwd = home): Promise<{ code: number; out: string; err: string }> {
   // Keep the settings of the enclosing npm and Jest run out of the test project.
   const env = Object.fromEntries(
     Object.entries(process.env).filter(
@@ -34,14 +38,19 @@ function shell(command: string): Promise<{ code: number; out: string; err: strin
   // Call the binary directly, because npx is slow to start.
   const direct = command.replaceAll('npx touchstone', 'node_modules/.bin/touchstone');
   return new Promise((resolve) => {
-    execFile('bash', ['-c', direct], { cwd: home, env }, (error, out, err) =>
-      resolve({ code: error === null ? 0 : Number(error.code), out, err }),
+    execFile(
+      'bash',
+      ['-c', direct],
+      { cwd, env: { ...env, npm_config_prefer_offline: 'true', npm_config_audit: 'false' } },
+      (error, out, err) => resolve({ code: error === null ? 0 : Number(error.code), out, err }),
     );
   });
 }
 
 test('the package contains no tests, benchmarks or build products of tests, and has no install scripts', () => {
-  const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
+  const files = readdirSync(installed, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => !file.startsWith('examples/templates/'),
+  );
   expect(files.filter((file) => /\.(test|spec|fixture)\.|(^|\/)bench(\/|$)|go\/mutex-ledger$/.test(file))).toEqual([]);
   expect(files).toEqual(
     expect.arrayContaining(['README.md', 'LICENSE', 'specs/logs.md', 'examples/mutex-ledger/python/node.py']),
@@ -53,6 +62,47 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
   expect(await shell('npx touchstone init --language javascript')).toMatchObject({ code: 0, err: '' });
   const { code, out } = await shell('npx touchstone conform shard-bank --node false --first 1');
   expect([code, out]).toEqual([1, expect.stringContaining('Fix next: ')]);
+});
+
+describe('the own-system template', () => {
+  let project = home;
+
+  /** Returns the output. Throws it if the exit code is another. */
+  async function runInProject(command: string, expected = 0): Promise<string> {
+    const { code, out, err } = await shell(command, project);
+    if (code !== expected) throw new Error(`${command} exited with code ${code}:\n${out}${err}`);
+    return out;
+  }
+
+  test('goes from init to a found bug, a kept failure and a fix, as in the tutorial', async () => {
+    for (const { line, code, excerpt = '' } of commandsOf(
+      parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, TUTORIAL), 'utf8')),
+    )) {
+      if (line.startsWith('cd ')) project = join(project, line.slice('cd '.length));
+      else expect(await runInProject(line, code)).toContain(excerpt.trim());
+    }
+    expect(readdirSync(join(project, 'failures'))).toHaveLength(2);
+  });
+
+  test('passes its workflow, with its own copy of this package', async () => {
+    const read = (file: string) => readFileSync(join(project, file), 'utf8');
+    expect(JSON.parse(read('package-lock.json')).packages['node_modules/touchstone'].resolved).toMatch(/^file:vendor/);
+    for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (.*)/g)) {
+      // The packages are installed already, and a test must not depend on random seeds.
+      const command = line!.replace('npm ci', '$& --dry-run').replace(/--seeds \d+/, '--seeds 10 --first-seed 100');
+      await runInProject(command);
+    }
+    for (const report of ['failures', 'search']) expect(read(`reports/${report}.xml`)).toContain('<testcase');
+  });
+
+  test('fails its kept failure when the bug returns, also under ts-node', async () => {
+    const install = "npm install ts-node@10.9.2 && perl -pi -e 's/LEASES = false/LEASES = true/' src/node.ts";
+    await runInProject(install);
+    for (const runner of ['npx ts-node', 'node -r ts-node/register']) {
+      const result = await shell(`npx touchstone run failures/invariants-* --node '${runner} src/node.ts'`, project);
+      expect(result).toMatchObject({ code: 1, out: expect.stringContaining('invariants/agree') });
+    }
+  });
 });
 
 test('the shell checks a running cluster on a broker', async () => {
@@ -124,7 +174,7 @@ test('a Jest test explores and shrinks a buggy node, and runs conform and bench'
   const { code, err } = await shell(
     `node ${TOOLS}/jest/bin/jest.js --rootDir . --runInBand --testMatch '**/explore.check.js'`,
   );
-  expect([code, err]).toEqual([0, expect.stringContaining('Tests:       4 passed, 4 total')]);
+  expect([code, err]).toEqual([0, expect.stringContaining('Tests:       5 passed, 5 total')]);
 });
 
 const EXPLORING = `
@@ -144,6 +194,11 @@ test('conform', async () => {
 test('bench', async () => {
   const { verdict, figures } = await bench('mutex-ledger', { sim: true, transactions: 20, warmup: 0 });
   expect([verdict, figures.transactions]).toEqual(['pass', 20]);
+}, 200_000);
+test('a system in TypeScript', async () => {
+  const text = "enum Name { Mine = 'mine' }; export default { name: Name.Mine, extends: 'mutex-ledger' };";
+  require('node:fs').writeFileSync('mine.ts', text);
+  expect((await run(name, { system: 'mine.ts', sim: true, node: 'node node.mjs' })).verdict).toBe('pass');
 }, 200_000);
 test('a missing example', () =>
   expect(run(name, { node: 'node examples/mutex-ledger/javascript/node.mjs' })).rejects.toThrow('node_modules/touchstone/examples/'));

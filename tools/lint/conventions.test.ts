@@ -9,7 +9,10 @@ import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-
 
 /** These tests enforce the conventions in CONTRIBUTING.md. Each compares a list of offenders with the empty list. */
 const files = repositoryFiles();
-const sources = files.filter((file) => file.endsWith('.ts')).map((path) => ({ path, text: readRepositoryFile(path) }));
+// The examples are users' code.
+const sources = files
+  .filter((file) => file.endsWith('.ts') && !file.startsWith('examples/'))
+  .map((path) => ({ path, text: readRepositoryFile(path) }));
 const nonTests = sources.filter(({ path }) => !isTest(path) && path.includes('/'));
 const productFiles = nonTests.filter(({ path }) => /^(src|checkers|links)\//.test(path));
 

@@ -52,7 +52,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/api': PRODUCT,
   'src/app/distributed': PRODUCT,
   'src/cli': [...PRODUCT, 'src/app/distributed'],
-  links: ['src/runtime/node-api', 'src/runtime/hosts'],
+  links: ['src/support', 'src/runtime/node-api', 'src/runtime/hosts'],
   specs: [],
 };
 

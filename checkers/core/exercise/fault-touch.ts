@@ -75,7 +75,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     if ((entry.when as { event?: unknown } | undefined)?.event === undefined && entry.when !== undefined) return true;
     const only = entry.only as MessagePattern | undefined;
     return occurs('relay', 'send', instance, (row) =>
-      kind === 'duplicate' ? arrivalsOf(history)[row] > 1 : isTargeted(history, row, only),
+      kind === 'duplicate' ? arrivalsOf(history)[row] > 1 : isMessageTargeted(history, row, only),
     );
   }
 
@@ -101,7 +101,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
 type MessagePattern = Partial<Record<'message' | 'from' | 'to', unknown>>;
 
 /** A fault applies to a client's messages only if its pattern names that client or the type of the message. */
-function isTargeted(history: History, send: number, { message, from, to }: MessagePattern = {}): boolean {
+export function isMessageTargeted(history: History, send: number, { message, from, to }: MessagePattern = {}): boolean {
   const { nodes, clients } = history.header;
   const matches = (name: string, named: unknown) =>
     named === name ||

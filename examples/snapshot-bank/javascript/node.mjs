@@ -127,6 +127,7 @@ function sendTransfer(to, transfer) {
 }
 
 // A node that joins late replies to `create` once every other node has acknowledged its Hello.
+/** @type {[src: string, body: object][]} */
 const createRequests = [];
 const awaitingHello = new Set();
 function join() {
@@ -189,7 +190,9 @@ function consume(src, body) {
     if (response !== undefined) reply(src, body, response);
     return true;
   }
-  for (const [node, count] of Object.entries(body.vclock ?? {})) vclock[node] = Math.max(vclock[node] ?? 0, count);
+  /** @type {Record<string, number>} */
+  const received = body.vclock ?? {};
+  for (const [node, count] of Object.entries(received)) vclock[node] = Math.max(vclock[node] ?? 0, count);
   if (consumedIds.has(`${src} ${body.msg_id}`)) return false;
   consumedIds.add(`${src} ${body.msg_id}`);
   PEER_HANDLERS[body.type](src, body);

@@ -62,13 +62,13 @@ def _without_link(stack: traceback.StackSummary) -> list[traceback.FrameSummary]
 
 
 def _locate(innermost_first: Iterable[tuple[FrameType, int]]) -> str:
-    """Prefers the user's own files to installed packages, one of which may be the node itself."""
+    """Names the innermost line of the user's own files, after that of an installed package which it has called."""
     in_package = ''
     for frame, line in innermost_first:
         path = frame.f_code.co_filename
-        location = f' at {os.path.basename(path)}:{line}'
-        if 'site-packages' in path or 'dist-packages' in path:
-            in_package = in_package or location
+        if '/site-packages/' in path or '/dist-packages/' in path:
+            in_package = in_package or f' at {path.rpartition("-packages/")[2]}:{line}'
         elif not path.startswith(_NOT_USER_CODE):
-            return location
+            own = f'{os.path.basename(path)}:{line}'
+            return f'{in_package}, called from {own}' if in_package else f' at {own}'
     return in_package

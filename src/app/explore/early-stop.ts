@@ -32,7 +32,7 @@ function listUsualCauses(scenario: Scenario, { node, first, second }: Divergence
   const { file = '' } = scenario.definition;
   // Arguments and results come from the functions of a JavaScript system file.
   const isClientEvent = [first, second].every((line) => line?.includes('"v":"client"'));
-  if (!isClientEvent || !/\.[cm]?js$/.test(file)) return USUAL_CAUSES[guessLanguage(scenario, node)];
+  if (!isClientEvent || !/\.[cm]?[jt]s$/.test(file)) return USUAL_CAUSES[guessLanguage(scenario, node)];
   return [
     `Math.random(), Date or a global variable in a function of ${escapeTerminal(basename(file))}`,
     'randomness that does not come from the arguments of that function, such as int, oneOf, random and unique',

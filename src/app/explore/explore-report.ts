@@ -8,6 +8,7 @@ import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
+import type { Report } from '../../report/report.js';
 import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
 import { VERSION } from '../../support/package-root.js';
 import { splitMessageLines } from '../../support/plain-text.js';
@@ -36,6 +37,8 @@ export interface ExploreReport {
   outcome: ExplorationOutcome;
   /** The paths of the saved histories, by seed. */
   histories: Map<number, string>;
+  /** The reports of the runs that were saved on this machine, by seed. */
+  savedRuns: Map<number, Report>;
   /** The paths of the saved generated scenarios, by seed. */
   scenarioFiles: Map<number, string>;
   /** True if the histories come from other machines, so that no output of the nodes lies beside them. */

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { ruleOfFinding, selectsFinding } from '../../../checkers/core/finding-id.js';
+import { parseFindingId, ruleOfFinding, selectsFinding } from '../../../checkers/core/finding-id.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { Exploration, ExploreOptions } from '../../engine/explore/exploration.js';
@@ -10,12 +10,13 @@ import { ownCheckersOf } from '../../engine/run/open-system.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
+import { didYouMean } from '../../support/did-you-mean.js';
 import { type AppContext, withMinorProgress } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
 import { flagOfOption, SETUP_OPTIONS } from '../options/option-table.js';
 import type { RunRequest } from '../options/run-request.js';
-import { writeOutputFile } from '../reports/output-paths.js';
+import { ensureDirectoryWritable, writeOutputFile } from '../reports/output-paths.js';
 import { type PlannedRun, planRuns } from '../run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../run/run-one.js';
 import { formatScenarioFor, saveScenarioDocument } from '../scenario-files.js';
@@ -24,6 +25,7 @@ import { fileSystemErrorMessage } from '../write-errors.js';
 import { concludeExploration, exitCodeOfExploration } from './exploration-outcome.js';
 import { type ExploreReport, listReportedFindings } from './explore-report.js';
 import { findFailureNeeds, type SingleNodePlanner } from './failure-needs.js';
+import { keepUnshrunkFailures } from './keep-failure.js';
 import { type PlannedSearch, type SearchResult, type SeedSearch, searchSeeds } from './search-seeds.js';
 import { selectSeeds } from './seed-selection.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from './shrink-failures.js';
@@ -59,7 +61,8 @@ export async function exploreScenario(
       (nameOf) =>
         `${nameOf(flagOfOption(misplaced))} applies only to generated scenarios, but ${given.file} is a scenario. Edit it, or explore a system.`,
     );
-  return explorePlanned(planExploration(given, request, context), request, context, hooks);
+  const completed = request.saveFailures === undefined ? request : { ...request, shrink: request.shrink ?? true };
+  return explorePlanned(planExploration(given, completed, context), completed, context, hooks);
 }
 
 /**
@@ -75,8 +78,10 @@ export async function explorePlanned(
 ): Promise<ExploredScenario> {
   const { scenario, hostChoice } = planned;
   const histories = new Map<number, string>();
+  const savedRuns = new Map<number, Report>();
   const onSaved = (report: Report, history: History | undefined): void => {
     if (report.history !== undefined) histories.set(report.seed, report.history);
+    savedRuns.set(report.seed, report);
     hooks.onSaved?.(report, history);
   };
   const searchHere = (seeds: ExploreOptions) => searchSeeds(planned, seeds, request, context, onSaved);
@@ -90,7 +95,7 @@ export async function explorePlanned(
   const hasRemoteHistories = saveRemoteHistories !== undefined;
   const report: ExploreReport = {
     ...{ scenario, hostChoice, flags: request.flags, program: context.program },
-    ...{ exploration, outcome, histories, scenarioFiles: new Map(), hasRemoteHistories, shrunk: [], shard },
+    ...{ exploration, outcome, histories, savedRuns, scenarioFiles: new Map(), hasRemoteHistories, shrunk: [], shard },
   };
   const isRepeatable =
     hostChoice.kind === 'sim' && !hasRemoteHistories && !exploration.interrupted && stop?.reason !== 'nondeterministic';
@@ -108,6 +113,7 @@ export async function explorePlanned(
   hooks.onExplored?.(report);
   error ??= await catchWriteError(async () => {
     for (const rule of exploration.interrupted ? [] : (rules ?? [])) {
+      suggestInvariant(rule, exploration, context);
       const failures = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], stop).map((seed) =>
         scenarioOfSeed(scenario, seed),
       );
@@ -117,6 +123,10 @@ export async function explorePlanned(
       if (exploration.interrupted) return;
     }
   });
+  if (request.saveFailures !== undefined && !exploration.interrupted) {
+    const keepable = isRepeatable ? rulesToShrink(scenario, exploration, request) : [];
+    error ??= await catchWriteError(() => keepUnshrunkFailures(report, keepable, request, context));
+  }
   if (planSingleNode !== undefined && isRepeatable && isUnexplained && !exploration.interrupted)
     await context.interruptible(async (signal) => {
       report.needs = await findFailureNeeds(
@@ -137,6 +147,14 @@ export async function explorePlanned(
 /** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
 export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
   const hasMembers = scenario.outside?.members !== undefined;
+  if (request.saveFailures !== undefined) {
+    if (hasMembers || request.nats !== undefined)
+      throw new UsageError(
+        (nameOf) =>
+          `a run in real time cannot be repeated exactly, so it cannot be kept as a test. Remove ${nameOf('--save-failures')}.`,
+      );
+    ensureDirectoryWritable(request.saveFailures, '--save-failures');
+  }
   if (hasMembers && request.shrink === true)
     throw new UsageError(
       (nameOf) =>
@@ -201,6 +219,18 @@ function rulesToShrink(scenario: Scenario, { tally }: Exploration, { rules }: Ru
   if (invariants.length > 0) return invariants.slice(0, MAX_SHRUNK_INVARIANTS);
   const rule = chooseRuleToShrink(scenario, violated);
   return rule === undefined ? [] : [rule];
+}
+
+/** Only the runs reveal the names of invariants, so a misspelled one cannot be rejected before the search. */
+function suggestInvariant(rule: string, { tally }: Exploration, context: AppContext): void {
+  const { name } = parseFindingId(rule);
+  if (name === undefined || Object.hasOwn(tally.rules, rule)) return;
+  const violated = listViolatedRules(tally);
+  const names = violated.map((id) => parseFindingId(id).name ?? '');
+  // The name may be right and its rule wrong.
+  const nearest = names.includes(name) ? name : didYouMean(name, names);
+  if (nearest !== undefined)
+    context.onNotice(`No seed violated ${rule}. Did you mean ${violated[names.indexOf(nearest)]}?`);
 }
 
 function whyNotShrunk({ tally }: Exploration): string {

@@ -50,7 +50,8 @@ test.each([
   const { needs, histories } = result.violations[0]!;
   expect(needs!.map(({ kind }) => kind)).toEqual(kinds);
   expect(needs![0]!.summary).toMatch(/^fails only with/);
-  expect(result.explain()).toContain(`--with-faults ${fault} --without-faults all`);
+  expect(result.explain()).toContain(needs![0]!.summary);
+  expect(result.explain({ verbose: true })).toContain(`--with-faults ${fault} --without-faults all`);
   expect(JSON.parse(readFileSync(histories[0]!, 'utf8').split('\n')[0]!).spec.tolerates[key]).toBe(true);
 });
 

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scenario-file.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -5,6 +6,7 @@ import type { AppContext } from '../context.js';
 import { parseTimeoutFlag } from '../options/numbers.js';
 import { DEFAULT_SHRINK_TIMEOUT } from '../options/option-table.js';
 import type { RunRequest } from '../options/run-request.js';
+import { keepFailure } from './keep-failure.js';
 
 export interface ShrinkObserver {
   onShrinkStart?(rule: string): void;
@@ -16,24 +18,35 @@ export function chooseRuleToShrink({ checks }: Scenario, violated: readonly stri
   return violated.find((rule) => withInvariantsCheck(checks).some(({ name }) => rule.startsWith(`${name}/`)));
 }
 
-/** Shrinks one of `failures`, which all violate `rule`, and writes the result to the output directory. */
+/** Shrinks one of `failures`, which all violate `rule`, and writes the result to the output directory. Keeps it on request. */
 export async function shrinkFailure(
   failures: readonly Scenario[],
   rule: string,
-  { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', DEFAULT_SHRINK_TIMEOUT) }: RunRequest,
+  request: RunRequest,
   context: AppContext,
   observer: ShrinkObserver,
 ): Promise<ShrunkFile> {
+  const { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', DEFAULT_SHRINK_TIMEOUT) } = request;
   const progress = context.openProgress({ logIntervalMs: PROGRESS_INTERVAL_MS });
   observer.onShrinkStart?.(rule);
   const file = await context
-    .interruptible((signal) =>
-      shrinkToFile(failures, rule, out, {
+    .interruptible(async (signal): Promise<ShrunkFile> => {
+      const file = await shrinkToFile(failures, rule, out, {
         timeoutMs: shrinkTimeout,
+        jobs: request.jobs ?? availableParallelism(),
         signal,
         onProgress: (text) => progress.show('shrinking', text),
-      }),
-    )
+      });
+      if (request.saveFailures === undefined || 'problem' in file) return file;
+      progress.clear();
+      const kept = await keepFailure(file.shrunk.evidence.scenario, rule, request, context, signal);
+      return {
+        ...file,
+        ...(kept && { kept: kept.path }),
+        ...(kept?.isNew && { path: kept.path }),
+        ...(signal.aborted && { interrupted: true }),
+      };
+    })
     .finally(progress.clear);
   observer.onShrunk?.(file);
   return file;

@@ -2,7 +2,8 @@ import { parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { PLAIN_LAYOUT, wrapText } from '../../report/terminal/layout.js';
+import { formatFailureScreen } from '../../report/terminal/failure-screen.js';
+import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { pluralize } from '../../support/pluralize.js';
 import { asPathArgument, formatCommandLine } from '../options/command-line.js';
 import { optionSpecOf, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../options/option-table.js';
@@ -11,31 +12,49 @@ import { formatOptions } from '../options/run-request.js';
 import { explainShrunkScenario, formatShrunkCause } from './shrunk-cause.js';
 
 /** The steps and faults of a shrunk scenario are printed if they fit into this many lines. */
-const MAX_PRINTED_LINES = 14;
+const MAX_PRINTED_LINES = { verbose: 14, screen: 10 };
 
-/** Formats the result of shrinking: the size, the steps and faults, the file, and the command that runs it. */
-export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: readonly string[]): string {
-  const rule = escapeTerminal(file.rule);
-  if ('problem' in file) return `${rule} was not shrunk: ${escapeTerminal(file.problem)}\n`;
-  const { originalOperations, operations, faults, runs, timedOut, document, summary } = file.shrunk;
-  const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
-  const essence = Object.entries(document).filter(([key]) => ['steps', 'faults'].includes(key));
-  const yaml = formatScenarioYaml(Object.fromEntries(essence), []).split('\n').slice(0, -1);
+/** Formats the result of shrinking: the size, the steps and faults, the cause, and the command that runs the file. */
+export function formatShrunkFile(
+  file: ShrunkFile,
+  flags: OptionFlags,
+  program: readonly string[],
+  layout: TextLayout,
+): string {
+  if ('problem' in file) return `${escapeTerminal(`${file.rule} was not shrunk: ${file.problem}`)}\n`;
+  const cause = explainShrunkScenario(file.shrunk);
+  const head = [...formatShrunkParts(file, layout), ...wrapText('  ', 2, file.shrunk.summary, layout)];
+  const rerun = `rerun    ${formatRerun(file.path, flags, program)}`;
+  if (layout.isVerbose !== true) return formatFailureScreen({ head, steps: cause.steps, tail: [rerun] }, layout);
   return [
-    // The summary below names an invariant.
-    `shrunk   ${ruleOfFinding(rule)}: from ${pluralize(originalOperations, 'operation')} to ${size} in ${pluralize(runs, 'run')}; reproduced twice`,
+    ...head,
+    ...formatShrunkCause(cause, layout),
+    `  file     ${escapeTerminal(file.path)}`,
+    `  ${rerun}`,
+    '',
+  ].join('\n');
+}
+
+/** Formats the size of a shrunk scenario, and its steps, faults and stalls. */
+export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, { isVerbose }: TextLayout): string[] {
+  const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
+  const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
+  // The faults are the first to go, because the explanation has them too.
+  const yaml = [['steps', 'faults'], ['steps']]
+    .map((keys) => Object.fromEntries(Object.entries(document).filter(([key]) => keys.includes(key))))
+    .map((parts) => formatScenarioYaml(parts, []).split('\n').filter(Boolean))
+    .find((lines) => lines.length <= MAX_PRINTED_LINES[isVerbose ? 'verbose' : 'screen']);
+  const effort = ` in ${pluralize(runs, 'run')}${'interrupted' in file ? '' : '; reproduced twice'}`;
+  return [
+    // The summary names an invariant.
+    `shrunk   ${escapeTerminal(ruleOfFinding(file.rule))}: from ${pluralize(originalOperations, 'operation')} to ${size}${isVerbose ? effort : ''}`,
     // With one operation and no fault, there is nothing left to remove.
     ...(timedOut && operations + faults > 1
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
-    ...(yaml.length > MAX_PRINTED_LINES || essence.length === 0 ? [] : yaml.map((line) => `    ${line}`)),
+    ...(yaml ?? []).map((line) => `    ${line}`),
     ...(Array.isArray(document.stalls) ? document.stalls.map(formatListedStall) : []),
-    ...wrapText('  ', 2, summary, PLAIN_LAYOUT),
-    ...formatShrunkCause(explainShrunkScenario(file.shrunk), PLAIN_LAYOUT),
-    `  file     ${escapeTerminal(file.path)}`,
-    `  rerun    ${formatRerun(file.path, flags, program)}`,
-    '',
-  ].join('\n');
+  ];
 }
 
 function formatListedStall({ node, at, for: length }: Record<string, string | undefined>): string {
@@ -62,12 +81,13 @@ export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: 
 }
 
 function formatRerun(path: string, flags: OptionFlags, program: readonly string[]): string {
+  return formatCommandLine(program, shrunkRunArguments(path, flags));
+}
+
+/** Returns the arguments of the command that runs a shrunk scenario. */
+export function shrunkRunArguments(path: string, flags: OptionFlags): string[] {
   // After --mix, only the file knows which of its nodes is the user's, because shrinking renames nodes.
   const programs = flags.mix === true ? (['client'] as const) : PROGRAM_OPTIONS;
   const requirements = VERDICT_OPTIONS.filter((name) => !optionSpecOf(name).needsWholeWorkload);
-  return formatCommandLine(program, [
-    'run',
-    asPathArgument(path),
-    ...formatOptions(flags, [...programs, ...requirements]),
-  ]);
+  return ['run', asPathArgument(path), ...formatOptions(flags, [...programs, ...requirements])];
 }

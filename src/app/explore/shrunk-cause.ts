@@ -1,6 +1,6 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { findingIdOf, selectsFinding } from '../../../checkers/core/finding-id.js';
-import type { RemovalTrial, ScenarioPart } from '../../engine/explore/shrink/necessity.js';
+import { findUnfiredFaults, type RemovalTrial, type ScenarioPart } from '../../engine/explore/shrink/necessity.js';
 import type { ShrunkScenario } from '../../engine/explore/shrink/shrink.js';
 import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
 import type { History } from '../../history/history.js';
@@ -12,7 +12,7 @@ import { formatTimestamp } from '../../report/format.js';
 import { formatExplanationSteps } from '../../report/terminal/explanation-steps.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { firstViolationPerRule } from '../../report/violations.js';
-import { truncateText } from '../../support/format-text.js';
+import { joinWithAnd, truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
 
@@ -23,7 +23,11 @@ export interface ShrunkCause {
   departure?: Departure & Pick<Removal, 'part' | 'result'>;
 }
 
-type Removal = Pick<RemovalTrial, 'kind' | 'number' | 'result' | 'because'> & { part: string };
+type Removal = Pick<RemovalTrial, 'kind' | 'number' | 'result' | 'because'> & {
+  part: string;
+  /** The other faults that fire in the failing run, but not without this part. Their absence may be why that run passes. */
+  unfired?: string[];
+};
 
 export function explainShrunkScenario({ rule, evidence }: ShrunkScenario): ShrunkCause {
   const { run, trials } = evidence;
@@ -34,10 +38,19 @@ export function explainShrunkScenario({ rule, evidence }: ShrunkScenario): Shrun
   const { explanation, story } = explainViolation(history, entry, [], nodeLogsOfRun(run, history));
   const without = trials.map((trial) => {
     const { kind, number, result, because } = trial;
-    return { kind, number, part: namePart(history, trial), result, ...(because !== undefined && { because }) };
+    const unfired = findUnfiredFaults(history, trial, trials).map((fault) => namePart(history, fault));
+    return {
+      kind,
+      number,
+      part: namePart(history, trial),
+      result,
+      ...(unfired.length > 0 && { unfired }),
+      ...(because !== undefined && { because }),
+    };
   });
   const departures = trials.flatMap(({ log, kind }, i) => {
-    const found = log && findDeparture(history, log, story.focus);
+    // A run that lacks further faults does not show what this part changes.
+    const found = log && without[i]!.unfired === undefined && findDeparture(history, log, story.focus);
     return found ? [{ kind, departure: { part: without[i]!.part, result: without[i]!.result, ...found } }] : [];
   });
   // Without an operation, the first difference is mostly that nobody serves it.
@@ -77,10 +90,11 @@ export function formatShrunkCause({ steps, without, departure }: ShrunkCause, la
   const item = (text: string) => wrapText('    ', 6, text, layout, 4);
   const lines = steps.length === 0 ? [] : formatExplanationSteps(steps, 2, layout);
   if (without.length > 0) lines.push('  With the same seed, the scenario');
-  for (const { part, result, because } of without.slice(0, MAX_LISTED_REMOVALS)) {
+  for (const { part, result, because, unfired } of without.slice(0, MAX_LISTED_REMOVALS)) {
     const reason = because === undefined ? '' : `: ${truncateText(because, MAX_REASON_LENGTH)}`;
     const doubt = result === 'unknown' ? ', but is undecided' : '';
-    lines.push(...item(`${RESULT_WORDS[result]} without ${part}${doubt}${reason}`));
+    const also = unfired === undefined ? '' : ` (which also prevents ${joinWithAnd(unfired)})`;
+    lines.push(...item(`${RESULT_WORDS[result]} without ${part}${also}${doubt}${reason}`));
   }
   if (without.length > MAX_LISTED_REMOVALS)
     lines.push(`    --json has ${pluralize(without.length - MAX_LISTED_REMOVALS, 'more part')}`);

@@ -150,6 +150,11 @@ export const RUN_OPTIONS = {
     help: `stop shrinking a failure after this long, and write the smallest scenario so far (default: ${DEFAULT_SHRINK_TIMEOUT})`,
     value: VALUES.timeout,
   },
+  saveFailures: {
+    flag: '--save-failures <dir>',
+    help: 'shrink the failure and keep it in this directory, as a regression test for "run"',
+    value: VALUES.text,
+  },
   first: { flag: '--first <n>', help: 'run only the n easiest scenarios', value: VALUES.positive },
   failFast: {
     flag: '--fail-fast',

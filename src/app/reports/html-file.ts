@@ -10,6 +10,7 @@ import {
 import { groupOverviewEntries, type Overview } from '../../report/html/overview-groups.js';
 import { renderOverviewPage } from '../../report/html/overview-page.js';
 import { renderHtmlReport } from '../../report/html/page.js';
+import type { NodeLog } from '../../report/node-log.js';
 import type { Report } from '../../report/report.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -42,8 +43,11 @@ export interface HtmlWriteOptions {
   /** What to fix next: a run that was added, or else an explanation. */
   next?: Report | string | undefined;
   /** Replaces the usual headline and grouping of the overview. */
-  arrange?(entries: readonly OverviewEntry[]): Overview;
+  arrange?(entries: readonly OverviewEntry[], addPage: PageAdder): Overview;
 }
+
+/** Writes the page of a run that was not saved. Returns its URL, or undefined if the overview can have no pages. */
+export type PageAdder = (report: Report, history: History, logs: readonly NodeLog[]) => string | undefined;
 
 /** Beyond these sizes in characters, only the first runs of each group get details in the overview, or a page. */
 const MAX_DETAILS_SIZE = 4e6;
@@ -112,7 +116,9 @@ function createOverviewBuilder(file: string) {
 
   function render({ summary, subject, noun = 'run', next, arrange }: HtmlWriteOptions): string {
     pages?.removeOldPages();
-    const overview = arrange?.(entries) ?? groupOverviewEntries(entries, noun);
+    const addPage: PageAdder = (report, history, logs) =>
+      pages?.add(renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'), undefined, logs));
+    const overview = arrange?.(entries, addPage) ?? groupOverviewEntries(entries, noun);
     const omitted = `To save space, no page was written for ${pluralize(omittedPages, noun)}. Add --html to the command in a row to get its page.`;
     const notes = [subject ?? [], ...overview.notes, pages?.problem() ?? [], omittedPages === 0 ? [] : omitted].flat();
     const run = typeof next === 'object' ? entryOf.get(next) : undefined;

@@ -17,17 +17,17 @@ import { makeDirectories } from './make-directories.js';
 
 /** Creates the directory given with `--out`. Throws UsageError if it is not writable. */
 export function createOutputDirectory(out: string): void {
-  withDirectoryError(out, () => makeDirectories(out));
+  withDirectoryError('--out', out, () => makeDirectories(out));
 }
 
 /**
  * Checks that a directory can be created, without leaving it behind. This is for commands that write late or not at
  * all. Throws UsageError.
  */
-export function ensureDirectoryWritable(out: string): void {
+export function ensureDirectoryWritable(out: string, flag = '--out'): void {
   // The only reliable test is to create the directory.
   const created: string[] = [];
-  withDirectoryError(out, () => created.push(...makeDirectories(out)));
+  withDirectoryError(flag, out, () => created.push(...makeDirectories(out)));
   try {
     for (const folder of created.reverse()) rmdirSync(folder);
   } catch {
@@ -96,13 +96,13 @@ function unwritableFileError(flag: string, file: string, error: unknown): UsageE
   );
 }
 
-function withDirectoryError(out: string, action: () => unknown): void {
+function withDirectoryError(flag: string, out: string, action: () => unknown): void {
   try {
     action();
   } catch (error) {
     throw new UsageError(
       (nameOf) =>
-        `cannot write to ${nameOf('--out')} ${out}: ${describeWriteFailure(error)}. Choose a writable directory.`,
+        `cannot write to ${nameOf(flag)} ${out}: ${describeWriteFailure(error)}. Choose a writable directory.`,
     );
   }
 }

@@ -152,7 +152,17 @@ test('conform and explore lead with what the terminal says to fix', async () => 
   expect(fixOf(read(file))).toContain(rule);
   expect(fixOf(read(file))).toContain(escapeXml(sentence!));
 
-  const explored = await runCli(['explore', 'bank', '--first-seed', '1', '--seeds', '4', '--no-fail-fast', ...flags]);
+  const explored = await runCli([
+    'explore',
+    'bank',
+    '--first-seed',
+    '1',
+    '--seeds',
+    '4',
+    '--no-fail-fast',
+    '--verbose',
+    ...flags,
+  ]);
   expect(fixOf(read(file))).toContain(`>seed ${/first on seed (\d+)/.exec(explored.out)![1]}<`);
   expect(read(file)).toContain(` ${/(\d+) behaviours/.exec(explored.out)![1]} in all<`);
 }, 60_000);

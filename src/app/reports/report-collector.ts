@@ -3,6 +3,8 @@ import type { History } from '../../history/history.js';
 import { renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
 import { renderCsv, renderMarkdown } from '../../report/ci/tables.js';
 import type { Report } from '../../report/report.js';
+import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
+import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { exitCodeOf } from '../exit-code.js';
 import { UsageError } from '../usage-error.js';
 import { createHtmlWriter, type HtmlWriteOptions } from './html-file.js';
@@ -27,7 +29,7 @@ export interface ReportCollector {
   reports: readonly Report[];
   /** The exit code of each report. */
   codes: readonly number[];
-  /** Whether `add` uses its history, as only the HTML report does. */
+  /** Whether `add` needs the history of every run, as only the HTML report does. */
   needsHistories: boolean;
   add(report: Report, history: History | undefined, code?: number): void;
   renderMarkdown(extras?: ReportExtras): string;
@@ -35,11 +37,12 @@ export interface ReportCollector {
 }
 
 /** Throws UsageError at once if a file cannot be written. */
-export function createReportCollector(files: ReportFiles): ReportCollector {
+export function createReportCollector(files: ReportFiles, isVerbose?: boolean): ReportCollector {
   ensureReportFilesWritable(files);
   const htmlWriter = createHtmlWriter(files.html);
   const reports: Report[] = [];
   const codes: number[] = [];
+  const failureTexts = new Map<Report, string>();
   const toMarkdown = ({ markdown }: ReportExtras = {}): string =>
     renderMarkdown(reports) + (markdown === undefined ? '' : `\n${markdown}`);
   return {
@@ -48,12 +51,19 @@ export function createReportCollector(files: ReportFiles): ReportCollector {
     needsHistories: files.html !== undefined,
     add(report, history, code = exitCodeOf(report)) {
       htmlWriter.add(report, history);
+      if (files.junit !== undefined && report.verdict === 'fail')
+        failureTexts.set(report, renderTerminalReport(report, history, { ...PLAIN_LAYOUT, isVerbose }));
       reports.push(report);
       codes.push(code);
     },
     renderMarkdown: toMarkdown,
     write(extras = {}) {
-      if (files.junit !== undefined) writeOutputFile('--junit', files.junit, renderJunit(reports, extras.skipped));
+      if (files.junit !== undefined)
+        writeOutputFile(
+          '--junit',
+          files.junit,
+          renderJunit(reports, extras.skipped, (report) => failureTexts.get(report) ?? report.because),
+        );
       if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(reports));
       if (files.markdown !== undefined) writeOutputFile('--markdown', files.markdown, toMarkdown(extras));
       htmlWriter.write(extras.html);

@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import type { RunResult } from '../../engine/run/result.js';
-import { type RecordedSimulation, runScenario } from '../../engine/run/run.js';
+import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { stringifySafely } from '../../report/escape.js';
@@ -55,7 +56,7 @@ export async function runAndReport(
     return await context.interruptible(async (signal) => {
       const startedAt = performance.now();
       const recorded = hooks.recorded?.();
-      const result = await runScenario(scenario, {
+      const options: ScenarioRunOptions = {
         host: hostChoice,
         out: request.out,
         checkOverrides: checkOverridesOf(request),
@@ -66,7 +67,13 @@ export async function runAndReport(
         },
         signal,
         recorded,
-      });
+      };
+      let result = await runScenario(scenario, options);
+      if (scenario.kept !== undefined) {
+        const { runNearbySchedules } = await import('./run-nearby.js');
+        // The runs of a command share the cores.
+        result = await runNearbySchedules(result, options, Math.ceil(availableParallelism() / (request.jobs ?? 1)));
+      }
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
       const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
       return { report, result, interrupted: signal.aborted };

@@ -87,7 +87,7 @@ export async function runAssignmentInput(
     if (result.log !== undefined && printer !== undefined)
       for (const line of assignmentOutputLines(inputs[i]!, printer, result.log, result.stepRows))
         console.out(`${escapeTerminal(line)}\n`);
-    console.err(renderTerminalReport(report, result.log, layoutFor(console, 'err')));
+    console.err(renderTerminalReport(report, result.log, layoutFor(console, 'err', reports.layout.isVerbose)));
     reports.add(report, result.log, interrupted ? EXIT.interrupted : exitCodeOf(report));
     if (interrupted) break;
   }

@@ -125,7 +125,7 @@ async function openPartDeployment(
       isClosed = true;
       const source = ['--system', system.name, '--input', '-', ...formatOptions(request.flags, ['config'])];
       const { report, history } = await deployment.close(() => rerunArguments(planned, request, source));
-      console.err(renderTerminalReport(report, history, layoutFor(console, 'err')));
+      console.err(renderTerminalReport(report, history, layoutFor(console, 'err', reports.layout.isVerbose)));
       reports.add(report, history);
     },
   };

@@ -52,7 +52,8 @@ describe('check', () => {
   test('exits with 1 on a violation', async () => {
     const { code, out } = await runCli(['check', bad]);
     expect(code).toBe(1);
-    expect(out).toContain(`\nrerun    npx touchstone check ${bad}\n`);
+    expect(out).toContain(`\ninspect  npx touchstone show ${bad} --violation 1\n`);
+    expect((await runCli(['check', bad, '--verbose'])).out).toContain(`\nrerun    npx touchstone check ${bad}\n`);
   });
 
   test('runs only the checkers given with --checker', async () => {
@@ -188,7 +189,7 @@ describe('show', () => {
   });
 
   test("accepts the violation numbers of check's report, which are 1, 2, 3", async () => {
-    const listed = [...(await runCli(['check', bad])).out.matchAll(/^ {2}(\d+)\. (\S+)/gm)];
+    const listed = [...(await runCli(['check', bad, '--verbose'])).out.matchAll(/^ {2}(\d+)\. (\S+)/gm)];
     expect(listed.map(([, number]) => number)).toEqual(['1', '2', '3', '4']);
     for (const [, number, rule] of listed)
       expect((await show(bad, '--violation', number!)).out).toMatch(

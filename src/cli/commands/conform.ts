@@ -127,7 +127,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
       if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, hasSearchFailed));
     },
     onConclusion: (text) => print(`${text}\n`),
-    ...createShrinkPrinter(request, print, console.program),
+    ...createShrinkPrinter(request, print, console.program, layout),
   });
   if (nextStep !== '') print(`\n${nextStep}`);
   const simulated = summary.host === 'sim' && {

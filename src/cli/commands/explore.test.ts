@@ -69,7 +69,7 @@ test('groups failures by rule, saves their first histories, and shrinks one to a
 test('exits with 1 for a failure that the scenario does not expect', async () => {
   const file = join(newFolder(), 'unexpected.yaml');
   writeFileSync(file, readFileSync(scenario('mutant-stale-replies'), 'utf8').replace(/^expect:.*$/m, ''));
-  const { code, out } = await runExplore(file, '--seeds', '2');
+  const { code, out } = await runExplore(file, '--seeds', '2', '--verbose');
   expect(code).toBe(EXIT.notAsExpected);
   expect(out).toContain(`
 mutual-exclusion/stale-reply  on 2 seeds, first on seed 3

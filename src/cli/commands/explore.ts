@@ -8,10 +8,13 @@ import {
 import { type ExploreHooks, exploreScenario } from '../../app/explore/explore-scenario.js';
 import { exploreSystem } from '../../app/explore/explore-system.js';
 import { openExploredScenario } from '../../app/explore/explore-target.js';
+import { formatExploration, isSearchCutToScreen } from '../../app/explore/explore-text.js';
 import { DEFAULT_EXPLORE_SEEDS } from '../../app/explore/seed-selection.js';
 import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
+import { writeOutputFile } from '../../app/reports/output-paths.js';
+import { ensureReportFilesWritable } from '../../app/reports/report-collector.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -19,11 +22,12 @@ import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, declareOption } from '../flags/option-flags.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../flags/queue-flags.js';
+import { renderExploreJunit } from '../output/explore-junit.js';
 import { buildExploreOverview } from '../output/explore-overview.js';
-import { JSON_OPTION, type ReportFlags, textOutputOf } from '../output/report-files.js';
+import { JSON_OPTION, JUNIT_OPTION, type ReportFlags, textOutputOf, VERBOSE_OPTION } from '../output/report-files.js';
 import { createShrinkPrinter } from '../output/shrink-printer.js';
 
-interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html'> {
+interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html' | 'junit' | 'verbose'> {
   shard?: string;
   merge?: string[];
   jobs?: string;
@@ -74,6 +78,7 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     declareOption('shrink', 'do not shrink (the default for a scenario)', '--no-shrink'),
     'rules',
     'shrinkTimeout',
+    'saveFailures',
     declareOption(
       'nats',
       'run a scenario in real time, for nodes that cannot be simulated: embedded (the default), server or a URL',
@@ -81,6 +86,8 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     ),
     declareOption('out', 'the directory for failing histories, shrunk scenarios and shard files'),
     new Option('--html <file>', 'also write an HTML overview, which links to a page for each saved failure'),
+    new Option(...JUNIT_OPTION),
+    new Option(...VERBOSE_OPTION),
     new Option(...JSON_OPTION),
   ]);
   addOptions(addWorkersFlags(command), VERDICT_OPTIONS)
@@ -92,7 +99,8 @@ const HELP = `
 Examples:
   touchstone explore bank --node "python3 my_bank.py" --transport stdio
   touchstone explore lin-kv --node ./my_node --for 10m --nodes 5
-  touchstone explore ./lock.yaml --seeds 200 --no-fail-fast
+  touchstone explore ./lock.yaml --save-failures failures
+  touchstone explore ./lock.yaml --seeds 200 --no-fail-fast --verbose --junit search.xml
   touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
   touchstone explore mutex-ledger --mutant stale-replies
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
@@ -136,10 +144,14 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const request = await parseRunRequest({ ...flags, nats: flags.nats === true ? 'embedded' : flags.nats });
   const context = contextOf(console);
   const { print, layout } = textOutputOf(flags, console);
+  ensureReportFilesWritable(flags);
   const htmlWriter = createHtmlWriter(flags.html);
   const writeHtml = (report: ExploreReport): void =>
-    htmlWriter.write({ isOverview: true, arrange: (saved) => buildExploreOverview(report, saved) });
+    htmlWriter.write({ isOverview: true, arrange: (saved, addPage) => buildExploreOverview(report, saved, addPage) });
   const distribution = { shard: flags.shard, merge: flags.merge, workers };
+  // A failure on one screen shows the shrunk run, so it is printed last. Any other report is printed as it grows.
+  let isPrintedLast = false;
+  const printPart = (text: string): void => (isPrintedLast ? undefined : print(text));
   const hooks: ExploreHooks = {
     search: Object.values(distribution).some((value) => value !== undefined)
       ? (await import('../../app/distributed/executors/distribute-search.js')).createDistributedSearch(
@@ -150,21 +162,24 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
     onSaved: htmlWriter.add,
     onExplored(report) {
       const { stop, tally } = report.exploration;
+      isPrintedLast = isSearchCutToScreen(report, layout);
       // If not even the first seed could be simulated, the error says all that there is to say.
-      if (stop?.reason !== 'not-simulable' || tally.runs > 0) print(formatExploreReport(report, layout));
+      if (stop?.reason !== 'not-simulable' || tally.runs > 0) printPart(formatExploreReport(report, layout));
       if (report.outcome.kind === 'as expected' && scenario && hasUndisturbedWorkload(scenario))
         console.err(UNDISTURBED_NOTE);
       // The page is written before shrinking, which the user may interrupt, and again after it.
       writeHtml(report);
     },
-    ...createShrinkPrinter(request, print, console.program),
+    ...createShrinkPrinter(request, printPart, console.program, layout),
   };
   const { report, code, error } = await (scenario === undefined
     ? exploreSystem(file, request, context, hooks)
     : exploreScenario(scenario, request, context, hooks));
-  for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
+  if (isPrintedLast) print(formatExploration(report, layout));
+  else for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
   if (report.shrunk.length > 0) writeHtml(report);
   if (flags.json === true) console.out(formatExploreJson(report));
+  if (flags.junit !== undefined) writeOutputFile('--junit', flags.junit, renderExploreJunit(report, flags.verbose));
   if (error !== undefined) throw error;
   return code;
 }

@@ -1,12 +1,17 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
-import { BANK_SYSTEMS } from '../../engine/catalog/registry.js';
+import { PYTHON, testWithLanguages } from '../../../test/support/examples/languages.js';
+import { BANK_SYSTEMS, SYSTEMS } from '../../engine/catalog/registry.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import { checkInSimulation } from '../../engine/run/simulate.js';
+import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'init-'));
+symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test.each([
@@ -15,6 +20,9 @@ test.each([
   ['bank', 'go', ['main.go', 'go.mod']],
   ['shard-bank', 'go', ['main.go', 'go.mod', 'internal/cluster/paxos.go']],
   ['mutex-ledger', 'javascript', ['node.mjs', 'link.mjs']],
+  ['bank', 'typescript', ['node.mts', 'tsconfig.json']],
+  ['broadcast', 'go', ['main.go', 'go.mod', 'go.sum']],
+  ['kafka', 'javascript', ['node.mjs', 'protocol.mjs']],
   ['bank', 'python', ['node.py']],
   ['snapshot-bank', 'python', ['node.py', 'link.py']],
   ['branch-bank', 'javascript', ['node.mjs', 'link.mjs']],
@@ -41,6 +49,42 @@ test.each(Object.keys(BANK_SYSTEMS).filter((name) => name !== 'bank'))(
     expect(verdict.verdict).toBe('pass');
   },
 );
+
+async function simulateStarter(system: string, language: string, command: (to: string) => string): Promise<number> {
+  const to = join(folder, `simulated-${system}-${language}`);
+  await runCli(['init', to, '--system', system, '--language', language]);
+  const { code } = await runCli(['run', join(to, 'scenario.yaml'), '--sim', '--node', command(to), '--out', to]);
+  discardPooledProcesses();
+  return code;
+}
+
+for (const system of Object.keys(SYSTEMS).filter((name) => !(name in BANK_SYSTEMS)))
+  testWithLanguages('python without nats-py')(`the Python starter of ${system} passes`, async () => {
+    expect(await simulateStarter(system, 'python', (to) => `${PYTHON} ${to}/node.py`)).toBe(0);
+  });
+
+test.each(['paxos-bank', 'broadcast'])('the TypeScript starter of %s passes', async (system) => {
+  expect(await simulateStarter(system, 'typescript', (to) => `node --import tsx ${to}/node.mts`)).toBe(0);
+});
+
+test('the TypeScript starters have no type errors', async () => {
+  const top = join(folder, 'typescript');
+  // This one's tsconfig.json covers the folders below it.
+  await runCli(['init', top, '--language', 'typescript']);
+  for (const system of Object.keys(SYSTEMS))
+    expect((await runCli(['init', join(top, system), '--system', system, '--language', 'typescript'])).code).toBe(0);
+  const compiler = join(folder, 'node_modules', '.bin', 'tsc');
+  expect(spawnSync(compiler, { cwd: top, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
+});
+
+test("a template keeps an existing package.json, and says how to install this package's tarball", async () => {
+  const to = join(folder, 'project');
+  mkdirSync(to);
+  writeFileSync(join(to, 'package.json'), '{}');
+  const { out } = await runCli(['init', '--template', 'own-system', to]);
+  const [, tarball] = /npm install .* touchstone@file:(\S+)/.exec(out)!;
+  expect([existsSync(join(to, tarball!)), readFileSync(join(to, 'package.json'), 'utf8')]).toEqual([true, '{}']);
+});
 
 test("rewrites the node's imports to the copied files", async () => {
   const to = join(folder, 'alone');
@@ -83,7 +127,9 @@ test('says where to move the workflow if the directory is not the root of its re
 test.each([
   [['--language', 'pyton'], 'Did you mean python?'],
   [['--system', 'snapshotbank'], 'Did you mean snapshot-bank?'],
-  [['--system', 'lin-kv', '--language', 'go'], 'lin-kv is a Maelstrom workload, so it needs no starter files.'],
+  [['--system', 'lin-kv', '--language', 'go'], 'There is no Go starter for lin-kv.'],
+  [['--template', 'ownsystem'], 'Did you mean own-system?'],
+  [['--template', 'own-system', '--system', 'bank'], 'cannot be used with'],
 ])('rejects %j', async (args, why) => {
   expect(await runCli(['init', folder, ...args])).toMatchObject({ code: 2, err: expect.stringContaining(why) });
 });

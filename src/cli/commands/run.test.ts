@@ -47,7 +47,7 @@ test('prints a report and writes the history and verdict to a new directory', as
 
 test('exits with 1 on a violation, and prints its summary, its events and commands to inspect and rerun', async () => {
   const file = writeScenario(MUTANT);
-  const { code, out } = await run(file);
+  const { code, out } = await run(file, '--verbose');
   expect(code).toBe(1);
   expect(out).toMatch(/\n {2}fail {5}/);
   expect(out).toMatch(/\n {2}1\. [a-z-]+\/[a-z-]+.*\n {5}\S.*\n +What led to it .*\n +#\d+ +[\d.]+ ms /);
@@ -58,10 +58,15 @@ test('exits with 1 on a violation, and prints its summary, its events and comman
 });
 
 test('suggests a show command that also finds the violations of an added checker', async () => {
-  const { out } = await run(writeScenario({ ...MUTANT, checks: ['protocol'] }), '--checker', 'money-conservation');
+  const { out } = await run(
+    writeScenario({ ...MUTANT, checks: ['protocol'] }),
+    '--checker',
+    'money-conservation',
+    '--verbose',
+  );
   expect(out).toMatch(/\ninspect {2}npx touchstone show \S+ --violation 1 --checker money-conservation\n/);
   const mutant = { ...MUTANT, nodes: { count: 3, run: { mutant: 'queue-ignored' } }, checks: ['mutual-exclusion'] };
-  const both = await run(writeScenario(mutant), '--checker', 'replica-agreement');
+  const both = await run(writeScenario(mutant), '--checker', 'replica-agreement', '--verbose');
   expect(both.out).toContain(' --violation 1 --checker mutual-exclusion --checker replica-agreement\n');
 });
 
@@ -81,7 +86,7 @@ test('exits with 1 if a step has an unexpected result', async () => {
   const steps = [{ client: 'c1', at: 'n1', do: 'balance', expect: { balance: 11 } }];
   const { code, out } = await run(writeScenario({ workload: undefined, steps }));
   expect(code).toBe(1);
-  expect(out).toMatch(/unmet expectation {2}\S+: .*10.*11/);
+  expect(out).toMatch(/^NOT AS EXPECTED {2}\S+: .*10.*11/);
 });
 
 test('exits with 3 if a named check is undecided', async () => {

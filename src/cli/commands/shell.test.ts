@@ -145,7 +145,10 @@ test('a saved scenario expects the results of the session', async () => {
   const rerun = () => runCli(['run', file, '--sim', '--out', folder]);
   expect((await rerun()).code).toBe(EXIT.asExpected);
   writeFileSync(file, readFileSync(file, 'utf8').replace('amount: 400', 'amount: 300'));
-  expect(await rerun()).toMatchObject({ code: EXIT.notAsExpected, out: expect.stringContaining('unmet expectation') });
+  expect(await rerun()).toMatchObject({
+    code: EXIT.notAsExpected,
+    out: expect.stringMatching(/^NOT AS EXPECTED .*expected .*balance: 600/),
+  });
 });
 
 test('a saved scenario does not pass where the session was undecided', async () => {

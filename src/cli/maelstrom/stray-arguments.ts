@@ -24,7 +24,9 @@ export function checkNodeArguments(args: readonly string[], known: readonly stri
       );
     }
     const passed = `the argument "${arg}" goes to the node and does not affect the test`;
-    if (flag !== undefined) return `${passed}. If you meant the flag, write ${flag}, before any "--".`;
+    // Many nodes have a --verbose of their own, and the test is the same without ours.
+    if (flag !== undefined && flag !== '--verbose')
+      return `${passed}. If you meant the flag, write ${flag}, before any "--".`;
     if (flags.nemesis === undefined || !splitList(arg).some((one) => NEMESIS_NAMES.includes(one))) return [];
     return `${passed}. If you meant a fault, separate the faults of --nemesis with commas and no spaces.`;
   });

@@ -11,13 +11,19 @@ import {
   sortByRunCount,
 } from '../../app/explore/explore-report.js';
 import { formatSearchProgress } from '../../app/explore/search-progress.js';
-import { formatShrunkFile } from '../../app/explore/shrink-report.js';
+import { formatShrunkFile, shrunkRunArguments } from '../../app/explore/shrink-report.js';
+import type { PageAdder } from '../../app/reports/html-file.js';
+import { nodeLogsOfRun } from '../../app/reports/node-logs.js';
+import { describeHostChoice } from '../../app/run/host-choice.js';
+import { buildRunReport } from '../../app/run/run-report.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
 import type { ExplorationOutcome } from '../../engine/explore/outcome.js';
+import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
 import { renderBehaviourChart } from '../../report/html/behaviour-chart.js';
-import type { OverviewEntry, OverviewRow } from '../../report/html/overview-entry.js';
+import { createOverviewEntry, type OverviewEntry, type OverviewRow } from '../../report/html/overview-entry.js';
 import type { Overview, OverviewGroup } from '../../report/html/overview-groups.js';
+import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { pluralize } from '../../support/pluralize.js';
 
 const HEADLINE_KINDS: Record<ExplorationOutcome['kind'], Overview['kind']> = {
@@ -49,8 +55,35 @@ function renderProgress({ behaviours, ran, tally }: Exploration): string | undef
   });
 }
 
+/** Writes the page of a shrunk run, and returns the row that leads to it. */
+function buildShrunkRow(
+  { rule, path, shrunk }: Extract<ShrunkFile, { path: string }>,
+  { flags, program, hostChoice }: ExploreReport,
+  addPage: PageAdder,
+): OverviewRow {
+  const { run } = shrunk.evidence;
+  const report = buildRunReport(
+    run,
+    describeHostChoice(hostChoice, run.scenario),
+    shrunkRunArguments(path, flags),
+    program,
+  );
+  const entry = { ...createOverviewEntry(report), link: addPage(report, run.log!, nodeLogsOfRun(run, run.log!)) };
+  return {
+    title: entry.title,
+    origin: 'shrunk',
+    sentence: shrunk.summary,
+    rerun: entry.rerun,
+    link: linkToRule(entry, rule),
+  };
+}
+
 /** Arranges an exploration for `--html`. Each finding lists its first seeds. `saved` are the runs that were kept. */
-export function buildExploreOverview(report: ExploreReport, saved: readonly OverviewEntry[]): Overview {
+export function buildExploreOverview(
+  report: ExploreReport,
+  saved: readonly OverviewEntry[],
+  addPage: PageAdder,
+): Overview {
   const { scenario, exploration, outcome } = report;
   const { tally, interrupted, ran, durationMs } = exploration;
   const expectedRules: readonly string[] = 'fail' in scenario.expect ? scenario.expect.fail : [];
@@ -75,7 +108,8 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
     const asExpected =
       kind === 'unknown' ? expectsUnknown : kind === 'fail' && expectedRules.includes(ruleOfFinding(cause!));
     const file = report.shrunk.find(({ rule }) => rule === cause);
-    const shrunk = file && formatShrunkFile(file, report.flags, report.program);
+    const shrunk = file && formatShrunkFile(file, report.flags, report.program, { ...PLAIN_LAYOUT, isVerbose: true });
+    if (file !== undefined && 'shrunk' in file) rows.unshift(buildShrunkRow(file, report, addPage));
     return { kind, cause, count: pluralize(finding.runs, 'seed'), asExpected, rows, shrunk, note };
   }
 
@@ -91,7 +125,7 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
       .filter(([, finding]) => !listedAsDeaths.has(finding))
       .map(([, finding]) => toGroup('broken', undefined, finding)),
   ].sort((a, b) => Number(a.asExpected) - Number(b.asExpected));
-  const [worst] = groups;
+  const worst = groups.find(({ asExpected, shrunk }) => !asExpected && shrunk !== undefined) ?? groups[0];
   const needsFix = worst?.asExpected === false && outcome.kind !== 'as expected';
   return {
     kind: interrupted ? 'unknown' : HEADLINE_KINDS[outcome.kind],

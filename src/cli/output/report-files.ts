@@ -17,6 +17,7 @@ import { type CliConsole, layoutFor } from '../console.js';
 /** The output flags of every command that produces reports. */
 export interface ReportFlags extends ReportFiles {
   json?: boolean;
+  verbose?: boolean;
 }
 
 export const HTML_OPTION = [
@@ -26,21 +27,29 @@ export const HTML_OPTION = [
 
 export const JSON_OPTION = ['--json', 'print one JSON document on stdout, and all other output on stderr'] as const;
 
+export const JUNIT_OPTION = ['--junit <file>', 'also write the results as JUnit XML, for CI servers'] as const;
+
+export const VERBOSE_OPTION = [
+  '--verbose',
+  'print a failure in full: statistics, checks, every step and every command',
+] as const;
+
 export function addReportFlags(command: Command): Command {
   return command
+    .option(...VERBOSE_OPTION)
     .option(...JSON_OPTION)
-    .option('--junit <file>', 'also write the results as JUnit XML, for CI servers')
+    .option(...JUNIT_OPTION)
     .option('--csv <file>', 'also write the results as a CSV table')
     .option('--markdown <file>', 'also write the results as a Markdown table');
 }
 
 /** Where a command prints for people. With `--json`, standard output is reserved for the JSON document. */
 export function textOutputOf(
-  { json }: Pick<ReportFlags, 'json'>,
+  { json, verbose }: Pick<ReportFlags, 'json' | 'verbose'>,
   console: CliConsole,
 ): { print(text: string): void; layout: TextLayout } {
   const stream = json === true ? 'err' : 'out';
-  return { print: (text) => console[stream](text), layout: layoutFor(console, stream) };
+  return { print: (text) => console[stream](text), layout: layoutFor(console, stream, verbose) };
 }
 
 /** The report collector of a command, with the streams that it prints to. */
@@ -53,7 +62,7 @@ export interface CommandReports extends ReportCollector, ReturnType<typeof textO
 
 /** Throws UsageError if a requested report file cannot be written. Call it before anything runs. */
 export function openReports(flags: ReportFlags, console: CliConsole): CommandReports {
-  const collector = createReportCollector(flags);
+  const collector = createReportCollector(flags, flags.verbose);
   const reports: CommandReports = {
     ...collector,
     ...textOutputOf(flags, console),

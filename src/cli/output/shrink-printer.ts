@@ -3,16 +3,18 @@ import { formatShrunkFile } from '../../app/explore/shrink-report.js';
 import { DEFAULT_SHRINK_TIMEOUT } from '../../app/options/option-table.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { escapeTerminal } from '../../report/escape.js';
+import type { TextLayout } from '../../report/terminal/layout.js';
 
 /** Returns the callbacks that announce each shrinking and print its result. */
 export function createShrinkPrinter(
   { flags }: RunRequest,
   print: (text: string) => void,
   program: readonly string[],
+  layout: TextLayout,
 ): ShrinkObserver {
   const timeout = flags.shrinkTimeout ?? DEFAULT_SHRINK_TIMEOUT;
   return {
     onShrinkStart: (rule) => print(`\nshrinking ${escapeTerminal(rule)} for at most ${timeout}\n`),
-    onShrunk: (file) => print(formatShrunkFile(file, flags, program)),
+    onShrunk: (file) => print(formatShrunkFile(file, flags, program, layout)),
   };
 }

@@ -71,7 +71,7 @@ async function runSession(
   }
 
   const input = openLineReader(console, { name: system.name, complete, onInterrupt: interrupt });
-  const screen = createScreen(console, flags.json === true ? 'err' : 'out', input);
+  const screen = createScreen(console, flags.json === true ? 'err' : 'out', input, flags.verbose);
   interruption.addEventListener('abort', interrupt);
 
   async function runLines(session: ShellSession): Promise<void> {

@@ -24,7 +24,12 @@ export interface Screen {
 const PROGRESS_DELAY_MS = 1000;
 
 /** `stream` is where results go. With `--json`, that is standard error. */
-export function createScreen(console: CliConsole, stream: 'out' | 'err', input: LineReader): Screen {
+export function createScreen(
+  console: CliConsole,
+  stream: 'out' | 'err',
+  input: LineReader,
+  isVerbose?: boolean,
+): Screen {
   const progress = createProgressLine(console);
   let task: { label: string; startedAt: number } | undefined;
 
@@ -36,7 +41,7 @@ export function createScreen(console: CliConsole, stream: 'out' | 'err', input: 
   const format = (lines: readonly string[]): string => lines.map((line) => `${escapeTerminal(line)}\n`).join('');
 
   return {
-    layout: () => layoutFor(console, stream),
+    layout: () => layoutFor(console, stream, isVerbose),
     print: (...lines) => writeTo(stream, format(lines)),
     write: (text) => writeTo(stream, text),
     writeError: (text) => writeTo('err', text),

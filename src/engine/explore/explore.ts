@@ -6,6 +6,7 @@ import { toPortableScenario } from '../run/open-system.js';
 import { createExplorationCollector } from './collector.js';
 import { digestRun } from './determinism.js';
 import type { Exploration, ExploreOptions } from './exploration.js';
+import { MAX_RETRIED_SHARE } from './hosted-work.js';
 import type { ScenarioSource } from './scenario-source.js';
 import { runFirstSeed, type SeedBatchResult } from './try-seeds.js';
 import { hasUserPrograms, userCommandsOf } from './user-programs.js';
@@ -14,8 +15,6 @@ import { runWorkerPool } from './worker-pool.js';
 
 /** Batches make messages to the workers rare. A user's program is so much slower that it gets one seed at a time. */
 const MAX_BATCH_SIZE = 10;
-/** Each retry costs a new worker, so hosting stops if it fails more often than this. */
-const MAX_RETRIED_SHARE = 0.05;
 
 /**
  * Simulates the scenarios of `seeds` consecutive seeds, in parallel worker processes. The first runs in this process if it

@@ -67,6 +67,15 @@ async function hosted(scenario: Scenario, count: number): Promise<SeedBatchResul
   return outcome;
 }
 
+test('TypeScript nodes are hosted, and see the exports that change', async () => {
+  writeFileSync(join(folder, 'counter.mts'), 'export let count = 0; export const increment = () => count++;');
+  writeFileSync(join(folder, 'steps.mts'), 'export enum Step { One = 1 }');
+  const setup = "import { count, increment } from './counter.mjs'; import { Step } from './steps.mjs';";
+  const plain = echoScenario(setup, "if (increment() + Step.One !== count) echo = 'stale';");
+  const scenario = withNodeCommand(plain, ['npx', 'tsx', join(folder, `node-${scripts}.mjs`)], undefined, 'stdio');
+  expect(await hosted(scenario, 3)).toMatchObject({ tally: { pass: 3 } });
+});
+
 test('hosted nodes give the same runs under crashes, failed syncs, and pauses within syncs', async () => {
   const faults = [
     { at: '0ms', for: '1500ms', 'slow-sync': ['n1', 'n2', 'n3'], by: '30ms' },

@@ -1,10 +1,9 @@
 import { gzipSync } from 'node:zlib';
-import { memorySink } from '../../history/io/recorder/sinks.js';
-import { enableHosting, HostingError, withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import { HostingError } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import { fromPortableScenario, type PortableScenario } from '../run/open-system.js';
-import { runInSimulation, simulate } from '../run/simulate.js';
-import { digestRun } from './determinism.js';
+import { runInSimulation } from '../run/simulate.js';
+import { performHosted } from './hosted-work.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import { listNewFailingSeeds, type SeedTally } from './tally.js';
 import { runFirstSeed, type SeedBatchResult, searchPolicyOf, trySeeds, withoutHungSeed } from './try-seeds.js';
@@ -36,21 +35,14 @@ export interface ExploreTaskResult extends SeedBatchResult {
 }
 
 // Worker process: runs one batch of seeds at a time.
-serveTasks((task: ExploreTask) => (task.hosting === undefined ? runTask(task) : enableHosting(() => runHosted(task))));
-
-let isHostingConfirmed = false;
+serveTasks((task: ExploreTask) => {
+  if (task.hosting === undefined) return runTask(task);
+  const { seed, digest } = task.hosting;
+  const openKnown = () => scenarioOfSeed(sourceOf(task), seed);
+  return performHosted(openKnown, digest, () => runHosted(task));
+});
 
 function runHosted(task: ExploreTask): ExploreTaskResult {
-  const known = task.hosting!;
-  if (!isHostingConfirmed) {
-    const history = withHostedNodes(() => {
-      const sink = memorySink();
-      simulate(scenarioOfSeed(sourceOf(task), known.seed), sink);
-      return sink.bytes();
-    });
-    isHostingConfirmed = digestRun(history) === known.digest;
-    if (!isHostingConfirmed) throw new HostingError('hosting changes the run');
-  }
   const result = runTask(task);
   // Only a run in the program's own processes may end the search with a complaint about the program.
   if (result.stop !== undefined && result.stop.reason !== 'failure') throw new HostingError(result.stop.reason);

@@ -6,6 +6,7 @@ import { loadScenario } from '../scenario/load.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { resolveCommandPaths } from './command-paths.js';
 import { CHECKER_REGISTRY, openSystemFile, systemReference } from './open-system.js';
 
 /** The checkers, options and rules that a scenario may refer to. */
@@ -16,14 +17,23 @@ export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTE
 
 /** Reads a scenario file, and the system file that it names unless `system` replaces it. Throws ScenarioError. */
 export function openScenario(path: string, system?: System): Scenario {
-  const scenario = loadScenario(
+  const loaded = loadScenario(
     path,
     SCENARIO_CONTEXT,
     system ?? ((file) => openSystemFile(resolve(dirname(path), file))),
   );
+  const scenario = loaded.kept === undefined ? loaded : withCommandsFrom(dirname(path), loaded);
   if (system?.file === undefined) return scenario;
   // The history records the source, and a replay must not take the system that was replaced.
   return { ...scenario, source: { ...(scenario.source as object), system: systemReference(system) } };
+}
+
+function withCommandsFrom(folder: string, scenario: Scenario): Scenario {
+  const nodes = scenario.nodes.map(({ id, run }) => {
+    const isFromFile = 'command' in run && run.where !== undefined;
+    return { id, run: isFromFile ? { ...run, command: resolveCommandPaths(run.command, folder) } : run };
+  });
+  return { ...scenario, nodes };
 }
 
 /**
@@ -42,6 +52,8 @@ export function parseRecordedScenario(history: Pick<History, 'header'>, file: st
   return {
     ...scenario,
     workloadRevision,
+    // A history records one schedule, and a replay must not try others.
+    ...(scenario.kept && { kept: undefined }),
     ...(isOld && { source }),
     ...(scenario.outside && { outside: { ...scenario.outside, isRecorded: true } }),
   };

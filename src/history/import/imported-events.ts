@@ -115,6 +115,7 @@ export function assembleImportedHistory(
     position: events.position.subarray(0, count),
     seq: events.op.subarray(0, count),
     seen: absentIntegers,
+    handling: absentIntegers,
     claimedSeq: absentIntegers,
     ref: events.ref.subarray(0, count),
     type: absentIntegers,

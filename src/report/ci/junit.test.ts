@@ -1,5 +1,7 @@
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
+import { escapeXml } from '../escape.js';
+import { renderTerminalReport } from '../terminal/terminal-report.js';
 import { renderJunit } from './junit.js';
 
 test('renders a suite per run, a case per check, and a case for the expectation', () => {
@@ -17,7 +19,7 @@ test('renders a suite per run, a case per check, and a case for the expectation'
       <system-out>blocksAppended: 12&#10;contention</system-out>
     </testcase>
     <testcase classname="contention" name="mutual-exclusion" time="0.000">
-      <failure type="mutual-exclusion/safety" message="contention">mutual-exclusion/safety: contention Events: 1, 3.</failure>
+      <failure type="mutual-exclusion/safety" message="contention">${escapeXml(renderTerminalReport(sampleReport(), undefined))}</failure>
       <system-out>blocksAppended: 12</system-out>
       <system-err>1 further violation</system-err>
     </testcase>

@@ -6,6 +6,7 @@ import { escapeXml } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
+import { renderTerminalReport } from '../terminal/terminal-report.js';
 import { countViolations } from '../violations.js';
 
 /**
@@ -14,21 +15,52 @@ import { countViolations } from '../violations.js';
  * Each run is a suite and each check is a test case. An extra case, `expectation`, reports what no check can: an unmet
  * step, an expected violation that did not occur, or a broken run. Each failure therefore counts once. A check that
  * fails as expected is not a failure, and an undecided check is skipped with its reason. Caveats go into a case's
- * output, because CI servers show nothing else for a passing case.
+ * output, because CI servers show nothing else for a passing case. The failure of a run's first violation has the text of
+ * the terminal, which `textOf` returns.
  */
-export function renderJunit(reports: readonly Report[], skipped: readonly SkippedSuite[] = []): string {
+export function renderJunit(
+  reports: readonly Report[],
+  skipped: readonly SkippedSuite[] = [],
+  textOf = (report: Report) => renderTerminalReport(report, undefined),
+): string {
   const names = new Map<string, number>();
   const suites = reports.map((report) => {
     const name = reportTitle(report);
     const nth = (names.get(name) ?? 0) + 1;
     names.set(name, nth);
     // GitLab drops test cases with duplicate names.
-    return renderSuite(report, nth === 1 ? name : `${name} (${nth})`);
+    return renderSuite(report, nth === 1 ? name : `${name} (${nth})`, textOf);
   });
   suites.push(...skipped.map(renderSkippedSuite));
+  return renderDocument(
+    suites,
+    reports.reduce((sum, { seconds = 0 }) => sum + seconds, 0),
+  );
+}
+
+/** A search over many seeds. */
+export interface SearchSuite {
+  name: string;
+  seconds: number;
+  /** The report as the terminal prints it. */
+  text: string;
+  /** Absent if the search went as expected. */
+  problem?: { element: 'failure' | 'error'; type: string; message: string } | undefined;
+}
+
+/** Renders a search as one test case, whose name is the same whatever it finds, so that a CI server can track it. */
+export function renderSearchJunit({ name, seconds, text, problem }: SearchSuite): string {
+  const { element, type = '', message = '' } = problem ?? {};
+  const children =
+    element === undefined
+      ? systemOut([text])
+      : [`<${element} type="${escapeXml(type)}" message="${escapeXml(message)}">${escapeXml(text)}</${element}>`];
+  return renderDocument([renderSingleCaseSuite(name, { name: 'explore', children }, seconds)], seconds);
+}
+
+function renderDocument(suites: readonly { text: string; totals: Totals }[], time: number): string {
   const total = (attribute: keyof Totals): number => suites.reduce((sum, { totals }) => sum + totals[attribute], 0);
   // Jenkins' schema allows `skipped` on a suite, but not on the root element.
-  const time = reports.reduce((sum, { seconds = 0 }) => sum + seconds, 0);
   const counts = (['tests', 'failures', 'errors'] as const).map((a) => `${a}="${total(a)}"`);
   const attributes = [...counts, `time="${time.toFixed(3)}"`].join(' ');
   return [
@@ -49,29 +81,46 @@ export interface SkippedSuite {
 }
 
 function renderSkippedSuite({ name, why }: SkippedSuite): { text: string; totals: Totals } {
-  const text = [
-    `  <testsuite name="${escapeXml(name)}" tests="1" failures="0" errors="0" skipped="1" time="0.000">`,
-    renderTestCase(name, { name: 'expectation', children: [`<skipped message="${escapeXml(why)}"/>`] }, '0.000'),
-    '  </testsuite>',
-  ].join('\n');
-  return { text, totals: { tests: 1, failures: 0, errors: 0, skipped: 1 } };
+  return renderSingleCaseSuite(name, { name: 'expectation', children: [`<skipped message="${escapeXml(why)}"/>`] }, 0);
 }
 
-function renderSuite(report: Report, name: string): { text: string; totals: Totals } {
+function renderSingleCaseSuite(name: string, testCase: TestCase, seconds: number): { text: string; totals: Totals } {
+  const [totals, time] = [countResults([testCase]), seconds.toFixed(3)];
+  const text = [
+    `  <testsuite ${formatAttributes({ name, ...totals, time })}>`,
+    renderTestCase(name, testCase, time),
+    '  </testsuite>',
+  ].join('\n');
+  return { text, totals };
+}
+
+function countResults(cases: readonly TestCase[]): Totals {
+  const count = (element: string): number =>
+    cases.filter((c) => c.children.some((t) => t.startsWith(`<${element}`))).length;
+  return { tests: cases.length, failures: count('failure'), errors: count('error'), skipped: count('skipped') };
+}
+
+function formatAttributes(values: Record<string, string | number>): string {
+  return Object.entries(values)
+    .map(([key, value]) => `${key}="${escapeXml(String(value))}"`)
+    .join(' ');
+}
+
+function renderSuite(
+  report: Report,
+  name: string,
+  textOf: (report: Report) => string,
+): { text: string; totals: Totals } {
   // The failed checks swap places, so that a CI server leads with the same violation as the terminal.
   const names = new Set(violationsInReportOrder(report.checks).map(({ checker }) => checker));
   const hasFailed = ({ violations }: Verdict) => violations.length > 0;
   const failed = [...names].flatMap((name) => report.checks.filter((one) => one.checker === name && hasFailed(one)));
   const checks = report.checks.map((check) => (hasFailed(check) ? failed.shift()! : check));
-  const cases = [...checks.map((check) => checkCase(report, check)), expectationCase(report)];
-  const count = (element: string): number =>
-    cases.filter((c) => c.children.some((t) => t.startsWith(`<${element}`))).length;
-  const totals = { tests: cases.length, failures: count('failure'), errors: count('error'), skipped: count('skipped') };
+  const cases = [...checks.map((check) => checkCase(report, check, textOf)), expectationCase(report)];
+  const totals = countResults(cases);
   const time = (report.seconds ?? 0).toFixed(3);
   const { file = report.history } = report;
-  const attributes = Object.entries({ name, ...totals, time, ...(file !== undefined && { file }) }).map(
-    ([key, value]) => `${key}="${escapeXml(String(value))}"`,
-  );
+  const attributes = formatAttributes({ name, ...totals, time, ...(file !== undefined && { file }) });
   const properties = {
     outcome: deriveReportOutcome(report).kind,
     ...(report.system !== '' && { system: report.system, seed: report.seed }),
@@ -80,7 +129,7 @@ function renderSuite(report: Report, name: string): { text: string; totals: Tota
     ...report.metrics,
   };
   const text = [
-    `  <testsuite ${attributes.join(' ')}>`,
+    `  <testsuite ${attributes}>`,
     '    <properties>',
     ...Object.entries(properties).map(
       ([key, value]) => `      <property name="${key}" value="${escapeXml(String(value))}"/>`,
@@ -104,7 +153,7 @@ function renderTestCase(suiteName: string, { name, children }: TestCase, time: s
   return [`${open}>`, ...children.map((child) => `      ${child}`), '    </testcase>'].join('\n');
 }
 
-function checkCase(report: Report, check: Verdict): TestCase {
+function checkCase(report: Report, check: Verdict, textOf: (report: Report) => string): TestCase {
   const counts = Object.entries(check.coverage.counts).map(([counter, n]) => `${counter}: ${n}`);
   const { warnings, unjudged } = check.coverage;
   const observed = systemOut([
@@ -121,8 +170,13 @@ function checkCase(report: Report, check: Verdict): TestCase {
     };
   const expected = typeof report.expected === 'string' ? [] : report.expected.fail;
   const unexpected = violationsInReportOrder([check]).filter(({ name }) => !expected.includes(name));
-  const failures = unexpected.map(({ violation: { rule, summary, events } }) => {
-    const detail = `${check.checker}/${rule}: ${summary} Events: ${events.join(', ')}.`;
+  const [headline] = violationsInReportOrder(report.checks);
+  const failures = unexpected.map(({ violation }) => {
+    const { rule, summary, events } = violation;
+    const detail =
+      violation === headline?.violation
+        ? textOf(report)
+        : `${check.checker}/${rule}: ${summary} Events: ${events.join(', ')}.`;
     return `<failure type="${escapeXml(`${check.checker}/${rule}`)}" message="${escapeXml(summary)}">${escapeXml(detail)}</failure>`;
   });
   // JUnit readers expect one failure per case. The first violation becomes the failure and the others are counted.

@@ -3,7 +3,9 @@ import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { getOrCreate } from '../../support/collections.js';
+import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
+import { escapeTerminal } from '../escape.js';
 import { kindNameAt } from './messages.js';
 
 const WRITE_KINDS = ['append', 'overwrite', 'truncate', 'replace'];
@@ -24,7 +26,9 @@ export function describeDiskAtCrash(history: History, row: number): string {
   const kind = kindNameAt(history, row);
   if (!['run crash', 'run exit', 'run start'].includes(kind)) return '';
   const rows = diskEventsByProcess(history)[history.process[row]!] ?? [];
-  return kind === 'run start' ? describeRecovery(history, rows) : describeLoss(history, rows);
+  return kind === 'run start'
+    ? describeRecovery(history, rows)
+    : describeLoss(history, rows, findUnrepairedTruncation(history, row));
 }
 
 /** The state of an incarnation's disk at each of its events that follows a write or finds one unsynced. */
@@ -66,7 +70,19 @@ function collectDiskNotes(history: History, process: number): Map<number, string
   return notes;
 }
 
-function describeLoss(history: History, rows: readonly number[]): string {
+/** Returns the last truncation by the incarnation of `row`, unless it then wrote and synced as much as it had removed. */
+export function findUnrepairedTruncation(history: History, row: number): number | undefined {
+  const rows = diskEventsByProcess(history)[history.process[row]!] ?? [];
+  const truncation = rowsOfKind(history, rows, 'truncate').findLast((one) => Number(history.body(one).bytes) > 0);
+  if (truncation === undefined) return undefined;
+  const { file, bytes } = history.body(truncation);
+  const later = rows.filter((one) => one > truncation && history.body(one).file === file);
+  const lastSync = rowsOfKind(history, later, 'sync').at(-1) ?? -1;
+  const synced = rowsOfKind(history, later, 'append').filter((one) => one < lastSync);
+  return sumField(history, synced, 'bytes') < Number(bytes) ? truncation : undefined;
+}
+
+function describeLoss(history: History, rows: readonly number[], truncation: number | undefined): string {
   const count = (kind: string) => rowsOfKind(history, rows, kind).length;
   const sum = (kind: string, field: string) => sumField(history, rowsOfKind(history, rows, kind), field);
   const writes = WRITE_KINDS.reduce((total, kind) => total + count(kind), 0);
@@ -77,7 +93,9 @@ function describeLoss(history: History, rows: readonly number[]): string {
     count('torn') > 0 && `keeps ${pluralize(sum('torn', 'bytes'), 'byte')} of a torn write`,
     undone > 0 && `loses ${pluralize(undone, 'directory change')} (such as a new file with its writes)`,
     count('flipped') > 0 && `has ${pluralize(count('flipped'), 'flipped bit')}`,
-    writes > 0 && lost + undone + count('torn') + count('flipped') === 0 && 'loses no write',
+    writes > 0 &&
+      lost + undone + count('torn') + count('flipped') === 0 &&
+      (truncation === undefined ? 'loses no write' : `keeps the truncation${formatFileSuffix(history, [truncation])}`),
   ]
     .filter(Boolean)
     .join(', ');
@@ -85,8 +103,19 @@ function describeLoss(history: History, rows: readonly number[]): string {
 
 function describeRecovery(history: History, rows: readonly number[]): string {
   const ready = rows.findIndex((row) => kindNameAt(history, row) === 'run ready');
-  const removed = sumField(history, rowsOfKind(history, rows.slice(0, Math.max(ready, 0)), 'truncate'), 'bytes');
-  return removed === 0 ? '' : `truncates ${pluralize(removed, 'byte')} during recovery`;
+  const truncations = rowsOfKind(history, rows.slice(0, Math.max(ready, 0)), 'truncate');
+  const removed = sumField(history, truncations, 'bytes');
+  return removed === 0
+    ? ''
+    : `truncates ${pluralize(removed, 'byte')}${formatFileSuffix(history, truncations)} during recovery`;
+}
+
+const MAX_NAMES_LENGTH = 60;
+
+/** Returns ` of log`, or nothing for the disk of a built-in node, which has no names. */
+function formatFileSuffix(history: History, rows: readonly number[]): string {
+  const names = new Set(rows.map((row) => history.body(row).file).filter((file) => typeof file === 'string'));
+  return names.size === 0 ? '' : ` of ${truncateText(escapeTerminal([...names].join(', ')), MAX_NAMES_LENGTH)}`;
 }
 
 function rowsOfKind(history: History, rows: readonly number[], name: string): number[] {

@@ -1,4 +1,5 @@
 import type { History } from '../../history/history.js';
+import { findDelay } from './delays.js';
 import type { Focus } from './event-label.js';
 import { findBroadcast, findCarrier, findConsumption, findSendOutcome, kindNameAt, participantAt } from './messages.js';
 
@@ -12,6 +13,8 @@ export interface DiagramArrow {
   isAfterLast?: boolean;
   /** How many lines pass before a delivered message arrives. Its arrow slants across them. */
   linesCrossed?: number;
+  /** How long a fault kept the message in the network, in ns. */
+  delay?: number | undefined;
 }
 
 /** One line of a sequence diagram. */
@@ -72,7 +75,14 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
         (crossed.length > 0 && (isAfterLast || rows.includes(arrivals[0]!)));
       const ifUnhindered = arrivals.length === 0 ? 'undelivered' : isLate ? 'late' : 'delivered';
       const outcome = lost !== undefined ? 'lost' : held !== undefined ? 'held' : ifUnhindered;
-      const arrow: DiagramArrow = { from, to, outcome, why: lost ?? held ?? '', isAfterLast };
+      const arrow: DiagramArrow = {
+        from,
+        to,
+        outcome,
+        why: lost ?? held ?? '',
+        isAfterLast,
+        delay: findDelay(history, send)?.length,
+      };
       line.arrows.push(arrow);
       if (outcome === 'delivered') flights.push({ line, arrow, arrivesAt });
       for (const [copy, row] of arrivals.entries()) {

@@ -93,6 +93,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v === 'run') return `${withFields(RUN_LABELS.get(k) ?? k)}${k === 'crash' ? '' : why}`;
   if (v === 'disk' && k === 'lost') return withFields('loses unsynced data:');
   if (v === 'node' && k === 'lead') return withFields('becomes leader,').replace(/,$/, '');
+  if (v === 'disk' && k === 'truncate') return labelTruncation(history.body(row));
   if (v === 'disk') return withFields(`disk ${k}`);
   if (v === 'relay' && k === 'send') {
     const type = history.types[history.type[row]!] ?? 'message';
@@ -114,6 +115,14 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v !== 'client') return `${withFields(k)}${why}`;
   const call = history.body(k === 'invoke' || cause < 0 ? row : cause);
   return `${labelOperation(k, call, history.body(row), { ...focus, noise: undefined })}${why}`;
+}
+
+function labelTruncation({ file, at, bytes }: Record<string, unknown>): string {
+  const sizes =
+    typeof at === 'number' && typeof bytes === 'number'
+      ? `${bytes > 0 ? ` from ${at + bytes}` : ''} to ${at} bytes`
+      : '';
+  return `truncates ${file === undefined ? 'its log' : `the file ${formatValue(file)}`}${sizes}`;
 }
 
 function joinFields(name: string, body: Record<string, unknown>, focus: Focus): string {

@@ -161,3 +161,35 @@ test.each(Object.entries(HOSTILE_STRINGS))('hostile text stays text in the termi
   for (const line of formatExplanationSteps(steps, 2, PLAIN_LAYOUT))
     expect(line).toMatch(/^ {2}[^\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]+$/u);
 });
+
+test.each([
+  [
+    '{"level":"warn","ts":1,"msg":"lost leader","id":12345678901234567890}',
+    'lost leader {"level":"warn","id":12345678901234567890}',
+  ],
+  ['{"term":2}', '{"term":2}'],
+  ['{"msg":"cut', '{"msg":"cut'],
+])('quotes a JSON log line with its message first, if it has one: %s', (line, quoted) => {
+  const history = record(wrong('n1'));
+  expect(explain(history, [0], [logOf(history, 'n1', { 0: line })])[0]!.text).toBe(`prints: ${quoted}`);
+});
+
+test.each([
+  [10, true],
+  [40, false],
+])('a truncation is a step unless the file was rewritten before the crash: %i bytes', (bytes, isStep) => {
+  const disk = (k: string, body: object): HandWrittenEvent => ({
+    v: 'disk',
+    k,
+    node: 'n1',
+    body: JSON.stringify({ file: 'state', ...body }),
+  });
+  const history = record(
+    disk('truncate', { at: 8, bytes: 40 }),
+    disk('append', { bytes }),
+    disk('sync', { writes: 2 }),
+    { v: 'run', k: 'crash', node: 'n1' },
+    wrong('n2'),
+  );
+  expect(explain(history, [4]).some(({ text }) => text === 'truncates the file state from 48 to 8 bytes')).toBe(isStep);
+});

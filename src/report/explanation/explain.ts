@@ -11,11 +11,11 @@ import { groupByCause } from './cause-groups.js';
 import { buildDiagramRows, type DiagramRow } from './diagram-rows.js';
 import { describeLines, numberLines } from './line-text.js';
 import { selectLogSteps } from './log-steps.js';
-import { kindNameAt, participantAt } from './messages.js';
+import { findCarrier, kindNameAt, participantAt } from './messages.js';
 import { findNemesisFaults, type NemesisFault } from './nemesis-faults.js';
 import { findInput } from './required-events.js';
 import { type Story, selectStory } from './select-events.js';
-import type { ExplanationStep, ViolationExplanation } from './step.js';
+import { type ExplanationStep, RELEVANCE, type ViolationExplanation } from './step.js';
 
 /** How many causes of a run are explained in its report. `show` explains any violation. */
 const MAX_EXPLANATIONS = 3;
@@ -74,10 +74,25 @@ function toSteps(history: History, story: Story, violation: Violation): Explanat
   for (const { events } of lines)
     for (const row of events.filter((one) => witness.has(one)))
       getOrCreate(outputs, findInput(history, row), () => Math.min(...events));
+  function rateLine(index: number): number {
+    const { kind, row, events } = lines[index]!;
+    // If the evidence itself is too long, its end matters most.
+    if (proofs[index]!.length > 0 || events.some((one) => witness.has(one))) return RELEVANCE.evidence + index;
+    if (kind !== 'arrival' && kind !== 'duplicate')
+      return Math.max(...events.map((one) => story.relevance.get(one) ?? RELEVANCE.none));
+    const send = lines.findIndex((line) => line.kind === 'send' && line.events.includes(findCarrier(history, row)));
+    return send < 0 || proofs.slice(index).flat().length === 0
+      ? RELEVANCE.none
+      : Math.min(rateLine(send), RELEVANCE.input);
+  }
   return lines.map((line, i) => {
     const { events, arrows, at } = line;
     const isAny = (...outcomes: string[]) => arrows.some(({ outcome }) => outcomes.includes(outcome));
-    const outcome = isAny('lost') ? 'lost' : isAny('late', 'held') ? 'late' : undefined;
+    const outcome = isAny('lost')
+      ? 'lost'
+      : isAny('late', 'held') || arrows.some(({ delay }) => delay)
+        ? 'late'
+        : undefined;
     const handledBefore = events.map((row) => outputs.get(row)).find((row) => row !== undefined);
     return {
       kind: classifyLine(history, line),
@@ -86,6 +101,7 @@ function toSteps(history: History, story: Story, violation: Violation): Explanat
       ...texts[i]!,
       context: [...texts[i]!.context, ...describeOvertaking(history, lines, i, proofs)],
       proves: proofs[i]!,
+      relevance: rateLine(i),
       ...(outcome && { outcome }),
       ...(handledBefore !== undefined && { handledBefore }),
     };
@@ -148,6 +164,7 @@ function withNemesis(history: History, steps: ExplanationStep[]): ExplanationSte
       context: [],
       warnings: [],
       proves: [],
+      relevance: RELEVANCE.fault,
     });
   }
   return merged;

@@ -1,5 +1,6 @@
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../history/history.js';
+import { findUnrepairedTruncation } from './crash-label.js';
 import { describeFaultEvent } from './fault-label.js';
 import { participantAt } from './messages.js';
 
@@ -38,3 +39,9 @@ export const faultSpansOf = oncePerHistory((history: History): FaultSpan[] => {
   }
   return spans;
 });
+
+/** Returns the events that show a span: its two ends, and for a crash the truncation that it made permanent. */
+export function listFaultEvents(history: History, { name, begin, end }: FaultSpan): number[] {
+  const truncation = name === 'down' ? findUnrepairedTruncation(history, begin) : undefined;
+  return truncation === undefined ? [begin, end] : [truncation, begin, end];
+}

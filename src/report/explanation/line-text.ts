@@ -2,8 +2,9 @@ import type { ViolationStep } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { truncateText } from '../../support/format-text.js';
 import { hasRealTimes } from '../event-times.js';
+import { formatElapsed } from '../format.js';
 import { describeDiskAtCrash, describeDiskBefore } from './crash-label.js';
-import type { DiagramRow } from './diagram-rows.js';
+import type { DiagramArrow, DiagramRow } from './diagram-rows.js';
 import { labelEvent } from './event-label.js';
 import { faultSpansOf } from './faults.js';
 import { findCompletion, followsTimer, isRejection, kindNameAt, mayBeUnreadAt, participantAt } from './messages.js';
@@ -31,7 +32,7 @@ export function describeLines(
   history: History,
   lines: readonly DiagramRow[],
   stepsOfLines: readonly number[][],
-  { focus, repeats }: Omit<Story, 'rows'>,
+  { focus, repeats }: Pick<Story, 'focus' | 'repeats'>,
 ): LineText[] {
   return lines.map((line, i) => {
     const { row, kind, arrows, events } = line;
@@ -63,6 +64,7 @@ export function describeLines(
         ...describeRepeats(history, repeats.get(row) ?? []),
       ],
       warnings: [
+        ...describeDelays(line),
         ...describeOutcomes(history, line, stepsOfLines.slice(i + 1)),
         ...describeLateReply(history, row),
         ...unread,
@@ -137,17 +139,33 @@ function precedesFault(history: History, send: number, why: string, to: string):
 
 /** Returns notes such as `lost`, `to n2 held (partition)` or `arrives after step 2`. */
 function describeOutcomes(history: History, { arrows, row }: DiagramRow, laterSteps: readonly number[][]): string[] {
-  const receivers = new Map<string, string[]>();
-  for (const { to, outcome, why = '', linesCrossed = 0, isAfterLast } of arrows) {
+  return describeArrows(arrows, ({ to, outcome, why = '', linesCrossed = 0, isAfterLast, delay }) => {
     const overtakingStep = laterSteps.slice(0, linesCrossed).flat().at(-1);
-    if (outcome === 'delivered' && overtakingStep === undefined) continue;
+    if (outcome === 'delivered' && overtakingStep === undefined) return undefined;
+    if (outcome === 'late' && delay !== undefined && !isAfterLast) return undefined;
     const reason = why === '' || why === 'loss' ? '' : ` (${truncateText(why, 30)})`;
     const when = outcome === 'lost' && precedesFault(history, row, why, to) ? ' in flight' : '';
-    const note =
-      outcome === 'delivered'
-        ? `arrives after step ${overtakingStep}`
-        : `${OUTCOME_NOTES[outcome === 'late' && isAfterLast ? 'afterLast' : outcome]}${when}${reason}`;
-    receivers.set(note, [...(receivers.get(note) ?? []), to]);
+    return outcome === 'delivered'
+      ? `arrives after step ${overtakingStep}`
+      : `${OUTCOME_NOTES[outcome === 'late' && isAfterLast ? 'afterLast' : outcome]}${when}${reason}`;
+  });
+}
+
+function describeDelays({ arrows }: DiagramRow): string[] {
+  return describeArrows(arrows, ({ delay }) =>
+    delay === undefined ? undefined : `delayed by ${formatElapsed(delay)}`,
+  );
+}
+
+/** Returns each distinct note once, with its receivers unless it applies to all. */
+function describeArrows(
+  arrows: readonly DiagramArrow[],
+  describe: (arrow: DiagramArrow) => string | undefined,
+): string[] {
+  const receivers = new Map<string, string[]>();
+  for (const arrow of arrows) {
+    const note = describe(arrow);
+    if (note !== undefined) receivers.set(note, [...(receivers.get(note) ?? []), arrow.to]);
   }
   return [...receivers].map(([note, names]) =>
     names.length === arrows.length ? note : `to ${names.join(', ')} ${note}`,

@@ -1,11 +1,12 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { parseExactJson, unwrapLargeIntegers } from '../../history/json/exact-json.js';
 import { truncateText } from '../../support/format-text.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { witnessRowsOf } from '../violations.js';
 import { findCarrier, findTrigger, isBetweenNodes } from './messages.js';
-import type { ExplanationStep } from './step.js';
+import { type ExplanationStep, RELEVANCE } from './step.js';
 
 /** The last events of the witness at which a node's log is quoted. */
 const MAX_MOMENTS = 3;
@@ -22,6 +23,7 @@ interface LogWindow {
   from: number;
   to: number;
   lines: number;
+  relevance: number;
 }
 
 /**
@@ -34,10 +36,18 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
   const windows = findMoments(history, witness);
   if (!rowsOfKind(history, 'relay', 'send').some((row) => isBetweenNodes(history, row))) {
     const [from, to] = [history.time[witness[0]!]!, history.time[witness.at(-1)!]!];
-    windows.push(...logs.map(({ process }) => ({ process, from, to, lines: LINES_PER_BYSTANDER })));
+    windows.push(
+      ...logs.map(({ process }) => ({
+        process,
+        from,
+        to,
+        lines: LINES_PER_BYSTANDER,
+        relevance: RELEVANCE.bystanderLog,
+      })),
+    );
   }
   const steps = new Map<string, ExplanationStep>();
-  for (const { process, from, to, lines: count } of windows) {
+  for (const { process, from, to, lines: count, relevance } of windows) {
     for (const { file, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
       const { lines, times } = read();
       const isAdapter = history.header.spec.members !== undefined && !file.endsWith('.member.log');
@@ -49,10 +59,11 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
           events: [],
           time: times[i]!,
           subject: history.processes[process]!.participant,
-          text: `${isAdapter ? 'its adapter prints' : 'prints'}: ${truncateText(cleanLogLine(lines[i]!), MAX_LINE_LENGTH)}`,
+          text: `${isAdapter ? 'its adapter prints' : 'prints'}: ${truncateText(cleanLogLine(putMessageFirst(lines[i]!)), MAX_LINE_LENGTH)}`,
           context: [],
           warnings: [],
           proves: [],
+          relevance: steps.get(`${file} ${i}`)?.relevance ?? relevance / (1 + steps.size / MAX_LINES),
         });
     }
   }
@@ -70,6 +81,24 @@ function findMoments(history: History, witness: readonly number[]): LogWindow[] 
     .map((row) => {
       const trigger = findTrigger(history, row);
       const from = trigger === undefined ? time[row]! - MOMENT_NS : time[trigger]!;
-      return { process: process[row]!, from, to: time[row]!, lines: LINES_PER_MOMENT };
+      return { process: process[row]!, from, to: time[row]!, lines: LINES_PER_MOMENT, relevance: RELEVANCE.log };
     });
+}
+
+/** The fields in which zap, pino, slog, winston, hclog and structlog put the message and the time. */
+const MESSAGE_FIELDS = ['msg', 'message', '@message', 'event'];
+const TIME_FIELDS = ['ts', 'time', 'timestamp', '@timestamp'];
+
+/** In a JSON line, the level, the time and the caller often fill the room before the message. A step has its own time. */
+function putMessageFirst(line: string): string {
+  if (!line.trimStart().startsWith('{')) return line;
+  try {
+    const fields = parseExactJson(line) as Record<string, unknown>;
+    const name = MESSAGE_FIELDS.find((one) => typeof fields[one] === 'string');
+    if (name === undefined) return line;
+    const rest = Object.entries(fields).filter(([key]) => key !== name && !TIME_FIELDS.includes(key));
+    return `${fields[name]}${rest.length === 0 ? '' : ` ${unwrapLargeIntegers(JSON.stringify(Object.fromEntries(rest)))}`}`;
+  } catch {
+    return line;
+  }
 }

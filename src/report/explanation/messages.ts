@@ -1,3 +1,4 @@
+import { findHandledDelivery } from '../../../checkers/analysis/consumption.js';
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../history/history.js';
 import { type Focus, labelEvent } from './event-label.js';
@@ -57,7 +58,9 @@ export function isBetweenNodes(history: History, send: number): boolean {
 /** Returns the send of the last message from another node that reached a node's program before an event. */
 export function findLastReceived(history: History, event: number): number | undefined {
   const { process, ref } = history;
-  for (let row = event - 1; row >= Math.max(0, event - SEARCH_RADIUS); row--) {
+  const handled = findHandledDelivery(history, event);
+  const latest = typeof handled === 'number' ? handled : event - 1;
+  for (let row = latest; row > Math.max(-1, latest - SEARCH_RADIUS); row--) {
     if (process[row] !== process[event] || kindNameAt(history, row) !== 'relay deliver' || ref[row]! < 0) continue;
     if (isBetweenNodes(history, ref[row]!) && findConsumption(history, row) < event) return ref[row];
   }
@@ -120,10 +123,11 @@ export function mayBeUnreadAt(history: History, message: number, reply: number):
   );
 }
 
-/** Whether an event is the first thing that its node did after a timer fired. */
+/** Whether an event was caused by a timer. If only the node reports its timers, just the first event after one counts. */
 export function followsTimer(history: History, event: number): boolean {
   const { process, position, seen } = history;
   if (position[event]! < 0) return false;
+  if (findHandledDelivery(history, event) === 'timer') return true;
   for (let row = event - 1; row >= Math.max(0, event - SEARCH_RADIUS); row--)
     if (process[row] === process[event] && position[row]! >= 0)
       return kindNameAt(history, row) === 'node timer' && seen[row] === seen[event] && seen[row]! >= 0;
@@ -135,6 +139,8 @@ export function findTrigger(history: History, event: number): number | undefined
   const { process, position, seen, seq, ref } = history;
   if (position[event]! < 0 || !history.header.nodes.includes(participantAt(history, event)!)) return undefined;
   if (seen[event]! < 0 && kindNameAt(history, event) === 'relay send' && ref[event]! >= 0) return ref[event];
+  const handled = findHandledDelivery(history, event);
+  if (handled !== undefined) return handled === 'timer' || ref[handled]! < 0 ? undefined : ref[handled];
   for (let row = event - 1; row >= Math.max(0, event - SEARCH_RADIUS); row--) {
     if (process[row] !== process[event]) continue;
     const kind = kindNameAt(history, row);

@@ -1,5 +1,6 @@
 import { harnessOf, NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { findDelay } from './delays.js';
 import type { Focus } from './event-label.js';
 import { faultSpansOf } from './faults.js';
 import { fieldUsageOf } from './field-usage.js';
@@ -49,7 +50,9 @@ export function scoreCandidates(
   const unanswered = witness.find((row) => kindNameAt(history, row) === 'client info');
   const waitStart = unanswered === undefined ? history.length : history.ref[unanswered]!;
   const rows = scannedRows(history, witness).filter(
-    (row) => deservesLine(history, row) && (!isBackground(history, row, focus) || row > waitStart),
+    (row) =>
+      deservesLine(history, row) &&
+      (!isBackground(history, row, focus) || row > waitStart || isSingledOut(history, row)),
   );
   const witnessKinds = new Set(witness.map((row) => kindNameAt(history, row)).filter((one) => one.startsWith('node ')));
   const requests = new Set(witness.map((row) => findRequest(history, findCarrier(history, row))));
@@ -97,7 +100,7 @@ export function scoreCandidates(
     const outcomes = sends.map((send) => findSendOutcome(history, send));
     const actor = participantAt(history, row);
     const content = history.body(row);
-    const results = outcomes.map(({ to, lost, held }) => [to, lost, held]).sort();
+    const results = outcomes.map(({ to, lost, held }, i) => [to, lost, held, isSingledOut(history, sends[i]!)]).sort();
     // Replies are the same if their requests are.
     const request = history.ref[row]! < 0 ? undefined : { ...history.body(history.ref[row]!), msg_id: undefined };
     const attempt = attempts.get(row) ?? attempts.get(findRequest(history, row));
@@ -130,6 +133,7 @@ export function scoreCandidates(
     if (requests.has(row)) score += 8;
     else if (attempt !== undefined && (attempt.number > 1 || content.type === 'error')) score -= 3 + attempt.number;
     if (outcomes.some(({ lost, held, arrivals }) => (lost ?? held) !== undefined || arrivals.length > 1)) score += 2;
+    if (sends.some((send) => isSingledOut(history, send))) score += isBusy ? 2 : 8;
     if (actors.has(actor) || outcomes.some(({ to }) => actors.has(to))) score += 1;
     else score -= sends.length === 0 ? 3 : 1;
     if (DISK_DAMAGE.has(kind) || kind === 'node reject') score += 6;
@@ -207,6 +211,18 @@ export function deservesLine(history: History, row: number): boolean {
   if (participantAt(history, row) === harness || history.participants[history.to[row]!] === harness) return false;
   if (kind.startsWith('client ') || DISK_DAMAGE.has(kind)) return findCarrier(history, row) === row;
   return kind === 'relay send' || (kind.startsWith('node ') && !INTERNAL_KINDS.has(kind));
+}
+
+/** Whether an event is a message that a fault delayed while it let others pass. */
+function isSingledOut(history: History, row: number): boolean {
+  return kindNameAt(history, row) === 'relay send' && findDelay(history, row)?.isSelective === true;
+}
+
+/** Returns the keys that an event, or the request that it answers, is about. */
+export function listKeysOfEvent(history: History, row: number): string[] {
+  return [row, findRequest(history, row)]
+    .flatMap((one) => [...topicsOf(history, one).keys()])
+    .filter((topic) => topic.startsWith('key '));
 }
 
 /** Whether an event is a heartbeat or a similar message that is not part of the violation. */

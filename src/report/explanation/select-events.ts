@@ -5,9 +5,10 @@ import type { NumberedViolation } from '../violations.js';
 import { buildDiagramRows } from './diagram-rows.js';
 import { type Focus, labelEvent } from './event-label.js';
 import { describeFaultEvent, labelFault } from './fault-label.js';
-import { type FaultSpan, faultSpansOf } from './faults.js';
+import { type FaultSpan, faultSpansOf, listFaultEvents } from './faults.js';
 import { findFocus } from './focus.js';
 import { findCarrier, kindNameAt, participantAt } from './messages.js';
+import { rateEvents } from './rate-events.js';
 import { type Candidate, MAX_SCRIPTED_OPERATIONS, scoreCandidates } from './relevance.js';
 import { findRequiredEvents } from './required-events.js';
 
@@ -38,6 +39,8 @@ export interface Story {
   focus: Focus;
   /** The retransmissions of a message, by its first send. */
   repeats: ReadonlyMap<number, readonly number[]>;
+  /** How much each event of `rows` matters. See ExplanationStep.relevance. */
+  relevance: ReadonlyMap<number, number>;
 }
 
 /** Selects the steps of a violation, the faults around them, and as many related events as fit on a screen. */
@@ -48,9 +51,10 @@ export function selectStory(
 ): Story {
   const focus = findFocus(history, checker, violation, related);
   const witness = sampleWitness(violation);
-  if (witness.length === 0) return { rows: [], focus, repeats: new Map() };
+  if (witness.length === 0) return { rows: [], focus, repeats: new Map(), relevance: new Map() };
   const lastWitness = Math.max(...witness);
-  const isSmall = isSmallRunWithFaults(history, lastWitness);
+  const isScripted = hasFewOperations(history);
+  const isSmall = isScripted && faultSpansOf(history).some(({ begin }) => begin < lastWitness);
   const candidates = rankCandidates(
     scoreCandidates(history, witness, related.flatMap(sampleWitness), focus),
     lastWitness,
@@ -64,24 +68,26 @@ export function selectStory(
     const last = Math.max(...events, ...faults.map(({ begin }) => begin));
     const spans = [...faults, ...laterCrashes.filter(({ begin }) => begin < last).slice(0, MAX_LINES)];
     // A band must not stop without a line that says why.
-    return [...events, ...spans.flatMap(({ begin, end }) => (end <= last ? [begin, end] : [begin]))];
+    return [...events, ...spans.flatMap((span) => listFaultEvents(history, span).filter((row) => row <= last))];
   };
   const room =
     (isSmall ? MAX_LINES_OF_SMALL_RUN : MAX_LINES) -
     Math.min(Math.floor(violation.summary.length / HEADLINE_LENGTH), MAX_HEADLINE_LINES);
-  const chosen = witness.flatMap((row) => [...withInvocation(history, row), ...findRequiredEvents(history, row)]);
+  const required = witness.flatMap((row) => [...withInvocation(history, row), ...findRequiredEvents(history, row)]);
+  const chosen = [...required];
   for (const { row } of candidates.slice(0, 2 * room)) {
     const added = withInvocation(history, row);
     if (estimateHeight(history, withFaults([...chosen, ...added]), focus) <= room) chosen.push(...added);
   }
   const rows = withFaults(chosen);
-  return { rows, focus, repeats: new Map(candidates.map(({ row, repeats }) => [row, repeats])) };
+  const relevance = rateEvents(history, { witness, required, faults, candidates, isScripted });
+  return { rows, focus, relevance, repeats: new Map(candidates.map(({ row, repeats }) => [row, repeats])) };
 }
 
-function isSmallRunWithFaults(history: History, lastWitness: number): boolean {
+function hasFewOperations(history: History): boolean {
   const clients = new Set(history.header.clients);
   const operations = rowsOfKind(history, 'client', 'invoke').filter((row) => clients.has(participantAt(history, row)!));
-  return operations.length <= MAX_SCRIPTED_OPERATIONS && faultSpansOf(history).some(({ begin }) => begin < lastWitness);
+  return operations.length <= MAX_SCRIPTED_OPERATIONS;
 }
 
 /** Returns the height of a diagram in lines. */

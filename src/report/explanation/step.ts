@@ -21,7 +21,12 @@ export interface ExplanationStep extends LineText {
   outcome?: 'lost' | 'late';
   /** For the last message that a node handled before an event of the witness: that event. */
   handledBefore?: number;
+  /** Decides which steps fit on one screen. Steps with 0 never do, and those with one value belong together. */
+  relevance: number;
 }
+
+/** The relevance of the steps that are not scored. A message or local event scores between 1 and about 30. */
+export const RELEVANCE = { evidence: 100, fault: 46, input: 40, log: 14, bystanderLog: 6, none: 0 } as const;
 
 /** What led to a violation. Every output renders these steps. */
 export interface ViolationExplanation {

@@ -34,7 +34,7 @@ describe('the first screen', () => {
   test('shows a delayed message arriving after the step that it followed, and no routine election', () => {
     const labels = labelsOf(renderPage('paxos-bank/mutant-chosen-by-half'));
     const indexOf = (text: string) => labels.findIndex((label) => label.includes(text));
-    expect(labels).toContain('n1 → n2, n3 ACCEPT slot 1, c1-1 arrives later');
+    expect(labels).toContain('n1 → n2, n3 ACCEPT slot 1, c1-1 delayed by 50 ms');
     expect(indexOf('n1 execute')).toBeGreaterThan(0);
     expect(indexOf("n2 receives n1's ACCEPT")).toBeGreaterThan(indexOf('n1 execute'));
     expect(indexOf('NEW-VIEW')).toBe(-1);

@@ -1,5 +1,7 @@
+import { truncateText } from '../../support/format-text.js';
+import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import type { ExplanationStep } from '../explanation/step.js';
+import { type ExplanationStep, RELEVANCE } from '../explanation/step.js';
 import { formatTimestamp } from '../format.js';
 import { displayWidth, padToWidth, type TextLayout, wrapText } from './layout.js';
 
@@ -17,7 +19,47 @@ export function formatExplanationSteps(
   indent: number,
   layout: TextLayout,
 ): string[] {
-  const { dim, bold, warning } = layout.palette;
+  const heading = wrapText(
+    ' '.repeat(indent),
+    indent,
+    'What led to it (▶ marks the evidence, numbered by step):',
+    layout,
+  );
+  return [...heading.map(layout.palette.dim), ...formatStepTable(steps, indent, layout)];
+}
+
+/** The columns before a step's text take a third of a line, so a table may be wider than prose. */
+const MAX_TABLE_WIDTH = 120;
+/** An arrival repeats the text of its message. */
+const MAX_ARRIVAL_LENGTH = 70;
+
+/** Formats the most relevant steps that fit into `height` lines, with a heading that says how many are left out. */
+export function formatRelevantSteps(all: readonly ExplanationStep[], height: number, layout: TextLayout): string[] {
+  const steps = all.map((step) =>
+    step.kind === 'arrival' ? { ...step, text: truncateText(step.text, MAX_ARRIVAL_LENGTH) } : step,
+  );
+  const wide = { ...layout, width: layout.isTerminal ? layout.width : MAX_TABLE_WIDTH, maxWidth: MAX_TABLE_WIDTH };
+  const levels = [...new Set(steps.map(({ relevance }) => relevance))].filter((level) => level > RELEVANCE.none);
+  let shown: ExplanationStep[] = [];
+  for (const level of levels.sort((a, b) => b - a)) {
+    const more = steps.filter((step) => step.relevance === level || shown.includes(step));
+    if (formatStepTable(more, 2, wide).length < height) shown = more;
+  }
+  if (shown.length === 0) return [];
+  const count = pluralize(steps.length - shown.length, 'more step');
+  // Of operations alone, a verbose report lists only a few.
+  const hint = hasCauseSteps(steps) ? `rerun with --verbose for ${count}` : `--json has ${count}`;
+  const omitted = shown.length === steps.length ? '' : `; ${hint}`;
+  const heading = wrapText('', 0, `What led to it (▶ marks the evidence${omitted}):`, layout);
+  return [...heading.map(layout.palette.dim), ...formatStepTable(shown, 2, wide)];
+}
+
+function formatStepTable(
+  steps: readonly ExplanationStep[],
+  indent: number,
+  layout: TextLayout & { maxWidth?: number },
+): string[] {
+  const { bold, warning } = layout.palette;
   const columns = steps.map(({ events, time, subject, proves }) => ({
     mark: proves.length === 0 ? '' : `▶${proves[0]}`,
     index: events.length === 0 ? '' : `#${events[0]}`,
@@ -27,19 +69,13 @@ export function formatExplanationSteps(
   const widthOf = (name: keyof (typeof columns)[number]) => Math.max(...columns.map((one) => displayWidth(one[name])));
   const [markWidth, indexWidth, timeWidth] = [widthOf('mark'), widthOf('index'), widthOf('time')];
   const subjectWidth = Math.min(widthOf('subject'), MAX_SUBJECT_WIDTH);
-  const lines = steps.flatMap((step, i) => {
+  return steps.flatMap((step, i) => {
     const { mark, index, time, subject } = columns[i]!;
     const start = `${' '.repeat(indent)}${mark.padEnd(markWidth)} ${index.padStart(indexWidth)} ${time.padStart(timeWidth)}  `;
     const prefix = `${start}${padToWidth(subject, subjectWidth)}  `;
     const wrapped = wrapText(prefix, start.length + 4, formatStepText(step), layout, displayWidth(prefix));
     return mark !== '' ? wrapped.map(bold) : step.kind === 'fault' ? wrapped.map(warning) : wrapped;
   });
-  return [
-    ...wrapText(' '.repeat(indent), indent, 'What led to it (▶ marks the evidence, numbered by step):', layout).map(
-      dim,
-    ),
-    ...lines,
-  ];
 }
 
 /** Returns a step's text with its notes, without its subject. */

@@ -7,15 +7,23 @@ import { formatCheckTable } from './check-table.js';
 import { formatEventList } from './event-list.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
-import { formatHeadline, formatHistoryPointers, formatUnmetExpectations } from './terminal-report.js';
+import {
+  formatHeadline,
+  formatHistoryPointers,
+  formatUnmetExpectations,
+  isCutToScreen,
+  renderTerminalReport,
+} from './terminal-report.js';
 
 /** How many violated rules are explained step by step. The others appear only in the check table. */
 const MAX_EXPLAINED_RULES = 3;
 
 /**
  * Explains a result for the message of a failed test: the headline, the check table and the steps of each violation.
+ * A failure reads as in the terminal, unless the layout is verbose.
  */
 export function formatExplanation(report: Report, history: History, layout: TextLayout = PLAIN_LAYOUT): string {
+  if (isCutToScreen(report, layout)) return renderTerminalReport(report, history, layout).trimEnd();
   const steps = report.explanations?.[0]?.steps ?? [];
   const parts = [
     formatHeadline(report, layout),

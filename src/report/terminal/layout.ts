@@ -8,6 +8,8 @@ export interface TextLayout {
   width: number;
   /** On a terminal all text is wrapped. Elsewhere, the lines that scripts search for are left whole. */
   isTerminal: boolean;
+  /** Whether a failure is printed in full. By default it is cut to one screen. */
+  isVerbose?: boolean | undefined;
 }
 
 /** The layout for files, pipes and CI logs. */
@@ -60,10 +62,10 @@ export function wrapText(
   prefix: string,
   indent: number,
   text: string,
-  { width }: Pick<TextLayout, 'width'>,
+  { width, maxWidth = MAX_TEXT_WIDTH }: Pick<TextLayout, 'width'> & { maxWidth?: number },
   prefixWidth = indent,
 ) {
-  const end = Math.max(Math.min(width, MAX_TEXT_WIDTH), indent + MIN_TEXT_WIDTH);
+  const end = Math.max(Math.min(width, maxWidth), indent + MIN_TEXT_WIDTH);
   const lines: string[] = [];
   let line: string | undefined;
   let column = prefixWidth;

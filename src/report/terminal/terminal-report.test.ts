@@ -7,9 +7,11 @@ import { formatBriefResult, renderTerminalReport } from './terminal-report.js';
 
 const history = sampleHistory();
 
+const VERBOSE = { ...PLAIN_LAYOUT, isVerbose: true };
+
 test('renders a failed run, starting with the result', () => {
   const report = { ...sampleReport(), scenario: 'two concurrent requests', broken: 'the broker died' };
-  expect(renderTerminalReport(report, history)).toBe(`FAIL  mutual-exclusion is violated: contention.
+  expect(renderTerminalReport(report, history, VERBOSE)).toBe(`FAIL  mutual-exclusion is violated: contention.
       The run also has 1 unmet expectation.
 BROKEN  the broker died
 
@@ -121,36 +123,39 @@ test('lists the assumptions and warnings of a pass, in both the full and the bri
 
 test('notes that an external broker does not enforce identities', () => {
   const trusted = { ...history, header: { ...history.header, host: 'nats' as const, identities: 'trusted' as const } };
-  expect(renderTerminalReport(sampleReport(), trusted)).toContain(
+  expect(renderTerminalReport(sampleReport(), trusted, VERBOSE)).toContain(
     '\n  external broker: the identity of message senders was not enforced\n',
   );
 });
 
 test('uses colors only if the layout has them', () => {
   expect(renderTerminalReport(sampleReport(), history)).not.toContain('\u001b');
-  expect(renderTerminalReport(sampleReport(), history, { ...PLAIN_LAYOUT, palette: ANSI_COLORS })).toContain(
+  expect(renderTerminalReport(sampleReport(), history, { ...VERBOSE, palette: ANSI_COLORS })).toContain(
     '\u001b[31mfail   \u001b[0m',
   );
 });
 
 const NARROW: TextLayout = { ...PLAIN_LAYOUT, width: 40, isTerminal: true };
 
-describe.each([PLAIN_LAYOUT, NARROW])('at a width of $width columns', (layout) => {
-  test.each(Object.entries(HOSTILE_STRINGS))('hostile text cannot start a line or move the cursor: %s', (_, text) => {
-    const unindentedLines = (output: string) => output.split('\n').filter((line) => /^\S/.test(line));
-    const rendered = renderTerminalReport(sampleReport(text), history, layout);
-    expect(unindentedLines(rendered).length).toBeLessThanOrEqual(
-      unindentedLines(renderTerminalReport(sampleReport(), history, layout)).length,
-    );
-    for (const line of rendered.split('\n'))
-      expect(line).not.toMatch(/[\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]|^\s*::|##\w*\[/u);
-  });
-});
+describe.each([PLAIN_LAYOUT, NARROW].flatMap((layout) => [false, true].map((isVerbose) => ({ ...layout, isVerbose }))))(
+  'at a width of $width columns, verbose: $isVerbose',
+  (layout) => {
+    test.each(Object.entries(HOSTILE_STRINGS))('hostile text cannot start a line or move the cursor: %s', (_, text) => {
+      const unindentedLines = (output: string) => output.split('\n').filter((line) => /^\S/.test(line));
+      const rendered = renderTerminalReport(sampleReport(text), history, layout);
+      expect(unindentedLines(rendered).length).toBeLessThanOrEqual(
+        unindentedLines(renderTerminalReport(sampleReport(), history, layout)).length,
+      );
+      for (const line of rendered.split('\n'))
+        expect(line).not.toMatch(/[\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]|^\s*::|##\w*\[/u);
+    });
+  },
+);
 
 test('on a terminal, wraps all text except paths and commands', () => {
   const text = 'n3 entered the critical section before n1 had left it';
   const lines = renderTerminalReport(sampleReport(text), history, {
-    ...PLAIN_LAYOUT,
+    ...VERBOSE,
     width: 60,
     isTerminal: true,
   }).split('\n');

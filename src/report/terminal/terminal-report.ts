@@ -15,6 +15,7 @@ import { formatElapsed } from '../format.js';
 import { deriveReportOutcome, OUTCOME_LABELS, type ReportOutcome } from '../outcome.js';
 import {
   caveatsOf,
+  describeOrigin,
   formatExpectedVerdict,
   formatSeedSuffix,
   formatUnmetExpectation,
@@ -28,6 +29,7 @@ import { formatCheckTable } from './check-table.js';
 import { formatEventLine } from './event-line.js';
 import { formatExerciseLine } from './exercise-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
+import { type FailureScreen, formatFailureScreen, formatOtherFindings, joinSections } from './failure-screen.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
 import { formatMaelstromSummary } from './maelstrom-summary.js';
 import { formatMigrationSummary } from './migration-summary.js';
@@ -35,14 +37,16 @@ import { outcomeColor } from './palette.js';
 import { describeStalls } from './stall-list.js';
 
 /**
- * Renders a report on about one screen: the result, what ran, statistics, one entry per check, the violations with
+ * Renders a report: the result, what ran, statistics, one entry per check, the violations with
  * their events, and commands to inspect and rerun. `history` is undefined if the run broke before recording began.
+ * A failure is cut to one screen, unless the layout is verbose.
  */
 export function renderTerminalReport(
   report: Report,
   history: History | undefined,
   layout: TextLayout = PLAIN_LAYOUT,
 ): string {
+  if (isCutToScreen(report, layout)) return formatFailureScreen(buildFailureScreen(report, history, layout), layout);
   const sections = [
     formatResult(report, layout),
     formatHeading(report, layout),
@@ -64,10 +68,56 @@ export function renderTerminalReport(
       : describeStalls(history).flatMap((line) => wrapText('  ', 4, line, layout, 2)),
     [...formatHistoryPointers(report), `rerun    ${rerunCommandOf(report)}`],
   ];
-  return `${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  return joinSections(sections);
+}
+
+/** Whether a report is a failure that is cut to one screen. Other outcomes need their checks to be understood. */
+export function isCutToScreen(report: Report, { isVerbose }: TextLayout): boolean {
+  const { kind } = deriveReportOutcome(report);
+  return isVerbose !== true && (kind === 'fail' || (kind === 'missed' && report.unmet.length > 0));
+}
+
+function buildFailureScreen(report: Report, history: History | undefined, layout: TextLayout): FailureScreen {
+  const [violations, unmet] = [firstViolationPerRule(report.checks), [...report.unmet]];
+  const first = deriveReportOutcome(report).kind === 'fail' ? violations.shift() : undefined;
+  const steps = (first && report.explanations?.[0]?.steps) ?? [];
+  const evidence =
+    first === undefined
+      ? formatEvents(history, unmet.shift()?.events ?? [], layout)
+      : formatShortProof(report.checks, first.checker, first.violation, !hasCauseSteps(steps)).flatMap((line) =>
+          wrapText('  ', 4, line, layout, 2),
+        );
+  const others = [
+    ...violations.map(({ checker, violation }) => ({
+      name: findingIdOf(checker, violation),
+      summary: violation.summary,
+    })),
+    ...unmet.map((one) => ({ name: `unmet expectation at ${formatUnmetExpectation(report, one)}` })),
+  ];
+  return {
+    head: [
+      ...formatResult(report, layout),
+      ...evidence,
+      ...wrapOnTerminal('found in ', 9, `${reportTitle(report)}: ${describeOrigin(report)}`, layout),
+      ...(history === undefined ? [] : describeStalls(history)).flatMap((line) =>
+        wrapText('stall    ', 9, line, layout),
+      ),
+    ],
+    steps,
+    tail: [...formatOtherFindings(others, layout), ...formatNextCommand(report)],
+  };
+}
+
+/** `show` says more about a history than a second check, and the library's scenario objects have no command to rerun. */
+function formatNextCommand(report: Report): string[] {
+  const { history, again } = report;
+  const isAssignmentOutput = report.valuesCompared !== undefined;
+  if (again.length === 0 || (again[0] === 'check' && !isAssignmentOutput)) return formatInspectCommand(report);
+  const logs = report.hasUserPrograms === true ? " (the nodes' output is beside it)" : '';
+  return [
+    ...(history === undefined ? [] : [`history  ${escapeTerminal(history)}${logs}`]),
+    `rerun    ${rerunCommandOf(report)}`,
+  ];
 }
 
 /** Indentation of the lines that continue or qualify the headline. */
@@ -132,7 +182,12 @@ function describePass({ checks, notExercised }: Report): string {
     : `${summary} Not decided: ${unknown.map(({ checker }) => checker).join(', ')}.`;
 }
 
-function formatLabeledLine(kind: ReportOutcome['kind'], label: string, text: string, layout: TextLayout): string[] {
+export function formatLabeledLine(
+  kind: ReportOutcome['kind'],
+  label: string,
+  text: string,
+  layout: TextLayout,
+): string[] {
   const prefix = `${outcomeColor(kind, layout.palette)(layout.palette.bold(label))}  `;
   // Further lines of a broken run's reason are a program's output, such as a stack trace, and must not be wrapped.
   const [sentence, ...output] = kind === 'broken' ? text.split('\n') : [text];
@@ -209,7 +264,7 @@ function formatPace({ metrics }: Report, history: History, layout: TextLayout): 
   return throughput === undefined ? [] : wrapText('  ', 4, `throughput: ${formatThroughput(throughput)}`, layout, 2);
 }
 
-/** Limits that keep the report on one screen. `touchstone show` prints the rest. */
+/** Limits that keep a verbose report readable. `touchstone show` prints the rest. */
 const MAX_VIOLATIONS = 4;
 const MAX_EVENTS_PER_VIOLATION = 6;
 
@@ -275,14 +330,18 @@ export function formatUnmetExpectations(report: Report, history: History | undef
 
 /** Formats the history's path and a command to inspect it. The lines are never wrapped, so they can be copied. */
 export function formatHistoryPointers(report: Report): string[] {
-  const { history, broken, silent, checks, program, showFlags = [], hasUserPrograms, asExpected } = report;
+  const { history, broken, silent, hasUserPrograms, asExpected } = report;
   if (history === undefined) return [];
   const lines = [`history  ${escapeTerminal(history)}`];
   if (broken !== undefined || silent !== undefined || (hasUserPrograms === true && !asExpected))
     lines.push("         The nodes' stdout and stderr are in the same directory.");
-  if (checks.every(({ violations }) => violations.length === 0)) return lines;
+  return [...lines, ...formatInspectCommand(report)];
+}
+
+function formatInspectCommand({ history, checks, program, showFlags = [] }: Report): string[] {
+  if (history === undefined || checks.every(({ violations }) => violations.length === 0)) return [];
   const command = [...program, 'show', history, '--violation', '1', ...showFlags];
-  return [...lines, `inspect  ${command.map(quoteShellWord).join(' ')}`];
+  return [`inspect  ${command.map(quoteShellWord).join(' ')}`];
 }
 
 /** Formats one of several runs that came out as expected: one line, followed by its caveats. */

@@ -98,6 +98,7 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
         tx: info.tx,
         claimedSeq: claimedSeqOf(order, seq),
         seen: seenOf(order),
+        handling: order.handling,
         why: traits.hasStrictEnvelopes ? findPublicationProblem(info, order, from, to) : undefined,
         body: envelope?.body ?? info.body,
       });
@@ -142,6 +143,7 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
         delivery: info.kind === 'recv' ? info.delivery : undefined,
         claimedSeq: claimedSeqOf(order, seq),
         seen: seenOf(order),
+        handling: order.handling,
         why: findPublicationProblem(info, order),
         body: lazy ?? info.body,
       });

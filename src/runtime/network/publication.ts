@@ -6,6 +6,8 @@ import type { PayloadInfo } from './payload.js';
 export interface OrderClaims {
   seq?: number | undefined;
   seen?: number | undefined;
+  /** Set by the simulator, never by the node. See EventLine.handling. */
+  handling?: number | undefined;
   /** Set for a line of a batch or of stdout that is neither a message nor a local event. Describes the defect. */
   malformed?: string;
   /** The result of scanning the message, if its reader has already needed it. */

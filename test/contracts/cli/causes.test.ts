@@ -178,6 +178,7 @@ test('a shrunk failure says which parts it needs, and where it departs from a pa
     '--jobs',
     '1',
     '--shrink',
+    '--verbose',
     '--json',
     '--out',
     join(folder, 'shrunk'),

@@ -138,7 +138,7 @@ test('checks several logs in different formats, one of them gzipped', async () =
 });
 
 test('repeats the level and format in the suggested commands', async () => {
-  const { out } = await runCli(['check', STALE, '--level', 'causal', '--format', 'plume']);
+  const { out } = await runCli(['check', STALE, '--level', 'causal', '--format', 'plume', '--verbose']);
   expect(out).toContain(`\ninspect  npx touchstone show ${STALE} --violation 1 --level causal --format plume\n`);
   expect(out).toContain(`\nrerun    npx touchstone check ${STALE} --level causal --format plume\n`);
   expect(out).toContain('\nplume (imported)\n\n  3 operations: 3 completed\n  6 events\n');

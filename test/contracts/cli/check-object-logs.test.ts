@@ -31,7 +31,12 @@ type Case = [title: string, log: string, flags: string, code: number, message: s
 
 function testCases(cases: Case[]): void {
   test.each(cases)('%s', async (_, log, flags, expected, message) => {
-    const { code, out, err } = await runCli(['check', writeLog('log', log), ...flags.split(' ').filter(Boolean)]);
+    const { code, out, err } = await runCli([
+      'check',
+      writeLog('log', log),
+      '--verbose',
+      ...flags.split(' ').filter(Boolean),
+    ]);
     expect(`${out}${err}`.replace(/\s+/g, ' ')).toContain(message);
     expect(code).toBe(expected);
   });

@@ -18,7 +18,7 @@ async function checkSequence(...operations: string[]): Promise<string> {
     ['invoke', 'ok'].map((type) => `{:process 0, :type :${type}, :f :${text.replace(' ', ', :value ')}}`),
   );
   writeFileSync(log, lines.join('\n'));
-  const { out, err } = await runCli(['check', log]);
+  const { out, err } = await runCli(['check', log, '--verbose']);
   return (out + err).replace(/\s+/g, ' ');
 }
 

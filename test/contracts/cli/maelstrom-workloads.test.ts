@@ -91,7 +91,6 @@ test('a Python node with threads passes as real processes', async () => {
 
 test.each([
   [['conform', 'g-set', '--out', folder], '--node COMMAND'],
-  [['init', folder, '--system', 'g-set'], 'maelstrom test -w g-set'],
   [['selftest', 'g-set'], 'has no mutants'],
 ])('%j says what to do instead', async (args, advice) => {
   const { code, err } = await runCli(args);

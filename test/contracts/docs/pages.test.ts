@@ -8,40 +8,14 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { pipedInput, runCli } from '../../support/cli/run-cli.js';
 import { type CodeBlock, parseCodeBlocks } from '../../support/docs/code-blocks.js';
-import { MANUAL_PAGES } from '../../support/docs/pages.js';
+import { commandsOf, isSetUp } from '../../support/docs/commands.js';
+import { MANUAL_PAGES, TUTORIAL } from '../../support/docs/pages.js';
 import { UPDATE_GOLDEN } from '../../support/golden.js';
 
 /**
  * These tests run the documentation. Each line of an `sh` block must exit with the code given after `# exit` (default
  * 0), and a `text` block that follows must equal the last command's output. UPDATE_GOLDEN=1 rewrites those blocks.
  */
-
-/** A command line, its expected exit code, and its expected output if the page shows it. */
-interface Command {
-  line: string;
-  code: number;
-  shown?: string;
-  /** Text that the output must contain, ignoring differences in white space. */
-  excerpt?: string;
-}
-
-const isSetUp = ({ line }: Command) => line.startsWith('npm ci');
-
-function commandsOf(blocks: readonly CodeBlock[]): Command[] {
-  const commands: Command[] = [];
-  for (const { info, text } of blocks) {
-    if (info === 'sh') {
-      for (const line of text.trim().split('\n')) {
-        const [typed, code = '0'] = line.split(' # exit ');
-        commands.push({ line: typed!, code: Number(code) });
-      }
-    }
-    const last = commands.at(-1);
-    if (info === 'text' && last !== undefined && !isSetUp(last)) last.shown = text;
-    if (info === 'text excerpt') last!.excerpt = text;
-  }
-  return commands;
-}
 
 let home: string;
 
@@ -61,7 +35,7 @@ function checkoutFor(page: string, blocks: readonly CodeBlock[]): string {
   return folder;
 }
 
-describe.each(MANUAL_PAGES)('%s', (page) => {
+describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => {
   const text = readRepositoryFile(page);
   const blocks = parseCodeBlocks(text);
   const commands = commandsOf(blocks).filter((command) => !isSetUp(command));
@@ -77,6 +51,8 @@ describe.each(MANUAL_PAGES)('%s', (page) => {
       // These two flags print a summary to standard error, and slow benchmarks and shrinking print their progress there.
       if (!/ (--input|--certificate|bench|--shrink|explore [\w-]+)( |$)/.test(line)) expect(done.err).toBe('');
       if (excerpt !== undefined) expect(collapseSpace(done.out)).toContain(collapseSpace(excerpt));
+      if (done.out.startsWith('FAIL') && /touchstone (run|check|explore) (?!.*--verbose)/.test(line))
+        expect(done.out.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
       if (shown === undefined) return;
       // The page shows paths as they are printed in a checkout.
       const out = done.out.replaceAll(`${relative(folder, PACKAGE_ROOT)}/`, '');

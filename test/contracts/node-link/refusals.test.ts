@@ -17,13 +17,15 @@ test.each([
   expect(() => simulate(`\ntry { ${call}; } catch {}\nawait serve();`)).toThrow(`${reason} at node.mjs:2.`);
 });
 
-test('refuses a native add-on, and names the line that loads its package', () => {
+test('refuses a native add-on, and names the lines of the package and of its caller', () => {
   const program = {
     'node.cjs': "\n\ntry { require('native'); } catch {}",
     'node_modules/native/index.js': "require('./binding.node');",
     'node_modules/native/binding.node': '',
   };
-  expect(() => simulate(program)).toThrow('it loads the native add-on binding.node at node.cjs:3.');
+  expect(() => simulate(program)).toThrow(
+    'it loads the native add-on binding.node at native/index.js:1, called from node.cjs:3.',
+  );
 });
 
 test('refuses node:sqlite', () => {

@@ -191,7 +191,12 @@ describe('the process', () => {
   test.each([
     ['an exception', '\nsetTimeout(() => null.field);', 1, /^TypeError: Cannot read .* at node\.mjs:2$/],
     ['a rejection', "\n\n(async () => { throw new RangeError('late'); })();", 1, /^RangeError: late at node\.mjs:3$/],
-    ['an error in a package', "import { load } from 'js-yaml';\nload('[');", 1, / at node\.mjs:2$/],
+    [
+      'an error in a package',
+      "import { load } from 'js-yaml';\nload('[');",
+      1,
+      / at js-yaml\/\S+, called from node\.mjs:2$/,
+    ],
     ['a syntax error', { 'node.cjs': '\nlet let;' }, 1, /^SyntaxError: .* at node\.cjs:2$/],
     ['an await that never finishes', 'await new Promise(() => {});', 13, /top-level await/],
   ])('ends with %s, and says where', (_, program, code, lastLine) => {

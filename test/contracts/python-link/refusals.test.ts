@@ -44,6 +44,11 @@ for (const [statement, action] of Object.entries(REFUSED))
     expect(existsSync(OUTSIDE)).toBe(false);
   });
 
+test("names a library's line as well as its caller's", async () => {
+  const library = "compile('import socket\\nsocket.socket()', '/venv/site-packages/wire/tcp.py', 'exec')";
+  expect(() => run(`exec(${library})`)).toThrow(/ at wire\/tcp\.py:2, called from node\.py:\d+/);
+});
+
 test('allows the harmless relatives of what it refuses', async () => {
   const lines = printed(`
     import mmap, socket, sqlite3, threading

@@ -83,16 +83,20 @@ export function useNodePrograms() {
   const printed = (program: NodeProgramFiles, options?: SimulationOptions) => printedLines(simulate(program, options));
 
   /** Runs the program without the simulator. It must not connect to a broker. */
-  function runForReal(program: NodeProgramFiles): { lines: string[]; code: number | null } {
+  function runForReal(
+    program: NodeProgramFiles,
+    command = (entryPoint: string) => [LINKED_NODE, entryPoint],
+  ): { lines: string[]; code: number | null } {
     const env = { ...process.env, TOUCHSTONE_DATA_DIR: mkdtempSync(join(folder, 'data-')) };
-    const { stdout, status } = spawnSync(LINKED_NODE, [writeProgram(program)], { env, encoding: 'utf8' });
+    const [executable, ...args] = command(writeProgram(program));
+    const { stdout, status } = spawnSync(executable!, args, { env, encoding: 'utf8' });
     return { lines: stdout.split('\n').slice(0, -1), code: status };
   }
 
   /** Expects the same output and exit code with and without the simulator. Returns the output. */
   function expectSameAsReal(program: NodeProgramFiles, options?: SimulationOptions): string[] {
     const result = simulate(program, options);
-    const real = runForReal(program);
+    const real = runForReal(program, options?.command);
     expect({ lines: printedLines(result), code: firstExitCode(result) }).toEqual(real);
     return real.lines;
   }

@@ -5,6 +5,7 @@ import { renderJunit } from '../../../src/report/ci/junit.js';
 import { renderCsv } from '../../../src/report/ci/tables.js';
 import { renderHtmlReport } from '../../../src/report/html/page.js';
 import type { Report } from '../../../src/report/report.js';
+import { PLAIN_LAYOUT } from '../../../src/report/terminal/layout.js';
 import { renderTerminalReport } from '../../../src/report/terminal/terminal-report.js';
 
 /** Renders a failed run in every format, and returns the rule that each of them names first. */
@@ -15,7 +16,10 @@ export function findLeadingRules(result: RunResult): Record<string, string | und
   const terminal = renderTerminalReport(report, result.log);
   return {
     headline: firstIn(terminal, /^FAIL .*?([\w-]+\/[\w-]+):/s),
-    terminal: firstIn(terminal, /^ {2}1\. (\S+)/m),
+    terminal: firstIn(
+      renderTerminalReport(report, result.log, { ...PLAIN_LAYOUT, isVerbose: true }),
+      /^ {2}1\. (\S+)/m,
+    ),
     html: firstIn(renderHtmlReport(report, result.log!, ''), /class="violation first".*?<p class="rule">([^,]+)/s),
     csv: firstIn(renderCsv([report]), /,fail,([^,]+),/),
     junit: firstIn(renderJunit([report]), /<failure type="([^"]+)"/),

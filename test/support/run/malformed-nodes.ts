@@ -74,7 +74,7 @@ export function findMalformationProblems(system: string, seed: number, malformat
       name === subject ? (editAt(fields, path, EDITS[edit]) as Fields) : fields,
     );
     const report = buildRunReport(result, 'the simulator', [], ['touchstone']);
-    renderTerminalReport(report, result.log, PLAIN_LAYOUT);
+    for (const isVerbose of [false, true]) renderTerminalReport(report, result.log, { ...PLAIN_LAYOUT, isVerbose });
     runToJson(report);
     if (result.broken !== undefined) return [result.broken];
     if (unreadablePublicationsOf(result.log!).length === 0 && !findIncompleteReply(result.log!)) return [];

@@ -37,6 +37,21 @@ test('a Python program consists of the local modules that it imports', () => {
   );
 });
 
+test('a TypeScript program consists of its sources and their configuration, without the runner', () => {
+  const sources = {
+    'a.ts': '',
+    'base.json': '{"compilerOptions": {"paths": {"@/*": ["./lib/*"]}}}',
+    'lib/b.ts': "export { c } from './c';",
+    'lib/c/index.ts': '',
+    'node.ts': "import './a.js'; import { c } from '@/b'; import 'nats';",
+    'tsconfig.json': '{"extends": "./base"}',
+  };
+  const folder = createFolder({ ...sources, 'unused.ts': '' });
+  expect(filesOf('node_modules/.bin/tsx', '--tsconfig', `${folder}/tsconfig.json`, `${folder}/node.ts`)).toEqual(
+    Object.keys(sources),
+  );
+});
+
 test('modules are found through sys.path, wherever they are placed', () => {
   expect(filesOf('python3', 'examples/paxos-bank/python/node.py')).toEqual([
     'link.py',

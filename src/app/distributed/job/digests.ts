@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { locateExecutable } from '../../../runtime/hosts/process/executable-check.js';
+import { findTypeScriptLaunch } from '../../../runtime/hosts/sim/lockstep/typescript-launch.js';
 import { parseGoRunCommand } from '../../../runtime/hosts/sim/lockstep/wasi/go-command.js';
 import { latestGoModule } from '../../../runtime/hosts/sim/lockstep/wasi/go-modules.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
@@ -54,7 +55,7 @@ export function digestSystemFile(file: string): FileDigests {
 
 /** These are installed per machine, so only their name is compared, without the version. */
 const INTERPRETER =
-  /^(python|pypy|node|deno|bun|ruby|perl|php|lua|java|dotnet|go|uv|npx|npm|yarn|pnpm|bash|sh|env)[\d.]*$/;
+  /^(python|pypy|node|tsx|ts-node|deno|bun|ruby|perl|php|lua|java|dotnet|go|uv|npx|npm|yarn|pnpm|bash|sh|env)[\d.]*$/;
 
 /** Identifies the program that a command starts from the current directory, by the files that its words name. */
 export function digestProgram(command: readonly string[]): ProgramDigest {
@@ -89,6 +90,7 @@ export function findProgramSources([program = '', ...args]: readonly string[]): 
   // A program on the PATH is more often a build tool than the node.
   if (executable !== undefined) add(findSources(executable), !program.includes('/'));
   if (/^(npm|yarn|pnpm)$/.test(interpreter ?? '')) add(findPackageScriptSources(args));
+  const tsconfig = findTypeScriptLaunch([program, ...args])?.runner.tsconfig;
   const words = args.map((word, i) => {
     if (args[i - 1] === '-m' && /^(python|pypy|uv|env)$/.test(interpreter ?? '')) {
       add(findPythonModuleSources(word));
@@ -98,7 +100,8 @@ export function findProgramSources([program = '', ...args]: readonly string[]): 
     const kind = kindOfPath(path!);
     // A plain word such as "run" may be the name of an unrelated folder.
     if (kind === undefined || (kind === 'folder' && !/^\.|\//.test(path!))) return redactUrls(word);
-    if (i >= firstFile) add(kind === 'file' ? findSources(resolve(path!)) : findFolderSources(resolve(path!)));
+    if (i >= firstFile)
+      add(kind === 'file' ? findSources(resolve(path!), tsconfig) : findFolderSources(resolve(path!)));
     return flag + (kind === 'file' ? basename(path!) : 'FOLDER');
   });
   // Users copy the command from messages, and many machines have no "python".

@@ -20,6 +20,7 @@ const FIELD_ORIGINS = {
   faults: 'job',
   tolerates: 'job',
   workloadRevision: 'job',
+  kept: 'job',
   stalls: 'job',
   checks: 'job',
   expect: 'job',
@@ -50,7 +51,7 @@ export function scenarioDataOf(scenario: Scenario): ScenarioData {
 
 /** The keys that a job's scenario may have. A key that is added to the language is refused until it is listed here. */
 const DOCUMENT_KEYS = new Set([
-  ...['scenario', 'system', 'seed', 'host', 'nodes', 'config', 'consistency', 'workload', 'steps', 'finally'],
+  ...['scenario', 'system', 'seed', 'host', 'nodes', 'config', 'consistency', 'workload', 'steps', 'finally', 'kept'],
   ...['network', 'faults', 'tolerates', 'stalls', 'checks', 'expect', 'targets', 'recorded', 'limits', 'revision'],
 ]);
 

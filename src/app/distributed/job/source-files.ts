@@ -1,6 +1,9 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { openTypeScriptProject, type TypeScriptProject } from '../../../support/typescript/project.js';
+import { findUpward } from '../../../support/typescript/runner-command.js';
+import { isTypeScriptFile } from '../../../support/typescript/user-modules.js';
 
 /**
  * These functions find the files that a program consists of by reading its imports, without running it. Taking the whole
@@ -20,11 +23,11 @@ export function kindOfPath(path: string): 'file' | 'folder' | undefined {
   }
 }
 
-/** Returns a file and the local files that it imports, directly or not. */
-export function findSources(main: string): SourceFiles {
+/** Returns a file and the local files that it imports, directly or not. By default, the nearest `tsconfig` applies. */
+export function findSources(main: string, tsconfig?: string): SourceFiles {
   // Python and Node.js resolve imports from the target of a symbolic link.
   const file = realpathSync(main);
-  return followImports([[basename(main), file]], dirname(file));
+  return followImports([[basename(main), file]], dirname(file), tsconfig);
 }
 
 /** Returns the local files that `python -m NAME` runs. */
@@ -32,7 +35,7 @@ export function findPythonModuleSources(name: string): SourceFiles {
   return followImports(resolvePythonModule(`${name}.__main__`, [process.cwd()]), process.cwd());
 }
 
-const FOLDER_SOURCES = ['**/*.{py,js,mjs,cjs,ts,go,rb,class,jar}', '**/go.mod'];
+const FOLDER_SOURCES = ['**/*.{py,js,mjs,cjs,ts,mts,cts,tsx,go,rb,class,jar}', '**/go.mod'];
 const NOT_SOURCES = ['**/{node_modules,runs,__pycache__,venv}/**'];
 const MAX_FOLDER_DEPTH = 5;
 
@@ -44,23 +47,49 @@ export function findFolderSources(folder: string): SourceFiles {
 
 type NamedFile = [name: string, path: string];
 
-function followImports(first: readonly NamedFile[], home: string): SourceFiles {
+function followImports(first: readonly NamedFile[], home: string, tsconfig?: string): SourceFiles {
   const sources: SourceFiles = new Map();
   const seen = new Set<string>();
   const pythonPath = new Set([home, ...listOwnPythonPath()]);
   const pending = [...first];
+  let project: TypeScriptProject | undefined;
   for (const [name, path] of pending) {
     const real = realpathSync(path);
     if (seen.has(real)) continue;
     seen.add(real);
     sources.set(sources.has(name) ? relative(home, path) : name, path);
     const text = readScript(path);
-    if (extname(path) === '.py' || /^#!.*python/.test(text)) {
+    if (isTypeScriptFile(path)) {
+      tsconfig ??= findUpward('tsconfig.json', dirname(path));
+      project ??= openProjectOrDefault(tsconfig);
+      const files = [...project.listImports(text, path), ...findNamedScripts(text, path), ...listConfigFiles(tsconfig)];
+      for (const file of files) pending.push([relative(home, file), file]);
+    } else if (extname(path) === '.py' || /^#!.*python/.test(text)) {
       for (const folder of findAddedPythonFolders(text, dirname(path))) pythonPath.add(folder);
       pending.push(...findPythonImports(text, [name, path], [...pythonPath]));
     } else for (const file of findMentionedFiles(text, path)) pending.push([relative(home, file), file]);
   }
   return sources;
+}
+
+function openProjectOrDefault(tsconfig: string | undefined): TypeScriptProject {
+  try {
+    return openTypeScriptProject(tsconfig);
+  } catch {
+    // Starting the program reports the problem.
+    return openTypeScriptProject(undefined);
+  }
+}
+
+/** Returns a tsconfig.json and the local files that it extends. Their options change the compiled code. */
+function listConfigFiles(tsconfig: string | undefined): string[] {
+  const files = new Set(tsconfig !== undefined && kindOfPath(tsconfig) === 'file' ? [tsconfig] : []);
+  for (const file of files) {
+    const [, bases = ''] = /"extends"\s*:\s*("[^"]*"|\[[^\]]*\])/.exec(readFileSync(file, 'utf8')) ?? [];
+    const names = [...bases.matchAll(/"(\.[^"]*)"/g)].map(([, name]) => [name!, `${name}.json`]);
+    for (const base of findBeside(file, names)) files.add(base);
+  }
+  return [...files];
 }
 
 /** Leaves out the folders that `pip install --target` has filled, because another machine may install packages elsewhere. */
@@ -69,7 +98,7 @@ function listOwnPythonPath(): string[] {
   return (process.env.PYTHONPATH?.split(':') ?? []).filter((folder) => folder !== '' && !hasInstalledPackages(folder));
 }
 
-const SCRIPT_EXTENSION = /\.(py|[cm]?[jt]s|ya?ml|sh|rb)$/i;
+const SCRIPT_EXTENSION = /\.(py|[cm]?[jt]s|tsx|ya?ml|sh|rb)$/i;
 const MAX_SCRIPT_BYTES = 4 * 1024 * 1024;
 
 /** Returns the text of a file that may load others, or '' for data and compiled programs. */
@@ -130,16 +159,25 @@ function findAddedPythonFolders(text: string, folder: string): string[] {
 const JS_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`](\.\.?(?:\/[^'"`\n]*)?)['"`]/g;
 const JS_SUFFIXES = ['', '.js', '.json', '/index.js'];
 /** A script's name in a shell script or a system file. A prefix such as "$DIR/" is assumed to be the file's folder. */
-const SCRIPT_NAME = /(?<![\w.-])(?:\.\.?\/)*\w[\w./-]*\.(?:py|[cm]?js|sh|rb|jar)\b/g;
+const SCRIPT_NAME = /(?<![\w.-])(?:\.\.?\/)*\w[\w./-]*\.(?:py|[cm]?[jt]s|sh|rb|jar)\b/g;
 
 function findMentionedFiles(text: string, path: string): string[] {
-  const isJavaScript = /\.[cm]?[jt]s$/.test(path) || /^#!.*\bnode\b/.test(text);
   const imported = [...text.matchAll(JS_IMPORT)].map(([, name]) => JS_SUFFIXES.map((suffix) => name + suffix));
+  return [...findBeside(path, imported), ...findNamedScripts(text, path)];
+}
+
+function findNamedScripts(text: string, path: string): string[] {
+  const isJavaScript = /\.[cm]?[jt]sx?$/.test(path) || /^#!.*\bnode\b/.test(text);
   // JavaScript names other things in its strings and comments, but a system file names its checkers in quotes.
   const scripts = isJavaScript
-    ? [...text.matchAll(/['"]([\w./-]+\.[cm]?js)['"]/g)].map(([, name]) => [name!])
+    ? [...text.matchAll(/['"]([\w./-]+\.[cm]?[jt]s)['"]/g)].map(([, name]) => [name!])
     : [...text.replace(/(^|\s)#.*/g, '').matchAll(SCRIPT_NAME)].map(([name]) => [name, name.replace(/^\w+\//, '')]);
-  return [...imported, ...scripts].flatMap(
+  return findBeside(path, scripts);
+}
+
+/** Returns the first file that exists for each list of names, which are relative to the folder of `path`. */
+function findBeside(path: string, alternatives: readonly string[][]): string[] {
+  return alternatives.flatMap(
     (names) => names.map((name) => join(dirname(path), name)).find((file) => kindOfPath(file) === 'file') ?? [],
   );
 }

@@ -53,8 +53,16 @@ function simulateAgain(scenario: Scenario, history: History, bytes: Uint8Array):
  * same program was started with another command.
  */
 export function compareEvents(history: History, bytes: Uint8Array, replayed: Uint8Array): ReplayResult {
-  const eventLines = (text: Uint8Array): string[] => splitLines(text).filter((line) => rowOf(line) !== undefined);
+  const eventLines = (text: Uint8Array): string[] =>
+    splitLines(text)
+      .filter((line) => rowOf(line) !== undefined)
+      .map(withoutHandling);
   return compareLines(history, eventLines(bytes), eventLines(replayed));
+}
+
+/** Older histories lack `handling`, and it is no output of a program. A body comes later in the line, and stays whole. */
+function withoutHandling(line: string): string {
+  return line.replace(/,"handling":\d+|(,"body":)/, '$1');
 }
 
 function compareLines(history: History, recorded: readonly string[], replayed: readonly string[]): ReplayResult {

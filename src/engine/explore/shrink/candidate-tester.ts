@@ -1,15 +1,13 @@
-import { setImmediate } from 'node:timers/promises';
-import type { TimeBudget } from '../../../../checkers/core/checker.js';
-import { findingIdOf, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
+import { selectsFinding } from '../../../../checkers/core/finding-id.js';
+import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
-import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
-import type { RunResult } from '../../run/result.js';
-import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
-import { withSeed } from '../../scenario/overrides.js';
+import { parseHistory } from '../../../history/io/read.js';
+import { mapLazily } from '../../../support/collections.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
+import type { VariantResult } from '../variants/variant.js';
+import type { VariantRequest, VariantRunner } from '../variants/variant-runner.js';
 import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
 /** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
@@ -18,21 +16,25 @@ export const FEW_SEEDS = 8;
 
 /**
  * Runs the candidates of one shrink. Its budget is counted in events, so the result is the same on every machine unless
- * time runs out first.
+ * time runs out first. `upcoming` has the candidates that would follow if this one passes. It affects only the speed.
  */
 export interface CandidateTester {
   /** Whether the candidate is a valid scenario. */
   isValid(candidate: ShrinkCandidate): boolean;
   /** Returns the run if the candidate violates the rule, or undefined if it does not or is invalid. */
-  fails(candidate: ShrinkCandidate): Promise<FailingRun | undefined>;
+  fails(candidate: ShrinkCandidate, upcoming?: Iterable<ShrinkCandidate>): Promise<FailingRun | undefined>;
   /** Whether the candidate has violated the rule by the end of its workload. This is a cheap filter for `fails`. */
-  failsBeforeSettling(candidate: ShrinkCandidate): Promise<boolean>;
+  failsBeforeSettling(candidate: ShrinkCandidate, upcoming?: Iterable<ShrinkCandidate>): Promise<boolean>;
   /**
    * Looks for a seed with which the candidate violates the rule: first its own, then 1 to `seeds`. Returns the candidate
    * with that seed. Other seeds are worth trying because, in a smaller candidate, the same random numbers apply to
    * different messages. Candidates with long runs get fewer seeds.
    */
-  search(candidate: ShrinkCandidate, seeds: number): Promise<ShrinkCandidate | undefined>;
+  search(
+    candidate: ShrinkCandidate,
+    seeds: number,
+    upcoming?: Iterable<ShrinkCandidate>,
+  ): Promise<ShrinkCandidate | undefined>;
   /** The cost of all runs so far, in events. */
   spent(): number;
   /** Whether the budget or the time is used up. No candidate fails from then on. */
@@ -42,14 +44,6 @@ export interface CandidateTester {
 export interface FailingRun {
   log: History;
   violation: Violation;
-}
-
-/** Returns the first violation of `rule`, given as checker/rule or as a finding ID. */
-export function findRuleViolation(checks: readonly Verdict[], rule: string): Violation | undefined {
-  const [checker] = rule.split('/');
-  return checks
-    .find((verdict) => verdict.checker === checker)
-    ?.violations.find((violation) => selectsFinding(rule, findingIdOf(checker, violation)));
 }
 
 /** Keeps only the checker that `rule` belongs to. Another one may search a failing history for a long time. */
@@ -92,15 +86,17 @@ export interface ShrinkLimits {
    */
   maxGrowth: number;
   isOutOfTime(): boolean;
-  /** Returns the time limit for checking one run. */
-  createCheckBudget(): TimeBudget | undefined;
+  /** The time limit for checking one run. */
+  checkMs: number;
+  onCheckTimeout(): void;
 }
 
 export function createCandidateTester(
   base: CandidateBase,
   { rule, reference }: ShrinkTarget,
-  { budget, maxEventsPerRun, maxGrowth, isOutOfTime, createCheckBudget }: ShrinkLimits,
-  /** Called before each run with the most recent failing candidate. */
+  { budget, maxEventsPerRun, maxGrowth, isOutOfTime, checkMs, onCheckTimeout }: ShrinkLimits,
+  runner: VariantRunner,
+  /** Called after each run with the most recent failing candidate. */
   onRun: (lastFailing: ShrinkCandidate | undefined) => void,
 ): CandidateTester {
   let eventLimit = maxEventsPerRun;
@@ -116,74 +112,78 @@ export function createCandidateTester(
     }
   }
 
-  function runWithinLimit(scenario: Scenario, maxEvents: number, skipsSettling = false): RunResult | undefined {
-    try {
-      return checkInSimulation(scenario, maxEvents, undefined, { skipsSettling, budget: createCheckBudget() });
-    } catch (error) {
-      // A candidate can lead a user's node to code that cannot be simulated, which the original run never reached.
-      if (!(error instanceof EventLimitError || error instanceof NotSimulableError)) throw error;
-      return undefined;
-    }
+  function requestOf(candidate: ShrinkCandidate, purpose: RunPurpose): VariantRequest {
+    const maxEvents = purpose === 'passes' ? maxEventsPerRun + REFERENCE_EXTRA_EVENTS : eventLimit;
+    return {
+      key: JSON.stringify([purpose, maxEvents, candidate]),
+      build() {
+        const parsed = tryParse(candidate);
+        const scenario = parsed && purpose === reference ? withReferencePrograms(parsed) : parsed;
+        if (scenario === undefined) return undefined;
+        if (purpose === 'passes') return { scenario, maxEvents, checkMs };
+        const skipsSettling = purpose === 'fails-early';
+        return {
+          scenario: withCheckerOf(rule, scenario),
+          maxEvents,
+          checkMs,
+          skipsSettling,
+          ...(purpose === 'fails' && { rule }),
+        };
+      },
+    };
   }
 
-  /** Returns the run only if it violates the rule. */
-  function run(scenario: Scenario, skipsSettling = false): FailingRun | undefined {
-    const result = runWithinLimit(withCheckerOf(rule, scenario), eventLimit, skipsSettling);
-    spent += costOfRun(scenario, result?.log ?? { length: eventLimit, processes: [] });
-    // A run without settling is always aborted.
-    if (result === undefined || (result.broken !== undefined && !skipsSettling)) return undefined;
-    const violation = findRuleViolation(result.checks, rule);
-    return violation && { log: result.log!, violation };
+  /** Returns undefined if the candidate is invalid. */
+  async function run(candidate: ShrinkCandidate, purpose: RunPurpose, upcoming: Iterable<ShrinkCandidate> = []) {
+    const guesses = mapLazily(upcoming, (next) => requestOf(next, purpose));
+    const result = await runner.run(requestOf(candidate, purpose), guesses);
+    if (result === undefined) return undefined;
+    if (result.hasCheckTimedOut) onCheckTimeout();
+    const isUserProgram =
+      purpose !== reference && hasUserPrograms({ nodes: [...candidate.nodes], client: base.client });
+    if (purpose !== 'passes') spent += costOfRun(candidate, result, isUserProgram);
+    if (purpose !== reference) onRun(lastFailing?.candidate);
+    return result;
   }
 
-  function isFairToReference(scenario: Scenario): boolean {
-    const correct = reference === 'any' ? undefined : withReferencePrograms(scenario);
-    if (correct === undefined) return true;
-    if (reference === 'obeys-rule') return run(correct) === undefined;
-    return runWithinLimit(correct, maxEventsPerRun + REFERENCE_EXTRA_EVENTS)?.asExpected === true;
+  function violatesRule(result: VariantResult | undefined): result is VariantResult {
+    return result?.end === 'complete' && result.violated.some((id) => selectsFinding(rule, id));
+  }
+
+  async function isFairToReference(candidate: ShrinkCandidate): Promise<boolean> {
+    if (reference === 'any') return true;
+    const result = await run(candidate, reference);
+    // There is no result after an interrupt, or if the candidate has only reference nodes left.
+    if (result === undefined) return !isOutOfTime();
+    return reference === 'passes' ? result.asExpected : !violatesRule(result);
   }
 
   const isExhausted = (): boolean => spent > budget || isOutOfTime();
 
-  /** Returns false if no more runs are allowed. A simulation blocks the event loop, so an abort can arrive only here. */
-  async function beginRun(): Promise<boolean> {
-    await setImmediate();
-    if (isExhausted()) return false;
-    onRun(lastFailing?.candidate);
-    return true;
-  }
-
-  async function violates(scenario: Scenario, candidate: ShrinkCandidate): Promise<FailingRun | undefined> {
-    if (!(await beginRun())) return undefined;
-    const result = run(scenario);
-    if (result === undefined || !isFairToReference(scenario)) return undefined;
-    eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.log.length * maxGrowth));
-    lastFailing = { candidate, run: result };
-    return result;
+  async function violates(
+    candidate: ShrinkCandidate,
+    upcoming?: Iterable<ShrinkCandidate>,
+  ): Promise<FailingRun | undefined> {
+    const result = isExhausted() ? undefined : await run(candidate, 'fails', upcoming);
+    if (!violatesRule(result) || !(await isFairToReference(candidate))) return undefined;
+    eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.events * maxGrowth));
+    lastFailing = { candidate, run: toFailingRun(result.evidence!) };
+    return lastFailing.run;
   }
 
   return {
     isValid: (candidate) => tryParse(candidate) !== undefined,
-    async fails(candidate) {
-      // A pass begins with the candidate that the previous one has just run.
-      if (candidate === lastFailing?.candidate) return lastFailing.run;
-      const scenario = isExhausted() ? undefined : tryParse(candidate);
-      return scenario && violates(scenario, candidate);
-    },
-    async failsBeforeSettling(candidate) {
-      const scenario = isExhausted() ? undefined : tryParse(candidate);
-      if (scenario === undefined || !(await beginRun())) return false;
-      return run(scenario, true) !== undefined;
-    },
-    async search(candidate, seeds) {
-      const scenario = isExhausted() ? undefined : tryParse(candidate);
-      if (scenario === undefined) return undefined;
-      if (await violates(scenario, candidate)) return candidate;
-      const spentBefore = spent;
-      for (let seed = 1; seed <= seeds && spent - spentBefore < seeds * MAX_COST_PER_SEED; seed++) {
-        const reseeded = { ...candidate, seed };
-        if (await violates(withSeed(scenario, seed), reseeded)) return reseeded;
-      }
+    // A pass begins with the candidate that the previous one has just run.
+    fails: async (candidate, upcoming) =>
+      candidate === lastFailing?.candidate ? lastFailing.run : violates(candidate, upcoming),
+    failsBeforeSettling: async (candidate, upcoming) =>
+      !isExhausted() && violatesRule(await run(candidate, 'fails-early', upcoming)),
+    async search(candidate, seeds, upcoming) {
+      const reseeded = Array.from({ length: seeds }, (_, i) => ({ ...candidate, seed: i + 1 }));
+      if (await violates(candidate, seeds === 0 ? upcoming : reseeded)) return candidate;
+      const maxSpent = spent + seeds * MAX_COST_PER_SEED;
+      for (let i = 0; i < reseeded.length && spent < maxSpent; i++)
+        if (await violates(reseeded[i], reseeded.slice(i + 1))) return reseeded[i];
       return undefined;
     },
     spent: () => spent,
@@ -191,9 +191,22 @@ export function createCandidateTester(
   };
 }
 
+/** What a run must show: that the candidate fails, at all or before settling, or how the reference does in it. */
+type RunPurpose = 'fails' | 'fails-early' | 'passes' | 'obeys-rule';
+
+/** Most passes never look at the history, so it is parsed on demand. */
+function toFailingRun({ violation, history }: NonNullable<VariantResult['evidence']>): FailingRun {
+  let log: History | undefined;
+  return {
+    violation,
+    get log() {
+      log ??= parseHistory(history, 'the history of a candidate');
+      return log;
+    },
+  };
+}
+
 /** Returns the cost of a run, in events. */
-function costOfRun(scenario: Scenario, { length, processes }: Pick<History, 'length' | 'processes'>): number {
-  const restarts = Math.max(0, processes.filter(({ role }) => role === 'node').length - scenario.nodes.length);
-  const restartCost = hasUserPrograms(scenario) ? restarts * RESTART_COST : 0;
-  return RUN_OVERHEAD + restartCost + length * (1 + scenario.faults.length / 100);
+function costOfRun({ faults }: ShrinkCandidate, { events, restarts }: VariantResult, isUserProgram: boolean): number {
+  return RUN_OVERHEAD + (isUserProgram ? restarts * RESTART_COST : 0) + events * (1 + faults.length / 100);
 }

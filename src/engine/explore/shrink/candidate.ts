@@ -73,7 +73,7 @@ export function candidateToDocument(
     seed,
     host: 'sim',
     revision: base.revision ?? WORKLOAD_REVISION,
-    nodes: nodesOf(nodes, base.system),
+    nodes: nodesToDocument(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),
     steps: [...(isSequence ? steps : [{ together: steps }]), ...end],
     ...(isNonEmpty(rest.network) && { network: rest.network }),
@@ -123,7 +123,7 @@ function stepOf(planned: PlannedOperation, inSequence: boolean, migrates: boolea
 }
 
 /** Builds the `nodes` key: the most common program becomes the default, and other nodes override it. */
-function nodesOf(nodes: readonly PlannedNode[], system: System): ScenarioFields {
+export function nodesToDocument(nodes: readonly PlannedNode[], system: System): ScenarioFields {
   const serialized = nodes.map(({ run }) => JSON.stringify(run));
   const count = (text: string): number => serialized.filter((other) => other === text).length;
   const mostCommon = serialized.reduce((best, text) => (count(text) > count(best) ? text : best));

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
+import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import { listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
@@ -107,4 +108,20 @@ export function runTrial(
     if (error instanceof NotSimulableError) return { result: 'unknown', because: 'the run cannot be simulated' };
     throw error;
   }
+}
+
+/** Returns the faults among `parts` that fire in the failing run but not in `trial`, because their triggers no longer occur. */
+export function findUnfiredFaults(
+  failing: History,
+  trial: RemovalTrial,
+  parts: readonly ScenarioPart[],
+): ScenarioPart[] {
+  const { log } = trial;
+  if (log === undefined) return [];
+  const fires = (history: History, number: number) => faultInstancesOf(history).some(({ fault }) => fault === number);
+  const remaining = parts.filter(
+    ({ kind, number }) => kind === 'fault' && !(trial.kind === kind && trial.number === number),
+  );
+  // The faults after a removed one have lower numbers in the trial.
+  return remaining.filter(({ number }, i) => fires(failing, number) && !fires(log, i + 1));
 }

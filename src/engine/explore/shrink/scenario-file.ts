@@ -28,8 +28,8 @@ export function formatShrunkScenario(
     ? 'fails until the bug is fixed'
     : 'expects the violation. Once the bug is fixed, change it to expect: pass';
   return formatScenarioYaml(document, [
-    ...wrapText(`${rule}: ${summary.replaceAll('→', '->')}`),
-    ...wrapText(
+    ...wrapComment(`${rule}: ${summary}`),
+    ...wrapComment(
       `Found by touchstone explore in "${source.name}" with seed ${source.seed}, and ${reduction}. ` +
         `This scenario runs in simulation and ${use}.`,
     ),
@@ -66,16 +66,17 @@ export async function isReproducible(
   signal?: AbortSignal,
 ): Promise<boolean> {
   const results: ScenarioFileResult[] = [];
-  for (let attempt = 0; attempt < 2; attempt++) {
-    const work = [{ path, client }];
-    await runWorkerPool<ScenarioFileTask, ScenarioFileResult>({
-      entry: 'src/engine/explore/shrink/confirm-worker.ts',
-      jobs: 1,
-      ...(signal && { signal }),
-      next: () => work.shift(),
-      onResult: (result) => void results.push(result),
-    });
-  }
+  const work = [
+    { path, client },
+    { path, client },
+  ];
+  await runWorkerPool<ScenarioFileTask, ScenarioFileResult>({
+    entry: 'src/engine/explore/shrink/confirm-worker.ts',
+    jobs: work.length,
+    ...(signal && { signal }),
+    next: () => work.shift(),
+    onResult: (result) => void results.push(result),
+  });
   const [first, second] = results;
   return first?.violated.some((id) => selectsFinding(rule, id)) === true && first.digest === second?.digest;
 }
@@ -88,10 +89,13 @@ export function runScenarioFile({ path, client }: ScenarioFileTask): ScenarioFil
 }
 
 /** A shrunk scenario and its path, or the reason why shrinking failed. */
-export type ShrunkFile = { rule: string } & (
-  | { path: string; shrunk: ShrunkScenario }
-  | { problem: string; interrupted?: true }
-);
+export type ShrunkFile = {
+  rule: string;
+  /** The file in the folder of `--save-failures`. It equals `path`, unless an earlier file already shows the failure. */
+  kept?: string;
+  /** A scenario is then the smallest so far, and may not have been confirmed in new processes. */
+  interrupted?: true;
+} & ({ path: string; shrunk: ShrunkScenario } | { problem: string });
 
 /**
  * Shrinks the first of `failures` that can be shrunk, writes the result to `folder` and confirms it in new processes.
@@ -116,6 +120,7 @@ export async function shrinkToFile(
     const path = writeShrunkScenario(shrunk, failing, folder);
     options.onProgress?.('confirming the failure');
     if (await isReproducible(path, rule, failing.client, options.signal)) return { rule, path, shrunk };
+    if (options.signal?.aborted) return { rule, path, shrunk, interrupted: true };
     problem = `${path} did not reproduce the failure in a separate process`;
   }
   return options.signal?.aborted
@@ -124,7 +129,7 @@ export async function shrinkToFile(
 }
 
 /** The names of two invariants may have the same slug. */
-function slugOfFinding(id: string): string {
+export function slugOfFinding(id: string): string {
   return id === ruleOfFinding(id)
     ? slug(id)
     : `${slug(id)}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
@@ -136,9 +141,9 @@ function slug(text: string): string {
 }
 
 /** Wraps text into lines of at most 110 characters. */
-function wrapText(text: string): string[] {
+export function wrapComment(text: string): string[] {
   const lines: string[] = [];
-  for (const word of text.split(/\s+/)) {
+  for (const word of text.replaceAll('→', '->').split(/\s+/)) {
     const last = lines[lines.length - 1];
     if (last === undefined || last.length + word.length > 109) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;

@@ -1,6 +1,7 @@
+import { mapLazily } from '../../../support/collections.js';
 import { ddminAsync } from '../../../support/ddmin.js';
 import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
-import type { CandidateTester } from './candidate-tester.js';
+import type { CandidateTester, FailingRun } from './candidate-tester.js';
 import { freezeMessageOutcomes, selectNodeFaults } from './freeze.js';
 import { broadenFault } from './simplify.js';
 
@@ -10,9 +11,9 @@ const MAX_SEEDS = 30;
 /** A list of at most this many faults is not worth merging. */
 const FEW_FAULTS = 2;
 /** A longer list of faults is too hard to read to be useful. */
-const MAX_READABLE_FAULTS = 3;
+export const MAX_READABLE_FAULTS = 3;
 /** Every message is matched against every fault, so freezing all messages of a busy system would take minutes. */
-const MAX_FROZEN_FAULTS = 300;
+export const MAX_FROZEN_FAULTS = 300;
 
 /**
  * Replaces network randomness with explicit faults on individual messages. Other seeds may fail with fewer faults, so
@@ -25,8 +26,10 @@ export async function freezeSchedule(
   if (candidate.network.inbox !== '0ms' || isAlreadyExplicit(candidate)) return undefined;
   let smallest: ShrinkCandidate | undefined;
   let frozenCount = 0;
-  for (let seed = 0; seed <= MAX_SEEDS && frozenCount < MAX_SCHEDULES; seed++) {
-    const reduced = await freezeAndMinimize(seed === 0 ? candidate : { ...candidate, seed }, tester);
+  const seeded = [candidate, ...Array.from({ length: MAX_SEEDS }, (_, i) => ({ ...candidate, seed: i + 1 }))];
+  for (let i = 0; i < seeded.length && frozenCount < MAX_SCHEDULES; i++) {
+    const run = await tester.fails(seeded[i], seeded.slice(i + 1));
+    const reduced = run && (await freezeAndMinimize(seeded[i], run, tester));
     if (reduced === undefined) continue;
     frozenCount++;
     if (smallest === undefined || reduced.faults.length < smallest.faults.length) smallest = reduced;
@@ -44,15 +47,14 @@ function isAlreadyExplicit({ network, faults }: ShrinkCandidate): boolean {
 
 async function freezeAndMinimize(
   candidate: ShrinkCandidate,
+  { log }: FailingRun,
   tester: CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
-  const result = await tester.fails(candidate);
-  if (result === undefined) return undefined;
   const order = candidate.network.order === undefined ? {} : { order: candidate.network.order };
   let smallest: ShrinkCandidate | undefined;
   for (const baseDelayMs of [0, 1, 5]) {
     const network = { ...(baseDelayMs > 0 && { delay: `${baseDelayMs}ms` }), inbox: '0ms', ...order };
-    const faults = [...selectNodeFaults(candidate.faults), ...freezeMessageOutcomes(result.log, baseDelayMs * 1e6)];
+    const faults = [...selectNodeFaults(candidate.faults), ...freezeMessageOutcomes(log, baseDelayMs * 1e6)];
     const frozen = { ...candidate, network, faults };
     if (faults.length > MAX_FROZEN_FAULTS || !(await tester.fails(frozen))) continue;
     const fewer = await minimizeFaults(frozen, tester);
@@ -80,6 +82,8 @@ async function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester):
 
 /** Removes the faults that the failure does not need. */
 export async function minimizeFaults(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  const fails = async (faults: ScenarioFields[]) => (await tester.fails({ ...candidate, faults })) !== undefined;
-  return { ...candidate, faults: await ddminAsync(candidate.faults, fails) };
+  const withFaults = (faults: ScenarioFields[]) => ({ ...candidate, faults });
+  const fails = async (faults: ScenarioFields[], upcoming: Iterable<ScenarioFields[]>) =>
+    (await tester.fails(withFaults(faults), mapLazily(upcoming, withFaults))) !== undefined;
+  return withFaults(await ddminAsync(candidate.faults, fails));
 }

@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { inTempDir } from '../../../../test/campaigns/temp-dir.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { openSystemFile } from '../../run/open-system.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import { withSeed } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
@@ -233,19 +235,40 @@ steps:
     expect(violatedRules(checks)).toContain(rule);
   });
 
-  test('stops before the next run when its signal is aborted', async () => {
+  test.each([1, 2])('writes the smallest scenario so far when its signal is aborted, with %i jobs', async (jobs) => {
     const rule = 'replica-agreement/fork';
     const controller = new AbortController();
-    // The abort comes from the event loop, as that of a timer or of Ctrl-C does.
     let runs = 0;
-    const onProgress = () => {
-      runs++;
-      setImmediate(() => controller.abort());
-    };
+    const onProgress = () => void (++runs === 40 && controller.abort());
     const failures = [firstFailing('reference-contention', 'fork-relinked', rule)];
-    const file = await shrinkToFile(failures, rule, 'unused', { signal: controller.signal, onProgress });
-    expect(file).toEqual({ rule, problem: 'shrinking was interrupted', interrupted: true });
-    expect(runs).toBe(1);
+    await inTempDir(async (folder) => {
+      const file = await shrinkToFile(failures, rule, folder, { jobs, signal: controller.signal, onProgress });
+      if ('problem' in file) throw new Error(file.problem);
+      expect(file).toMatchObject({ interrupted: true, shrunk: { runs: 40 } });
+      expect(file.shrunk.operations).toBeLessThan(file.shrunk.originalOperations);
+      expect(violatedRules(checkInSimulation(openScenario(file.path)).checks)).toContain(rule);
+    });
+  });
+
+  test('makes a random fault explicit and names only that one, with any number of workers', async () => {
+    const source = {
+      scenario: 'jobs with pauses, delays',
+      system: join(PACKAGE_ROOT, 'src/app/explore/testdata/leased-jobs/jobs.yaml'),
+      nodes: { count: 2 },
+      steps: [{ client: 'c1', at: 'n1', do: { add: { element: 1 } } }, { wait: '105ms' }],
+      faults: [
+        { at: '0ms', for: '1ms', pause: 'n2' },
+        { at: '0ms', for: '200ms', delay: { uniform: ['285ms', '295ms'] }, only: { message: 'lease' } },
+      ],
+    };
+    const scenario = parseScenario(JSON.stringify(source), 'jobs.yaml', SCENARIO_CONTEXT, openSystemFile);
+    const { document, runs } = (await shrink(scenario, 'invariants/agree'))!;
+    expect(document).toMatchObject({
+      scenario: 'invariants/agree from jobs with delays',
+      faults: [{ delay: expect.any(String) }],
+    });
+    for (const jobs of [1, 3])
+      expect(await shrink(scenario, 'invariants/agree', { jobs })).toMatchObject({ document, runs });
   });
 
   test('returns undefined for a run that does not violate the rule', async () => {

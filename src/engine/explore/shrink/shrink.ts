@@ -1,11 +1,16 @@
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { FAULTS } from '../../../runtime/faults/registry.js';
+import { mapLazily } from '../../../support/collections.js';
 import { ddminAsync } from '../../../support/ddmin.js';
 import { pluralize } from '../../../support/pluralize.js';
 import type { RunResult } from '../../run/result.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { FAULT_KIND_LABELS, type FaultKind } from '../generate/fault-model.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
+import { findRuleViolation } from '../variants/variant.js';
+import { openVariantRunner } from '../variants/variant-runner.js';
 import {
   type CandidateBase,
   candidateToDocument,
@@ -20,12 +25,12 @@ import {
   createCandidateTester,
   type FailingRun,
   FEW_SEEDS,
-  findRuleViolation,
   MANY_SEEDS,
   type ShrinkLimits,
   type ShrinkTarget,
   withCheckerOf,
 } from './candidate-tester.js';
+import { makeFaultsExplicit } from './explicit-faults.js';
 import { findFirstCandidate } from './first-candidate.js';
 import { extractOperations, freezeRandomFaults, selectNodeFaults } from './freeze.js';
 import { type RemovalTrial, tryRemovals } from './necessity.js';
@@ -73,7 +78,9 @@ export interface ShrunkScenario {
 export interface ShrinkOptions {
   /** The real time after which the smallest scenario so far is returned. By default there is no limit. */
   timeoutMs?: number;
-  /** Stops shrinking before the next run, without a result. */
+  /** The number of worker processes. By default, candidates run in this process. */
+  jobs?: number;
+  /** Stops shrinking, which then returns the smallest scenario so far. */
   signal?: AbortSignal;
   onProgress?(text: string): void;
   /** The clock for `timeoutMs`. */
@@ -108,13 +115,12 @@ const CHECK_TIME_SHARE = 0.04;
  * 4. Simplifies the remaining values and names.
  *
  * A change is kept only if the same rule is still violated. Shrinking is deterministic unless it times out. Returns
- * undefined if the scenario's seed does not violate the rule, if the run cannot be expressed as explicit steps, or
- * if the signal is aborted.
+ * undefined if the scenario's seed does not violate the rule, or if the run cannot be expressed as explicit steps.
  */
 export async function shrink(
   original: Scenario,
   rule: string,
-  { timeoutMs = Infinity, signal, onProgress, now = () => performance.now(), keepsWaits }: ShrinkOptions = {},
+  { timeoutMs = Infinity, jobs, signal, onProgress, now = () => performance.now(), keepsWaits }: ShrinkOptions = {},
 ): Promise<ShrunkScenario | undefined> {
   const startedAt = now();
   let timedOut = false;
@@ -138,9 +144,8 @@ export async function shrink(
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
   const { checks, tolerates } = scenario.source as ScenarioFields;
-  const name = `${rule} from ${scenario.name}`.slice(0, 200);
   const base: CandidateBase = {
-    name,
+    name: scenario.name,
     system: scenario.definition,
     checks,
     tolerates,
@@ -152,8 +157,10 @@ export async function shrink(
   const originalFaults = freezeRandomFaults(declaredFaults, log).length;
   let runs = 0;
   let smallest: ShrinkCandidate | undefined;
-  const testerWithin = (limits: Omit<ShrinkLimits, 'createCheckBudget'>): CandidateTester =>
-    createCandidateTester(base, { rule, reference }, { ...limits, createCheckBudget }, (last) => {
+  const runner = openVariantRunner(scenario, { jobs, signal });
+  const checkLimits = { checkMs: timeoutMs * CHECK_TIME_SHARE, onCheckTimeout: () => (timedOut = true) };
+  const testerWithin = (limits: Omit<ShrinkLimits, keyof typeof checkLimits>): CandidateTester =>
+    createCandidateTester(base, { rule, reference }, { ...limits, ...checkLimits }, runner, (last) => {
       runs++;
       // A candidate with a fault for every message is only an intermediate step.
       if (last !== undefined && (smallest === undefined || countParts(last) <= countParts(smallest))) smallest = last;
@@ -171,37 +178,44 @@ export async function shrink(
     maxGrowth: 2,
     isOutOfTime: deadlineAt(1 - CLEANUP_TIME_SHARE),
   });
-  const frozen = await findFirstCandidate(failure, tester);
-  if (frozen === undefined) {
-    if (!timedOut || signal?.aborted) return undefined;
+  const createCleaner = () => testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) });
+  const clean = await reduceFailure(failure, tester, createCleaner).finally(runner.close);
+  if (clean === undefined) {
+    if (!timedOut && !signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
     const document = { ...(original.source as ScenarioFields), host: 'sim' };
     const evidence = { scenario: original, run: failure.run, trials: [] };
     return { rule, document, summary: violation.summary, ...size, runs, timedOut, evidence };
   }
-  let small = frozen;
-  for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
-  const clean = await cleanUp(small, testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) }));
-  if (signal?.aborted) return undefined;
   // A slow node needs the patience in order to pass once its bug is fixed.
   const best = { ...clean, limits: withPatienceOf(original, clean.limits) };
+  base.name = formatTitle(rule, scenario.system, best);
   const shrunk = candidateToScenario(base, best);
   const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
   const remaining = findRuleViolation(result.checks, rule);
-  if (remaining === undefined && isHurried) {
+  if (remaining === undefined && (isHurried || jobs !== undefined) && !signal?.aborted) {
     const timeLeft = Math.max(0, startedAt + timeoutMs - now());
-    return shrink(original, rule, { timeoutMs: timeLeft, signal, onProgress, now, keepsWaits: true });
+    // The failure came from a shortcut: the short waits, or else the hosting of nodes in workers.
+    return shrink(original, rule, {
+      timeoutMs: timeLeft,
+      ...(isHurried && { jobs }),
+      signal,
+      onProgress,
+      now,
+      keepsWaits: true,
+    });
   }
   // Only a node that is not deterministic can pass a candidate that it failed before.
   if (remaining === undefined) return undefined;
   const trialsEnd = now() + timeoutMs * TRIAL_TIME_SHARE;
   onProgress?.('running it without each part');
-  const trials = await tryRemovals(base, best, rule, {
-    maxEventsPerRun: result.log!.length + CLEANUP_LIMITS.maxEventsPerRun,
-    isOutOfTime: () => now() > trialsEnd || signal?.aborted === true,
-    createCheckBudget: () => (timeoutMs === Infinity ? undefined : { isOver: () => now() > trialsEnd }),
-  });
-  if (signal?.aborted) return undefined;
+  const trials = signal?.aborted
+    ? []
+    : await tryRemovals(base, best, rule, {
+        maxEventsPerRun: result.log!.length + CLEANUP_LIMITS.maxEventsPerRun,
+        isOutOfTime: () => now() > trialsEnd || signal?.aborted === true,
+        createCheckBudget: () => (timeoutMs === Infinity ? undefined : { isOver: () => now() > trialsEnd }),
+      });
   return {
     evidence: { scenario: shrunk, run: result, trials },
     rule,
@@ -216,6 +230,14 @@ export async function shrink(
     runs,
     timedOut,
   };
+}
+
+/** The original title may name faults that have been removed. */
+function formatTitle(rule: string, system: string, { faults, stalls = 'off' }: ShrinkCandidate): string {
+  const kinds = new Set(faults.flatMap(Object.keys).filter((key) => Object.hasOwn(FAULTS, key)));
+  const labels = [...kinds].map((kind) => FAULT_KIND_LABELS[kind as FaultKind] ?? `${kind} faults`);
+  if (stalls !== 'off') labels.push('stalls');
+  return `${rule} from ${system}${labels.length === 0 ? '' : ` with ${labels.join(', ')}`}`.slice(0, 200);
 }
 
 interface Failure extends FailingRun {
@@ -244,6 +266,18 @@ function observeReference(scenario: Scenario, rule: string, budget: TimeBudget |
   if (findRuleViolation(checks, rule) !== undefined) return 'any';
   // Only a user's shrunk scenario expects to pass.
   return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
+}
+
+/** Returns the smallest failing candidate. Each of the last two passes has a budget of its own. */
+async function reduceFailure(
+  failure: Failure,
+  tester: CandidateTester,
+  createCleaner: () => CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
+  let small = await findFirstCandidate(failure, tester);
+  if (small === undefined) return undefined;
+  for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
+  return cleanUp(await makeFaultsExplicit(small, createCleaner()), createCleaner());
 }
 
 /** The reduction passes, in order. Those that shorten runs come first, because they make all later passes cheaper. */
@@ -292,18 +326,33 @@ async function applySimplifications(
   seeds: number,
 ): Promise<ShrinkCandidate> {
   let best = candidate;
-  for (const simplify of simplifications) {
-    const simpler = simplify(best);
-    if (JSON.stringify(simpler) !== JSON.stringify(best)) best = (await tester.search(simpler, seeds)) ?? best;
+  for (const [i, simplify] of simplifications.entries()) {
+    const [simpler] = listSimpler(best, [simplify]);
+    if (simpler === undefined) continue;
+    best = (await tester.search(simpler, seeds, listSimpler(best, simplifications.slice(i + 1)))) ?? best;
   }
   return best;
 }
 
+/** Yields the result of each simplification that changes the candidate. */
+function* listSimpler(
+  candidate: ShrinkCandidate,
+  simplifications: readonly Simplification[],
+): Generator<ShrinkCandidate> {
+  const unchanged = JSON.stringify(candidate);
+  for (const simplify of simplifications) {
+    const simpler = simplify(candidate);
+    if (JSON.stringify(simpler) !== unchanged) yield simpler;
+  }
+}
+
 /** Removes the operations that the failure does not need. */
 async function minimizeOperations(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  const fails = async (operations: PlannedOperation[]) =>
-    operations.length > 0 && (await tester.fails({ ...candidate, operations })) !== undefined;
-  return { ...candidate, operations: await ddminAsync(candidate.operations, fails) };
+  const withOperations = (operations: PlannedOperation[]) => ({ ...candidate, operations });
+  const fails = async (operations: PlannedOperation[], upcoming: Iterable<PlannedOperation[]>) =>
+    operations.length > 0 &&
+    (await tester.fails(withOperations(operations), mapLazily(upcoming, withOperations))) !== undefined;
+  return withOperations(await ddminAsync(candidate.operations, fails));
 }
 
 /** Tries a network without randomness: constant delay, immediate consumption, and no faults on messages. */

@@ -4,7 +4,7 @@ import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import { withSeed } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
-import { findRuleViolation } from './candidate-tester.js';
+import { findRuleViolation } from '../variants/variant.js';
 import { formatShrunkScenario } from './scenario-file.js';
 import { shrink } from './shrink.js';
 

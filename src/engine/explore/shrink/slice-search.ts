@@ -2,7 +2,7 @@ import { keyedRandom, randomSequence } from '../../../runtime/node-api/random.js
 import { addIfAbsent } from '../../../support/collections.js';
 import { countParts, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
-import { SLICERS, sampleSeed } from './slices.js';
+import { SLICERS, type Slicer, sampleSeed } from './slices.js';
 import { type FailureTimeline, readFailureTimeline, timelineToCandidate } from './timeline.js';
 
 /** The search ends after this many slices in a row that do not fail, for each part that could still be removed. */
@@ -18,15 +18,19 @@ const MAX_LENGTH_SHARE = 0.8;
  * that has everything the bug needs fails only with some probability, so no single run rules a slice out.
  */
 export async function searchSlices(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  const random = randomSequence(keyedRandom(candidate.seed, 'slices', String(tester.spent())));
+  const random = createForkableRandom(randomSequence(keyedRandom(candidate.seed, 'slices', String(tester.spent()))));
   const tried = new Set<string>();
   let skipsSettling = false;
   /** The slicers take turns across successes. Otherwise one that gains little each time would always go first. */
   const slicers = [...SLICERS];
+  const lastCosts = new Map<Slicer, number>();
 
-  async function test(slice: ShrinkCandidate): Promise<FailureTimeline | undefined> {
-    if (skipsSettling && !(await tester.failsBeforeSettling(slice))) return undefined;
-    const run = await tester.fails(slice);
+  async function test(
+    slice: ShrinkCandidate,
+    upcoming?: Iterable<ShrinkCandidate>,
+  ): Promise<FailureTimeline | undefined> {
+    if (skipsSettling && !(await tester.failsBeforeSettling(slice, upcoming))) return undefined;
+    const run = await tester.fails(slice, skipsSettling ? [] : upcoming);
     if (run === undefined) return undefined;
     const timeline = readFailureTimeline(slice, run);
     // Some rules cite only early events, but are checked only in a complete run.
@@ -39,34 +43,73 @@ export async function searchSlices(candidate: ShrinkCandidate, tester: Candidate
     const whole = timelineToCandidate(timeline);
     const cut = countParts(whole) < countParts(timeline.candidate) ? await test(whole) : undefined;
     if (cut !== undefined) return cut;
-    const costs = SLICERS.map(() => 0);
+    let costs = SLICERS.map(() => 0);
     const attempts = ATTEMPTS_PER_PART * (whole.operations.length + whole.faults.length - 1);
     for (let attempt = 0; attempt < attempts && !tester.isExhausted(); attempt++) {
       const index = costs.indexOf(Math.min(...costs));
-      const sliced = withSomeOperation(slicers[index]!(timeline, random), timeline);
+      const slicer = slicers[index];
+      const slice = drawSlice(slicer, timeline, random, tried);
       const spentBefore = tester.spent();
-      const found = isSmaller(sliced, timeline) ? await test(withUntriedSeed(timelineToCandidate(sliced))) : undefined;
+      const found = slice && (await test(slice, predictSlices(timeline, costs, index)));
+      const cost = tester.spent() - spentBefore;
+      if (cost > 0) lastCosts.set(slicer, cost);
       // A violation that follows a timeout comes as late as before, however much time the slice leaves out.
       if (found !== undefined && isSmaller(found, timeline)) {
         slicers.push(...slicers.splice(0, index + 1));
         return found;
       }
-      // A slicer that found nothing to run goes to the back of the line.
-      costs[index] =
-        tester.spent() > spentBefore ? costs[index]! + tester.spent() - spentBefore : Math.max(...costs) + 1;
+      costs = chargeSlicer(costs, index, cost);
     }
     return undefined;
   }
 
-  /** The old seed is the best guess, because it repeats the run up to the first removed part. */
-  function withUntriedSeed(slice: ShrinkCandidate): ShrinkCandidate {
-    return addIfAbsent(tried, JSON.stringify(slice)) ? slice : { ...slice, seed: sampleSeed(random) };
+  /** Yields the slices that follow that of slicer `current`, if none fails and each costs as much as its slicer's last. */
+  function* predictSlices(timeline: FailureTimeline, known: number[], current: number): Generator<ShrinkCandidate> {
+    const [ahead, triedAhead] = [random.fork(), new Set(tried)];
+    const estimate = (index: number): number => lastCosts.get(slicers[index]) ?? 1;
+    let costs = chargeSlicer(known, current, estimate(current));
+    for (let attempt = 0; attempt < 2 * slicers.length; attempt++) {
+      const index = costs.indexOf(Math.min(...costs));
+      const slice = drawSlice(slicers[index], timeline, ahead, triedAhead);
+      if (slice !== undefined) yield slice;
+      costs = chargeSlicer(costs, index, slice === undefined ? 0 : estimate(index));
+    }
   }
 
   let best = candidate;
   for (let timeline = await test(candidate); timeline !== undefined; timeline = await findSmaller(timeline))
     best = timeline.candidate;
   return best;
+}
+
+/** Adds a slice to `tried` and returns it, unless it is no smaller than the whole. */
+function drawSlice(
+  slicer: Slicer,
+  whole: FailureTimeline,
+  random: ForkableRandom,
+  tried: Set<string>,
+): ShrinkCandidate | undefined {
+  const sliced = withSomeOperation(slicer(whole, random.next), whole);
+  if (!isSmaller(sliced, whole)) return undefined;
+  const slice = timelineToCandidate(sliced);
+  // The old seed is the best guess, because it repeats the run up to the first removed part.
+  return addIfAbsent(tried, JSON.stringify(slice)) ? slice : { ...slice, seed: sampleSeed(random.next) };
+}
+
+/** A slicer that found nothing to run goes to the back of the line. */
+function chargeSlicer(costs: readonly number[], index: number, cost: number): number[] {
+  return costs.with(index, cost > 0 ? costs[index] + cost : Math.max(...costs) + 1);
+}
+
+interface ForkableRandom {
+  next(): number;
+  /** Returns a copy that yields the same numbers from here on. */
+  fork(): ForkableRandom;
+}
+
+function createForkableRandom(source: () => number, drawn: number[] = [], start = 0): ForkableRandom {
+  let position = start;
+  return { next: () => (drawn[position++] ??= source()), fork: () => createForkableRandom(source, drawn, position) };
 }
 
 /** A candidate needs an operation, even if the bug needs none. One at the start disturbs the least. */

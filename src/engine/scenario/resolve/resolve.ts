@@ -133,6 +133,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), members !== undefined)
       : DEFAULT_LIMITS,
     ...(workloadRevision !== undefined && { workloadRevision }),
+    ...(value.kept !== undefined && { kept: value.kept as Scenario['kept'] }),
     source: value.scenario === undefined ? { scenario: name, ...value } : value,
   };
 }

@@ -123,13 +123,29 @@ function topLevelSchema(
       default: false,
     },
     limits: limitsSchema(schemaRef('duration'), 'Timeouts of the harness.'),
+    kept: {
+      description:
+        'Marks a failure that explore --save-failures has kept. Paths in its commands that begin with ./ or ../ are relative to the file.',
+      type: 'object',
+      properties: {
+        rule: { description: 'The rule that was violated, as checker/rule.', type: 'string' },
+        nearby: {
+          description: 'The number of nearby schedules that run tries if the exact one does not fail.',
+          type: 'integer',
+          minimum: 0,
+          maximum: 10_000,
+        },
+      },
+      required: ['rule', 'nearby'],
+      additionalProperties: false,
+    },
   };
   return { ...recordSchema(properties, ['system']), patternProperties: { '^x-': EXTENSION_KEY } };
 }
 
 const SYSTEM_PATH: GrammarSchema = {
   type: 'string',
-  pattern: '\\.([yY][aA]?[mM][lL]|[cm]?js)$',
+  pattern: '\\.([yY][aA]?[mM][lL]|[cm]?[jt]s)$',
   examples: ['./my-system.yaml'],
 };
 

@@ -31,7 +31,7 @@ export function compileChecks(
   for (const [i, check] of checks.entries()) {
     if (check === 'default') continue;
     const path = ['checks', i];
-    const isOwn = typeof check === 'string' ? /[/\\]|\.[cm]?js$/.test(check) : 'check' in check || 'rules' in check;
+    const isOwn = typeof check === 'string' ? /[/\\]|\.[cm]?[jt]s$/.test(check) : 'check' in check || 'rules' in check;
     const checker = isOwn
       ? loadOwnChecker(source, check, path)
       : findBuiltIn(check as string | Record<string, Options>, path);

@@ -10,7 +10,7 @@ import { openSystemSource } from './source.js';
 
 /** Whether the name of a system is the path of a system file. */
 export function isSystemPath(text: string): boolean {
-  return /\.ya?ml$/i.test(text) || /\.[cm]?js$/.test(text);
+  return /\.ya?ml$/i.test(text) || /\.[cm]?[jt]s$/.test(text);
 }
 
 /**

@@ -204,7 +204,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     limits: SYSTEM_LIMITS_SCHEMA,
     checks: checksSchema(registries),
     members: MEMBERS_SCHEMA,
-    adapter: text('The JavaScript module that connects clients to the members, relative to this file.'),
+    adapter: text('The JavaScript or TypeScript module that connects clients to the members, relative to this file.'),
     outside: OUTSIDE_SCHEMA,
     scenarios: {
       ...text('The folder of the scenarios that `conform` runs, relative to this file.'),

@@ -1,15 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
 import { utilityOptions } from '../../../support/child-processes.js';
+import { isTypeScriptFile, requireModuleFile } from '../../../support/typescript/user-modules.js';
 import { withoutProcessExit } from '../../../support/user-code-guards.js';
 import { ConfigError } from '../../../systems/api/system.js';
 import { ScenarioError } from '../scenario-error.js';
-
-const load = createRequire(import.meta.url);
 
 const LOAD_PROBLEMS: Readonly<Record<string, string>> = {
   ERR_REQUIRE_ESM: `Node.js ${process.version} cannot load an ES module here. Use Node.js 20.19, 22.12 or later, or write a .cjs file`,
@@ -22,7 +20,7 @@ const LOAD_PROBLEMS: Readonly<Record<string, string>> = {
  */
 export function requireUserModule(file: string): unknown {
   try {
-    const module = withoutProcessExit(() => load(resolve(file)));
+    const module = withoutProcessExit(() => requireModuleFile(resolve(file)));
     return module?.default ?? (typeof module === 'object' ? { ...module } : module);
   } catch (error) {
     const message = LOAD_PROBLEMS[String((error as NodeJS.ErrnoException)?.code)] ?? describeThrown(error);
@@ -38,7 +36,7 @@ function locateThrown(error: unknown, file: string): { line: number; column: num
 /** The syntax error of an ES module has no position, but `node --check` prints one without running the file. */
 function locateLoadError(error: unknown, file: string): { line: number; column: number } {
   const position = locateThrown(error, file);
-  if (position.line > 0 || !(error instanceof SyntaxError)) return position;
+  if (position.line > 0 || isTypeScriptFile(file) || !(error instanceof SyntaxError)) return position;
   return locateInTrace(spawnSync(process.execPath, ['--check', resolve(file)], utilityOptions()).stderr ?? '', file);
 }
 

@@ -50,6 +50,7 @@ export function finishColumns(builder: ColumnBuilder, ending: History['ending'])
 
 const CLAIM_KEYS =
   (1 << K.SEEN) |
+  (1 << K.HANDLING) |
   (1 << K.CLAIMED_SEQ) |
   (1 << K.TYPE) |
   (1 << K.MSG_ID) |
@@ -61,6 +62,7 @@ const CLAIM_KEYS =
 function addClaims(line: ScannedLine, columns: EventColumns, row: number): void {
   const { present, numbers, names } = line;
   if ((present & (1 << K.SEEN)) !== 0) columns.seen[row] = Math.min(numbers[K.SEEN]!, MAX_INT32);
+  if ((present & (1 << K.HANDLING)) !== 0) columns.handling[row] = Math.min(numbers[K.HANDLING]!, MAX_INT32);
   if ((present & (1 << K.CLAIMED_SEQ)) !== 0) {
     columns.claimedSeq[row] = Math.min(numbers[K.CLAIMED_SEQ]!, MAX_INT32);
   }

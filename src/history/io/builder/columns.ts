@@ -7,6 +7,7 @@ export interface EventColumns {
   position: Int32Array;
   seq: Int32Array;
   seen: Int32Array;
+  handling: Int32Array;
   claimedSeq: Int32Array;
   ref: Int32Array;
   type: Int32Array;
@@ -31,6 +32,7 @@ export function createEventColumns(capacity: number): EventColumns {
     position: new Int32Array(capacity),
     seq: new Int32Array(capacity),
     seen: new Int32Array(capacity),
+    handling: new Int32Array(capacity),
     claimedSeq: new Int32Array(capacity),
     ref: new Int32Array(capacity),
     type: new Int32Array(capacity),
@@ -66,7 +68,7 @@ export function clearRows(columns: EventColumns, from: number): void {
   for (const column of [columns.process, columns.position, columns.seq, columns.seen, columns.claimedSeq]) {
     column.fill(-1, from, to);
   }
-  for (const column of [columns.ref, columns.type, columns.to, columns.tx]) column.fill(-1, from, to);
+  for (const column of [columns.ref, columns.type, columns.to, columns.tx, columns.handling]) column.fill(-1, from, to);
   for (const column of [columns.msgId, columns.inReplyTo, columns.clock]) column.fill(Number.NaN, from, to);
 }
 

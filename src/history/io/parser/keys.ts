@@ -17,6 +17,7 @@ export const EVENT_KEYS = [
   'copy',
   'op',
   'fault',
+  'handling',
   'v',
   'k',
   'node',
@@ -44,18 +45,19 @@ export const FROM_LIFE = 10;
 export const FROM_SEQ = 11;
 export const OP = 13;
 export const FAULT = 14;
+export const HANDLING = 15;
 /** The ID of the first key whose value is an interned name. */
-export const FIRST_NAME_KEY = 15;
-export const V = 15;
-export const K = 16;
-export const NODE = 17;
-export const TO = 18;
-export const TYPE = 19;
-export const FROM = 20;
-export const TX = 21;
-export const WHY = 22;
-export const BODY = 23;
-export const RAW = 24;
+export const FIRST_NAME_KEY = 16;
+export const V = 16;
+export const K = 17;
+export const NODE = 18;
+export const TO = 19;
+export const TYPE = 20;
+export const FROM = 21;
+export const TX = 22;
+export const WHY = 23;
+export const BODY = 24;
+export const RAW = 25;
 
 /** The length of `"key":`, by key ID. */
 export const KEY_LENGTHS = Uint8Array.from(EVENT_KEYS, (key) => key.length + 3);

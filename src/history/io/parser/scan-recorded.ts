@@ -20,7 +20,7 @@ const KEY_ORDER = [
     'claimedSeq',
     'seen',
   ],
-  ...['delivery', 'from', 'fromLife', 'fromSeq', 'copy', 'op', 'fault', 'why', 'body', 'raw'],
+  ...['delivery', 'from', 'fromLife', 'fromSeq', 'copy', 'op', 'fault', 'handling', 'why', 'body', 'raw'],
 ];
 
 /** For each index in KEY_ORDER, the bytes of `,"key":` as three 32-bit words, with masks for the second and third. */

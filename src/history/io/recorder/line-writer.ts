@@ -74,6 +74,7 @@ function writeEvent(out: Buffer, at: number, i: number, t: number, event: NewEve
   if (event.copy !== undefined && event.copy !== 0) p = writeCounter(out, p, ',"copy":', event.copy);
   if (event.op !== undefined) p = writeCounter(out, p, ',"op":', event.op);
   if (event.fault !== undefined) p = writeCounter(out, p, ',"fault":', event.fault);
+  if (event.handling !== undefined) p = writeCounter(out, p, ',"handling":', event.handling);
   if (event.why !== undefined) p = writeJsonString(out, writeAscii(out, p, ',"why":'), event.why);
   if (event.body !== undefined) p = writeBody(out, p, serializeBody(event.body));
   if (event.raw !== undefined) p = writeJsonString(out, writeAscii(out, p, ',"raw":'), event.raw);

@@ -157,6 +157,7 @@ function fillLine({ line }: ColumnBuilder, ids: IdCache, row: number, time: numb
   setNumber(line, K.FROM_SEQ, event.fromSeq);
   setNumber(line, K.OP, event.op);
   setNumber(line, K.FAULT, event.fault);
+  setNumber(line, K.HANDLING, event.handling);
   if (event.tx === undefined) return;
   line.tx = transactionKey(line, ids, event.tx);
   line.present |= 1 << K.TX;

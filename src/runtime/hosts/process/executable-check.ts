@@ -1,5 +1,6 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { basename, delimiter, extname, join, resolve } from 'node:path';
+import { parseRunnerCommand } from '../../../support/typescript/runner-command.js';
 
 /**
  * Explains why the OS could not execute a program, given as a path or as a name on PATH. The result completes a sentence
@@ -26,7 +27,9 @@ export function locateExecutable(program: string): string | undefined {
 }
 
 /** Returns the script argument of an interpreter command if that file does not exist: `nod.py` in `python3 nod.py`. */
-export function findMissingScript([program, script]: readonly string[]): string | undefined {
+export function findMissingScript(command: readonly string[]): string | undefined {
+  const typescript = parseRunnerCommand(command, locateExecutable);
+  const [program, script] = typescript ? [typescript.node, ...typescript.args] : command;
   const isInterpreter = /^(python|node|ruby|perl|bash|sh)[\d.]*$/.test(basename(program ?? ''));
   return isInterpreter && /^[^-].*\.\w+$/.test(script ?? '') && !existsSync(script!) ? script : undefined;
 }

@@ -2,7 +2,7 @@ import { Console } from 'node:console';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
-import { pathToFileURL } from 'node:url';
+import { importModuleFile } from '../../../support/typescript/user-modules.js';
 import type { Cluster } from '../../node-api/members.js';
 import { listMemberSecrets } from '../variables.js';
 import {
@@ -46,7 +46,7 @@ function reportMistake(problem: string): void {
 }
 
 async function loadAdapter(path: string): Promise<Adapter> {
-  const module = await import(pathToFileURL(path).href).catch((error) => {
+  const module = await importModuleFile(path).catch((error) => {
     const isPackage = /^Cannot find (package|module) '[^./]/.test(error?.message);
     // The error of a module does not have the position.
     const otherAdvice = error instanceof SyntaxError ? `. To see the line, run: node --check ${path}` : '';

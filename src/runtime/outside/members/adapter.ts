@@ -8,6 +8,10 @@ import type { Cluster, Member } from '../../node-api/members.js';
 type Awaitable<Value> = Value | Promise<Value>;
 type Fields = Record<string, unknown>;
 
+/** A client's request, such as `{type: 'write', key: 1, value: 4}`. */
+// biome-ignore lint/suspicious/noExplicitAny: the fields depend on the workload.
+export type AdapterRequest = { type: string } & Record<string, any>;
+
 /** The module that connects Touchstone's clients to a cluster. See docs/clusters.md. */
 export interface Adapter<Connection = unknown> {
   /** Connects one client to its member. */
@@ -16,8 +20,7 @@ export interface Adapter<Connection = unknown> {
    * Performs one request and returns the fields of the reply, or `{error: CODE}` if the outcome is known to be an error. An
    * exception leaves the outcome unknown, and closes the connection.
    */
-  // biome-ignore lint/suspicious/noExplicitAny: the fields depend on the workload.
-  invoke(connection: Connection, request: { type: string } & Record<string, any>, cluster: Cluster): Awaitable<unknown>;
+  invoke(connection: Connection, request: AdapterRequest, cluster: Cluster): Awaitable<unknown>;
   close?(connection: Connection): Awaitable<unknown>;
   /** Creates the schema. It is repeated until it does not throw. */
   prepare?(cluster: Cluster): Awaitable<unknown>;

@@ -1,10 +1,12 @@
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
+import { RUNNER_VARIABLE } from '../../../../support/typescript/runner-command.js';
 import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
 import type { Transport } from '../../../node-api/transport.js';
 import { inheritedEnvironment } from '../../process/node-process.js';
 import { stdioVariables } from '../../stdio/environment.js';
+import { findTypeScriptLaunch, type TypeScriptLaunch } from './typescript-launch.js';
 import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
 
 /** How to start the user's program so that it loads a link. */
@@ -16,6 +18,8 @@ export interface LinkCommand {
   environment: Record<string, string>;
   /** Set if the WASI link runs the program. It is what is started in place of `command`. */
   wasi?: WasiLaunch;
+  /** Set if `command` names tsx or ts-node. It is what is started in place of `command`. */
+  typescript?: TypeScriptLaunch;
   /** Identifies all of the above. A process can be reused only for the same key. */
   key: string;
 }
@@ -30,11 +34,17 @@ export const NODE_LINK_FLAGS = ['--experimental-vm-modules', '--experimental-imp
 /** Returns a function that prepares commands. It captures the environment once, because reading it is slow. */
 export function createLinkCommandFactory(): (command: readonly string[], transport?: Transport) => LinkCommand {
   let shared: SharedSettings | undefined;
+  const typescriptLaunches = new Map<string, TypeScriptLaunch | undefined>();
   return (command, transport = 'nats') => {
     shared ??= captureEnvironment();
     const wasi = findWasiLaunch(command, transport);
     const key = JSON.stringify(wasi ? [command, wasi] : command) + transport + shared.key;
-    return { ...shared, command, transport, ...(wasi && { wasi }), key };
+    const words = command.join('\0');
+    if (!typescriptLaunches.has(words)) typescriptLaunches.set(words, findTypeScriptLaunch(command));
+    const typescript = typescriptLaunches.get(words);
+    if (typescript === undefined) return { ...shared, command, transport, ...(wasi && { wasi }), key };
+    const environment = { ...shared.environment, [RUNNER_VARIABLE]: JSON.stringify(typescript.runner) };
+    return { ...shared, command, transport, environment, typescript, key };
   };
 }
 

@@ -11,6 +11,7 @@ import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION
 import type { InputWords } from './hosted/link-api.js';
 import type { ProcessEnd, ProcessMonitor } from './monitor.js';
 import { refuseProgram } from './refusal.js';
+import { mapHungStack } from './typescript-launch.js';
 
 /** A process of the user's program, which serves one incarnation after another. All calls block. */
 export interface LinkProcess {
@@ -51,7 +52,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
   // Output goes to a file because, unlike a pipe, a file never blocks the writer while the simulator is blocked too.
   const output = openUnnamedFile(join(tmpdir(), `${basename(folder)}.log`));
   const spawned = monitor.spawn({
-    command: command.wasi?.command ?? command.command,
+    command: (command.wasi ?? command.typescript ?? command).command,
     cwd: command.wasi?.cwd ?? command.cwd,
     environment: {
       ...command.environment,
@@ -92,6 +93,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
     const end = monitor.reap(pid);
     releaseGroup(pid);
     finalOutput = drainFile(output);
+    if (end.hang && command.typescript) finalOutput = mapHungStack(finalOutput, command.typescript);
     removeFiles();
     return end;
   }

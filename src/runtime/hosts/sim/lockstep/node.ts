@@ -1,3 +1,4 @@
+import { HANDLING_TIMER } from '../../../../history/event.js';
 import type { OrderClaims } from '../../../network/publication.js';
 import { type Envelope, payloadBytes } from '../../../node-api/envelope.js';
 import type { Timer } from '../../../node-api/program.js';
@@ -64,9 +65,15 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   let hasFailed = false;
   /** Whether the link has announced that it can stall goroutines. */
   let canStall = false;
-  const stdout = command.transport === 'stdio' ? createStdoutReader(node, { onLine, onFlood }) : undefined;
+  /** What caused the current step. See EventLine.handling. */
+  let handling: number | undefined;
+  /** When each stalled goroutine resumes, in virtual time. */
+  let stallEnds: number[] = [];
+  const stdout = command.transport === 'stdio' ? createStdoutReader(node, { onLine: publish, onFlood }) : undefined;
 
-  function onLine({ to, payload, order }: OutputLine): void {
+  function publish({ to, payload, order }: OutputLine): void {
+    // A program may queue its messages, so its own account of what it has read is better.
+    if (order.seen === undefined) order.handling = handling;
     if (to === undefined) context.report(payload, order);
     else context.publish(to, payload, order);
   }
@@ -117,13 +124,18 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   function apply(frame: Frame): void {
     const { words, payload } = frame;
     hasPublished ||= words[0] === 'send' || words[0] === 'event' || words[0] === 'stdout';
-    if (words[0] === 'send') context.publish(words[1]!, payload, parseOrder(words[2]!, words[3]!));
-    else if (words[0] === 'event') context.report(payload, parseOrder(words[1]!, words[2]!));
+    if (words[0] === 'send') publish({ to: words[1]!, payload, order: parseOrder(words[2]!, words[3]!) });
+    else if (words[0] === 'event') publish({ to: undefined, payload, order: parseOrder(words[1]!, words[2]!) });
     else if (words[0] === 'log') log.append(decode(frame), context.now());
     else if (words[0] === 'stdout') readStdout(payload);
-    else if (words[0] === 'stall')
-      context.stalled({ at: decode(frame), nth: integerArgument(frame, 1), length: integerArgument(frame, 2) });
+    else if (words[0] === 'stall') reportStall(frame);
     else changeFiles(frame);
+  }
+
+  function reportStall(frame: Frame): void {
+    const length = integerArgument(frame, 2);
+    stallEnds.push(context.now() + length);
+    context.stalled({ at: decode(frame), nth: integerArgument(frame, 1), length });
   }
 
   function readStdout(bytes: Buffer): void {
@@ -149,14 +161,21 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
         case 'mkdir':
           return files.mkdir(path(1));
         case 'sync':
-          return files.sync(integer(1), (error) =>
-            step(syncedWords(clock, context.now(), frame.words[2]!, error !== undefined)),
-          );
+          return sync(integer(1), frame.words[2]!);
       }
     } catch (error) {
       if (error instanceof LinkError) throw error;
       throw refuseProgram(command, `the simulated disk rejected "${frame.words[0]}": ${(error as Error).message}`);
     }
+  }
+
+  /** The step after a sync continues the work that requested it. */
+  function sync(file: number, id: string): void {
+    const requester = handling;
+    files.sync(file, (error) => {
+      handling = requester;
+      step(syncedWords(clock, context.now(), id, error !== undefined));
+    });
   }
 
   function finishStep(last: Frame): void {
@@ -165,7 +184,12 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (word === 'exit') {
       if (!/^-?\d{1,10}$/.test(argument!)) throw malformedFrame(last.words);
       const refusal =
-        argument === '0' && context.incarnation === 1 && !hasPublished && !command.wasi && refuseWrapper(command);
+        argument === '0' &&
+        context.incarnation === 1 &&
+        !hasPublished &&
+        !command.wasi &&
+        !command.typescript &&
+        refuseWrapper(command);
       if (refusal) throw refusal;
       return exit({ code: Number(argument), signal: null }, decode(last));
     }
@@ -180,6 +204,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     // By now the program has handled `init` and opened its files. A crash may leave no later chance to compare them.
     if (++deliveries === 2) verifyDataFolder();
     minTimerDelay = MIN_TIMER_DELAY;
+    handling = delivery;
     const bytes = payloadBytes(payload);
     step(
       stepWords('deliver', clock, context.now(), delivery),
@@ -199,6 +224,9 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       // The clock may have slowed down since the alarm was set.
       if (clock.monotonic() < time) return setAlarm(time);
       minTimerDelay = Math.min(2 * minTimerDelay, MAX_POLL_DELAY);
+      // A goroutine that resumes after a stall may be handling any earlier message.
+      handling = stallEnds.length === 0 ? HANDLING_TIMER : undefined;
+      stallEnds = stallEnds.filter((end) => end > context.now());
       step(stepWords('wake', clock, context.now()));
     });
     alarm = { time, timer };

@@ -1,9 +1,11 @@
 import { closeSync, existsSync, openSync, readSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { searchPathFolders } from '../../../process/executable-check.js';
+import { findTypeScriptLaunch } from '../typescript-launch.js';
 
 /** Returns `process.argv` as the command would see it, if it runs a script on this very Node.js without any flags. */
-export function nodeArgvOf([program = '', ...args]: readonly string[]): string[] | undefined {
+export function nodeArgvOf(command: readonly string[]): string[] | undefined {
+  const [program = '', ...args] = findTypeScriptLaunch(command)?.command ?? command;
   try {
     const file = findExecutable(program);
     if (isThisNode(file)) {

@@ -1,0 +1,10 @@
+"""The echo workload."""
+
+from protocol import serve
+
+
+async def echo(body):
+    return {"echo": body["echo"]}
+
+
+serve(echo=echo)

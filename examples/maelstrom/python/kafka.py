@@ -1,0 +1,26 @@
+"""The kafka workload. Each log and each committed offset is a value in the lin-kv service."""
+
+from protocol import load, serve, update
+
+
+async def send(body):
+    before = await update(f"log {body['key']}", [], lambda log: [*log, body["msg"]])
+    return {"offset": len(before)}
+
+
+async def poll(body):
+    logs = {key: list(enumerate(await load(f"log {key}", []))) for key in body["offsets"]}
+    return {"msgs": {key: logs[key][start:] for key, start in body["offsets"].items()}}
+
+
+async def commit_offsets(body):
+    for key, offset in body["offsets"].items():
+        await update(f"committed {key}", -1, lambda before: max(before, offset))
+
+
+async def list_committed_offsets(body):
+    offsets = {key: await load(f"committed {key}", -1) for key in body["keys"]}
+    return {"offsets": {key: offset for key, offset in offsets.items() if offset >= 0}}
+
+
+serve(send=send, poll=poll, commit_offsets=commit_offsets, list_committed_offsets=list_committed_offsets)

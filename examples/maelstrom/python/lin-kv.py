@@ -1,0 +1,14 @@
+"""The lin-kv workload. The node passes every request on to the lin-kv service."""
+
+from protocol import rpc, serve
+
+
+async def read(body):
+    return {"value": (await rpc("lin-kv", body))["value"]}
+
+
+async def forward(body):
+    await rpc("lin-kv", body)
+
+
+serve(read=read, write=forward, cas=forward)

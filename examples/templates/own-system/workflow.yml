@@ -1,0 +1,17 @@
+# Builds the node, runs the kept failures, and searches for new ones.
+name: touchstone
+on: [push, pull_request]
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: {node-version: 24}
+      - run: npm ci
+      - run: npx tsc
+      - run: npx touchstone run failures --junit reports/failures.xml
+      - run: npx touchstone explore system.yaml --seeds 100 --save-failures failures --junit reports/search.xml
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with: {name: touchstone, path: "reports\nfailures\nruns"}

@@ -1,0 +1,135 @@
+import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
+import { escapeTerminal } from '../../report/escape.js';
+import type { ExplanationStep } from '../../report/explanation/step.js';
+import { OUTCOME_LABELS } from '../../report/outcome.js';
+import { formatExpectedVerdict, type Report } from '../../report/report.js';
+import {
+  type FailureScreen,
+  formatFailureScreen,
+  formatOtherFindings,
+  SCREEN_HEIGHT,
+} from '../../report/terminal/failure-screen.js';
+import { type TextLayout, wrapOnTerminal } from '../../report/terminal/layout.js';
+import { formatLabeledLine } from '../../report/terminal/terminal-report.js';
+import { firstViolationPerRule } from '../../report/violations.js';
+import { joinWithAnd } from '../../support/format-text.js';
+import { splitMessageLines } from '../../support/plain-text.js';
+import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { formatCommandLine } from '../options/command-line.js';
+import { describeHostChoice } from '../run/host-choice.js';
+import {
+  type ExploreReport,
+  formatExploreReport,
+  listUndecided,
+  rerunSeedCommand,
+  sortByRunCount,
+} from './explore-report.js';
+import { formatShrunkFile, formatShrunkParts, shrunkRunArguments } from './shrink-report.js';
+import { explainShrunkScenario } from './shrunk-cause.js';
+
+/** Leaves room for a notice, or for the progress that a slow search prints to a log. */
+const HEIGHT = SCREEN_HEIGHT - 1;
+
+/** Formats all that an exploration has found, including its shrunk scenarios. */
+export function formatExploration(report: ExploreReport, layout: TextLayout): string {
+  if (isSearchCutToScreen(report, layout)) return formatFailureScreen(buildScreen(report, layout), layout, HEIGHT);
+  const shrunk = report.shrunk.map((file) => formatShrunkFile(file, report.flags, report.program, layout));
+  return [formatExploreReport(report, layout), ...shrunk].join('\n');
+}
+
+/** Whether a search has found an unexpected violation, and has no other trouble that needs the full report. */
+export function isSearchCutToScreen(report: ExploreReport, { isVerbose }: TextLayout): boolean {
+  const { stop, notRun } = report.exploration;
+  const isComplete = (stop?.reason ?? 'failure') === 'failure' && notRun.length === 0;
+  return isVerbose !== true && isComplete && listUnexpectedRules(report).length > 0;
+}
+
+function listUnexpectedRules({ scenario: { expect }, exploration }: ExploreReport): string[] {
+  const expected: readonly string[] = 'fail' in expect ? expect.fail : [];
+  return listViolatedRules(exploration.tally).filter((rule) => !expected.includes(ruleOfFinding(rule)));
+}
+
+/** Explains the first unexpected violation that was shrunk, or else the first of all. */
+function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
+  const { scenario, hostChoice, exploration, shrunk, shard, flags, program } = report;
+  const unexpected = listUnexpectedRules(report);
+  const file = shrunk.filter((one) => 'shrunk' in one).find(({ rule }) => unexpected.includes(rule));
+  const rule = file?.rule ?? unexpected[0]!;
+  const finding = exploration.tally.rules[rule]!;
+  const seed = finding.seeds[0]!;
+  const share = `${formatThousands(finding.runs)} of ${pluralize(exploration.tally.runs, 'seed')}`;
+  // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
+  const [sentence, ...output] = splitMessageLines((file?.shrunk ?? finding).summary);
+  const history = file === undefined ? report.histories.get(seed) : undefined;
+  const rerun = file
+    ? formatCommandLine(program, shrunkRunArguments(file.path, flags))
+    : rerunSeedCommand(report, seed);
+  return {
+    head: [
+      ...formatLabeledLine('fail', OUTCOME_LABELS.fail, `${ruleOfFinding(rule)}: ${sentence}`, layout),
+      ...[...output, ...listCaveats(report)].map((line) => `      ${escapeTerminal(line)}`),
+      ...wrapOnTerminal(
+        'found in ',
+        9,
+        `${scenario.name}: ${share} ${describeHostChoice(hostChoice, scenario)}, first on seed ${seed}`,
+        layout,
+      ),
+      ...(file === undefined ? [] : formatShrunkParts(file, layout)),
+    ],
+    steps: file ? explainShrunkScenario(file.shrunk).steps : findSteps(report.savedRuns.get(seed), rule),
+    tail: [
+      ...(report.needs?.get(rule) ?? []).flatMap(({ summary }) =>
+        wrapOnTerminal('needs    ', 9, `${rule} ${summary}`, layout),
+      ),
+      ...formatOtherFindings(listOtherFindings(report, rule), layout),
+      ...shrunk.filter((one) => 'problem' in one).map((one) => formatShrunkFile(one, flags, program, layout).trimEnd()),
+      ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
+      ...(history === undefined ? [] : [`history  ${escapeTerminal(history)}`]),
+      `rerun    ${rerun}`,
+    ],
+  };
+}
+
+function listCaveats({ exploration, hostChoice, scenario: { expect } }: ExploreReport): string[] {
+  return [
+    'fail' in expect && `The scenario expects ${formatExpectedVerdict(expect)}.`,
+    exploration.interrupted && 'The command was interrupted.',
+    hostChoice.kind === 'nats' && 'In real time, a seed does not fix the timing, so a rerun may differ.',
+  ].filter((caveat) => typeof caveat === 'string');
+}
+
+function findSteps(run: Report | undefined, rule: string): ExplanationStep[] {
+  const entry = firstViolationPerRule(run?.checks ?? []).find(
+    (one) => findingIdOf(one.checker, one.violation) === rule,
+  );
+  return (
+    run?.explanations?.find(({ violation, related }) => entry && [violation, ...related].includes(entry.number))
+      ?.steps ?? []
+  );
+}
+
+function listOtherFindings({ exploration: { tally }, shrunk, needs }: ExploreReport, explained: string) {
+  const describe = (name: string, finding: SeedFinding) => ({
+    name: `${name} on ${formatSeeds(finding)}`,
+    summary: finding.summary,
+  });
+  const rules = listViolatedRules(tally)
+    .filter((rule) => rule !== explained)
+    .map((rule) => {
+      const file = shrunk.filter((one) => 'shrunk' in one).find((one) => one.rule === rule);
+      const kinds = (needs?.get(rule) ?? []).filter(({ conclusive }) => conclusive).map(({ kind }) => kind);
+      const name = kinds.length === 0 ? rule : `${rule} (only with ${joinWithAnd(kinds)})`;
+      return file === undefined ? describe(name, tally.rules[rule]!) : { name: `${name}, shrunk to ${file.path}` };
+    });
+  return [
+    ...rules,
+    ...sortByRunCount(tally.unmet).map(([where, finding]) => describe(`unmet expectation at ${where}`, finding)),
+    ...sortByRunCount(tally.broken).map(([, finding]) => describe('broken', finding)),
+    ...listUndecided(tally).map(([, finding]) => describe('undecided', finding)),
+  ];
+}
+
+function formatSeeds({ runs, seeds }: SeedFinding): string {
+  return `seed ${seeds[0]}${runs > 1 ? ` and ${formatThousands(runs - 1)} more` : ''}`;
+}

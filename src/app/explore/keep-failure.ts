@@ -1,0 +1,83 @@
+import { availableParallelism } from 'node:os';
+import { selectsFinding } from '../../../checkers/core/finding-id.js';
+import { listSimilarFailures, writeKeptFailure } from '../../engine/explore/kept/kept-file.js';
+import { tryNearbySchedules } from '../../engine/explore/kept/try-nearby.js';
+import { scenarioOfSeed } from '../../engine/explore/scenario-source.js';
+import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
+import { findRuleViolation } from '../../engine/explore/variants/variant.js';
+import { checkInSimulation } from '../../engine/run/simulate.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { AppContext } from '../context.js';
+import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
+import type { ExploreReport } from './explore-report.js';
+
+/** A kept failure gets as many nearby schedules as it takes for this many to fail, so that a rare one gets more. */
+const WANTED_FAILURES = 12;
+const MIN_SCHEDULES = 40;
+const MAX_SCHEDULES = 600;
+/** Limits the time that a kept failure with long runs adds to a test suite. */
+const MAX_EVENTS = 1_500_000;
+const FRAGILE_BELOW = 3;
+
+/**
+ * Keeps a scenario that violates `rule` in the folder of `--save-failures`, unless a file there still fails in the same
+ * way. Returns the file, or undefined if the failure does not repeat.
+ */
+export async function keepFailure(
+  failing: Scenario,
+  rule: string,
+  request: RunRequest,
+  { onNotice }: AppContext,
+  signal: AbortSignal,
+): Promise<{ path: string; isNew: boolean } | undefined> {
+  const folder = request.saveFailures!;
+  const options = { jobs: request.jobs ?? availableParallelism(), signal, overrides: checkOverridesOf(request) };
+
+  async function stillFails(kept: Scenario): Promise<boolean> {
+    const { checks } = checkInSimulation(kept);
+    if (findRuleViolation(checks, rule) !== undefined) return true;
+    for await (const { violated } of tryNearbySchedules(kept, kept.kept!.nearby, options))
+      if (violated.some((id) => selectsFinding(rule, id))) return true;
+    return false;
+  }
+
+  for (const similar of listSimilarFailures(failing, rule, folder)) {
+    if (!(await stillFails(similar))) continue;
+    onNotice(`Note: ${similar.file} still violates the same rule, so no second file is kept.`);
+    return { path: similar.file, isNew: false };
+  }
+  const { checks } = checkInSimulation(failing);
+  const violation = findRuleViolation(checks, rule);
+  if (violation === undefined) return undefined;
+  let [tried, failures, events] = [0, 0, 0];
+  for await (const nearby of tryNearbySchedules(failing, MAX_SCHEDULES, options)) {
+    tried = nearby.index;
+    failures += Number(nearby.violated.length > 0);
+    events += nearby.events;
+    if (failures === WANTED_FAILURES || events > MAX_EVENTS) break;
+  }
+  const path = writeKeptFailure(failing, { rule, nearby: Math.max(MIN_SCHEDULES, tried) }, violation.summary, folder);
+  if (failures < FRAGILE_BELOW && !signal.aborted)
+    onNotice(`Warning: ${failures} of ${tried} schedules near ${path} fail, so an unrelated edit may hide this bug.`);
+  return { path, isNew: true };
+}
+
+/** Keeps the whole scenario of the first failing seed, for each of `rules` that has no shrunk one. */
+export async function keepUnshrunkFailures(
+  { scenario, exploration, outcome, shrunk }: ExploreReport,
+  rules: readonly string[],
+  request: RunRequest,
+  context: AppContext,
+): Promise<void> {
+  if (rules.length === 0 && outcome.kind === 'not as expected')
+    context.onNotice('Note: no failure was kept. That needs a violated rule, in a run that this machine can repeat.');
+  await context.interruptible(async (signal) => {
+    for (const rule of rules.filter((one) => !shrunk.some((file) => file.rule === one && 'path' in file))) {
+      const [seed] = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], exploration.stop);
+      if (seed === undefined || signal.aborted) continue;
+      const kept = await keepFailure(scenarioOfSeed(scenario, seed), rule, request, context, signal);
+      if (kept?.isNew) context.onNotice(`Note: seed ${seed} is kept in ${kept.path} without shrinking.`);
+    }
+    exploration.interrupted = signal.aborted;
+  });
+}

@@ -1,0 +1,69 @@
+import { rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { openNearbySchedule, tryNearbySchedules } from '../../engine/explore/kept/try-nearby.js';
+import { listFaultsHit } from '../../engine/explore/variants/variant.js';
+import type { RunResult } from '../../engine/run/result.js';
+import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
+import { pluralize } from '../../support/pluralize.js';
+
+/**
+ * Tries the nearby schedules of a kept failure whose exact schedule shows no violation. Returns the run that decides the
+ * result: the first that fails or breaks, or else the first that passes.
+ */
+export async function runNearbySchedules(
+  exact: RunResult,
+  options: ScenarioRunOptions,
+  jobs: number,
+): Promise<RunResult> {
+  if (!needsNearbySchedules(exact)) return exact;
+  const { scenario } = exact;
+  const { signal, checkOverrides: overrides = {}, onProgress } = options;
+  const count = scenario.kept!.nearby;
+
+  async function runInstead(index: number): Promise<RunResult> {
+    rmSync(dirname(exact.history!), { recursive: true });
+    const result = await runScenario(openNearbySchedule(scenario, index)!, { ...options, recorded: undefined });
+    const outcome = exact.asExpected ? 'passes' : 'is undecided';
+    return withRemark(result, `this is nearby schedule ${index} of the kept failure, whose exact schedule ${outcome}`);
+  }
+
+  const faultsHit = new Set(exact.log && listFaultsHit(exact.log));
+  const passed: number[] = [];
+  for await (const nearby of tryNearbySchedules(scenario, count, { jobs, signal, overrides })) {
+    onProgress?.(`nearby schedule ${nearby.index} of ${count}`);
+    if (nearby.violated.length > 0 || nearby.end !== 'complete') {
+      const result = await runInstead(nearby.index);
+      return result.asExpected
+        ? asUndecided(result, 'a nearby schedule failed, but passed when it was repeated')
+        : result;
+    }
+    for (const fault of nearby.faultsHit) faultsHit.add(fault);
+    if (nearby.asExpected) passed.push(nearby.index);
+  }
+  if (signal?.aborted) return asUndecided(exact, 'the nearby schedules were interrupted');
+  const schedules = pluralize(count, 'nearby schedule');
+  const missed = scenario.faults.filter(({ number }) => !faultsHit.has(number));
+  if (missed.length > 0) {
+    const names = missed.map(({ number, fault }) => `fault ${number} (${fault})`).join(', ');
+    return asUndecided(
+      exact,
+      `${names} hit nothing in the exact schedule or in ${schedules}, so this file no longer tests its failure. Update it or delete it`,
+    );
+  }
+  const result = exact.asExpected || passed.length === 0 ? exact : await runInstead(passed[0]);
+  return withRemark(result, `${passed.length} of ${schedules} passed, and none failed`);
+}
+
+function needsNearbySchedules({ scenario: { kept, expect }, host, verdict, unmet, broken }: RunResult): boolean {
+  const expectsPass = 'verdict' in expect && expect.verdict === 'pass';
+  const hasFailed = verdict.verdict === 'fail' || unmet.length > 0 || broken !== undefined;
+  return Boolean(kept?.nearby) && host === 'sim' && expectsPass && !hasFailed;
+}
+
+function withRemark(result: RunResult, remark: string): RunResult {
+  return { ...result, verdict: { ...result.verdict, remarks: [remark, ...result.verdict.remarks] } };
+}
+
+function asUndecided(result: RunResult, because: string): RunResult {
+  return { ...result, asExpected: false, verdict: { ...result.verdict, verdict: 'unknown', because, onTrust: [] } };
+}

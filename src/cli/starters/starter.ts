@@ -1,0 +1,40 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
+import { EXAMPLE_LEFTOVERS } from '../../app/pack-package.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
+
+/** What `init` writes and prints. */
+export interface Starter {
+  /** The contents, by relative path. */
+  files: Record<string, string | Buffer>;
+  listSteps(invocation: string): string[];
+  notes: string[];
+}
+
+/** Texts, by relative path. */
+export type StarterTexts = Record<string, string>;
+
+export const WORKFLOW_PATH = '.github/workflows/touchstone.yml';
+
+/** `path` is relative to examples/. */
+export function readExample(path: string): string {
+  return readFileSync(join(PACKAGE_ROOT, 'examples', path), 'utf8');
+}
+
+export function readExampleFolder(folder: string, excluded: readonly string[] = []): StarterTexts {
+  const paths = globSync('**', {
+    cwd: join(PACKAGE_ROOT, 'examples', folder),
+    ignore: [...EXAMPLE_LEFTOVERS, ...excluded],
+  });
+  return Object.fromEntries(paths.sort().map((path) => [path, readExample(join(folder, path))]));
+}
+
+export function readIfPresent(file: string): string {
+  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
+/** Returns the name in the text of a system file. */
+export function findSystemName(text: string): string | undefined {
+  return /^name: *([\w-]+)/m.exec(text)?.[1];
+}

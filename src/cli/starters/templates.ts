@@ -1,0 +1,55 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { packPackage, TARBALL_NAME } from '../../app/pack-package.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { findSystemName, readExampleFolder, readIfPresent, type Starter, WORKFLOW_PATH } from './starter.js';
+
+/** A project in examples/templates, with a package.json and a system.yaml. */
+interface Template {
+  /** What to run after the installation and the tests. */
+  steps: readonly string[];
+  /** A page in docs/. */
+  guide: string;
+}
+
+export const TEMPLATES: Readonly<Record<string, Template>> = {
+  'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'tutorial.md' },
+};
+
+/** The package has no hidden files, so a template keeps them under other names. */
+const HIDDEN_FILES: Readonly<Record<string, string>> = { gitignore: '.gitignore', 'workflow.yml': WORKFLOW_PATH };
+
+/** The package named touchstone on the npm registry is not ours, so a project carries its own copy, also for its CI. */
+const TARBALL_PATH = `vendor/${TARBALL_NAME}`;
+
+/** Throws UsageError for an unknown template, or if `folder` already has another system. */
+export function createTemplateStarter(name: string, folder: string): Starter {
+  if (!Object.hasOwn(TEMPLATES, name)) throw unknownValueError('template', name, Object.keys(TEMPLATES));
+  const { steps, guide } = TEMPLATES[name]!;
+  const texts = readExampleFolder(join('templates', name));
+  const other = findSystemName(readIfPresent(join(folder, 'system.yaml')));
+  if (other !== undefined && other !== findSystemName(texts['system.yaml']!))
+    throw new UsageError(
+      `${join(folder, 'system.yaml')} defines ${other}. Use a separate directory: init --template ${name} ${name}`,
+    );
+
+  const manifest = JSON.parse(texts['package.json']!);
+  manifest.devDependencies.touchstone = `file:${TARBALL_PATH}`;
+  // An existing package.json is kept, and lacks the template's packages and scripts.
+  const packages = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies }).map((entry) =>
+    entry.join('@'),
+  );
+  const firstSteps = existsSync(join(folder, 'package.json'))
+    ? [`npm install --save-dev --save-exact ${packages.join(' ')}`, `npx ${manifest.scripts.test}`]
+    : ['npm install', 'npm test'];
+  return {
+    files: {
+      ...Object.fromEntries(Object.entries(texts).map(([path, text]) => [HIDDEN_FILES[path] ?? path, text])),
+      'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
+      [TARBALL_PATH]: packPackage(),
+    },
+    listSteps: () => [...firstSteps, ...steps],
+    notes: [`README.md shows how to switch on a bug. The guide is ${join(PACKAGE_ROOT, 'docs', guide)}`],
+  };
+}

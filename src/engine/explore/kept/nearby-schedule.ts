@@ -1,0 +1,57 @@
+import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../runtime/node-api/random.js';
+import { formatScenarioDuration, type ScenarioFields } from '../shrink/candidate.js';
+
+/** By how much a schedule may stretch or compress times, as the logarithm of the factor. */
+const SPREADS = [0.05, 0.15, 0.15, 0.4, 0.7];
+
+/**
+ * Returns schedule number `index` near a scenario document. It has the same operations and faults, at other times.
+ *
+ * An edited timer moves what the nodes do, so all times are scaled together, which keeps their order. Shrinking leaves
+ * each fault barely long enough, so some schedules also vary each fault by itself. An added message changes the random
+ * choices that follow it, so half of the schedules have another seed.
+ */
+export function createNearbySchedule({ kept: _kept, ...document }: ScenarioFields, index: number): ScenarioFields {
+  const random = randomSequence(keyedRandom(index, 'nearby', 'schedule'));
+  const spread = SPREADS[index % SPREADS.length];
+  const drawFactor = (): number => Math.exp(spread * (2 * random() - 1));
+  const pace = drawFactor();
+  const variesEachFault = random() < 0.5;
+  const ownFactor = (): number => (variesEachFault && random() < 0.5 ? drawFactor() : 1);
+
+  function varyStep(step: ScenarioFields): ScenarioFields {
+    if (Array.isArray(step.together)) return { ...step, together: step.together.map(varyStep) };
+    return scaleFields(step, ['wait', 'after'], () => pace);
+  }
+
+  function varyTrigger(when: ScenarioFields): ScenarioFields {
+    const varied = scaleFields(when, ['since', 'after'], () => pace);
+    if (typeof when.nth !== 'number' || !variesEachFault || random() < 0.5) return varied;
+    return { ...varied, nth: Math.max(1, Math.round(when.nth * drawFactor()) + integerIn(random(), -1, 1)) };
+  }
+
+  function varyFault(fault: ScenarioFields): ScenarioFields {
+    // A larger clock offset could exceed what the system is meant to tolerate.
+    const keys = ['at', 'for', 'delay', ...('skew' in fault ? [] : ['by'])];
+    const varied = scaleFields(fault, keys, () => pace * ownFactor());
+    return fault.when === undefined ? varied : { ...varied, when: varyTrigger(fault.when as ScenarioFields) };
+  }
+
+  const { steps, faults } = document as Record<string, ScenarioFields[] | undefined>;
+  return {
+    ...document,
+    ...(index % 2 === 0 && { seed: 1000 + index }),
+    ...(steps && { steps: steps.map(varyStep) }),
+    ...(faults && { faults: faults.map(varyFault) }),
+  };
+}
+
+/** Scales those of the fields that hold a single duration, and rounds them up to microseconds. */
+function scaleFields(fields: ScenarioFields, keys: readonly string[], drawFactor: () => number): ScenarioFields {
+  const scaled = keys.flatMap((key) => {
+    const ns = parseDuration(fields[key]);
+    return ns ? [[key, formatScenarioDuration(Math.ceil((ns * drawFactor()) / 1e3) * 1e3)]] : [];
+  });
+  return scaled.length === 0 ? fields : { ...fields, ...Object.fromEntries(scaled) };
+}

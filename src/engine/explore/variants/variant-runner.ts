@@ -1,0 +1,186 @@
+import { setImmediate } from 'node:timers/promises';
+import { nodeArgvOf } from '../../../runtime/hosts/sim/lockstep/hosted/node-script.js';
+import { stepLimitSeconds } from '../../../runtime/hosts/sim/lockstep/link-process.js';
+import { isBuiltInSystem, toPortableScenario } from '../../run/open-system.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { MAX_RETRIED_SHARE } from '../hosted-work.js';
+import { hasUserPrograms, userCommandsOf } from '../user-programs.js';
+import { runWorkerPool } from '../worker-pool.js';
+import { simulateVariant, type Variant, type VariantResult } from './variant.js';
+import type { VariantTask } from './worker.js';
+
+/** A variant that is built only if it gets to run. Equal keys mean equal variants. */
+export interface VariantRequest {
+  key: string;
+  /** Returns undefined if the variant is not a valid scenario. */
+  build(): Variant | undefined;
+}
+
+/**
+ * Simulates variants for a sequential search. Idle workers run the variants that the search expects to need next. A wrong
+ * guess only wastes their time, so the search takes the same path with any number of workers.
+ */
+export interface VariantRunner {
+  /** Returns undefined if the variant is invalid, or if the signal is aborted. Calls must not overlap. */
+  run(request: VariantRequest, upcoming?: Iterable<VariantRequest>): Promise<VariantResult | undefined>;
+  close(): Promise<void>;
+}
+
+export interface VariantRunnerOptions {
+  /** The number of workers. By default, variants run in this process. */
+  jobs?: number | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/** Variants must have the system and the programs of `original`. */
+export function openVariantRunner(original: Scenario, { jobs, signal }: VariantRunnerOptions): VariantRunner {
+  const isHostable = userCommandsOf(original).some(nodeArgvOf);
+  const isLoadable = original.definition.file !== undefined || isBuiltInSystem(original.definition);
+  if (jobs === undefined || !isLoadable || (jobs === 1 && !isHostable)) return createLocalRunner(signal);
+  return isHostable ? openHostingRunner(jobs, signal) : openPooledRunner(jobs, undefined, signal);
+}
+
+/** The first variant runs here, in the programs' own processes. Each worker must reproduce it before it hosts others. */
+function openHostingRunner(jobs: number, signal: AbortSignal | undefined): VariantRunner {
+  const local = createLocalRunner(signal);
+  let pooled: VariantRunner | undefined;
+  return {
+    async run(request, upcoming) {
+      if (pooled !== undefined) return pooled.run(request, upcoming);
+      const variant = request.build();
+      if (variant === undefined) return undefined;
+      const needsDigest = !variant.skipsSettling && hasUserPrograms(variant.scenario);
+      const result = await local.run({ ...request, build: () => ({ ...variant, needsDigest }) });
+      if (result?.digest !== undefined)
+        pooled = openPooledRunner(
+          jobs,
+          { scenario: toPortableScenario(variant.scenario), digest: result.digest },
+          signal,
+        );
+      return result;
+    },
+    close: async () => pooled?.close(),
+  };
+}
+
+function createLocalRunner(signal: AbortSignal | undefined): VariantRunner {
+  return {
+    async run({ build }) {
+      // A simulation blocks the event loop, so an abort can arrive only here.
+      await setImmediate();
+      const variant = signal?.aborted ? undefined : build();
+      return variant && simulateVariant(variant);
+    },
+    async close() {},
+  };
+}
+
+/** While one worker has a long run, the others go on with this many guesses each. */
+const GUESSES_PER_WORKER = 4;
+
+function openPooledRunner(jobs: number, hosting: VariantTask['hosting'], signal?: AbortSignal): VariantRunner {
+  const closer = new AbortController();
+  const stopped = signal === undefined ? closer.signal : AbortSignal.any([signal, closer.signal]);
+  /** By key. The error of a guess counts only if the search gets to it. */
+  const outcomes = new Map<string, VariantResult | Error | 'running' | 'invalid'>();
+  const retries: VariantTask[] = [];
+  const idleWorkers: (() => void)[] = [];
+  let wanted: Iterator<VariantRequest> = [].values();
+  let onOutcome = (): void => {};
+  let poolError: unknown;
+  let [started, retried] = [0, 0];
+
+  function settle(key: string, outcome: VariantResult | Error | 'invalid'): void {
+    outcomes.set(key, outcome);
+    onOutcome();
+  }
+
+  function takeTask(): VariantTask | undefined {
+    for (let next = wanted.next(); !next.done; next = wanted.next()) {
+      const { key, build } = next.value;
+      if (outcomes.has(key)) continue;
+      const variant = build();
+      if (variant === undefined) {
+        settle(key, 'invalid');
+        continue;
+      }
+      outcomes.set(key, 'running');
+      started++;
+      const scenario = toPortableScenario(variant.scenario);
+      return { ...variant, key, scenario, hosting };
+    }
+    return undefined;
+  }
+
+  async function awaitTask(): Promise<VariantTask | undefined> {
+    // The search must first react to the last result, which may outdate its guesses.
+    await setImmediate();
+    while (!stopped.aborted) {
+      const task = retries.shift() ?? takeTask();
+      if (task !== undefined) return task;
+      // The most recent worker goes first, so that no more processes start than there is work for.
+      await new Promise<void>((wake) => idleWorkers.unshift(wake));
+    }
+    return undefined;
+  }
+
+  function retryInProcesses(task: VariantTask, problem: string): void {
+    if (task.hosting === undefined) {
+      settle(task.key, new Error(problem));
+      return;
+    }
+    retries.push({ ...task, hosting: undefined });
+    if (++retried > started * MAX_RETRIED_SHARE) hosting = undefined;
+  }
+
+  function wakeWorkers(): void {
+    for (const wake of idleWorkers.splice(0)) wake();
+  }
+
+  stopped.addEventListener('abort', () => {
+    wakeWorkers();
+    onOutcome();
+  });
+  const pool = runWorkerPool<VariantTask, VariantResult>({
+    entry: 'src/engine/explore/variants/worker.ts',
+    jobs,
+    isHosting: hosting !== undefined,
+    signal: stopped,
+    next: awaitTask,
+    onResult: (result, { key }) => settle(key, result),
+    onTaskError: retryInProcesses,
+    onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
+    timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
+  }).catch((error) => {
+    poolError = error;
+    closer.abort();
+  });
+
+  return {
+    async run(request, upcoming = []) {
+      wanted = withGuesses(request, upcoming, (jobs - 1) * GUESSES_PER_WORKER);
+      wakeWorkers();
+      while (!stopped.aborted) {
+        const outcome = outcomes.get(request.key) ?? 'running';
+        if (outcome instanceof Error) throw outcome;
+        if (outcome !== 'running') return outcome === 'invalid' ? undefined : outcome;
+        await new Promise<void>((resolve) => (onOutcome = resolve));
+      }
+      if (poolError !== undefined) throw poolError;
+      return undefined;
+    },
+    close() {
+      closer.abort();
+      return pool;
+    },
+  };
+}
+
+function* withGuesses(request: VariantRequest, guesses: Iterable<VariantRequest>, max: number) {
+  yield request;
+  let count = 0;
+  for (const guess of guesses) {
+    if (count++ === max) return;
+    yield guess;
+  }
+}

@@ -1,0 +1,87 @@
+import { faultImpactOf } from '../../../../checkers/core/exercise/faults.js';
+import { findingIdOf, listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
+import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
+import type { History } from '../../../history/history.js';
+import { withHostedNodes } from '../../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
+import type { CheckOverrides } from '../../run/check-run.js';
+import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { digestRun } from '../determinism.js';
+
+/** A changed copy of a scenario to simulate: a candidate of the shrinker, or a nearby schedule of a kept failure. */
+export interface Variant {
+  scenario: Scenario;
+  maxEvents: number;
+  skipsSettling?: boolean;
+  /** The real time for which the checkers may search. */
+  checkMs?: number;
+  overrides?: CheckOverrides;
+  /** Asks for the evidence, if this rule is violated. */
+  rule?: string;
+  needsDigest?: boolean;
+}
+
+/** The result of a variant, as plain data. */
+export interface VariantResult {
+  /** `too-long` means more than `maxEvents` events. */
+  end: 'complete' | 'broken' | 'too-long' | 'not-simulable';
+  events: number;
+  restarts: number;
+  asExpected: boolean;
+  /** Finding IDs. */
+  violated: string[];
+  /** The numbers of the faults that affected something. */
+  faultsHit: number[];
+  hasCheckTimedOut?: boolean;
+  digest?: string;
+  evidence?: { violation: Violation; history: Uint8Array };
+}
+
+/** Returns the first violation of `rule`, given as checker/rule or as a finding ID. */
+export function findRuleViolation(checks: readonly Verdict[], rule: string): Violation | undefined {
+  const [checker] = rule.split('/');
+  return checks
+    .find((verdict) => verdict.checker === checker)
+    ?.violations.find((violation) => selectsFinding(rule, findingIdOf(checker, violation)));
+}
+
+/** Simulates and checks a variant in this process. */
+export function simulateVariant(variant: Variant): VariantResult {
+  const { scenario, maxEvents, skipsSettling, checkMs = Infinity, overrides, rule } = variant;
+  let deadline: number | undefined;
+  let hasCheckTimedOut = false;
+  function isOver(): boolean {
+    // A search asks first when it has begun, so the simulation before it does not count.
+    deadline ??= performance.now() + checkMs;
+    hasCheckTimedOut = performance.now() > deadline;
+    return hasCheckTimedOut;
+  }
+  const shortcuts = { skipsSettling, budget: checkMs === Infinity ? undefined : { isOver } };
+  try {
+    const run = withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, shortcuts));
+    const violation = rule === undefined ? undefined : findRuleViolation(run.checks, rule);
+    const incarnations = run.log!.processes.filter(({ role }) => role === 'node').length;
+    return {
+      // A run without settling is always aborted.
+      end: run.broken === undefined || skipsSettling ? 'complete' : 'broken',
+      events: run.log!.length,
+      restarts: Math.max(0, incarnations - scenario.nodes.length),
+      asExpected: run.asExpected,
+      violated: listFindingIds(run.checks),
+      faultsHit: listFaultsHit(run.log!),
+      hasCheckTimedOut,
+      ...(variant.needsDigest && { digest: digestRun(run.serialize()) }),
+      ...(violation && { evidence: { violation, history: run.serialize() } }),
+    };
+  } catch (error) {
+    // A variant can lead a user's node to code that cannot be simulated, which the original run never reached.
+    if (!(error instanceof EventLimitError || error instanceof NotSimulableError)) throw error;
+    const end = error instanceof EventLimitError ? 'too-long' : 'not-simulable';
+    return { end, events: maxEvents, restarts: 0, asExpected: false, violated: [], faultsHit: [] };
+  }
+}
+
+export function listFaultsHit(history: History): number[] {
+  return faultImpactOf(history).faults.flatMap(({ fault, touched }) => (touched > 0 ? fault : []));
+}

@@ -1,0 +1,25 @@
+import { HostingError } from '../../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import { fromPortableScenario, type PortableScenario } from '../../run/open-system.js';
+import { performHosted } from '../hosted-work.js';
+import { serveTasks } from '../worker-pool.js';
+import { simulateVariant, type Variant } from './variant.js';
+
+export interface VariantTask extends Omit<Variant, 'scenario'> {
+  key: string;
+  scenario: PortableScenario;
+  /** Asks for hosting. If the task throws or the worker dies, the task must be repeated without this field. */
+  hosting: { scenario: PortableScenario; digest: string } | undefined;
+}
+
+// Worker process: simulates one variant at a time.
+serveTasks(({ hosting, ...task }: VariantTask) => {
+  const variant = { ...task, scenario: fromPortableScenario(task.scenario) };
+  if (hosting === undefined) return simulateVariant(variant);
+  const openKnown = () => fromPortableScenario(hosting.scenario);
+  return performHosted(openKnown, hosting.digest, () => {
+    const result = simulateVariant(variant);
+    // Only a run in the program's own processes can show that it cannot be simulated.
+    if (result.end === 'not-simulable') throw new HostingError(result.end);
+    return result;
+  });
+});

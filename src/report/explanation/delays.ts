@@ -1,0 +1,41 @@
+import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { isMessageTargeted } from '../../../checkers/core/exercise/fault-touch.js';
+import { faultInstancesOf } from '../../../checkers/core/exercise/faults.js';
+import type { History } from '../../history/history.js';
+import { findSendOutcome, kindNameAt } from './messages.js';
+
+/** The time that a fault kept a message in the network. */
+export interface MessageDelay {
+  /** From the send to the delivery, in ns. */
+  length: number;
+  /** Whether the fault singled out the message, by its type or its link. */
+  isSelective: boolean;
+}
+
+const delayFaultsOf = oncePerHistory((history: History) =>
+  faultInstancesOf(history)
+    .filter(({ kind }) => kind === 'delay' || kind === 'reorder')
+    .map(({ begin, end, entry }) => {
+      const { only, when } = (history.body(begin).entry ?? entry) as { only?: object; when?: object };
+      const isTriggeredBySend = begin === end || (Object(when) === when && !('event' in when! || 'disk' in when!));
+      // The message that triggers a fault is recorded before the fault begins.
+      const first = isTriggeredBySend ? history.kind.lastIndexOf(history.kindOf('relay', 'send'), begin) : begin;
+      return { first, end, pattern: begin === end ? history.body(begin) : (only ?? undefined) };
+    }),
+);
+
+/** Returns how a `delay` or `reorder` fault affected a message that arrived, or undefined if none did. */
+export function findDelay(history: History, send: number): MessageDelay | undefined {
+  const faults = delayFaultsOf(history).filter(
+    ({ first, end, pattern }) => first <= send && send < end && isMessageTargeted(history, send, pattern),
+  );
+  if (faults.length === 0) return undefined;
+  const {
+    arrivals: [arrival],
+    held,
+  } = findSendOutcome(history, send);
+  if (arrival === undefined || held !== undefined) return undefined;
+  const delivery = kindNameAt(history, arrival) === 'node recv' ? history.ref[arrival]! : arrival;
+  const length = history.time[delivery]! - history.time[send]!;
+  return length > 0 ? { length, isSelective: faults.some(({ pattern }) => pattern !== undefined) } : undefined;
+}

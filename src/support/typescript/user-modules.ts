@@ -1,0 +1,29 @@
+import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import type { Jiti } from 'jiti';
+
+/** Loads the user's adapters, checkers, models and system files, in JavaScript or TypeScript. Paths must be absolute. */
+
+const load = createRequire(import.meta.url);
+
+export function isTypeScriptFile(path: string): boolean {
+  return /\.([cm]?ts|tsx)$/.test(path);
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: a module may export anything.
+type Exports = any;
+
+export function requireModuleFile(path: string): Exports {
+  return isTypeScriptFile(path) ? createLoader(path)(path) : load(path);
+}
+
+export async function importModuleFile(path: string): Promise<Exports> {
+  return isTypeScriptFile(path) ? createLoader(path).import(path) : import(pathToFileURL(path).href);
+}
+
+/** jiti keeps every statement on its line, so stack traces need no source map. */
+function createLoader(path: string): Jiti {
+  const { createJiti } = load('jiti') as typeof import('jiti');
+  // The cache would fall back to a folder that all users of the machine can write to.
+  return createJiti(path, { fsCache: false, interopDefault: false, tsconfigPaths: true });
+}
