@@ -1,9 +1,10 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { PACKAGE_ROOT, VERSION } from '../support/package-root.js';
+import { UsageError } from './usage-error.js';
 
 export const TARBALL_NAME = `touchstone-${VERSION}.tgz`;
 
@@ -27,7 +28,11 @@ export function packPackage(): Buffer {
   try {
     for (const file of files) cpSync(join(PACKAGE_ROOT, file), join(staged, 'package', file));
     writeFileSync(join(staged, 'package', 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-    execFileSync('tar', ['-czf', TARBALL_NAME, 'package'], { cwd: staged });
+    const tar = spawnSync('tar', ['-czf', TARBALL_NAME, 'package'], { cwd: staged, encoding: 'utf8' });
+    if (tar.status !== 0)
+      throw new UsageError(
+        `cannot pack Touchstone for the project, which needs tar and gzip: ${tar.error?.message ?? tar.stderr.trim()}`,
+      );
     return readFileSync(join(staged, TARBALL_NAME));
   } finally {
     rmSync(staged, { recursive: true });

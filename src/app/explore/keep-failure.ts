@@ -4,7 +4,7 @@ import { listSimilarFailures, writeKeptFailure } from '../../engine/explore/kept
 import { tryNearbySchedules } from '../../engine/explore/kept/try-nearby.js';
 import { scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
-import { findRuleViolation } from '../../engine/explore/variants/variant.js';
+import { findRuleViolation, listFaultsHit } from '../../engine/explore/variants/variant.js';
 import { checkInSimulation } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { AppContext } from '../context.js';
@@ -34,7 +34,7 @@ export async function keepFailure(
   const options = { jobs: request.jobs ?? availableParallelism(), signal, overrides: checkOverridesOf(request) };
 
   async function stillFails(kept: Scenario): Promise<boolean> {
-    const { checks } = checkInSimulation(kept);
+    const { checks } = checkInSimulation(kept, Infinity, options.overrides);
     if (findRuleViolation(checks, rule) !== undefined) return true;
     for await (const { violated } of tryNearbySchedules(kept, kept.kept!.nearby, options))
       if (violated.some((id) => selectsFinding(rule, id))) return true;
@@ -46,7 +46,7 @@ export async function keepFailure(
     onNotice(`Note: ${similar.file} still violates the same rule, so no second file is kept.`);
     return { path: similar.file, isNew: false };
   }
-  const { checks } = checkInSimulation(failing);
+  const { checks, log } = checkInSimulation(failing, Infinity, options.overrides);
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
   let [tried, failures, events] = [0, 0, 0];
@@ -56,7 +56,10 @@ export async function keepFailure(
     events += nearby.events;
     if (failures === WANTED_FAILURES || events > MAX_EVENTS) break;
   }
-  const path = writeKeptFailure(failing, { rule, nearby: Math.max(MIN_SCHEDULES, tried) }, violation.summary, folder);
+  const hit = listFaultsHit(log!);
+  const idle = failing.faults.map(({ number }) => number).filter((number) => !hit.includes(number));
+  const kept = { rule, nearby: Math.max(MIN_SCHEDULES, tried), ...(idle.length > 0 && { idle }) };
+  const path = writeKeptFailure(failing, kept, violation.summary, folder);
   if (failures < FRAGILE_BELOW && !signal.aborted)
     onNotice(`Warning: ${failures} of ${tried} schedules near ${path} fail, so an unrelated edit may hide this bug.`);
   return { path, isNew: true };

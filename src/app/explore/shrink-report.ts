@@ -75,6 +75,7 @@ export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: 
     runs,
     summary,
     timedOut,
+    kept: file.kept,
     cause,
     again: formatRerun(path, flags, program),
   };

@@ -18,7 +18,7 @@ export async function runNearbySchedules(
   if (!needsNearbySchedules(exact)) return exact;
   const { scenario } = exact;
   const { signal, checkOverrides: overrides = {}, onProgress } = options;
-  const count = scenario.kept!.nearby;
+  const { nearby: count, idle = [] } = scenario.kept!;
 
   async function runInstead(index: number): Promise<RunResult> {
     rmSync(dirname(exact.history!), { recursive: true });
@@ -27,7 +27,8 @@ export async function runNearbySchedules(
     return withRemark(result, `this is nearby schedule ${index} of the kept failure, whose exact schedule ${outcome}`);
   }
 
-  const faultsHit = new Set(exact.log && listFaultsHit(exact.log));
+  // A hit in an undecided schedule does not show that the system survives the fault.
+  const faultsHit = new Set(exact.asExpected ? listFaultsHit(exact.log!) : []);
   const passed: number[] = [];
   for await (const nearby of tryNearbySchedules(scenario, count, { jobs, signal, overrides })) {
     onProgress?.(`nearby schedule ${nearby.index} of ${count}`);
@@ -37,17 +38,18 @@ export async function runNearbySchedules(
         ? asUndecided(result, 'a nearby schedule failed, but passed when it was repeated')
         : result;
     }
+    if (!nearby.asExpected) continue;
     for (const fault of nearby.faultsHit) faultsHit.add(fault);
-    if (nearby.asExpected) passed.push(nearby.index);
+    passed.push(nearby.index);
   }
   if (signal?.aborted) return asUndecided(exact, 'the nearby schedules were interrupted');
   const schedules = pluralize(count, 'nearby schedule');
-  const missed = scenario.faults.filter(({ number }) => !faultsHit.has(number));
-  if (missed.length > 0) {
+  const missed = scenario.faults.filter(({ number }) => !faultsHit.has(number) && !idle.includes(number));
+  if (missed.length > 0 && (exact.asExpected || passed.length > 0)) {
     const names = missed.map(({ number, fault }) => `fault ${number} (${fault})`).join(', ');
     return asUndecided(
       exact,
-      `${names} hit nothing in the exact schedule or in ${schedules}, so this file no longer tests its failure. Update it or delete it`,
+      `${names} hit nothing in any schedule that passed, so this file no longer tests its failure. Update it or delete it`,
     );
   }
   const result = exact.asExpected || passed.length === 0 ? exact : await runInstead(passed[0]);

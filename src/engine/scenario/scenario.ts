@@ -48,8 +48,8 @@ export interface Scenario {
   limits: ScenarioLimits;
   /** Set for a shrunk scenario and for that of a history, which must run as they did then. See WORKLOAD_REVISION. */
   workloadRevision?: number;
-  /** Set for a kept failure: the rule that it violated, and the number of nearby schedules that `run` tries. */
-  kept?: { rule: string; nearby: number } | undefined;
+  /** Set for a kept failure: the rule that it violated, the number of nearby schedules, and the faults that hit nothing. */
+  kept?: { rule: string; nearby: number; idle?: number[] } | undefined;
   /** The document as parsed, for the history's header. */
   source: unknown;
 }

@@ -112,20 +112,31 @@ export async function shrinkToFile(
   for (const [attempt, failing] of failures.entries()) {
     if (options.signal?.aborted) break;
     const timeoutMs = attempt === 0 ? (options.timeoutMs ?? Infinity) : Math.round(deadline - performance.now());
-    const shrunk = await shrink(failing, rule, { ...options, timeoutMs });
+    let written: ReturnType<typeof writeAndConfirm> | undefined;
+    const onReduced = (reduced: ShrunkScenario) =>
+      (written = writeAndConfirm(reduced, failing, folder, options.signal));
+    const shrunk = await shrink(failing, rule, { ...options, timeoutMs, onReduced });
     if (shrunk === undefined) {
       problem = `the run with seed ${failing.seed} cannot be expressed as explicit steps`;
       continue;
     }
-    const path = writeShrunkScenario(shrunk, failing, folder);
+    const { path, isConfirmed } = written ?? onReduced(shrunk);
     options.onProgress?.('confirming the failure');
-    if (await isReproducible(path, rule, failing.client, options.signal)) return { rule, path, shrunk };
+    if (await isConfirmed) return { rule, path, shrunk };
     if (options.signal?.aborted) return { rule, path, shrunk, interrupted: true };
     problem = `${path} did not reproduce the failure in a separate process`;
   }
   return options.signal?.aborted
     ? { rule, problem: 'shrinking was interrupted', interrupted: true }
     : { rule, problem };
+}
+
+function writeAndConfirm(shrunk: ShrunkScenario, source: Scenario, folder: string, signal: AbortSignal | undefined) {
+  const path = writeShrunkScenario(shrunk, source, folder);
+  const isConfirmed = isReproducible(path, shrunk.rule, source.client, signal);
+  // The caller awaits it later. Until then, an error must not count as unhandled.
+  isConfirmed.catch(() => {});
+  return { path, isConfirmed };
 }
 
 /** The names of two invariants may have the same slug. */

@@ -83,6 +83,8 @@ export interface ShrinkOptions {
   /** Stops shrinking, which then returns the smallest scenario so far. */
   signal?: AbortSignal;
   onProgress?(text: string): void;
+  /** Gets the result before the runs without each part, so that other cores can begin to confirm it. */
+  onReduced?(shrunk: ShrunkScenario): void;
   /** The clock for `timeoutMs`. */
   now?(): number;
   /** Waits as long as the scenario says in every run, which is slower. */
@@ -120,7 +122,15 @@ const CHECK_TIME_SHARE = 0.04;
 export async function shrink(
   original: Scenario,
   rule: string,
-  { timeoutMs = Infinity, jobs, signal, onProgress, now = () => performance.now(), keepsWaits }: ShrinkOptions = {},
+  {
+    timeoutMs = Infinity,
+    jobs,
+    signal,
+    onProgress,
+    onReduced,
+    now = () => performance.now(),
+    keepsWaits,
+  }: ShrinkOptions = {},
 ): Promise<ShrunkScenario | undefined> {
   const startedAt = now();
   let timedOut = false;
@@ -201,23 +211,15 @@ export async function shrink(
       ...(isHurried && { jobs }),
       signal,
       onProgress,
+      onReduced,
       now,
       keepsWaits: true,
     });
   }
   // Only a node that is not deterministic can pass a candidate that it failed before.
   if (remaining === undefined) return undefined;
-  const trialsEnd = now() + timeoutMs * TRIAL_TIME_SHARE;
-  onProgress?.('running it without each part');
-  const trials = signal?.aborted
-    ? []
-    : await tryRemovals(base, best, rule, {
-        maxEventsPerRun: result.log!.length + CLEANUP_LIMITS.maxEventsPerRun,
-        isOutOfTime: () => now() > trialsEnd || signal?.aborted === true,
-        createCheckBudget: () => (timeoutMs === Infinity ? undefined : { isOver: () => now() > trialsEnd }),
-      });
-  return {
-    evidence: { scenario: shrunk, run: result, trials },
+  const reduced: ShrunkScenario = {
+    evidence: { scenario: shrunk, run: result, trials: [] },
     rule,
     document: {
       ...candidateToDocument(base, best),
@@ -230,6 +232,17 @@ export async function shrink(
     runs,
     timedOut,
   };
+  onReduced?.(reduced);
+  const trialsEnd = now() + timeoutMs * TRIAL_TIME_SHARE;
+  onProgress?.('running it without each part');
+  const trials = signal?.aborted
+    ? []
+    : await tryRemovals(base, best, rule, {
+        maxEventsPerRun: result.log!.length + CLEANUP_LIMITS.maxEventsPerRun,
+        isOutOfTime: () => now() > trialsEnd || signal?.aborted === true,
+        createCheckBudget: () => (timeoutMs === Infinity ? undefined : { isOver: () => now() > trialsEnd }),
+      });
+  return { ...reduced, evidence: { ...reduced.evidence, trials } };
 }
 
 /** The original title may name faults that have been removed. */

@@ -163,7 +163,12 @@ function openPooledRunner(jobs: number, hosting: VariantTask['hosting'], signal?
       while (!stopped.aborted) {
         const outcome = outcomes.get(request.key) ?? 'running';
         if (outcome instanceof Error) throw outcome;
-        if (outcome !== 'running') return outcome === 'invalid' ? undefined : outcome;
+        if (outcome === 'invalid') return undefined;
+        if (outcome !== 'running') {
+          // Evidence includes a history, which is too large to keep for a request that is seldom repeated.
+          if (outcome.evidence !== undefined) outcomes.delete(request.key);
+          return outcome;
+        }
         await new Promise<void>((resolve) => (onOutcome = resolve));
       }
       if (poolError !== undefined) throw poolError;

@@ -135,6 +135,11 @@ function topLevelSchema(
           minimum: 0,
           maximum: 10_000,
         },
+        idle: {
+          description: 'The numbers of the faults that hit nothing in the failing run, and so need not hit for a pass.',
+          type: 'array',
+          items: { type: 'integer', minimum: 1 },
+        },
       },
       required: ['rule', 'nearby'],
       additionalProperties: false,
