@@ -6,6 +6,7 @@ import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { commandsOf } from '../../test/support/docs/commands.js';
 import { TUTORIAL } from '../../test/support/docs/pages.js';
+import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -63,6 +64,18 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
   const { code, out } = await shell('npx touchstone conform shard-bank --node false --first 1');
   expect([code, out]).toEqual([1, expect.stringContaining('Fix next: ')]);
 });
+
+(MISSING_NATS_SERVER === undefined || process.env.CI ? test : test.skip)(
+  'the nats-service template passes its test, and a search finds its bug',
+  async () => {
+    const project = join(top, 'service');
+    await shell(`npx touchstone init --template nats-service ${project}`);
+    expect(await shell('npm install && npx tsc --noEmit && npm test', project)).toMatchObject({ code: 0 });
+    await shell("perl -pi -e 's/CHECK = false/CHECK = true/' src/service.ts", project);
+    const search = await shell('npx touchstone explore system.yaml --first-seed 1 --seeds 1', project);
+    expect(search).toMatchObject({ code: 1, out: expect.stringContaining('set/lost') });
+  },
+);
 
 describe('the own-system template', () => {
   let project = home;

@@ -15,6 +15,7 @@ interface Template {
 
 export const TEMPLATES: Readonly<Record<string, Template>> = {
   'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'tutorial.md' },
+  'nats-service': { steps: ['npx touchstone explore system.yaml --for 2m'], guide: 'clusters.md' },
 };
 
 /** The package has no hidden files, so a template keeps them under other names. */
