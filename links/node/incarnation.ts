@@ -34,7 +34,7 @@ export interface Incarnation {
   readonly syncs: Map<number, (ok: boolean) => void>;
   /** The number of open connections. They keep the program alive. */
   connections: number;
-  /** Whether the program has connected to NATS or imported JetStream. */
+  /** Whether the program has connected to NATS. */
   usesNats: boolean;
   /** Release what the incarnation holds outside the heap. */
   readonly cleanups: (() => void)[];
@@ -170,6 +170,12 @@ export function unwind(): never {
 /** Reports that the node cannot be simulated. `action` continues the sentence "it ...". */
 export function refuse(action: string, location = formatCallSite()): never {
   endIncarnation(incarnation.usesNats ? 'unsupported nats' : 'unsupported', `it ${action}${location}`);
+  unwind();
+}
+
+/** Refuses a use of NATS that a real broker would deny a node too. */
+export function refuseNatsService(action: string): never {
+  endIncarnation('unsupported service', `it ${action}${formatCallSite()}`);
   unwind();
 }
 

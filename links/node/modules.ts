@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { RUNNER_PACKAGE } from '../../src/support/typescript/runner-command.js';
 import { isTypeScriptFile } from '../../src/support/typescript/user-modules.js';
-import { incarnation, perIncarnation, refuse } from './incarnation.js';
+import { incarnation, perIncarnation, refuse, refuseNatsService } from './incarnation.js';
 import { type SplitModule, splitModule } from './module-body.js';
 import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-client.js';
 import { preservingRandomness } from './randomness.js';
@@ -56,10 +56,7 @@ const loadNatsPackage = memoize((file) => {
 
 /** Returns the exports of a module that all incarnations share, or undefined for any other module. */
 function loadShared(specifier: string, id: string, parent: string): Untyped {
-  if (JETSTREAM_PACKAGE.test(specifier)) {
-    incarnation.usesNats = true;
-    refuse(`uses ${specifier}`, locateImport(specifier, parent));
-  }
+  if (JETSTREAM_PACKAGE.test(specifier)) refuseNatsService(`uses ${specifier}`, locateImport(specifier, parent));
   if (id === 'node:sqlite')
     refuse('uses node:sqlite, which writes files from native code,', locateImport(specifier, parent));
   if (NATS_PACKAGE.test(specifier)) return loadNatsPackage(id);

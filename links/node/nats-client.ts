@@ -3,7 +3,7 @@
  * that needs no socket, such as headers, codecs and error classes, comes from the user's installed package.
  */
 import { completeLater } from './event-loop.js';
-import { incarnation, perIncarnation, refuse, sendFrame } from './incarnation.js';
+import { incarnation, perIncarnation, refuse, refuseNatsService, sendFrame } from './incarnation.js';
 import { createSubscription, type SimulatedSubscription } from './nats-subscription.js';
 import type { Untyped } from './real.js';
 import { refuseMethods } from './refusals.js';
@@ -84,7 +84,7 @@ function createConnection(client: Untyped, errors: NatsErrors, options: object) 
     if (size > MAX_PAYLOAD_BYTES) throw errors.tooLarge();
     const order = `${toWord(headers?.get('Ts-Seq'))} ${toWord(headers?.get('Ts-Seen'))}`;
     if (subject !== events && !subject.startsWith(outPrefix))
-      refuse(`publishes to "${subject}", which is neither TOUCHSTONE_EVENTS nor below TOUCHSTONE_OUT,`);
+      refuseNatsService(`publishes to "${subject}", which is neither TOUCHSTONE_EVENTS nor below TOUCHSTONE_OUT,`);
     const word = subject === events ? 'event' : `send ${toWord(subject.slice(outPrefix.length))}`;
     const isFirst = outbound.push({ header: `${word} ${order}`, payload }) === 1;
     outboundBytes += size;
@@ -168,12 +168,12 @@ function createConnection(client: Untyped, errors: NatsErrors, options: object) 
     },
     [Symbol.asyncDispose]: () => (state === 'open' ? drain() : closed),
     get services() {
-      return refuse('uses NATS services');
+      return refuseNatsService('uses NATS services');
     },
-    request: () => refuse('uses NATS request/reply'),
-    requestMany: () => refuse('uses NATS request/reply'),
-    jetstream: () => refuse('uses JetStream'),
-    jetstreamManager: () => refuse('uses JetStream'),
+    request: () => refuseNatsService('uses NATS request/reply'),
+    requestMany: () => refuseNatsService('uses NATS request/reply'),
+    jetstream: () => refuseNatsService('uses JetStream'),
+    jetstreamManager: () => refuseNatsService('uses JetStream'),
     reconnect: () => refuse('reconnects to the broker'),
   };
   incarnation.connections++;

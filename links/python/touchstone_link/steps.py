@@ -21,7 +21,7 @@ lead_ns = 0
 # Whether readings take no time.
 frozen_clocks = False
 
-# Whether the program has connected to NATS or imported JetStream.
+# Whether the program has connected to NATS.
 uses_nats = False
 
 # The Ts-Delivery header and the payload of each message that the program has not taken yet.
@@ -75,7 +75,16 @@ def report_exit(code: int, text: str = '') -> NoReturn:
 def refuse(action: str, advice: str = '', *, may_want_stdin: bool = False) -> NoReturn:
     """Reports that the program cannot be simulated. This raises no exception, because the program could catch it."""
     line = b'unsupported' + (b' stdin' if may_want_stdin else b'') + (b' nats' if uses_nats else b'')
-    _end_incarnation(line, f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}'))
+    _end_incarnation(line, _describe_refusal(action, advice))
+
+
+def refuse_nats_service(action: str, advice: str = '') -> NoReturn:
+    """Refuses a use of NATS that a real broker would deny a node too."""
+    _end_incarnation(b'unsupported service', _describe_refusal(action, advice))
+
+
+def _describe_refusal(action: str, advice: str) -> str:
+    return f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}')
 
 
 def report_link_error(text: str) -> NoReturn:

@@ -138,8 +138,10 @@ export async function explorePlanned(
       exploration.interrupted = signal.aborted;
     });
   if (stop?.reason === 'not-simulable')
-    error ??= new UsageError(
-      (nameOf) => `${stop.message}\nAn exploration runs in real time only with ${nameOf('--nats')}.`,
+    error ??= new UsageError((nameOf) =>
+      stop.runsInRealTime === false
+        ? stop.message
+        : `${stop.message}\nAn exploration runs in real time only with ${nameOf('--nats')}.`,
     );
   return { report, code: exitCodeOfExploration(exploration, outcome), error };
 }

@@ -63,7 +63,8 @@ export async function exploreSystem(
     return explorePlanned(planned, { ...request, ...seeds }, context, { ...hooks, search: undefined }, planSingleNode);
   }
 
-  if (stop?.reason === 'not-simulable') throw notSimulableError(stop.message);
+  if (stop?.reason === 'not-simulable')
+    throw stop.runsInRealTime === false ? new UsageError(stop.message) : notSimulableError(stop.message);
   if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure')) return reportPilot();
   const profile = measureProfile(pilot, faults);
   if (Object.keys(profile.diskCalls).length === 0)

@@ -16,7 +16,7 @@ import { hasUserPrograms } from './user-programs.js';
 /** A result after which more seeds would only waste time or mislead. */
 export type EarlyStop = { seed: number } & (
   | { reason: 'hang'; message: string }
-  | { reason: 'not-simulable'; message: string }
+  | { reason: 'not-simulable'; message: string; runsInRealTime?: boolean }
   | { reason: 'nondeterministic'; divergence: Divergence }
 );
 
@@ -168,6 +168,12 @@ export function findEarlyStop(
   seed: number,
   { result, error }: { result?: RunResult; error?: unknown },
 ): EarlyStop | undefined {
-  if (error instanceof NotSimulableError) return { seed, reason: 'not-simulable', message: error.message };
+  if (error instanceof NotSimulableError)
+    return {
+      seed,
+      reason: 'not-simulable',
+      message: error.message,
+      ...(!error.runsInRealTime && { runsInRealTime: false }),
+    };
   return result?.hung ? { seed, reason: 'hang', message: result.broken! } : undefined;
 }

@@ -19,6 +19,5 @@ async def connect(servers: str | list[str] = 'nats://localhost:4222', **options:
 
 def __getattr__(name: str) -> object:
     if name == 'js':
-        steps.uses_nats = True
-        steps.refuse('uses JetStream')
+        steps.refuse_nats_service('uses JetStream')
     raise AttributeError(f"module 'nats' has no attribute {name!r}")

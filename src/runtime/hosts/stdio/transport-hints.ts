@@ -2,6 +2,9 @@
 
 export const NATS_HINT = 'It was started with the stdio transport, but seems to use NATS. If so, pass --transport nats';
 
+export const NATS_SERVICE_HINT =
+  'To test an ordinary NATS service, start from "touchstone init --template nats-service"';
+
 export const STDIO_HINT =
   'If it reads stdin and writes stdout, pass --transport stdio, or set "transport: stdio" beside its command';
 

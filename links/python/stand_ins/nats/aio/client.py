@@ -128,7 +128,7 @@ class Client:
         _validate_subject(subject)
         self._require_subscribable()
         if subject != os.environ['TOUCHSTONE_IN']:
-            steps.refuse(f'subscribes to {subject!r}', 'a node may subscribe only to TOUCHSTONE_IN')
+            steps.refuse_nats_service(f'subscribes to {subject!r}', 'a node may subscribe only to TOUCHSTONE_IN')
         if future is not None:
             steps.refuse('subscribes with a future')
         if queue and any(other.queue == queue and other._accepts_messages() for other in _subscriptions):
@@ -212,12 +212,12 @@ class Client:
         return f'_INBOX.{NUID().next().decode()}'
 
     def request(self, *_args: object, **_kwargs: object) -> NoReturn:
-        steps.refuse(
+        steps.refuse_nats_service(
             'uses NATS request/reply', 'a node must publish to TOUCHSTONE_OUT and match replies by in_reply_to'
         )
 
     def jetstream(self, **_options: object) -> NoReturn:
-        steps.refuse('uses JetStream')
+        steps.refuse_nats_service('uses JetStream')
 
     jsm = jetstream
 
@@ -267,7 +267,7 @@ class Client:
         elif subject.startswith(out) and subject != out:
             prefix = f'send {quote(subject[len(out) :])}'
         else:
-            steps.refuse(
+            steps.refuse_nats_service(
                 f'publishes to {subject!r}', 'a node may publish only to TOUCHSTONE_OUT.<dest> and TOUCHSTONE_EVENTS'
             )
         self._frame_prefixes[subject] = prefix

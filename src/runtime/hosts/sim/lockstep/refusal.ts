@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { Transport } from '../../../node-api/transport.js';
 import { isWasmFile } from '../../process/executable-check.js';
-import { NATS_HINT, STDIO_HINT } from '../../stdio/transport-hints.js';
+import { NATS_HINT, NATS_SERVICE_HINT, STDIO_HINT } from '../../stdio/transport-hints.js';
 import { NotSimulableError } from '../not-simulable-error.js';
 import type { ProcessEnd } from './monitor.js';
 
@@ -16,14 +16,23 @@ const INTERPRETER = /^(python[\d.]*|node)$/;
 /** Explains that the user's program cannot be simulated. `why` is a sentence, and `details` are further lines. */
 export function refuseProgram(link: UserProgram, why: string, ...details: string[]): NotSimulableError {
   const { command, transport } = link;
-  const lines = [`"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`, ...details];
+  const lines = [formatRefusal(link, why), ...details];
   const how = transport === 'stdio' ? 'in real time: omit --sim' : 'on a broker: omit --sim, or pass --nats embedded';
   if (!isWasmFile(command[0]!)) lines.push(`To test this program as it is, run it ${how}.`);
   return new NotSimulableError(lines.join('\n'));
 }
 
+function formatRefusal({ command }: UserProgram, why: string): string {
+  return `"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`;
+}
+
 /** Explains a link's `unsupported` frame. Its arguments, `wanted`, name the transports that the program may expect. */
 export function refuseUnsupported(link: UserProgram, text: string, wanted: readonly string[]): NotSimulableError {
+  if (wanted.includes('service'))
+    return new NotSimulableError(
+      `${formatRefusal(link, text)}\nA node cannot do that on a broker either. ${NATS_SERVICE_HINT}.`,
+      false,
+    );
   return refuseProgram(
     link,
     text,
