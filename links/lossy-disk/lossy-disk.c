@@ -3,8 +3,8 @@
 // It mounts itself over FOLDER and passes every call on to the files beneath. For each write, it keeps the bytes that were
 // replaced, until the file is synced. Creating, renaming, truncating and removing are durable at once.
 //
-// Each byte on stdin is a command: 'd' discards the unsynced writes, and 'k' keeps them. One byte on stdout confirms the
-// mount, and one each command. The program ends with stdin.
+// Each byte on stdin is a command: 'd' discards the unsynced writes, and 'k' keeps them. One line on stdout confirms the
+// mount, and one each command. It has the number of bytes written since the last 'k'. The program ends with stdin.
 #define FUSE_USE_VERSION 31
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -14,6 +14,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -36,13 +37,23 @@ struct dirty {
 
 static struct dirty *dirty_files;
 static int root;
+static unsigned long long written_bytes;
 
 // A handle is a descriptor, plus this bit if the file was opened with O_SYNC or O_DSYNC.
 #define SYNCHRONOUS (1ULL << 32)
 
 static int fd_of(struct fuse_file_info *file) { return (int)(file->fh & ~SYNCHRONOUS); }
-static const char *relative(const char *path) { return path[1] ? path + 1 : "."; }
 static int result_of(long result) { return result < 0 ? -errno : (int)result; }
+
+// libfuse renames a file that is unlinked while it is open, and removes it when it is closed.
+static int is_unlinked(const char *name) { return strncmp(name, ".fuse_hidden", strlen(".fuse_hidden")) == 0; }
+
+// Unlinked files are kept in the root, so that their folders can be removed. Their names are unique.
+static const char *relative(const char *path) {
+  const char *name = strrchr(path, '/') + 1;
+  if (is_unlinked(name)) return name;
+  return path[1] ? path + 1 : ".";
+}
 
 static void fail(const char *what) {
   perror(what);
@@ -97,12 +108,20 @@ static void remember_write(int fd, size_t size, off_t offset) {
 }
 
 static int on_write(const char *path, const char *data, size_t size, off_t offset, struct fuse_file_info *file) {
+  written_bytes += size;
   if (file->fh & SYNCHRONOUS) mark_synced(fd_of(file));
   else remember_write(fd_of(file), size, offset);
   return result_of(pwrite(fd_of(file), data, size, offset));
 }
 
 static int on_fsync(const char *path, int data_only, struct fuse_file_info *file) { return mark_synced(fd_of(file)); }
+
+// forward-syncs.c reports sync and syncfs by setting this attribute.
+static int on_setxattr(const char *path, const char *name, const char *value, size_t size, int flags) {
+  if (strcmp(name, "user.touchstone.sync") != 0) return -EOPNOTSUPP;
+  while (dirty_files) settle(&dirty_files, 0);
+  return 0;
+}
 
 static int on_create(const char *path, mode_t mode, struct fuse_file_info *file) {
   // Undoing a write needs to read the file, and O_APPEND would ignore the offsets.
@@ -138,7 +157,7 @@ static int on_readdir(const char *path, void *out, fuse_fill_dir_t fill, off_t o
   rewinddir(folder);
   for (struct dirent *entry; (entry = readdir(folder));) {
     struct stat status = {.st_ino = entry->d_ino, .st_mode = DTTOIF(entry->d_type)};
-    fill(out, entry->d_name, &status, 0, 0);
+    if (!is_unlinked(entry->d_name)) fill(out, entry->d_name, &status, 0, 0);
   }
   return closedir(folder);
 }
@@ -185,7 +204,7 @@ static int on_release(const char *path, struct fuse_file_info *file) { return re
 static void *on_init(struct fuse_conn_info *connection, struct fuse_config *config) {
   // A discard changes sizes behind the kernel's back.
   config->attr_timeout = config->entry_timeout = 0;
-  config->hard_remove = config->nullpath_ok = config->use_ino = 1;
+  config->nullpath_ok = config->use_ino = 1;
   return NULL;
 }
 
@@ -196,11 +215,11 @@ static const struct fuse_operations OPERATIONS = {
     .open = on_open,       .create = on_create,       .read = on_read,         .write = on_write,
     .fsync = on_fsync,     .truncate = on_truncate,   .release = on_release,   .statfs = on_statfs,
     .opendir = on_open,    .readdir = on_readdir,     .utimens = on_utimens,   .fallocate = on_fallocate,
-    .releasedir = on_release,
+    .releasedir = on_release, .setxattr = on_setxattr,
 };
 
 static void confirm(void) {
-  if (write(STDOUT_FILENO, "\n", 1) < 0) fail("write");
+  if (dprintf(STDOUT_FILENO, "%llu\n", written_bytes) < 0) fail("write");
 }
 
 int main(int argc, char **argv) {
@@ -229,6 +248,7 @@ int main(int argc, char **argv) {
       char command;
       if (read(STDIN_FILENO, &command, 1) != 1) return 0;
       while (dirty_files) settle(&dirty_files, command == 'd');
+      if (command == 'k') written_bytes = 0;
       confirm();
     }
     if (inputs[1].revents) {

@@ -62,6 +62,14 @@ export function redactSecrets(text: string, secrets: readonly string[]): string 
   return listSecretForms(secrets).reduce((rest, form) => rest.replaceAll(form, MASK), text);
 }
 
+/** Overwrites the secrets in `bytes` with `*`, so that the offsets in a data file stay valid. */
+export function maskSecretBytes(bytes: Buffer, secrets: readonly string[]): Buffer {
+  for (const form of new Set(listSecretForms(secrets.filter((secret) => secret !== ''))))
+    for (let at = bytes.indexOf(form); at >= 0; at = bytes.indexOf(form, at + 1))
+      bytes.fill('*', at, at + Buffer.byteLength(form));
+  return bytes;
+}
+
 /**
  * Returns a function that masks secrets in consecutive chunks of a stream. The function holds back bytes that may begin a
  * secret until the next chunk. Call it without a chunk at the end.

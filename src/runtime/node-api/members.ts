@@ -1,7 +1,8 @@
 /** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
 export interface MemberGroupSection {
   count?: number;
-  ports: string[];
+  /** Names, or fixed numbers by name. A list of numbers has one for each member. */
+  ports?: string[] | Record<string, number | number[]>;
   command: string;
   install?: string;
   /** Templates of files, by their path within the member's folder. */
@@ -15,6 +16,7 @@ export interface MembersSection extends MemberGroupSection {
   /** The command that installs each program. */
   requires?: Record<string, string>;
   path?: string[];
+  network?: 'separate' | 'shared';
   nonRoot?: boolean;
   timeout?: string;
 }

@@ -3,6 +3,7 @@ import { MAX_SCENARIO_NODES } from './nodes.js';
 
 const MAX_GROUPS = 8;
 const MAX_GROUP_SIZE = 16;
+const PORT_NUMBER: GrammarSchema = { type: 'integer', minimum: 1, maximum: 65535 };
 
 function templateSchema(description: string, example: string): GrammarSchema {
   return { title: 'shell command', description, type: 'string', pattern: '\\S', examples: [example] };
@@ -12,9 +13,13 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
   return {
     count: { type: 'integer', minimum: 1, default: 1, ...count },
     ports: {
-      ...listSchema(SCHEMA_DEFINITIONS.id!),
-      description: 'A name for each port of a member. Touchstone chooses the numbers.',
-      examples: ['[client, peer]'],
+      description:
+        'A name for each port of a member, for which Touchstone chooses a number. Or fixed numbers by name: one for all members, or a list with one for each.',
+      anyOf: [
+        { type: 'array', items: SCHEMA_DEFINITIONS.id! },
+        { type: 'object', additionalProperties: { anyOf: [PORT_NUMBER, listSchema(PORT_NUMBER)] } },
+      ],
+      examples: ['[client, peer]', '{client: [5001, 5002, 5003]}'],
     },
     command: templateSchema(
       'Runs one member in the foreground, at the start and after each crash.',
@@ -35,7 +40,7 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
   };
 }
 
-const REQUIRED = ['ports', 'command'];
+const REQUIRED = ['command'];
 
 /** The schema of `members` in a system file. */
 export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
@@ -71,8 +76,14 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
     path: {
       ...listSchema({ type: 'string' }),
       description:
-        'Folders to search for programs after those of PATH. They may be relative to this file, and contain *.',
+        'Folders to search for programs before those of PATH. They may be relative to this file, and contain *.',
       examples: ['[/usr/lib/postgresql/*/bin]'],
+    },
+    network: {
+      description:
+        'Whether each member has its own address, or all share 127.0.0.1 with the clients. Members that share it cannot be partitioned.',
+      enum: ['separate', 'shared'],
+      default: 'separate',
     },
     nonRoot: {
       description:

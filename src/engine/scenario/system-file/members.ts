@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
 import type { SystemSpec } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
+import { assignMemberPorts, requestMemberPorts } from '../../../runtime/node-api/member-ports.js';
 import { expandMemberTemplate, TemplateError } from '../../../runtime/node-api/member-template.js';
 import {
   type Cluster,
@@ -9,6 +10,7 @@ import {
   type MembersSection,
   nameGroupMembers,
 } from '../../../runtime/node-api/members.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import type { System } from '../../../systems/api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
@@ -52,6 +54,7 @@ export function compileMembers(
       expected: 'a path relative to the system file',
     });
   validateTemplates(source, members, configSchema);
+  validateFixedPorts(source, members);
 
   const others = Object.entries(members.groups ?? {}).flatMap(([name, group]) => nameGroupMembers(name, group));
   spec.members = { count: members.count ?? 1, others };
@@ -66,14 +69,42 @@ export function compileMembers(
   };
 }
 
+/** Each member needs a number for each fixed port, and members that share an address need different ones. */
+function validateFixedPorts(source: SystemFileSource, members: MembersSection): void {
+  const taken = new Set<number>();
+  function validateGroup({ ports = [], count = 1 }: MemberGroupSection, groupPath: FieldPath): void {
+    if (Array.isArray(ports)) return;
+    for (const [name, fixed] of Object.entries(ports)) {
+      const path = [...groupPath, 'ports', name];
+      const numbers = Array.isArray(fixed) ? fixed : Array<number>(count).fill(fixed);
+      if (numbers.length < count)
+        source.report({
+          path,
+          message: 'the list has too few ports',
+          expected: `one for each of the ${count} members`,
+        });
+      const repeated = numbers.find((number) => !addIfAbsent(taken, number));
+      if (members.network === 'shared' && repeated !== undefined)
+        source.report({
+          path,
+          message: `port ${repeated} is used twice in a shared network`,
+          expected: 'a list with a different port for each member',
+        });
+    }
+  }
+
+  validateGroup(members, ['members']);
+  for (const [name, group] of Object.entries(members.groups ?? {})) validateGroup(group, ['members', 'groups', name]);
+}
+
 /** Expands every template for a made-up cluster, so that a mistake is reported with its position before anything starts. */
 function validateTemplates(source: SystemFileSource, members: MembersSection, configSchema: object): void {
-  const standIns = ({ ports }: MemberGroupSection, group: string) =>
+  const standIns = (section: MemberGroupSection, group: string) =>
     [0, 1].map((index) => ({
       name: `${group}${index}`,
       index,
       host: '',
-      ports: Object.fromEntries(ports.map((port) => [port, 0])),
+      ports: assignMemberPorts([requestMemberPorts(section, index)], false)[0]!,
       dir: '',
     }));
   const groups = Object.entries(members.groups ?? {});

@@ -6,6 +6,7 @@ import { guardFolder, removeGuardedFolder } from '../../../support/process-group
 import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
+import { requestMemberPorts } from '../../node-api/member-ports.js';
 import { type Cluster, nameGroupMembers } from '../../node-api/members.js';
 import { listMemberSecrets } from '../variables.js';
 import type { AdapterSettings } from './adapter-main.js';
@@ -62,8 +63,10 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       nameGroupMembers(groupName, group).map((name, index) => ({ name, index, group, groupName })),
     ),
   ];
-  const portNames = planned.map(({ group }) => group.ports);
-  const network = await (hasNamespaces ? openNamespaceNetwork(portNames, folder) : openLoopbackNetwork(portNames));
+  const requests = planned.map(({ group, index }) => requestMemberPorts(group, index));
+  const network = await (hasNamespaces
+    ? openNamespaceNetwork(requests, folder, section.network === 'shared')
+    : openLoopbackNetwork(requests));
   defer(network.close);
   const members = planned.map(({ name, index }, i) => {
     const { host, ports } = network.places[i]!;
@@ -94,6 +97,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       prefix: network.places[i]!.prefix,
       environment: { ...inheritedEnvironment(), ...environment },
       owner,
+      findWrapper: () => disks.get(member.name)?.wrapper ?? [],
       secrets,
       onExit: (why) => options.onExit(member.name, why),
     }),
@@ -112,8 +116,8 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     findAdapterMistake: () => /^.+(?=\n)/.exec(readFileSync(mistakesFile, 'utf8'))?.[0],
     async mountDisks() {
       if (!hasLossyDisks) return disks;
-      const program = await buildLossyDisk(folder);
-      for (const { name, dir } of members) disks.set(name, await mountLossyDisk(program, dir, network.mountPrefix!));
+      await buildLossyDisk(folder);
+      for (const { name, dir } of members) disks.set(name, await mountLossyDisk(folder, dir, network.mountPrefix!));
       return disks;
     },
   };

@@ -1,14 +1,19 @@
+import { realpathSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KILL_TIMEOUT_MS, watchChild } from '../../../support/child-processes.js';
 import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
 import { spawnWithPipes } from '../../hosts/process/pipes.js';
-import { listDescendants } from './process-tree.js';
+import { listDescendants, readProcessExecutable } from './process-tree.js';
 
 /** One execution of a member's command, with all the processes that it starts. */
 export interface MemberProcess {
   /** Resolves with the exit code when the processes have ended and their output has been read. */
   exited: Promise<number | null>;
+  /** The first process, which is in the member's network namespace. */
+  pid: number | undefined;
+  /** Returns the files that the processes execute now, without the shells and wrappers around them. */
+  listExecutables(): Promise<string[]>;
   signal(name: NodeJS.Signals): Promise<void>;
   /** Resolves with false if a process is still there after KILL_TIMEOUT_MS. */
   kill(): Promise<boolean>;
@@ -17,6 +22,10 @@ export interface MemberProcess {
 export interface MemberProcessOptions {
   /** Empty, or the words that enter the member's network namespace. */
   prefix: readonly string[];
+  /** Empty, or the words that run the command once it is in its namespaces. */
+  wrapper: readonly string[];
+  /** A pipe stays open and empty, because a server with a console would exit at the end of its input. */
+  stdin: 'pipe' | 'ignore';
   dir: string;
   environment: Record<string, string>;
   /** The user and group to run as, if not the current ones. */
@@ -36,23 +45,23 @@ const DRAIN_TIMEOUT_MS = 500;
  * A member in a network namespace also gets its own processes and shared memory, so that a crash leaves nothing of it behind.
  * It gives up the namespace's root, which some servers refuse.
  */
-function isolate(prefix: readonly string[]): string[] {
+function isolate(prefix: readonly string[], dir: string): string[] {
   if (prefix.length === 0) return [];
   const user = `--map-user=${process.getuid!() || UNPRIVILEGED_ID} --map-group=${process.getgid!() || UNPRIVILEGED_ID}`;
   // The member's folder may itself be in /dev/shm.
-  const setup = `case $5 in /dev/shm/*) ;; *) mount -t tmpfs tmpfs /dev/shm 2>/dev/null ;; esac; exec unshare --user ${user} "$@"`;
-  return [...prefix, 'unshare', '--pid', '--kill-child', '--mount-proc', '--ipc', '/bin/sh', '-c', setup, 'sh'];
+  const setup = `case $0 in /dev/shm/*) ;; *) mount -t tmpfs tmpfs /dev/shm 2>/dev/null ;; esac; exec unshare --user ${user} "$@"`;
+  return [...prefix, 'unshare', '--pid', '--kill-child', '--mount-proc', '--ipc', '/bin/sh', '-c', setup, dir];
 }
 
 export function startMemberProcess(command: string, options: MemberProcessOptions): MemberProcess {
-  const { prefix, dir, environment, owner, output } = options;
-  const [program, ...args] = [...isolate(prefix), '/bin/sh', '-c', RUN, command, dir];
+  const { prefix, wrapper, stdin, dir, environment, owner, output } = options;
+  const [program, ...args] = [...isolate(prefix, dir), ...wrapper, '/bin/sh', '-c', RUN, command, dir];
   const { child, streams } = spawnWithPipes(program!, args, {
     cwd: '/',
     detached: true,
     env: environment,
     ...(owner !== undefined && { uid: owner, gid: owner }),
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: [stdin, 'pipe', 'pipe'],
   });
   const [stdout, stderr] = [streams[1]!, streams[2]!];
   const root = child.pid;
@@ -77,8 +86,7 @@ export function startMemberProcess(command: string, options: MemberProcessOption
       releaseStopped();
     }
     await Promise.race([drained, sleep(DRAIN_TIMEOUT_MS, undefined, { ref: false })]);
-    stdout.destroy();
-    stderr.destroy();
+    for (const stream of streams) stream?.destroy();
     return code;
   });
 
@@ -113,6 +121,13 @@ export function startMemberProcess(command: string, options: MemberProcessOption
 
   return {
     exited,
+    pid: root,
+    async listExecutables() {
+      if (hasExited) return [];
+      const own = ['/bin/sh', ...wrapper.slice(0, 1)].map((path) => realpathSync(path));
+      const files = (await listDescendants(root!)).flatMap((pid) => readProcessExecutable(pid) ?? []);
+      return [...new Set(files)].filter((file) => !own.includes(file));
+    },
     signal,
     async kill() {
       const deadline = performance.now() + KILL_TIMEOUT_MS;

@@ -8,6 +8,8 @@ import { expandMemberTemplate, type TemplateScope } from '../../node-api/member-
 import type { MemberGroupSection } from '../../node-api/members.js';
 import { quoteForSh } from '../cleanup-script.js';
 import { withDeadline } from './adapter.js';
+import { explainWrongAddress, findSurvivingPort, listListeningSockets } from './listening-ports.js';
+import { quoteLatestLogFile } from './member-files.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 
 export type MemberState = 'running' | 'paused' | 'down';
@@ -19,24 +21,33 @@ export interface MemberServer {
   install(timeoutMs: number): Promise<void>;
   /** Starts, pauses, resumes or kills the server. A server that has exited by itself stays down. */
   setState(state: MemberState): Promise<void>;
-  /** Returns the end of the log. */
+  /** Returns the end of the output since the last start, or else that of a log file. */
   tail(): string;
+  /** Explains that the server listens elsewhere than its clients expect, if that can be seen. */
+  explainAddress(): string | undefined;
+  /** Returns the files that the server's processes execute now. */
+  listExecutables(): Promise<string[]>;
   close(): Promise<void>;
 }
 
-export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 'output'> {
+export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 'output' | 'stdin' | 'wrapper'> {
   group: MemberGroupSection;
   scope: TemplateScope;
   /** The run's folder. */
   logFolder: string;
   secrets: readonly string[];
+  /** Returns the wrapper of the member's lossy disk, once that is mounted. */
+  findWrapper(): readonly string[];
   /** The run's clock, for the times of the log lines. */
   now(): number;
   /** Called if the server exits by itself, with its status and its last output. */
   onExit(why: string): void;
 }
 
+const FOREGROUND_ADVICE =
+  'The command must stay in the foreground. Turn off any option that makes it a daemon. That daemon may still be running.';
 const NOT_FOUND = 127;
+const KILL_MARKER = '[touchstone killed this member]';
 
 export function createMemberServer(options: MemberServerOptions): MemberServer {
   const { group, scope, logFolder, secrets, now, owner, onExit } = options;
@@ -47,19 +58,32 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let current: MemberProcess | undefined;
   let state: MemberState = 'down';
   let hasFailed = false;
+  let startedMs = 0;
+  const isIsolated = options.prefix.length > 0;
 
-  function run(template: string): MemberProcess {
+  function run(template: string, stdin: MemberProcessOptions['stdin']): MemberProcess {
     const command = expandMemberTemplate(template, { ...scope, quote: quoteForSh });
-    return startMemberProcess(replaceShell(joinLines(command)), { ...options, dir, output });
+    startedMs = Date.now();
+    return startMemberProcess(replaceShell(joinLines(command)), {
+      ...options,
+      dir,
+      output,
+      stdin,
+      wrapper: options.findWrapper(),
+    });
+  }
+
+  function tail(): string {
+    return log.tail().split(KILL_MARKER).at(-1)!.trim() || quoteLatestLogFile(dir, startedMs, secrets);
   }
 
   async function describeExit(code: number | null): Promise<string> {
     await setImmediate();
-    return [`code ${code}`, log.tail() || []].flat().join(': ');
+    return [`code ${code}`, tail() || []].flat().join(': ');
   }
 
   function start(): void {
-    const started = run(group.command);
+    const started = run(group.command, 'pipe');
     current = started;
     void started.exited.then(async (code) => {
       if (current !== started) return;
@@ -81,9 +105,23 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     return ending.kill();
   }
 
+  /** Throws if the server has survived. No process can leave a PID namespace, so only members without one are probed. */
+  async function confirmPortsClosed(): Promise<void> {
+    const port = isIsolated ? undefined : await findSurvivingPort(scope.member);
+    if (port !== undefined)
+      throw new Error(
+        `port ${port} of the member ${name} still answers after its command was killed, so faults do not reach the server. ${FOREGROUND_ADVICE}`,
+      );
+  }
+
   return {
     name,
-    tail: log.tail,
+    tail,
+    explainAddress: () =>
+      isIsolated && current?.pid !== undefined
+        ? explainWrongAddress(scope.member, listListeningSockets(current.pid))
+        : undefined,
+    listExecutables: async () => current?.listExecutables() ?? [],
     async install(timeoutMs) {
       mkdirSync(dir, { mode: 0o700 });
       for (const [file, template] of Object.entries(group.files ?? {})) {
@@ -94,7 +132,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
         for (const path of ['', ...readdirSync(dir, { recursive: true, encoding: 'utf8' })])
           chownSync(join(dir, path), owner, owner);
       if (group.install === undefined) return;
-      current = run(group.install);
+      current = run(group.install, 'ignore');
       const what = `the install command of ${name}`;
       const code = await withDeadline(current.exited, performance.now() + timeoutMs, `${what} (members.timeout)`);
       current = undefined;
@@ -109,7 +147,8 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
           throw new Error(
             `the member ${name} did not exit after SIGKILL. Check whether it runs as another user, or waits for a disk that hangs`,
           );
-        output.write('[touchstone killed this member]\n');
+        await confirmPortsClosed();
+        output.write(`${KILL_MARKER}\n`);
         return;
       }
       if (previous === 'down') start();
@@ -126,8 +165,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
 
 /** Returns advice for a member that exits before the run has begun. `why` is the argument of `onExit`. */
 export function adviseOnEarlyExit(why: string): string {
-  if (/^code 0\b/.test(why))
-    return '\nThe command must stay in the foreground. Turn off any option that makes it a daemon. That daemon may still be running.';
+  if (/^code 0\b/.test(why)) return `\n${FOREGROUND_ADVICE}`;
   if (/address already in use|EADDRINUSE/i.test(why))
     return '\nEach port must come from members.ports. If it does, another program has just taken it, so run again.';
   return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';

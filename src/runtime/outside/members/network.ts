@@ -1,55 +1,86 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { UTILITY_TIMEOUT_MS, utilityOptions, watchChild } from '../../../support/child-processes.js';
 import { guardGroup, releaseGroup } from '../../../support/process-groups.js';
+import { assignMemberPorts, type PortRequests } from '../../node-api/member-ports.js';
 import type { Member } from '../../node-api/members.js';
 import { withDeadline } from './adapter.js';
+import { createPacketSinks, type HostChannel } from './packet-sinks.js';
 import { memberSearchPath } from './requirements.js';
 
 /** Where a member listens, and the words that run a command on its side of the network. */
 export type MemberPlace = Pick<Member, 'host' | 'ports'> & { prefix: string[] };
 
 export interface MemberNetwork {
-  /** One for each list of port names that the network was opened with. */
+  /** One for each member that the network was opened with. */
   places: MemberPlace[];
   /** The words that run a command where it reaches every member. */
   clientPrefix: string[];
   /** The same, for a command that mounts a file system which the members see. Absent without namespaces. */
   mountPrefix?: string[];
   /** Drops all packets on these directed channels between hosts, and restores the other channels. */
-  cut(channels: readonly (readonly [from: string, to: string])[]): Promise<void>;
+  cut(channels: readonly HostChannel[]): Promise<void>;
+  /** Starts to count the packets dropped on channels that are cut. Read the count before they are restored. */
+  watchDrops(channels: readonly HostChannel[]): () => number;
   close(): Promise<void>;
 }
 
+const LOOPBACK = '127.0.0.1';
+
 /** Gives the members free loopback ports. Such a network cannot be partitioned. */
-export async function openLoopbackNetwork(portNames: readonly string[][]): Promise<MemberNetwork> {
-  const host = '127.0.0.1';
+export async function openLoopbackNetwork(requests: readonly PortRequests[]): Promise<MemberNetwork> {
+  // The clients could otherwise reach the servers of another run, or a real one.
+  if (requests.some((ports) => Object.values(ports).some((number) => number !== undefined)))
+    throw new Error(
+      'fixed ports need a private network, and so Linux with user namespaces and a system without proxies. List only names under members.ports, and pass {port.NAME} to the server',
+    );
+  const portNames = requests.map((ports) => Object.keys(ports));
   // All ports are held at once, so that they differ.
-  const servers = portNames.flat().map(() => createServer().listen(0, host));
+  const servers = portNames.flat().map(() => createServer().listen(0, LOOPBACK));
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const free = servers.map((server) => (server.address() as AddressInfo).port);
   await Promise.all(servers.map((server) => once(server.close(), 'close')));
   return {
     places: portNames.map((names) => ({
-      host,
+      host: LOOPBACK,
       ports: Object.fromEntries(names.map((name) => [name, free.pop()!])),
       prefix: [],
     })),
     clientPrefix: [],
     async cut() {},
+    watchDrops: () => () => 0,
     async close() {},
   };
 }
 
-const FIRST_PORT = 7000;
+/** The reverse path filter would drop a packet before its sink counts it, and IPv6 would send packets of its own there. */
+const ROUTER_SETUP = `ip link set lo up
+  cd /proc/sys/net
+  echo 1 >ipv4/ip_forward
+  echo 0 >ipv4/conf/all/rp_filter
+  echo 0 >ipv4/conf/default/rp_filter
+  if [ -d ipv6 ]; then echo 1 >ipv6/conf/default/disable_ipv6; fi`;
+
+/** Lets a member listen on a port below 1024, and keeps outgoing connections from taking the port of one that is down. */
+function formatPortSetup(ports: readonly Member['ports'][]): string {
+  const numbers = ports.flatMap((own) => Object.values(own)).join(',');
+  return `cd /proc/sys/net/ipv4; echo 0 >ip_unprivileged_port_start; echo ${numbers} >ip_local_reserved_ports`;
+}
 
 /**
  * Gives each member a network namespace with a link to a private router, where the clients are. One process holds the router's
  * namespaces, and the members' are mounted in its mount namespace. So the kernel removes everything when the processes end.
+ * If `isShared`, the members run in the router's namespace instead, and have its loopback address.
  */
-export async function openNamespaceNetwork(portNames: readonly string[][], folder: string): Promise<MemberNetwork> {
+export async function openNamespaceNetwork(
+  requests: readonly PortRequests[],
+  folder: string,
+  isShared: boolean,
+): Promise<MemberNetwork> {
+  const ports = assignMemberPorts(requests, isShared);
   const env = { PATH: memberSearchPath() };
   const router = spawn('unshare', ['--map-root-user', '--net', '--mount', '/bin/sh', '-c', 'echo; exec cat'], {
     env,
@@ -82,8 +113,8 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
     releaseGroup(router.pid!);
   }
 
-  const interfaces = portNames.map(
-    (_, i) => `: >"$0/net${i}"; unshare --net="$0/net${i}" true
+  const interfaces = ports.map(
+    (own, i) => `: >"$0/net${i}"; unshare --net="$0/net${i}" /bin/sh -ec '${formatPortSetup([own])}'
       ip link add name member${i} up type veth peer name eth0 netns "$0/net${i}"
       ip address add ${hostOf(i, 1)}/24 dev member${i}
       printf '%s\\n' 'link set lo up' 'link set eth0 up' 'address add ${hostOf(i)}/24 dev eth0' \\
@@ -93,31 +124,27 @@ export async function openNamespaceNetwork(portNames: readonly string[][], folde
     // Before its first line, the process may still be in the namespaces of this machine.
     const started = Promise.race([once(router.stdout, 'data'), exited]);
     await withDeadline(started, performance.now() + UTILITY_TIMEOUT_MS, "creating the members' network");
-    await runOnRouter(['ip link set lo up', 'echo 1 >/proc/sys/net/ipv4/ip_forward', ...interfaces].join('\n'));
+    await runOnRouter([ROUTER_SETUP, ...(isShared ? [formatPortSetup(ports)] : interfaces)].join('\n'));
   } catch (error) {
     await close();
     throw error;
   }
 
-  let rules = new Set<string>();
+  const sinks = createPacketSinks(() => readFileSync(`/proc/${router.pid}/net/dev`, 'latin1'));
   return {
-    places: portNames.map((names, i) => ({
-      host: hostOf(i),
-      ports: Object.fromEntries(names.map((name, position) => [name, FIRST_PORT + position])),
-      prefix: [...mountPrefix, 'nsenter', `--net=${join(folder, `net${i}`)}`],
+    places: ports.map((own, i) => ({
+      host: isShared ? LOOPBACK : hostOf(i),
+      ports: own,
+      prefix: isShared ? mountPrefix : [...mountPrefix, 'nsenter', `--net=${join(folder, `net${i}`)}`],
     })),
     clientPrefix: [...enter, '--net'],
     mountPrefix,
     async cut(channels) {
-      const wanted = new Set(channels.map(([from, to]) => `from ${from} to ${to} blackhole`));
-      const changes = [
-        ...[...wanted].filter((rule) => !rules.has(rule)).map((rule) => `rule add ${rule}`),
-        ...[...rules].filter((rule) => !wanted.has(rule)).map((rule) => `rule delete ${rule}`),
-      ];
-      rules = wanted;
+      const changes = sinks.reroute(channels);
       // An argument may not be longer than 128 KiB.
       while (changes.length > 0) await runOnRouter(`ip -batch - <<END\n${changes.splice(0, 2000).join('\n')}\nEND`);
     },
+    watchDrops: sinks.watch,
     close,
   };
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { utilityOptions } from '../../../support/child-processes.js';
 import { groupByKey } from '../../../support/collections.js';
@@ -33,6 +33,16 @@ async function scanAfterPause(): Promise<ReadonlyMap<number, ProcessEntry[]>> {
   const children = groupByKey(listProcesses(), ({ parent }) => parent);
   earliestScanAt = performance.now() + MIN_PAUSE_MS;
   return children;
+}
+
+/** Returns the file that a process executes, unless the process has exited or may not be inspected. */
+export function readProcessExecutable(pid: number): string | undefined {
+  try {
+    if (process.platform === 'linux') return readlinkSync(`/proc/${pid}/exe`);
+    return execFileSync('ps', ['-o', 'comm=', '-p', String(pid)], utilityOptions()).trim();
+  } catch {
+    return undefined;
+  }
 }
 
 function listProcesses(): ProcessEntry[] {

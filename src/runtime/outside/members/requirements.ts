@@ -22,7 +22,7 @@ export function memberSearchPath(definition?: MembersDefinition): string {
       .sort((a, b) => b.localeCompare(a, 'en', { numeric: true })),
   );
   const inherited = searchPathFolders(process.env).map((folder) => resolve(folder));
-  return [...inherited, ...own, '/usr/local/sbin', '/usr/sbin', '/sbin'].join(delimiter);
+  return [...own, ...inherited, '/usr/local/sbin', '/usr/sbin', '/sbin'].join(delimiter);
 }
 
 export function findMissingServer(definition: MembersDefinition): string | undefined {
@@ -43,13 +43,19 @@ export function whyNoNamespaces({ proxies }: OutsidePlan): string | undefined {
   return namespaceProbe.problem;
 }
 
+/** Returns why the members of a plan cannot be partitioned, if they cannot. */
+export function whyNoPartitions(plan: OutsidePlan): string | undefined {
+  if (plan.members?.members.network !== 'shared') return whyNoNamespaces(plan);
+  return 'the members share one address. Remove "network: shared", and let each listen on {host}';
+}
+
 let namespaceProbe: { PATH: string; problem: string | undefined } | undefined;
 
 /** Does each thing that network.ts and member-process.ts do. */
 const PROBE = `set -e
 ip link add name probe0 type veth peer name probe1
 echo 1 >/proc/sys/net/ipv4/ip_forward
-ip rule add from 10.77.0.2 blackhole
+ip rule add from 10.77.0.2 table 1000
 unshare --pid --fork --mount-proc --ipc unshare --user --map-user=1 --map-group=1 true`;
 
 function probeNamespaces(PATH: string): string | undefined {
@@ -89,7 +95,7 @@ export function injectsFault({ fault, options }: PlannedFault, kind: string): bo
 /** Returns an error message for a fault that the members of a plan cannot suffer on this machine. */
 export function findUnsupportedMemberFault(plan: OutsidePlan, faults: readonly PlannedFault[]): string | undefined {
   for (const [kind, findProblem] of [
-    ['partition', whyNoNamespaces],
+    ['partition', whyNoPartitions],
     ['power-loss', whyNoLossyDisk],
   ] as const) {
     const fault = faults.find((one) => injectsFault(one, kind));
