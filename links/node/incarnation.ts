@@ -174,8 +174,8 @@ export function refuse(action: string, location = formatCallSite()): never {
 }
 
 /** Refuses a use of NATS that a real broker would deny a node too. */
-export function refuseNatsService(action: string): never {
-  endIncarnation('unsupported service', `it ${action}${formatCallSite()}`);
+export function refuseNatsService(action: string, location = formatCallSite()): never {
+  endIncarnation('unsupported service', `it ${action}${location}`);
   unwind();
 }
 

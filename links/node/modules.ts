@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { RUNNER_PACKAGE } from '../../src/support/typescript/runner-command.js';
 import { isTypeScriptFile } from '../../src/support/typescript/user-modules.js';
-import { incarnation, perIncarnation, refuse, refuseNatsService } from './incarnation.js';
+import { perIncarnation, refuse, refuseNatsService } from './incarnation.js';
 import { type SplitModule, splitModule } from './module-body.js';
 import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-client.js';
 import { preservingRandomness } from './randomness.js';

@@ -142,7 +142,12 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   jiti: ['src/support/typescript/user-modules.ts'],
   'js-yaml': ['src/engine/scenario'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
-  tinyglobby: ['src/app', 'src/cli/starters/starter.ts', 'src/runtime/outside/members/requirements.ts'],
+  tinyglobby: [
+    'src/app',
+    'src/cli/starters/starter.ts',
+    'src/runtime/outside/members/member-files.ts',
+    'src/runtime/outside/members/requirements.ts',
+  ],
   'playwright-core': ['bench'],
   nats: ['src/app/distributed/queue', 'src/runtime/nats/client.ts'],
 };
