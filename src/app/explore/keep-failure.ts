@@ -12,8 +12,8 @@ import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
 import type { ExploreReport } from './explore-report.js';
 
 /** A kept failure gets as many nearby schedules as it takes for this many to fail, so that a rare one gets more. */
-const WANTED_FAILURES = 12;
-const MIN_SCHEDULES = 40;
+const WANTED_FAILURES = 18;
+const MIN_SCHEDULES = 60;
 const MAX_SCHEDULES = 600;
 /** Limits the time that a kept failure with long runs adds to a test suite. */
 const MAX_EVENTS = 1_500_000;

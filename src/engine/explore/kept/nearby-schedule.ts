@@ -4,16 +4,19 @@ import { formatScenarioDuration, type ScenarioFields } from '../shrink/candidate
 
 /** By how much a schedule may stretch or compress times, as the logarithm of the factor. */
 const SPREADS = [0.05, 0.15, 0.15, 0.4, 0.7];
+const INTERVAL_SPREAD = 0.7;
 
 /**
  * Returns schedule number `index` near a scenario document. It has the same operations and faults, at other times.
  *
  * An edited timer moves what the nodes do, so all times are scaled together, which keeps their order. Shrinking leaves
  * each fault barely long enough, so some schedules also vary each fault by itself. An added message changes the random
- * choices that follow it, so half of the schedules have another seed.
+ * choices that follow it, so half of the schedules have another seed. Every third schedule scales each interval between two
+ * actions by itself, for a bug that lies between two timers of which only one has changed.
  */
 export function createNearbySchedule({ kept: _kept, ...document }: ScenarioFields, index: number): ScenarioFields {
   const random = randomSequence(keyedRandom(index, 'nearby', 'schedule'));
+  if (index % 3 === 0) return varyIntervals(document, () => Math.exp(INTERVAL_SPREAD * (2 * random() - 1)));
   const spread = SPREADS[index % SPREADS.length];
   const drawFactor = (): number => Math.exp(spread * (2 * random() - 1));
   const pace = drawFactor();
@@ -47,11 +50,42 @@ export function createNearbySchedule({ kept: _kept, ...document }: ScenarioField
   };
 }
 
+/** Moves the starts of operations, and the starts and ends of faults, without changing their order. */
+function varyIntervals(document: ScenarioFields, drawFactor: () => number): ScenarioFields {
+  const { steps, faults } = document as Record<string, ScenarioFields[] | undefined>;
+  const timeOf = (value: unknown): number => parseDuration(value) ?? 0;
+  const times = [
+    ...(steps ?? []).flatMap((step) => (step.together ?? []) as ScenarioFields[]).map(({ after }) => timeOf(after)),
+    ...(faults ?? []).flatMap((fault) => [timeOf(fault.at), timeOf(fault.at) + timeOf(fault.for)]),
+  ];
+  const moved = new Map([[0, 0]]);
+  let previous = 0;
+  for (const time of times.sort((a, b) => a - b)) {
+    moved.set(time, moved.get(previous)! + (time - previous) * drawFactor());
+    previous = time;
+  }
+  const move = (fields: ScenarioFields, key: string, from = 0): ScenarioFields =>
+    scaleFields(fields, [key], (ns) => (moved.get(from + ns)! - moved.get(from)!) / ns);
+  const moveStep = (step: ScenarioFields): ScenarioFields =>
+    Array.isArray(step.together)
+      ? { ...step, together: step.together.map((one) => move(one, 'after')) }
+      : scaleFields(step, ['wait'], drawFactor);
+  return {
+    ...document,
+    ...(steps && { steps: steps.map(moveStep) }),
+    ...(faults && { faults: faults.map((fault) => move(move(fault, 'for', timeOf(fault.at)), 'at')) }),
+  };
+}
+
 /** Scales those of the fields that hold a single duration, and rounds them up to microseconds. */
-function scaleFields(fields: ScenarioFields, keys: readonly string[], drawFactor: () => number): ScenarioFields {
+function scaleFields(
+  fields: ScenarioFields,
+  keys: readonly string[],
+  factorOf: (ns: number) => number,
+): ScenarioFields {
   const scaled = keys.flatMap((key) => {
     const ns = parseDuration(fields[key]);
-    return ns ? [[key, formatScenarioDuration(Math.ceil((ns * drawFactor()) / 1e3) * 1e3)]] : [];
+    return ns ? [[key, formatScenarioDuration(Math.ceil((ns * factorOf(ns)) / 1e3) * 1e3)]] : [];
   });
   return scaled.length === 0 ? fields : { ...fields, ...Object.fromEntries(scaled) };
 }
