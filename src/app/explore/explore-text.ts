@@ -16,7 +16,6 @@ import { firstViolationPerRule } from '../../report/violations.js';
 import { joinWithAnd } from '../../support/format-text.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
-import { formatCommandLine } from '../options/command-line.js';
 import { describeHostChoice } from '../run/host-choice.js';
 import {
   type ExploreReport,
@@ -25,7 +24,7 @@ import {
   rerunSeedCommand,
   sortByRunCount,
 } from './explore-report.js';
-import { formatShrunkFile, formatShrunkParts, shrunkRunArguments } from './shrink-report.js';
+import { formatRerun, formatShrunkFile, formatShrunkParts } from './shrink-report.js';
 import { explainShrunkScenario } from './shrunk-cause.js';
 
 /** Leaves room for a notice, or for the progress that a slow search prints to a log. */
@@ -62,9 +61,7 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
   const [sentence, ...output] = splitMessageLines((file?.shrunk ?? finding).summary);
   const history = file === undefined ? report.histories.get(seed) : undefined;
-  const rerun = file
-    ? formatCommandLine(program, shrunkRunArguments(file.path, flags))
-    : rerunSeedCommand(report, seed);
+  const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
   return {
     head: [
       ...formatLabeledLine('fail', OUTCOME_LABELS.fail, `${ruleOfFinding(rule)}: ${sentence}`, layout),

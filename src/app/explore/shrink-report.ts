@@ -52,7 +52,7 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, {
     ...(timedOut && operations + faults > 1
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
-    ...(yaml ?? []).map((line) => `    ${line}`),
+    ...(yaml ?? []).map((line) => `    ${escapeTerminal(line)}`),
     ...(Array.isArray(document.stalls) ? document.stalls.map(formatListedStall) : []),
   ];
 }
@@ -81,7 +81,7 @@ export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: 
   };
 }
 
-function formatRerun(path: string, flags: OptionFlags, program: readonly string[]): string {
+export function formatRerun(path: string, flags: OptionFlags, program: readonly string[]): string {
   return formatCommandLine(program, shrunkRunArguments(path, flags));
 }
 

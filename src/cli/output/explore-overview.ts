@@ -125,7 +125,7 @@ export function buildExploreOverview(
       .filter(([, finding]) => !listedAsDeaths.has(finding))
       .map(([, finding]) => toGroup('broken', undefined, finding)),
   ].sort((a, b) => Number(a.asExpected) - Number(b.asExpected));
-  const worst = groups.find(({ asExpected, shrunk }) => !asExpected && shrunk !== undefined) ?? groups[0];
+  const worst = groups.find(({ asExpected, rows }) => !asExpected && rows[0]?.origin === 'shrunk') ?? groups[0];
   const needsFix = worst?.asExpected === false && outcome.kind !== 'as expected';
   return {
     kind: interrupted ? 'unknown' : HEADLINE_KINDS[outcome.kind],

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { WORKLOAD_REVISION } from '../../history/header.js';
 import type { History } from '../../history/history.js';
@@ -6,6 +7,7 @@ import { loadScenario } from '../scenario/load.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { ScenarioError } from '../scenario/scenario-error.js';
 import { resolveCommandPaths } from './command-paths.js';
 import { CHECKER_REGISTRY, openSystemFile, systemReference } from './open-system.js';
 
@@ -17,15 +19,18 @@ export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTE
 
 /** Reads a scenario file, and the system file that it names unless `system` replaces it. Throws ScenarioError. */
 export function openScenario(path: string, system?: System): Scenario {
-  const loaded = loadScenario(
-    path,
-    SCENARIO_CONTEXT,
-    system ?? ((file) => openSystemFile(resolve(dirname(path), file))),
-  );
+  const loaded = loadScenario(path, SCENARIO_CONTEXT, system ?? ((file) => openNamedSystem(path, file)));
   const scenario = loaded.kept === undefined ? loaded : withCommandsFrom(dirname(path), loaded);
   if (system?.file === undefined) return scenario;
   // The history records the source, and a replay must not take the system that was replaced.
   return { ...scenario, source: { ...(scenario.source as object), system: systemReference(system) } };
+}
+
+function openNamedSystem(scenarioFile: string, name: string): System {
+  const file = resolve(dirname(scenarioFile), name);
+  if (existsSync(file)) return openSystemFile(file);
+  const message = `cannot be read: there is no such file. Correct "system" in ${scenarioFile}, which is relative to that file, or pass --system`;
+  throw new ScenarioError([{ file, line: 0, column: 0, message }]);
 }
 
 function withCommandsFrom(folder: string, scenario: Scenario): Scenario {

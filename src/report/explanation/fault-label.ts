@@ -35,7 +35,7 @@ export function labelFault(history: DescribableHistory, row: number): string {
     name,
     ...(target === undefined ? [] : [target]),
     ...(sides.length === 0 ? [] : [sides.map((side) => side.join(', ')).join(' | ')]),
-    ...(field(field(body.options, 'form'), 'oneWay') === true ? ['(one way)'] : []),
+    ...(field(field(body.options, 'form'), 'oneWay') === true ? ['(one way, cut from left to right)'] : []),
     ...clause('of', [...nodes, ...strings(field(only, 'message'))]),
     ...clause('from', strings(field(only, 'from'))),
     ...clause('to', strings(field(only, 'to'))),

@@ -112,11 +112,13 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
 function formatNextCommand(report: Report): string[] {
   const { history, again } = report;
   const isAssignmentOutput = report.valuesCompared !== undefined;
-  if (again.length === 0 || (again[0] === 'check' && !isAssignmentOutput)) return formatInspectCommand(report);
+  const canRerun = again.length > 0 && (again[0] !== 'check' || isAssignmentOutput);
+  const inspect = formatInspectCommand(report);
+  if (!canRerun && inspect.length > 0) return inspect;
   const logs = report.hasUserPrograms === true ? " (the nodes' output is beside it)" : '';
   return [
     ...(history === undefined ? [] : [`history  ${escapeTerminal(history)}${logs}`]),
-    `rerun    ${rerunCommandOf(report)}`,
+    ...(canRerun ? [`rerun    ${rerunCommandOf(report)}`] : []),
   ];
 }
 

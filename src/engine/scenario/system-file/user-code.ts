@@ -24,7 +24,12 @@ export function requireUserModule(file: string): unknown {
     return module?.default ?? (typeof module === 'object' ? { ...module } : module);
   } catch (error) {
     const message = LOAD_PROBLEMS[String((error as NodeJS.ErrnoException)?.code)] ?? describeThrown(error);
-    throw new ScenarioError([{ file, ...locateLoadError(error, file), message: `cannot be loaded: ${message}` }]);
+    // jiti ends a syntax error with its position, which may be in an imported file.
+    const source = /^ParseError: .*\n\s*(.+):\d+:\d+\s*$/.exec(String((error as Error)?.message))?.[1];
+    const faulty = source === undefined || source === realpathSync(file) ? file : source;
+    throw new ScenarioError([
+      { file: faulty, ...locateLoadError(error, faulty), message: `cannot be loaded: ${message}` },
+    ]);
   }
 }
 
