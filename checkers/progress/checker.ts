@@ -8,7 +8,7 @@ import { formatIncarnation, runMilestonesOf } from '../analysis/incarnations.js'
 import { clientOperationsOf, ENDED_INFO, PENDING } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';
-import { createFindings, type FindingsBuilder, step, withCause } from '../core/findings.js';
+import { createFindings, endSentence, type FindingsBuilder, step, withCause } from '../core/findings.js';
 import { whyFaultsNotTolerated } from '../core/preconditions.js';
 import type { UnknownReason } from '../core/verdict.js';
 import { formatWait } from '../diagnosis/gave-up.js';
@@ -67,6 +67,8 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   /** For each process that stopped responding: the event that records it. */
   const silent = new Map(Array.from(rowsOfKind(history, 'run', 'silent'), (row) => [history.process[row], row]));
   const notChecked = whyNotChecked(history, untolerated, wasAborted);
+  // The run stops at this event, whatever its clients are waiting for.
+  const [unrecovered] = rowsOfKind(history, 'run', 'unrecovered');
   /** Maelstrom lets any operation time out, so for its systems these cause only a warning. */
   const timeouts: number[] = [];
   for (let i = 0; i < count; i++) {
@@ -74,7 +76,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     else counts.operations++;
     if (isHarness(i)) continue;
     if (ending[i] === PENDING) {
-      if (notChecked === undefined) reportUnanswered(findings, i);
+      if (notChecked === undefined && unrecovered === undefined) reportUnanswered(findings, i);
     } else if (ending[i] === ENDED_INFO && silent.has(session[i]))
       reportSilentClient(findings, i, silent.get(session[i])!);
     // An indefinite error also counts as a reply.
@@ -85,11 +87,21 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     else if (untolerated === undefined && end[i] < lastNodeEvent) reportUnanswered(findings, i, replyRows.get(i));
   }
   if (timeouts.length > 0) warnOfTimeouts(findings, timeouts);
-  if (notChecked === undefined) {
+  if (notChecked === undefined && unrecovered !== undefined) reportUnrecoveredMembers(findings, unrecovered);
+  else if (notChecked === undefined) {
     checkRecovery(findings, everyNode !== false);
     checkEndOfRun(findings, mayIgnoreRequests);
   } else findings.unjudged(Object.keys(progress.rules), ...notChecked);
   return findings.done(counts);
+}
+
+function reportUnrecoveredMembers({ history, violation }: FindingsBuilder, row: number): void {
+  violation(
+    'unrecovered',
+    endSentence(history.why(row)),
+    step('the last fault begins', rowsOfKind(history, 'fault', 'begin').at(-1) ?? -1),
+    step('every member is running and connected again, but the cluster serves no requests', row),
+  );
 }
 
 function warnOfTimeouts({ history, warn }: FindingsBuilder, operations: readonly number[]): void {

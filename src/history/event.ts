@@ -43,6 +43,7 @@ export const EVENT_KINDS = {
     'resharded',
     'exit',
     'member-exit',
+    'unrecovered',
     'crash',
     'stall',
     'stop',

@@ -43,10 +43,16 @@ export interface ScopedRole extends RoleSpec {
 /**
  * Returns the roles by the names that faults use. With clusters, there is one role per cluster, such as `leader of g1`.
  */
-export function rolesOf({ groups, spec: { roles = {} } }: Pick<Header, 'groups' | 'spec'>): Record<string, ScopedRole> {
-  if (groups === undefined) return roles;
+export function rolesOf({
+  groups,
+  spec: { roles = {}, members },
+}: Pick<Header, 'groups' | 'spec'>): Record<string, ScopedRole> {
+  const shards = groups
+    ? Object.entries(groups).map(([group, { nodes }]) => [group, nodes] as const)
+    : members?.shards && Object.entries(members.shards);
+  if (shards === undefined) return roles;
   const named = Object.entries(roles).flatMap(([name, role]) =>
-    Object.entries(groups).map(([group, { nodes }]) => [`${name} of ${group}`, { ...role, among: nodes }]),
+    shards.map(([group, nodes]) => [`${name} of ${group}`, { ...role, among: nodes }]),
   );
   return Object.fromEntries(named);
 }

@@ -175,9 +175,9 @@ export interface SystemSpec {
   roles?: Record<string, RoleSpec>;
   /**
    * Set if each node is the adapter of a real server with the same name, on which the faults act. `count` is the default number
-   * of nodes, and `others` names the servers that have no clients.
+   * of nodes, and `others` names the servers that have no clients. `shards` has the nodes of each shard.
    */
-  members?: { count: number; others: string[] };
+  members?: { count: number; others: string[]; shards?: Record<string, string[]> };
 }
 
 /** The read operations that guarantee how recent their result is. Recency is measured by account versions. */

@@ -25,6 +25,7 @@ const DETERMINISTIC = {
     'src/assignments',
     'src/engine/catalog',
     'src/engine/run/drivers',
+    'src/engine/run/members',
     'src/runtime/clients',
     'src/runtime/faults',
     'src/runtime/network',

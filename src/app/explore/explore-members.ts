@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import {
   FAULT_KINDS,
   type FaultChoice,
@@ -12,13 +9,12 @@ import { faultModelOf } from '../../engine/scenario/conditions.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
-import { startAdapterHooks } from '../../runtime/outside/members/adapter-hooks.js';
 import { whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/members/requirements.js';
+import { importModuleFile } from '../../support/typescript/user-modules.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
-import { UsageError } from '../usage-error.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
 import { parseFaultChoice, refuseFaultKinds } from './fault-choice.js';
 
@@ -75,14 +71,7 @@ function listFaultKinds(scenario: Scenario, faults: FaultChoice, { onNotice }: A
 }
 
 async function hasLeaderHook(adapter: string): Promise<boolean> {
-  const folder = mkdtempSync(join(tmpdir(), 'touchstone-adapter-'));
-  const hooks = startAdapterHooks(adapter, folder, { environment: {}, secrets: [] });
-  try {
-    return await hooks.load();
-  } catch (error) {
-    throw new UsageError(`${(error as Error).message}.`);
-  } finally {
-    await hooks.close();
-    rmSync(folder, { recursive: true, force: true });
-  }
+  // The first run reports an adapter that cannot be loaded.
+  const module = await importModuleFile(adapter).catch(() => undefined);
+  return (module?.leader ?? module?.default?.leader) !== undefined;
 }

@@ -1,4 +1,3 @@
-import { FOLLOWER } from '../../runtime/faults/dynamic-targets.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/members/requirements.js';
 import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from '../../runtime/outside/outside-system.js';
@@ -49,13 +48,12 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
 
 function findMemberNeeds({ faults, live, limits, definition }: Scenario, plan: OutsidePlan): MemberNeeds {
-  const targets = faults.map(({ options }) => JSON.stringify(options));
   return {
     hasNamespaces: whyNoNamespaces(plan) === undefined,
     // The faults of a live run are not known yet.
     hasLossyDisks:
       live === undefined ? faults.some((one) => injectsFault(one, 'power-loss')) : whyNoLossyDisk(plan) === undefined,
-    needsLeader: targets.some((text) => new RegExp(`[" ](leader|${FOLLOWER})"`).test(text)),
+    ownCodes: Object.values(definition.spec.errorResults ?? {}).flatMap((byCode) => Object.keys(byCode).map(Number)),
     requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
     replyFields: Object.fromEntries(
       Object.entries(definition.spec.messages).map(([type, { body }]) => [

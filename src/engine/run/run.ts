@@ -187,15 +187,13 @@ async function runProcesses(
         sealed();
       }
     };
+  const dispatch = guard((callback: () => void) => runner.finished() || callback());
   const runner: Runner = createRunner({
     scenario,
     system,
     header,
     driver,
-    outside: outside?.attach(
-      guard((callback) => runner.finished() || callback()),
-      (problem) => runner.abort(problem),
-    ),
+    outside: outside?.attach(dispatch, (problem) => runner.abort(problem)),
     recorder: wrapRecorder(sinkRecorderFactory(fileSink(path), header)),
     onFinish: sealed,
   });
@@ -213,7 +211,7 @@ async function runProcesses(
       onJoin,
       onProgress,
       signal,
-      extras: outside?.forNodes(),
+      extras: outside?.forNodes,
     },
     { ...runner.listener, ...listener },
   ).catch((error: Error) => {
@@ -221,10 +219,14 @@ async function runProcesses(
   });
   const ticker = setInterval(() => {
     runner.flush();
-    reportProgress(runner.progress(), onProgress);
+    if (!runner.awaitsMembers()) reportProgress(runner.progress(), onProgress);
   }, PROGRESS_EVERY_MS);
   try {
-    runner.start({ ...processes, schedule: (time, action) => processes.schedule(time, guard(action)) });
+    runner.start({
+      ...processes,
+      members: outside?.members?.attach(dispatch, processes.now),
+      schedule: (time, action) => processes.schedule(time, guard(action)),
+    });
     onStart?.({ path, header, runner });
     if (signal?.aborted) interrupt();
     else signal?.addEventListener('abort', interrupt);
@@ -237,6 +239,7 @@ async function runProcesses(
   if (failure !== undefined) throw failure.error;
   const writeError = runner.writeError();
   if (writeError !== undefined) throw writeError;
+  if (runner.awaitsMembers()) throw new RunNotStartedError(runner.broken());
   return { stepRows: driver.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
 

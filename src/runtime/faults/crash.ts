@@ -31,6 +31,5 @@ export const crash: Fault<CrashOptions> = {
     begin: [...nodes, ...clients].map((node): NodeAction => ({ do: 'kill', node })),
     end: [...nodes, ...clients].map((node): NodeAction => ({ do: 'start', node })),
   }),
-  onMembers: ({ nodes }) => (nodes.length === 0 ? undefined : { kind: 'crash', members: nodes }),
   breaks: ({ nodes }) => ({ crashes: nodes.length > 0 }),
 };

@@ -58,8 +58,8 @@ export interface Fault<Options = unknown> {
   actions?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
   /** Returns what the fault does to a system outside the run. */
   outside?(options: Options): OutsideAction;
-  /** Returns what the fault does to the members of a cluster. It then spares their adapters, whatever `actions` says. */
-  onMembers?(options: Options, members: readonly string[]): MemberAction | undefined;
+  /** Returns whether the fault cuts a channel. It is asked for the members of a cluster, whose traffic bypasses the relay. */
+  cuts?(options: Options, from: string, to: string): boolean;
   /** Returns the hosts that cannot inject the fault. Omitted if every host can. */
   unsupported?(options: Options): UnsupportedHosts;
   /** Returns a random instance as a scenario entry, such as `{crash: 'n2'}`. `random` and `nemesis` require this. */
@@ -114,7 +114,8 @@ export interface GeneratedFault {
  * and `start` also apply to clients.
  */
 export type NodeAction =
-  | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string }
+  /** With `losesPower`, a killed member of a cluster keeps only the writes that it has synced. */
+  | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string; losesPower?: true }
   /** An undefined `skew` restores the correct time. */
   | { do: 'clock'; node: string; skew: ClockSkew | undefined }
   | { do: 'disk'; node: string; faults: DiskFaults }
@@ -128,11 +129,6 @@ export interface OutsideAction {
   after?: string;
   every?: number;
 }
-
-/** A fault of the members of a cluster. */
-export type MemberAction =
-  | { kind: 'crash' | 'pause' | 'power-loss'; members: readonly string[] }
-  | { kind: 'partition'; channels: (readonly [from: string, to: string])[] };
 
 /** The names that a fault may refer to. */
 export interface FaultTargets {

@@ -1,5 +1,5 @@
-import type { MembersDefinition } from '../node-api/members.js';
-import type { FaultTargets, MemberAction, OutsideAction } from './fault.js';
+import type { MemberFault, MembersDefinition } from '../node-api/members.js';
+import type { FaultTargets, OutsideAction } from './fault.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */
 export interface OutsidePlan {
@@ -33,18 +33,13 @@ export interface OutsideCommand {
 /** Applies faults to a system outside the run. Unlike other faults, these take time to begin and to end. */
 export interface OutsideFaults {
   /** Begins a fault, and calls `onBegun` once it is in effect. Returns the function that ends it. */
-  begin(action: OutsideAction | MemberAction, onBegun: () => void): EndOutsideFault;
-  /** Reports what happens in the cluster from now on, if there is one. */
-  observe?(observer: MemberObserver): void;
+  begin(action: OutsideAction, onBegun: () => void): EndOutsideFault;
 }
 
-export interface MemberObserver {
-  /** The run's clock, in ns. */
-  now(): number;
-  /** The leader has changed. `member` is undefined if none is known. */
-  onLeader(member: string | undefined): void;
-  /** A member has exited by itself. `why` has its status and its last output. */
-  onExit(member: string, why: string): void;
+/** Follows the faults on the members of a cluster, which take time too. The last one ends only when the cluster has recovered. */
+export interface MemberFaults {
+  /** Like OutsideFaults.begin. It is called before the fault's actions are applied, and so is the function that it returns. */
+  begin(fault: MemberFault, onBegun: () => void): EndOutsideFault;
 }
 
 /** `onEnded` is called after `onBegun`. `hits` counts the connections that a proxy's fault affected. */

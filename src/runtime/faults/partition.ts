@@ -44,12 +44,7 @@ export const partition: Fault<PartitionOptions> = {
     if (!isChannelCut(form, from, to, clients === true)) return undefined;
     return drop ? { drop: true } : { hold: true };
   },
-  onMembers: ({ form }, members) => ({
-    kind: 'partition',
-    channels: members.flatMap((from) =>
-      members.filter((to) => isChannelCut(form, from, to, false)).map((to) => [from, to] as const),
-    ),
-  }),
+  cuts: ({ form }, from, to) => isChannelCut(form, from, to, false),
   breaks: ({ drop }) => ({ loss: drop }),
 };
 

@@ -15,6 +15,5 @@ export const pause: Fault<{ nodes: string[] }> = {
     begin: nodes.map((node) => ({ do: 'pause', node })),
     end: nodes.map((node) => ({ do: 'resume', node })),
   }),
-  onMembers: ({ nodes }) => ({ kind: 'pause', members: nodes }),
   breaks: () => ({}),
 };

@@ -18,7 +18,9 @@ export const powerLoss: Fault<{ nodes: string[] }> = {
   bind: bindNodes,
   sample: (targets, random) => ({ 'power-loss': randomNode(targets, random) }),
   decide: () => undefined,
-  actions: () => ({ begin: [], end: [] }),
-  onMembers: ({ nodes }) => ({ kind: 'power-loss', members: nodes }),
+  actions: ({ nodes }) => ({
+    begin: nodes.map((node) => ({ do: 'kill', node, losesPower: true })),
+    end: nodes.map((node) => ({ do: 'start', node })),
+  }),
   breaks: () => ({ crashes: true }),
 };

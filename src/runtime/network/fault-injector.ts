@@ -7,16 +7,15 @@ import {
   type FaultStartContext,
   type FaultTargets,
   type GeneratedFault,
-  type MemberAction,
   type MessageInfo,
   type MessagePattern,
   matchesEvent,
   matchesMessage,
   type NodeAction,
-  type OutsideAction,
   type PlannedFault,
 } from '../faults/fault.js';
-import type { EndOutsideFault, OutsideFaults } from '../faults/outside-plan.js';
+import { findMemberFault } from '../faults/member-fault.js';
+import type { EndOutsideFault, MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
 import { FAULTS } from '../faults/registry.js';
 import type { DiskCall } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
@@ -37,6 +36,8 @@ export interface FaultInjectorPorts {
   apply(action: NodeAction, immediately: boolean, permanent: boolean): void;
   /** Required if a fault acts on an outside system. */
   outside?: OutsideFaults | undefined;
+  /** Required if the system has members. */
+  members?: MemberFaults | undefined;
 }
 
 export interface FaultInjector {
@@ -98,7 +99,6 @@ export function createFaultInjector(
   const nodes = new Set(ports.targets.nodes);
   const clients = new Set(ports.targets.clients);
   const isService = (name: string) => ports.services?.includes(name) === true;
-  const hasMembers = ports.targets.outside?.hasMembers === true;
   let generatedCount = 0;
   let startTime: number | undefined;
   let isHealed = false;
@@ -141,14 +141,16 @@ export function createFaultInjector(
     awaitingRole.delete(plan);
     active.set(plan, options);
     ports.record({ v: 'fault', k: 'begin', fault: plan.number, body: describe(plan, options) });
+    const onMembers = ports.members && findMemberFault(fault, options, ports.targets.nodes);
+    if (onMembers !== undefined) beginOutside(plan, (onBegun) => ports.members!.begin(onMembers, onBegun));
     for (const action of actionsOf(plan, options, 'begin')) {
       // The process takes a moment to exit, and the next step must not find it still holding a role.
       if (action.do === 'kill' && 'step' in plan.trigger) ports.roles.nodeStopped(action.node);
       ports.apply(action, immediately, plan.lasts === undefined);
     }
-    const outside = fault.outside?.(options) ?? (hasMembers ? fault.onMembers?.(options, [...nodes]) : undefined);
-    if (outside === undefined) scheduleEnd(plan);
-    else beginOutside(plan, outside);
+    const outside = fault.outside?.(options);
+    if (outside !== undefined) beginOutside(plan, (onBegun) => ports.outside!.begin(outside, onBegun));
+    else if (onMembers === undefined) scheduleEnd(plan);
     if (fault.generator !== undefined) scheduleGenerated(plan, fault.generator, count, 1);
   }
 
@@ -156,7 +158,8 @@ export function createFaultInjector(
     if (plan.lasts === undefined) return;
     const count = startCounts.get(plan);
     const { actions, generator } = FAULTS[plan.fault]!;
-    const hitsMessages = actions === undefined && generator === undefined && ports.outside === undefined;
+    const hitsMessages =
+      actions === undefined && generator === undefined && (ports.outside ?? ports.members) === undefined;
     if (hitsMessages && plan.entry === undefined && !('step' in plan.trigger)) plan.endsAt = ports.now() + plan.lasts;
     // `until` may have ended the fault, and its trigger may have begun it again.
     ports.schedule(ports.now() + plan.lasts, () => {
@@ -165,9 +168,9 @@ export function createFaultInjector(
   }
 
   /** The duration counts from when the fault is in effect. */
-  function beginOutside(plan: KeyedFault, action: OutsideAction | MemberAction): void {
+  function beginOutside(plan: KeyedFault, start: (onBegun: () => void) => EndOutsideFault): void {
     changing++;
-    const finish = ports.outside!.begin(action, () => {
+    const finish = start(() => {
       scheduleEnd(plan);
       finishChange();
     });
@@ -226,10 +229,8 @@ export function createFaultInjector(
     ports.onFaultEnd();
   }
 
-  /** In a cluster, the nodes are adapters, which keep running. */
   function actionsOf(plan: KeyedFault, options: unknown, when: 'begin' | 'end'): NodeAction[] {
-    const actions = FAULTS[plan.fault]!.actions?.(options)[when] ?? [];
-    return hasMembers ? actions.filter((action) => !('node' in action && nodes.has(action.node))) : actions;
+    return FAULTS[plan.fault]!.actions?.(options)[when] ?? [];
   }
 
   function randomFor(plan: KeyedFault, purpose: string, owner: string): KeyedRandom {

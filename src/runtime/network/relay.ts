@@ -2,7 +2,7 @@ import type { ScopedRole } from '../../history/groups.js';
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import type { FaultTargets, NodeAction, PlannedFault } from '../faults/fault.js';
-import type { OutsideFaults } from '../faults/outside-plan.js';
+import type { MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
 import type { BaselineNetwork } from './channel-conditions.js';
@@ -25,6 +25,7 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
   /** Both are set if the scenario has an outside system. */
   outside?: OutsideFaults | undefined;
   outsideTargets?: FaultTargets['outside'];
+  members?: MemberFaults | undefined;
   /** The members of a cluster that serve no clients. Faults treat them as nodes. */
   otherMembers?: readonly string[] | undefined;
   /** Message types, such as heartbeats, that do not keep the system from settling. */
@@ -92,6 +93,7 @@ export function createRelay(options: RelayOptions): Relay {
     record,
     targets: { nodes: targetNodes, clients, outside: options.outsideTargets, partitionsDrop: traits.partitionsDrop },
     outside: options.outside,
+    members: options.members,
     roles,
     onFaultEnd: () => router.resume(),
     apply: options.applyFault,

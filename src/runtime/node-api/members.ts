@@ -1,3 +1,5 @@
+import { parseDuration } from './duration.js';
+
 /** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
 export interface MemberGroupSection {
   count?: number;
@@ -19,6 +21,10 @@ export interface MembersSection extends MemberGroupSection {
   network?: 'separate' | 'shared';
   nonRoot?: boolean;
   timeout?: string;
+  /** How many shards of equal size the members form, or the members of each by its name. */
+  shards?: number | Record<string, string[]>;
+  /** Groups and single members. Each starts once those before it listen. */
+  startOrder?: string[];
 }
 
 /** Everything that is needed to start a system's cluster. Paths are absolute. */
@@ -47,6 +53,8 @@ export interface Cluster {
   members: Member[];
   /** The members of each entry of `groups`. */
   groups: Record<string, Member[]>;
+  /** The members of each shard, if the system has `shards`. */
+  shards?: Record<string, Member[]>;
   /** The system's configuration, with the scenario's changes. */
   config: Record<string, unknown>;
   /** A random password for this run. It is masked in logs and histories. */
@@ -56,4 +64,37 @@ export interface Cluster {
 /** Returns the names of a group's members, such as `sentinel1` and `sentinel2`. */
 export function nameGroupMembers(group: string, { count = 1 }: MemberGroupSection): string[] {
   return Array.from({ length: count }, (_, index) => `${group}${index + 1}`);
+}
+
+/** Returns the names of each shard's members. Shards that are given as a number are named `g1`, `g2` and so on. */
+export function listShards(nodes: readonly string[], { shards }: MembersSection): Record<string, string[]> | undefined {
+  if (typeof shards !== 'number') return shards;
+  const size = nodes.length / shards;
+  return Object.fromEntries(
+    Array.from({ length: shards }, (_, i) => [`g${i + 1}`, nodes.slice(i * size, (i + 1) * size)]),
+  );
+}
+
+export function withShards(members: Member[], section: MembersSection): Pick<Cluster, 'members' | 'shards'> {
+  const byName = new Map(members.map((member) => [member.name, member]));
+  const shards = listShards([...byName.keys()], section);
+  if (shards === undefined) return { members };
+  const entries = Object.entries(shards).map(([shard, names]) => [shard, names.map((name) => byName.get(name)!)]);
+  return { members, shards: Object.fromEntries(entries) };
+}
+
+/** Returns `members.timeout` in ns. */
+export function memberTimeoutOf({ timeout = '30s' }: MembersSection): number {
+  return parseDuration(timeout)!;
+}
+
+export type MemberChannel = readonly [from: string, to: string];
+
+/** What one fault acts on in a cluster. */
+export interface MemberFault {
+  /** The fault's name, such as `power-loss`. */
+  kind: string;
+  members: readonly string[];
+  /** The channels that it cuts. */
+  channels: readonly MemberChannel[];
 }

@@ -6,18 +6,22 @@ import { guardCleanup } from '../../support/process-groups.js';
 import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
 import type { NodeExtras } from '../hosts/process/node-launcher.js';
 import { createCommandQueue } from './command-queue.js';
-import { createRunningMembers, type RunningMembersOptions } from './members/running-members.js';
+import { createRunningMembers, type RunningMembers, type RunningMembersOptions } from './members/running-members.js';
 import { startTcpProxy, type TcpProxy } from './tcp-proxy.js';
 import { createOutsideVariables, type OutsideVariables } from './variables.js';
 
 /** A system behind adapters: the members of a cluster, or whatever the user's commands and TCP proxies control. */
 export interface OutsideSystem {
-  /** Starts the members and the proxies, and runs `setup`. `close` must be called afterward, whatever happens. */
+  /**
+   * Starts the proxies and runs `setup`. With members, it only creates their machines, and the rest follows once the run has
+   * started them. `close` must be called afterward, whatever happens.
+   */
   open(signal: AbortSignal | undefined): Promise<void>;
   /** Returns the variables for the nodes, and the passwords that their logs must not show. */
   forNodes(): NodeExtras;
   /** Returns the interface for faults. Its callbacks, and `onFailure`, are called through `dispatch`. */
   attach(dispatch: (callback: () => void) => void, onFailure: (problem: string) => void): OutsideFaults;
+  readonly members: Pick<RunningMembers, 'attach'> | undefined;
   /** Ends the active faults, runs `teardown`, and stops the proxies and the members. */
   close(): Promise<void>;
   /** Describes each command that has failed so far and, after `close`, each proxy that left the system unreachable. */
@@ -25,7 +29,7 @@ export interface OutsideSystem {
 }
 
 /** How the scenario's cluster must be set up. */
-export type MemberNeeds = Omit<RunningMembersOptions, 'config' | 'logFolder' | 'onFailure'>;
+export type MemberNeeds = Omit<RunningMembersOptions, 'config' | 'logFolder' | 'onServing' | 'onFailure'>;
 
 /** `folder` is the run's folder, and `config` the system's configuration. `needs` is required if the plan has a cluster. */
 export function createOutsideSystem(
@@ -46,6 +50,7 @@ export function createOutsideSystem(
   const variables = createOutsideVariables(plan, addresses, commandVariables.TOUCHSTONE_ENV);
   const proxies = new Map<string, TcpProxy>();
   const problems: string[] = [];
+  let signal: AbortSignal | undefined;
   let notify = (_problem: string): void => {};
   const commands = createCommandQueue({
     plan,
@@ -56,33 +61,38 @@ export function createOutsideSystem(
     onFailure,
   });
   const members =
-    plan.members && createRunningMembers(plan.members, { ...needs!, config, logFolder: folder, onFailure });
+    plan.members &&
+    createRunningMembers(plan.members, { ...needs!, config, logFolder: folder, onServing: setUp, onFailure });
 
   function onFailure(problem: string): void {
     if (!problems.includes(problem)) problems.push(problem);
     notify(problem);
   }
 
+  async function setUp(): Promise<void> {
+    Object.assign(addresses, members?.addresses());
+    writeFileSync(commandVariables.TOUCHSTONE_ENV, '');
+    writeFileSync(commandVariables.TOUCHSTONE_CONFIG, JSON.stringify(config));
+    for (const [name, target] of Object.entries(plan.proxies)) {
+      const proxy = await startTcpProxy(() => {
+        // A command that is still running may have published the port.
+        variables.reload();
+        return parseHostAndPort(variables.expand(target) ?? '');
+      });
+      proxies.set(name, proxy);
+      addresses[`TOUCHSTONE_PROXY_${name.toUpperCase().replaceAll('-', '_')}`] = `127.0.0.1:${proxy.port}`;
+    }
+    await commands.setup(signal);
+    if (problems.length > 0) return;
+    for (const problem of signal?.aborted ? ['interrupted'] : findUnresolved(plan, variables)) onFailure(problem);
+  }
+
   return {
     problems,
-    async open(signal) {
-      await members?.open(signal).catch((error: Error) => onFailure(error.message));
-      if (problems.length > 0) return;
-      Object.assign(addresses, members?.addresses());
-      writeFileSync(commandVariables.TOUCHSTONE_ENV, '');
-      writeFileSync(commandVariables.TOUCHSTONE_CONFIG, JSON.stringify(config));
-      for (const [name, target] of Object.entries(plan.proxies)) {
-        const proxy = await startTcpProxy(() => {
-          // A command that is still running may have published the port.
-          variables.reload();
-          return parseHostAndPort(variables.expand(target) ?? '');
-        });
-        proxies.set(name, proxy);
-        addresses[`TOUCHSTONE_PROXY_${name.toUpperCase().replaceAll('-', '_')}`] = `127.0.0.1:${proxy.port}`;
-      }
-      await commands.setup(signal);
-      if (problems.length === 0)
-        problems.push(...(signal?.aborted ? ['interrupted'] : findUnresolved(plan, variables)));
+    members,
+    open(given) {
+      signal = given;
+      return members?.open().catch((error: Error) => onFailure(error.message)) ?? setUp();
     },
     forNodes() {
       const { environment, secrets = [], prefix = [] } = members?.forAdapters() ?? {};
@@ -95,17 +105,7 @@ export function createOutsideSystem(
     attach(dispatch, onProblem) {
       notify = (problem) => dispatch(() => onProblem(problem));
       return {
-        observe: ({ now, onLeader, onExit }) =>
-          members?.observe({
-            now,
-            onLeader: (member) => dispatch(() => onLeader(member)),
-            onExit: (member, why) => dispatch(() => onExit(member, why)),
-          }),
         begin(action, onBegun) {
-          if (!('name' in action)) {
-            const end = members!.begin(action, () => dispatch(onBegun));
-            return (onEnded) => end(() => dispatch(onEnded));
-          }
           if (action.kind === 'command') {
             void commands.beginFault(action.name).then(() => dispatch(onBegun));
             return (onEnded) => void commands.endFault(action.name).then(() => dispatch(onEnded));

@@ -2,6 +2,7 @@ import { messageContractOf } from '../../../../checkers/protocol/body-schema.js'
 import { harnessOf } from '../../../history/event.js';
 import { rolesOf } from '../../../history/groups.js';
 import { predatesRevision } from '../../../history/header.js';
+import { createLazyJson } from '../../../history/json/lazy-json.js';
 import { traitsOf } from '../../../history/traits.js';
 import { createMsgIdCounter } from '../../../runtime/clients/session.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
@@ -10,12 +11,14 @@ import { STDIO_INIT_MSG_ID } from '../../../runtime/node-api/transport.js';
 import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
 import { createFloodLimit } from '../flood-limit.js';
 import { scenarioClients, stdioNodesOf } from '../header.js';
+import { createMemberSupervisor } from '../members/member-supervisor.js';
 import { createNodeSetup, setupRequestsOf } from '../node-setup.js';
 import { createPublishQuota } from '../publish-quota.js';
 import { createSupervisor } from '../supervisor.js';
 import { createClientProcesses } from './client-processes.js';
 import { createRunClients } from './clients.js';
 import { applyFaultAction, deliverMessage, type RunComponents } from './dispatch.js';
+import { isPhaseBefore } from './phase.js';
 import type { RunContext } from './run-context.js';
 
 /** The notifications from a run's components that can end a phase. */
@@ -39,6 +42,11 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     stdioNodes.size > 0 || traits.defaultTransport === 'stdio' ? STDIO_INIT_MSG_ID + 1 : 1,
   );
 
+  const members = host.members && createMemberSupervisor(run, host.members, reportRole);
+  function reportRole(node: string, kind: string): void {
+    if (supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
+      relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
+  }
   const relay = createRelay({
     seed,
     traits,
@@ -49,6 +57,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     faults: scenario.faults,
     outside: run.outside,
     outsideTargets: outsideTargetsOf(scenario.outside, header.spec.members !== undefined),
+    members,
     otherMembers: header.spec.members?.others,
     mayAddFaults: scenario.live !== undefined,
     background: run.system.spec.background,
@@ -142,6 +151,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     nodes,
     relay,
     supervisor,
+    members,
     setup,
     quota,
     floodLimit,

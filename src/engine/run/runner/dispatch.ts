@@ -4,7 +4,6 @@ import { createLazyJson } from '../../../history/json/lazy-json.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { ClientProcess } from '../../../runtime/clients/client-process.js';
 import type { NodeAction } from '../../../runtime/faults/fault.js';
-import type { MemberObserver } from '../../../runtime/faults/outside-plan.js';
 import type { HostListener } from '../../../runtime/hosts/host.js';
 import { scanPayload } from '../../../runtime/network/payload.js';
 import type { OrderClaims } from '../../../runtime/network/publication.js';
@@ -18,11 +17,11 @@ import {
 } from '../../../runtime/node-api/envelope.js';
 import type { FailureDetector } from '../failure-detector.js';
 import type { FloodLimit } from '../flood-limit.js';
+import type { MemberSupervisor } from '../members/member-supervisor.js';
 import type { NodeSetup } from '../node-setup.js';
 import type { PublishQuota } from '../publish-quota.js';
 import type { Supervisor } from '../supervisor.js';
 import type { RunClients } from './clients.js';
-import { isPhaseBefore } from './phase.js';
 import type { RunContext } from './run-context.js';
 
 /** Routes the host's notifications and the relay's deliveries and fault actions to the components that handle them. */
@@ -31,6 +30,7 @@ export interface RunComponents {
   readonly nodes: ReadonlySet<string>;
   readonly relay: Relay;
   readonly supervisor: Supervisor;
+  readonly members: MemberSupervisor | undefined;
   readonly setup: NodeSetup;
   readonly quota: PublishQuota;
   /** Only Maelstrom's systems have one. */
@@ -75,7 +75,7 @@ export function createHostListener(
       const { run, components } = current();
       const isUnexpected = components.supervisor.exited(id, incarnation, status);
       if (!isUnexpected || !components.nodes.has(id)) return;
-      if (run.header.spec.members === undefined) return isMonitored(run) ? components.detector?.died(id) : undefined;
+      if (components.members === undefined) return isMonitored(run) ? components.detector?.died(id) : undefined;
       const why = [status.signal ?? `code ${status.code}`, status.stderrTail ?? []].flat().join(': ');
       run.abort(`the adapter of ${id} exited (${summarizeExit(why)})`);
     },
@@ -87,26 +87,6 @@ export function createHostListener(
       current().run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
     },
     diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
-  };
-}
-
-/** Records what happens in a cluster. A change of leader becomes local events of the nodes, so that faults can use it. */
-export function createMemberObserver(run: RunContext, { relay, supervisor }: RunComponents): MemberObserver {
-  let leader: string | undefined;
-
-  function report(node: string | undefined, kind: string): void {
-    if (node !== undefined && supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
-      relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
-  }
-
-  return {
-    now: run.host.now,
-    onLeader(member) {
-      report(leader, 'resign');
-      leader = member;
-      report(leader, 'lead');
-    },
-    onExit: (member, why) => void run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) }),
   };
 }
 
@@ -142,13 +122,15 @@ export function deliverMessage(
   } else if (!setup.receive(message)) clients.harness.receive(message);
 }
 
-/** Applies a fault's action to a node or a client. See RelayOptions.applyFault. */
+/** Applies a fault's action to a node, a member or a client. See RelayOptions.applyFault. */
 export function applyFaultAction(
-  { clients, supervisor }: RunComponents,
+  { clients, supervisor, members }: RunComponents,
   action: NodeAction,
   immediately: boolean,
   permanent: boolean,
 ): void {
+  // The node of the same name is the member's adapter, which keeps running.
+  if ('node' in action && members?.has(action.node)) return members.apply(action);
   const client = 'node' in action ? clients.sessions.get(action.node) : undefined;
   if (client === undefined) supervisor.applyFault(action, immediately);
   else if (action.do === 'kill') client.crash(permanent);

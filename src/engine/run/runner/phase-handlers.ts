@@ -11,7 +11,7 @@ import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { createRoundReader } from './agreed-reads.js';
 import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
-import { createMemberObserver, type RunComponents } from './dispatch.js';
+import type { RunComponents } from './dispatch.js';
 import {
   type Confirmation,
   type DumpedState,
@@ -53,9 +53,10 @@ export interface PhaseHandler {
   isWaitingFor(components: RunComponents, id: string): boolean;
 }
 
-/** Starts all nodes and client processes, and waits until they have replied to `init`. */
+/** Starts the members of a cluster, then all nodes and client processes, and waits until they have replied to `init`. */
 const starting: PhaseHandler = {
-  enter: ({ components }) => components.supervisor.startAll(),
+  enter: ({ components: { members, supervisor } }) =>
+    members ? members.startAll(supervisor.startAll) : supervisor.startAll(),
   onAllReady: ({ run }) => run.advanceTo('working'),
   isWaitingFor: ({ supervisor }, id) => supervisor.isUnavailable(id),
 };
@@ -63,7 +64,7 @@ const starting: PhaseHandler = {
 /** Injects the faults while the driver issues operations. */
 const working: PhaseHandler = {
   enter(active) {
-    active.run.outside?.observe?.(createMemberObserver(active.run, active.components));
+    active.components.members?.watchLeaders();
     if (skipIfUnsupported(active)) return;
     active.components.relay.startFaults();
     active.driver.start(createDriverContext(active), () => {

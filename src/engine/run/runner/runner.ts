@@ -28,6 +28,8 @@ export interface Runner {
   /** Stops the run and records it as unsettled. If called before `start`, it takes effect then. */
   abort(problem: string): void;
   phase(): RunPhase;
+  /** Returns whether the system has members that have not begun to serve requests. */
+  awaitsMembers(): boolean;
   /** Returns whether the history has been sealed. */
   finished(): boolean;
   /** Returns how far the run is and what it is waiting for. */
@@ -94,6 +96,8 @@ export function createRunner(options: RunnerOptions): Runner {
   }
 
   function advanceTo(next: RunPhase): void {
+    // This is the last moment at which the run can be aborted.
+    if (next === 'stopping' && abortReason === undefined) active!.components.members?.reviewAdapter();
     if (!isPhaseBefore(phase, next)) return;
     const previous = phase;
     phase = next;
@@ -130,6 +134,7 @@ export function createRunner(options: RunnerOptions): Runner {
     start,
     abort,
     phase: () => phase,
+    awaitsMembers: () => active?.components.members?.hasStarted() === false,
     finished: () => phase === 'finished',
     progress: () => progressOf(active!),
     flush() {

@@ -22,7 +22,8 @@ export interface ProcessHostOptions
   nodes: readonly { id: string; run: NodeCommand }[];
   /** An existing folder for each incarnation's logs (`n1.1.out.log`, `n1.1.err.log`) and each node's data folder. */
   out: string;
-  extras?: NodeExtras | undefined;
+  /** Called at each launch, because a setup command may define variables after the host has been created. */
+  extras?: (() => NodeExtras) | undefined;
 }
 
 export interface ProcessHost extends Host {
@@ -86,7 +87,7 @@ export async function createProcessHost(options: ProcessHostOptions, listener: H
       const command = commands.get(node);
       if (command === undefined) throw new Error(`unknown node "${node}"`);
       handles.get(node)![incarnation] = stdioNodes.has(node)
-        ? launchStdioNode({ node, incarnation, command, folder, extras, now: scheduler.now }, untilClosed)
+        ? launchStdioNode({ node, incarnation, command, folder, extras: extras?.(), now: scheduler.now }, untilClosed)
         : nats!.launch(node, incarnation, command, folder, scheduler.now);
     },
     end(node, incarnation, how) {

@@ -1,66 +1,103 @@
-import { createInterface } from 'node:readline';
-import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
-import { compiledEntry } from '../../../support/package-root.js';
-import type { NodeExtras } from '../../hosts/process/node-launcher.js';
-import { startProcess } from '../../hosts/process/node-process.js';
-import { type AdapterHook, withDeadline } from './adapter.js';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { ERROR_CODES } from '../../../history/error-codes.js';
+import type { AdapterCall, AdapterReply } from '../../node-api/adapter-protocol.js';
+import type { Cluster, Member } from '../../node-api/members.js';
+import type { Body } from '../../node-api/message.js';
+import {
+  type Adapter,
+  type AdapterRoute,
+  DeadlineError,
+  describeAdapterError,
+  isAdapterMistake,
+  withDeadline,
+} from './adapter.js';
 
-/** The process in which an adapter's functions for the whole cluster run. */
-export interface AdapterHooks {
-  /** Loads the adapter, and returns whether it has `leader`. Rejects with a message for the user. */
-  load(): Promise<boolean>;
-  call(hook: AdapterHook, timeoutMs: number): Promise<unknown>;
-  close(): Promise<void>;
-}
-
-const LOAD_TIMEOUT_MS = 30_000;
-
-/** The log is `adapter.err.log` in `folder`. `onExit` is called if the process ends before `close`. */
-export function startAdapterHooks(
-  adapter: string,
-  folder: string,
-  { environment, secrets, prefix = [] }: NodeExtras,
-  onExit: (problem: string) => void = () => {},
-): AdapterHooks {
-  const pending = new Map<number, { resolve(value: unknown): void; reject(error: Error): void }>();
-  let lastId = 0;
-  let exit: Error | undefined;
-  let resolveEnded: () => void;
-  const ended = new Promise<void>((resolve) => (resolveEnded = resolve));
-  const command = [...prefix, process.execPath, compiledEntry('src/runtime/outside/members/adapter-main.ts'), adapter];
-  const child = startProcess(
-    { command, environment, folder, name: 'adapter', secret: secrets, hasPipes: true },
-    ({ code, signal, planned, stderrTail }) => {
-      const status = [signal ?? `code ${code}`, stderrTail ?? []].flat().join(': ');
-      exit = new Error(`the adapter exited (${summarizeExit(status)})`);
-      for (const { reject } of pending.values()) reject(exit);
-      if (!planned) onExit(exit.message);
-      resolveEnded();
-    },
-  );
-  createInterface({ input: child.pipes!.stdout }).on('line', (line) => {
-    // A program that the adapter starts may write to the same pipe.
-    if (!line.startsWith('{"adapterCall":')) return;
-    const { adapterCall: id, value, error } = JSON.parse(line);
-    if (error === undefined) pending.get(id)?.resolve(value);
-    else pending.get(id)?.reject(new Error(error));
-  });
-
-  function call(hook: AdapterHook | 'load', timeoutMs: number): Promise<unknown> {
-    if (exit !== undefined) return Promise.reject(exit);
-    const id = ++lastId;
-    const reply = new Promise((resolve, reject) => pending.set(id, { resolve, reject }));
-    child.pipes!.stdin.write(`${JSON.stringify({ id, hook })}\n`);
-    const what = hook === 'load' ? 'loading the adapter' : `in "${hook}": the call`;
-    return withDeadline(reply, performance.now() + timeoutMs, what).finally(() => pending.delete(id));
+/** Answers the calls that concern the whole cluster. Rejects with the adapter's own exception. */
+export async function callAdapterHook(
+  adapter: Adapter,
+  call: AdapterCall,
+  options: { cluster: Cluster; timeoutMs: number; secrets: readonly string[] },
+): Promise<AdapterReply> {
+  const { cluster } = options;
+  switch (call.hook) {
+    case 'load':
+      return { value: { leader: adapter.leader !== undefined, recovered: adapter.recovered !== undefined } };
+    case 'leader': {
+      const { shard: name } = call;
+      const members = name === undefined ? cluster.members : cluster.shards![name]!;
+      const leader = await adapter.leader?.(cluster, { name, members });
+      return { value: typeof leader === 'string' ? leader : leader?.name };
+    }
+    case 'listening': {
+      const all = [cluster.members, ...Object.values(cluster.groups)].flat();
+      await Promise.all(all.filter(({ name }) => call.members.includes(name)).map(connectToAnyPort));
+      return {};
+    }
+    case 'probe':
+      return summarizeProbes(await Promise.all(cluster.members.map((member) => probe(member, call.request))));
+    case 'prepare':
+      await adapter.prepare?.(cluster);
+      return {};
+    case 'recovered':
+      if (adapter.recovered !== undefined) await adapter.recovered(cluster);
+      else for (const member of cluster.members) closeQuietly(await adapter.open(member, cluster, NO_ROUTE));
+      return {};
   }
 
-  return {
-    load: () => call('load', LOAD_TIMEOUT_MS) as Promise<boolean>,
-    call,
-    close() {
-      child.kill();
-      return ended;
-    },
-  };
+  function closeQuietly(connection: unknown): void {
+    Promise.resolve(connection)
+      .then((one) => adapter.close?.(one))
+      .catch(() => {});
+  }
+
+  async function probe(member: Member, request: Body): Promise<Probe> {
+    const deadline = performance.now() + options.timeoutMs;
+    const opening = Promise.resolve().then(() => adapter.open(member, cluster, NO_ROUTE));
+    try {
+      const result = opening.then((connection) =>
+        adapter.invoke(connection, structuredClone(request), cluster, NO_ROUTE),
+      );
+      const { error, text } = Object(await withDeadline(result, deadline, 'the request'));
+      if (error === undefined || ANSWER_CODES.includes(error)) return { outcome: 'answered' };
+      throw new Error(text ?? `error ${error}`);
+    } catch (error) {
+      // The workload reports a mistake, if it meets it too.
+      if (isAdapterMistake(error)) return { outcome: 'answered' };
+      const text = describeAdapterError(error, options.secrets);
+      const isRefused = /ECONNREFUSED|connection.refused/i.test(text);
+      const outcome = isRefused ? 'refused' : error instanceof DeadlineError ? 'silent' : 'failed';
+      return { outcome, error: `in a ${request.type} at ${member.name}: ${text}` };
+    } finally {
+      closeQuietly(opening);
+    }
+  }
+}
+
+const NO_ROUTE: AdapterRoute = { asks() {} };
+
+/** The errors that waiting would not change. */
+const ANSWER_CODES = [ERROR_CODES.notSupported, ERROR_CODES.malformedRequest, ERROR_CODES.keyDoesNotExist].map(
+  ({ code }) => code,
+);
+
+interface Probe {
+  outcome: 'answered' | 'refused' | 'silent' | 'failed';
+  error?: string;
+}
+
+/** One answer suffices, because a follower, or a member of another shard, may reject or ignore the read. */
+function summarizeProbes(probes: readonly Probe[]): AdapterReply {
+  const find = (wanted: Probe['outcome']) => probes.find(({ outcome }) => outcome === wanted);
+  const { error } = find('refused') ?? find('answered') ?? find('failed') ?? probes[0]!;
+  return error === undefined ? {} : { error, isReachable: (find('answered') ?? find('failed')) !== undefined };
+}
+
+async function connectToAnyPort({ host, ports }: Member): Promise<void> {
+  const sockets = Object.values(ports).map((port) => connect(port, host).on('error', () => {}));
+  try {
+    if (sockets.length > 0) await Promise.any(sockets.map((socket) => once(socket, 'connect')));
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
 }

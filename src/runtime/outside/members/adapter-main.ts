@@ -2,20 +2,19 @@ import { Console } from 'node:console';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
+import { getOrCreate } from '../../../support/collections.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
+import type { AdapterCall, AdapterNotice, AdapterReply } from '../../node-api/adapter-protocol.js';
 import type { Cluster } from '../../node-api/members.js';
+import type { Message } from '../../node-api/message.js';
 import { listMemberSecrets } from '../variables.js';
-import {
-  type Adapter,
-  callAdapterHook,
-  createRequestHandler,
-  describeAdapterError,
-  isAdapterMistake,
-} from './adapter.js';
+import { type Adapter, createRequestHandler, describeAdapterError, isAdapterMistake } from './adapter.js';
+import { callAdapterHook } from './adapter-hooks.js';
 
 /**
- * Runs the user's adapter in a process of its own, so that a driver cannot harm the run. With no argument, this is the stdio
- * node of one member. With the path of an adapter, it serves the calls of adapter-hooks.ts.
+ * Runs the user's adapter in a process of its own, so that a driver cannot harm the run. It serves the clients' messages
+ * to any member, and the calls of adapter-protocol.ts. With the argument `cluster`, its notices go to stdout too, so one process
+ * can do everything. Without, it is the stdio node of one member.
  */
 
 /** The content of the file that TOUCHSTONE_CLUSTER names. */
@@ -25,8 +24,9 @@ export interface AdapterSettings {
   requestTimeoutMs: number;
   /** See RequestHandlerOptions. */
   replyFields: Record<string, string[]>;
-  /** Gets a line for each mistake in the adapter. The node protocol has no way to say that the test itself is broken. */
-  mistakesFile: string;
+  ownCodes: number[];
+  /** Gets the notices of the processes that are nodes. */
+  noticesFile: string;
 }
 
 const writeLine = process.stdout.write.bind(process.stdout);
@@ -37,12 +37,18 @@ globalThis.console = new Console(process.stderr);
 // Many drivers emit an unhandled error when a connection breaks. The request fails or times out anyway.
 process.on('uncaughtException', (error) => console.error('uncaught:', error));
 
-function readSettings(): AdapterSettings {
-  return JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
-}
+const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
+const { cluster } = settings;
+const options = {
+  ...settings,
+  timeoutMs: settings.requestTimeoutMs,
+  secrets: listMemberSecrets(cluster.password),
+  notify,
+};
 
-function reportMistake(problem: string): void {
-  appendFileSync(readSettings().mistakesFile, `${problem}\n`);
+function notify(notice: AdapterNotice): void {
+  if (process.argv[2] === 'cluster') send(notice);
+  else appendFileSync(settings.noticesFile, `${JSON.stringify(notice)}\n`);
 }
 
 async function loadAdapter(path: string): Promise<Adapter> {
@@ -62,52 +68,47 @@ async function loadAdapter(path: string): Promise<Adapter> {
   );
 }
 
-function onEachLine<Line>(handle: (line: Line) => Promise<void>): void {
-  createInterface({ input: process.stdin })
-    .on('line', (line) => void handle(JSON.parse(line)))
-    .on('close', () => process.exit());
+const handlers = new Map<string, ReturnType<typeof createRequestHandler>>();
+
+async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...request } }: Message): Promise<void> {
+  const member = cluster.members.find(({ name }) => name === dest)!;
+  const handle = getOrCreate(handlers, dest, () => createRequestHandler(adapter, { ...options, member }));
+  const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
+  if (reply !== undefined) send({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
 }
 
-async function serveRequests(): Promise<void> {
-  const { adapter, cluster, requestTimeoutMs: timeoutMs, replyFields } = readSettings();
-  const member = cluster.members.find(({ name }) => name === process.env.TOUCHSTONE_NODE)!;
-  const handle = createRequestHandler(await loadAdapter(adapter), {
-    member,
-    cluster,
-    timeoutMs,
-    replyFields,
-    secrets: listMemberSecrets(cluster.password),
-    onMistake: reportMistake,
-  });
-  onEachLine<{ src: string; body: { type: string; msg_id: number } }>(async ({ src, body: { msg_id, ...request } }) => {
-    const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
-    if (reply !== undefined) send({ src: member.name, dest: src, body: { ...reply, in_reply_to: msg_id } });
-  });
+async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterReply> {
+  const { hook } = call;
+  try {
+    // A function may reorder the lists that it is given.
+    return await callAdapterHook(adapter, call, { ...options, cluster: structuredClone(cluster) });
+  } catch (error) {
+    // The caller only repeats the call, so the log is where a mistake in the function shows.
+    if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
+    const text = describeAdapterError(error, options.secrets);
+    if (isAdapterMistake(error)) notify({ adapter: 'mistake', text });
+    // The default of `recovered` only opens connections.
+    return { error: `in "${hook === 'recovered' && adapter.recovered === undefined ? 'open' : hook}": ${text}` };
+  }
 }
 
-async function serveHooks(path: string): Promise<void> {
-  const loading = loadAdapter(path);
-  loading.catch(() => {});
-  onEachLine<{ id: number; hook: Parameters<typeof callAdapterHook>[1] | 'load' }>(async ({ id, hook }) => {
-    const cluster = hook === 'load' ? undefined : readSettings().cluster;
-    try {
-      const adapter = await loading;
-      const value = hook === 'load' ? adapter.leader !== undefined : await callAdapterHook(adapter, hook, cluster!);
-      send({ adapterCall: id, value });
-    } catch (error) {
-      // The caller only repeats the call, so the log is where a mistake in the function shows.
-      if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
-      const text = describeAdapterError(error, cluster && listMemberSecrets(cluster.password));
-      if (isAdapterMistake(error)) reportMistake(text);
-      // The default of `recovered` only opens connections.
-      const name = hook === 'recovered' && (await loading).recovered === undefined ? 'open' : hook;
-      send({ adapterCall: id, error: hook === 'load' ? text : `in "${name}": ${text}` });
-    }
-  });
+let loading: Promise<Adapter> | undefined;
+
+async function serve(input: Message | (AdapterCall & { id: number })): Promise<void> {
+  loading ??= loadAdapter(settings.adapter);
+  if (!('hook' in input)) return serveRequest(await loading, input);
+  const reply = await loading.then(
+    (adapter) => serveCall(adapter, input),
+    (error) => ({ error: describeAdapterError(error, options.secrets) }),
+  );
+  send({ adapter: 'reply', id: input.id, ...reply });
 }
 
-const [hooksOf] = process.argv.slice(2);
-await (hooksOf === undefined ? serveRequests() : serveHooks(hooksOf)).catch((error: Error) => {
-  console.error(error.message);
-  process.exit(1);
-});
+createInterface({ input: process.stdin })
+  .on('line', (line) =>
+    serve(JSON.parse(line)).catch((error: Error) => {
+      console.error(error.message);
+      process.exit(1);
+    }),
+  )
+  .on('close', () => process.exit());

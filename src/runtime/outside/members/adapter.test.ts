@@ -6,12 +6,24 @@ const fail = () => Promise.reject(new Error('refused hunter22'));
 const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000, onMistake = (_problem: string) => {}) =>
   createRequestHandler(
     { open: () => ({}), invoke() {}, ...adapter },
-    { member, cluster, timeoutMs, replyFields: { read_ok: ['value'] }, secrets: [cluster.password], onMistake },
+    {
+      member,
+      cluster,
+      timeoutMs,
+      replyFields: { read_ok: ['value'] },
+      ownCodes: [],
+      secrets: [cluster.password],
+      notify: (notice) => notice.adapter === 'mistake' && onMistake(notice.text),
+    },
   );
 
 test.each<[string, Partial<Adapter>, string, object]>([
   ['a reply', { invoke: () => ({ value: 1 }) }, 'read', { type: 'read_ok', value: 1 }],
   ['a definite error', { invoke: () => ({ error: 22 }) }, 'cas', { type: 'error', code: 22 }],
+  ['a named failure', { invoke: () => ({ error: 'failed' }) }, 'write', { code: 11 }],
+  ['a named unknown outcome', { invoke: () => ({ error: 'unknown' }) }, 'write', { code: 13 }],
+  ["gRPC's UNAVAILABLE", { invoke: () => ({ error: 14 }) }, 'write', { code: 13 }],
+  ["gRPC's CANCELLED", { invoke: () => ({ error: 1 }) }, 'write', { code: 13 }],
   ['a failed write', { invoke: fail }, 'write', { type: 'error', code: 13, text: 'refused ***' }],
   ['a failed read', { invoke: fail }, 'read', { type: 'error', code: 11 }],
   ['a write that was never sent', { open: fail }, 'write', { type: 'error', code: 11 }],
@@ -26,6 +38,8 @@ test.each<[string, Adapter['invoke'], RegExp | undefined]>([
   ['an error without a code', () => ({ error: 'no' }), /as a code, .* returned \{ error: 'no' \}/],
   ['a BigInt', () => ({ value: 1n }), /only JSON values/],
   ['an undefined name', () => Promise.reject(new ReferenceError('x')), /^x \(adapter\.test\.[jt]s:\d+\)$/],
+  ['a missing method', (connection) => Object(connection).fetchAll(), /fetchAll is not a function/],
+  ['a response that is no list', () => JSON.parse('{}').map(Number), undefined],
   ['a failed fetch', () => Promise.reject(new TypeError('fetch failed')), undefined],
   ['an exception', fail, undefined],
 ])('tells whether %s is a mistake in the adapter', async (_name, invoke, expected) => {
@@ -42,7 +56,8 @@ test('a required field may be named "text"', async () => {
     timeoutMs: 60_000,
     replyFields: { read_ok: ['text'] },
     secrets: [],
-    onMistake() {},
+    ownCodes: [],
+    notify() {},
   };
   expect(await createRequestHandler(adapter, options)('c1', { type: 'read' })).toEqual({ type: 'read_ok', text: 'a' });
 });

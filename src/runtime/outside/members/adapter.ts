@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import { redactSecrets } from '../../../support/redact.js';
+import { type AdapterNotice, isReadOnlyRequest } from '../../node-api/adapter-protocol.js';
 import type { Cluster, Member } from '../../node-api/members.js';
 
 type Awaitable<Value> = Value | Promise<Value>;
@@ -15,22 +16,39 @@ export type AdapterRequest = { type: string } & Record<string, any>;
 /** The module that connects Touchstone's clients to a cluster. See docs/clusters.md. */
 export interface Adapter<Connection = unknown> {
   /** Connects one client to its member. */
-  open(member: Member, cluster: Cluster): Awaitable<Connection>;
+  open(member: Member, cluster: Cluster, route: AdapterRoute): Awaitable<Connection>;
   /**
-   * Performs one request and returns the fields of the reply, or `{error: CODE}` if the outcome is known to be an error. An
-   * exception leaves the outcome unknown, and closes the connection.
+   * Performs one request and returns the fields of the reply, `{error: 'failed'}` if it has had no effect and never will,
+   * `{error: 'unknown'}`, or a code of the workload. An exception leaves the outcome unknown, and closes the connection.
    */
-  invoke(connection: Connection, request: AdapterRequest, cluster: Cluster): Awaitable<unknown>;
+  invoke(connection: Connection, request: AdapterRequest, cluster: Cluster, route: AdapterRoute): Awaitable<unknown>;
   close?(connection: Connection): Awaitable<unknown>;
   /** Creates the schema. It is repeated until it does not throw. */
   prepare?(cluster: Cluster): Awaitable<unknown>;
   /** Throws unless the whole cluster serves requests. The default opens a connection to each member. */
   recovered?(cluster: Cluster): Awaitable<unknown>;
-  /** Returns the member that leads now, or its name. */
-  leader?(cluster: Cluster): Awaitable<Member | string | undefined>;
+  /** Returns the member that leads now, or its name. Without `shards`, the second argument has all members. */
+  leader?(
+    cluster: Cluster,
+    shard: { name: string | undefined; members: Member[] },
+  ): Awaitable<Member | string | undefined>;
 }
 
-export type AdapterHook = 'prepare' | 'recovered' | 'leader';
+/** Lets reports name the member that a request really went to. */
+export interface AdapterRoute {
+  /** States that the connection uses this member from now on. */
+  asks(member: Member | string): void;
+}
+
+const NAMED_ERRORS = new Map<unknown, number>([
+  ['failed', ERROR_CODES.temporarilyUnavailable.code],
+  ['unknown', ERROR_CODES.crash.code],
+]);
+
+/** For nodes these mean "no effect", but they are also gRPC's CANCELLED and UNAVAILABLE, which leave the outcome open. */
+const AMBIGUOUS_CODES: readonly unknown[] = [ERROR_CODES.nodeNotFound.code, ERROR_CODES.abort.code];
+
+export class DeadlineError extends Error {}
 
 /** Without this pause, the clients of a member that is down would fill the history with refused connections. */
 const PAUSE_AFTER_ERROR_MS = 100;
@@ -39,11 +57,20 @@ const PAUSE_AFTER_ERROR_MS = 100;
 class InvalidReplyError extends Error {}
 
 /**
- * Returns whether an error proves a mistake in the adapter. A TypeError does not: `fetch` reports a broken connection with
+ * Returns whether an error proves a mistake in the adapter. Most TypeErrors do not: `fetch` reports a broken connection with
  * one, and so does code that reads a field which a server's error response lacks.
  */
 export function isAdapterMistake(error: unknown): boolean {
-  return error instanceof InvalidReplyError || error instanceof ReferenceError;
+  if (error instanceof InvalidReplyError || error instanceof ReferenceError) return true;
+  if (!isSuspect(error)) return false;
+  const [, method] = /([\w$]+) is not a (?:function|constructor)$/.exec(error.message) ?? [];
+  // A response may be a string where the adapter expects a list, or the other way round.
+  return method !== undefined && !(method in Array.prototype || method in String.prototype);
+}
+
+/** Returns whether an error may be a programming error. One with a cause comes from a library. */
+function isSuspect(error: unknown): error is TypeError {
+  return error instanceof TypeError && error.cause === undefined && locate(error) !== '';
 }
 
 export interface RequestHandlerOptions {
@@ -54,8 +81,9 @@ export interface RequestHandlerOptions {
   replyFields: Record<string, string[]>;
   /** What no error text may contain. */
   secrets: readonly string[];
-  /** Called with a message for the user if the adapter is at fault, which says nothing about the servers. */
-  onMistake(problem: string): void;
+  /** The error codes to which the system file gives a meaning. */
+  ownCodes: readonly number[];
+  notify(notice: AdapterNotice): void;
 }
 
 /**
@@ -64,9 +92,13 @@ export interface RequestHandlerOptions {
  */
 export function createRequestHandler(
   adapter: Adapter,
-  { member, cluster, timeoutMs, replyFields, secrets, onMistake }: RequestHandlerOptions,
+  { member, cluster, timeoutMs, replyFields, ownCodes, secrets, notify }: RequestHandlerOptions,
 ) {
   const connections = new Map<string, Promise<unknown>>();
+  /** The member that each client last said it uses. */
+  const asked = new Map<string, string>();
+  const served = new Set<string>();
+  const onMistake = (text: string) => notify({ adapter: 'mistake', text });
   const close = (opening: Promise<unknown>) =>
     void opening.then(
       (connection) =>
@@ -78,16 +110,23 @@ export function createRequestHandler(
 
   return async (client: string, request: { type: string } & Fields): Promise<Fields | undefined> => {
     const deadline = performance.now() + timeoutMs;
-    const isRead = isReadOnly(request);
+    const isRead = isReadOnlyRequest(request);
+    const { type } = request;
+    const route: AdapterRoute = { asks: (other) => void asked.set(client, nameMember(other, cluster)) };
+    if (!connections.has(client)) asked.set(client, member.name);
     // A connection is taken while it is in use, because a client that has given up may already send its next request.
-    const opening = connections.get(client) ?? attempt(() => adapter.open(member, cluster));
+    const opening = connections.get(client) ?? attempt(() => adapter.open(member, cluster, route));
     connections.delete(client);
     let isSent = false;
     try {
       const connection = await withDeadline(opening, deadline, 'open');
       isSent = true;
-      const result = attempt(() => adapter.invoke(connection, request, cluster));
-      const reply = toReply(request.type, await withDeadline(result, deadline, 'invoke'), replyFields);
+      const result = attempt(() => adapter.invoke(connection, request, cluster, route));
+      const reply = toReply(type, await withDeadline(result, deadline, 'invoke'), replyFields, ownCodes);
+      if (isRead && reply.type === 'error' && reply.code === ERROR_CODES.crash.code)
+        reply.code = ERROR_CODES.temporarilyUnavailable.code;
+      if (!served.has(type)) notify({ adapter: 'served', type });
+      served.add(type);
       if (typeof reply.text === 'string') reply.text = redactSecrets(reply.text, secrets);
       if (connections.has(client)) close(opening);
       else connections.set(client, opening);
@@ -96,6 +135,7 @@ export function createRequestHandler(
       close(opening);
       const text = describeAdapterError(error, secrets);
       if (isAdapterMistake(error)) return void onMistake(text);
+      if (isSuspect(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
       if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
       const { code } = isSent && !isRead ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
       return { type: 'error', code, text };
@@ -103,7 +143,18 @@ export function createRequestHandler(
   };
 }
 
-function toReply(type: string, result: unknown, replyFields: Record<string, string[]>): Fields {
+function nameMember(given: Member | string, { members, groups }: Cluster): string {
+  const name = typeof given === 'string' ? given : given?.name;
+  if ([members, ...Object.values(groups)].flat().some((member) => member.name === name)) return name;
+  throw new InvalidReplyError(`"asks" needs a member or its name, but got ${inspect(given, { depth: 0 })}`);
+}
+
+function toReply(
+  type: string,
+  result: unknown,
+  replyFields: Record<string, string[]>,
+  ownCodes: readonly unknown[],
+): Fields {
   const invalid = (expected: string) => {
     // A shortened string could end in a part of a secret, which would not be masked.
     const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: null, depth: 1 });
@@ -113,8 +164,11 @@ function toReply(type: string, result: unknown, replyFields: Record<string, stri
     throw invalid('nothing, or an object with the fields of the reply, such as {value: 1}');
   const { error, text, ...fields } = (result ?? {}) as Fields;
   if (error !== undefined) {
-    if (!Number.isInteger(error)) throw invalid('an error as a code, such as {error: 30}');
-    return { type: 'error', code: error, ...(text !== undefined && { text: String(text) }) };
+    if (AMBIGUOUS_CODES.includes(error) && !ownCodes.includes(error))
+      return { type: 'error', code: ERROR_CODES.crash.code, text: String(text ?? `the driver's code ${error}`) };
+    const code = NAMED_ERRORS.get(error) ?? error;
+    if (!Number.isInteger(code)) throw invalid("an error as 'failed', as 'unknown' or as a code, such as {error: 30}");
+    return { type: 'error', code, ...(text !== undefined && { text: String(text) }) };
   }
   const missing = replyFields[`${type}_ok`]?.find((name) => (name === 'text' ? text : fields[name]) === undefined);
   if (missing !== undefined) throw invalid(`an object with the field "${missing}"`);
@@ -123,26 +177,6 @@ function toReply(type: string, result: unknown, replyFields: Record<string, stri
   } catch {
     throw invalid('only JSON values (convert a BigInt with Number)');
   }
-}
-
-/** A request without effects cannot have an unknown outcome. */
-function isReadOnly({ type, txn }: { type: string } & Fields): boolean {
-  if (type === 'txn') return Array.isArray(txn) && txn.every((step) => step?.[0] === 'r');
-  return type === 'read' || type === 'balance';
-}
-
-/** Calls a hook, or its default. For `leader`, the result is a member's name. */
-export async function callAdapterHook(adapter: Adapter, hook: AdapterHook, cluster: Cluster): Promise<unknown> {
-  if (hook === 'leader') {
-    const leader = await adapter.leader?.(cluster);
-    return typeof leader === 'string' ? leader : leader?.name;
-  }
-  if (hook === 'prepare' || adapter.recovered !== undefined) return void (await adapter[hook]?.(cluster));
-  for (const member of cluster.members) {
-    const connection = await adapter.open(member, cluster);
-    attempt(() => adapter.close?.(connection)).catch(() => {});
-  }
-  return undefined;
 }
 
 /** Returns one line without the secrets. `fetch` and `Promise.any` keep the useful part in a nested error. */
@@ -170,7 +204,7 @@ async function attempt<Value>(work: () => Awaitable<Value>): Promise<Value> {
 export function withDeadline<Value>(work: Promise<Value>, deadline: number, what: string): Promise<Value> {
   let timer: NodeJS.Timeout;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what} timed out`)), deadline - performance.now());
+    timer = setTimeout(() => reject(new DeadlineError(`${what} timed out`)), deadline - performance.now());
   });
   return Promise.race([work, late]).finally(() => clearTimeout(timer));
 }

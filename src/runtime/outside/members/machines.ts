@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
@@ -7,9 +7,10 @@ import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import { requestMemberPorts } from '../../node-api/member-ports.js';
-import { type Cluster, nameGroupMembers } from '../../node-api/members.js';
+import { type Cluster, nameGroupMembers, withShards } from '../../node-api/members.js';
 import { listMemberSecrets } from '../variables.js';
 import type { AdapterSettings } from './adapter-main.js';
+import { openNoticesFile } from './adapter-process.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
 import { createMemberServer, type MemberServer } from './member-server.js';
@@ -23,8 +24,8 @@ export interface MemberMachines {
   servers: MemberServer[];
   /** What a process needs to run the adapter. */
   forAdapters: NodeExtras;
-  /** Returns the first mistake that a process of the adapter has reported. */
-  findAdapterMistake(): string | undefined;
+  /** See MemberHost.pollAdapters. */
+  readAdapterNotices(): string[];
   /** Mounts the disks of the installed servers, and returns them by member. */
   mountDisks(): Promise<Map<string, LossyDisk>>;
 }
@@ -35,6 +36,7 @@ export interface MachineOptions {
   requestTimeoutMs: number;
   /** The fields that a reply must have, by its type. */
   replyFields: Record<string, string[]>;
+  ownCodes: number[];
   config: Record<string, unknown>;
   /** The run's folder. */
   logFolder: string;
@@ -74,15 +76,21 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   });
   const membersOf = (groupName?: string) => members.filter((_, i) => planned[i]!.groupName === groupName);
   const cluster: Cluster = {
-    members: membersOf(),
+    ...withShards(membersOf(), section),
     groups: Object.fromEntries(Object.keys(section.groups ?? {}).map((name) => [name, membersOf(name)])),
     config,
     password: randomBytes(16).toString('hex'),
   };
   const settingsFile = join(folder, 'adapter.json');
-  const mistakesFile = join(folder, 'adapter-mistakes.txt');
-  const settings: AdapterSettings = { adapter, cluster, requestTimeoutMs, replyFields, mistakesFile };
-  writeFileSync(mistakesFile, '', { mode: 0o600 });
+  const noticesFile = join(folder, 'adapter-notices.jsonl');
+  const settings: AdapterSettings = {
+    adapter,
+    cluster,
+    requestTimeoutMs,
+    replyFields,
+    ownCodes: options.ownCodes,
+    noticesFile,
+  };
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
   const environment = { ...NO_PROXY, PATH: memberSearchPath(plan) };
@@ -113,7 +121,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       secrets,
       prefix: network.clientPrefix,
     },
-    findAdapterMistake: () => /^.+(?=\n)/.exec(readFileSync(mistakesFile, 'utf8'))?.[0],
+    readAdapterNotices: openNoticesFile(noticesFile),
     async mountDisks() {
       if (!hasLossyDisks) return disks;
       await buildLossyDisk(folder);

@@ -1,0 +1,52 @@
+import type { AdapterCalls } from './adapter-calls.js';
+
+/** Follows the leader of a cluster, or of one shard, by asking the adapter. */
+export interface LeaderWatch {
+  /** Asks once. `problem` says why no leader is known. */
+  ask(then: (problem: string | undefined) => void): void;
+  /** Reports a change since the last report as local events, so that faults can use it. */
+  report(): void;
+}
+
+export interface LeaderWatchPorts {
+  call: AdapterCalls['call'];
+  isRunning(member: string): boolean;
+  report(member: string, kind: 'lead' | 'resign'): void;
+  abort(problem: string): void;
+}
+
+/** A query to a member that is paused or cut off may never return. */
+const CALL_TIMEOUT = 2e9;
+
+export function createLeaderWatch(
+  shard: string | undefined,
+  members: readonly string[],
+  ports: LeaderWatchPorts,
+): LeaderWatch {
+  let named: string | undefined;
+  let reported: string | undefined;
+
+  return {
+    ask(then) {
+      ports.call({ hook: 'leader', shard }, CALL_TIMEOUT, ({ value, error }) => {
+        named = members.find((member) => member === value);
+        if (named !== undefined) return then(undefined);
+        if (value === undefined)
+          return then(error ?? `in "leader": it returned no member${shard ? ` of ${shard}` : ''}`);
+        const list = shard === undefined ? 'cluster.members' : `the members of its second argument, the shard ${shard}`;
+        ports.abort(
+          `the adapter's "leader" returned ${JSON.stringify(value)}, but must return one of ${list}, or its name (${members.join(', ')})`,
+        );
+      });
+    },
+    report() {
+      // The answer may be older than a crash.
+      if (named !== undefined && !ports.isRunning(named)) named = undefined;
+      if (named === reported) return;
+      const previous = reported;
+      reported = named;
+      if (previous !== undefined) ports.report(previous, 'resign');
+      if (named !== undefined) ports.report(named, 'lead');
+    },
+  };
+}

@@ -1,0 +1,80 @@
+import type { NodeAction } from '../../../runtime/faults/fault.js';
+import type { MemberHost } from '../../../runtime/hosts/member-host.js';
+
+/** Starts, kills and pauses the members. When faults overlap, a member recovers only when the last one ends. */
+export interface MemberStates {
+  has(member: string): boolean;
+  startAll(): void;
+  apply(action: Extract<NodeAction, { node: string }>): void;
+  /** A member that has exited by itself stays down. */
+  exited(member: string): void;
+  isRunning(member: string): boolean;
+  /** Returns the members that must listen before the next one can start. */
+  awaited(): string[];
+}
+
+/**
+ * `stages` has all members in their start order, which also holds for restarts. `whenListening` calls its last argument once
+ * the given members listen, unless `isWanted` has become false.
+ */
+export function createMemberStates(
+  host: Pick<MemberHost, 'start' | 'end' | 'pause'>,
+  stages: readonly (readonly string[])[],
+  whenListening: (members: string[], isWanted: () => boolean, then: () => void) => void,
+): MemberStates {
+  const members = new Map(
+    stages.flatMap((stage, index) =>
+      stage.map((name): [string, MemberStatus] => [
+        name,
+        { after: stages.slice(0, index).flat(), state: 'down', crashes: 0, pauses: 0 },
+      ]),
+    ),
+  );
+
+  function start(name: string, member: MemberStatus): void {
+    const launch = () => {
+      member.state = 'running';
+      host.start(name);
+      if (member.pauses > 0) host.pause(name, true);
+    };
+    member.state = 'waiting';
+    if (member.after.length === 0) launch();
+    else whenListening(member.after, () => member.state === 'waiting', launch);
+  }
+
+  return {
+    has: (name) => members.has(name),
+    startAll() {
+      for (const [name, member] of members) start(name, member);
+    },
+    apply(action) {
+      const name = action.node;
+      const member = members.get(name)!;
+      if (member.state === 'exited') return;
+      if (action.do === 'kill') {
+        member.crashes++;
+        member.state = 'down';
+        host.end(name, action.losesPower ? 'power-loss' : 'crash');
+      } else if (action.do === 'start') {
+        if (--member.crashes === 0) start(name, member);
+      } else if (action.do === 'pause' || action.do === 'resume') {
+        const hasChanged = action.do === 'pause' ? ++member.pauses === 1 : --member.pauses === 0;
+        if (hasChanged && member.state === 'running') host.pause(name, member.pauses > 0);
+      }
+    },
+    exited(name) {
+      members.get(name)!.state = 'exited';
+    },
+    isRunning: (name) => members.get(name)!.state === 'running',
+    awaited: () => [...members.values()].find(({ state }) => state === 'waiting')?.after ?? [],
+  };
+}
+
+interface MemberStatus {
+  /** The members that must listen before this one starts. */
+  after: string[];
+  state: 'down' | 'waiting' | 'running' | 'exited';
+  /** The numbers of active faults on this member. */
+  crashes: number;
+  pauses: number;
+}

@@ -1,0 +1,245 @@
+import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
+import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
+import type { MemberHost } from '../../../runtime/hosts/member-host.js';
+import type { AdapterCall, AdapterReply } from '../../../runtime/node-api/adapter-protocol.js';
+import { type MemberFault, memberTimeoutOf } from '../../../runtime/node-api/members.js';
+import { isPhaseBefore } from '../runner/phase.js';
+import type { RunContext } from '../runner/run-context.js';
+import { createAdapterCalls } from './adapter-calls.js';
+import { createLeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
+import { createMemberStates, type MemberStates } from './member-states.js';
+import { aimsAtLeader, chooseProbeRequest, listStartStages } from './startup-plan.js';
+
+/**
+ * Manages the servers of a cluster on any host. It uses only the host's clock, so a simulation of it is deterministic.
+ *
+ *     load the adapter -> install -> start in order -> prepare -> recovered -> first answer -> leader
+ */
+export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has' | 'apply'> {
+  /** Calls `then` once the members serve requests, or else aborts the run. */
+  startAll(then: () => void): void;
+  hasStarted(): boolean;
+  /** Reports the leaders from now on. */
+  watchLeaders(): void;
+  /** Aborts the run if its requests have shown a mistake in the adapter. */
+  reviewAdapter(): void;
+}
+
+/** One attempt at a condition. `remaining` is the time left of `members.timeout`, in ns. */
+type Condition = (remaining: number, then: (reply: AdapterReply) => void) => void;
+
+const LOAD_TIMEOUT = 30e9;
+const RETRY_INTERVAL = 100e6;
+const WATCH_INTERVAL = 200e6;
+/** A query to a member that is paused or cut off may never return. */
+const CALL_TIMEOUT = 5e9;
+/** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
+const LAST_CALL = 2e9;
+
+export function createMemberSupervisor(
+  run: RunContext,
+  host: MemberHost,
+  report: LeaderWatchPorts['report'],
+): MemberSupervisor {
+  const plan = run.scenario.outside!.members!;
+  const { now, lagTime = () => 0 } = run.host;
+  const timeout = memberTimeoutOf(plan.members);
+  const active = new Set<MemberFault>();
+  /** How many faults have ended, but wait for the cluster to recover. */
+  let recovering = 0;
+  let faultCount = 0;
+  let hooks = { leader: false, recovered: false };
+  let probeRequest = chooseProbeRequest(run);
+  let hasStarted = false;
+  let hasExit = false;
+
+  const isOver = () => !isPhaseBefore(run.phase(), 'stopping');
+  const after = (delay: number, action: () => void) =>
+    void run.host.schedule(now() + delay, () => isOver() || action());
+  const whenApplied = (then: () => void) => host.whenApplied(() => isOver() || then());
+  const adapter = createAdapterCalls({
+    now,
+    schedule: run.scheduleTimeout,
+    send: host.sendToAdapter,
+    isDisturbed: () => active.size + recovering > 0 || hasExit,
+    onMistake: blameAdapter,
+  });
+  const states = createMemberStates(host, listStartStages(plan), whenListening);
+  const { shards } = run.header.spec.members!;
+  const watchPorts = { call: adapter.call, isRunning: states.isRunning, report, abort: run.abort };
+  const leaders = shards
+    ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
+    : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
+
+  function blameAdapter(text: string): void {
+    run.abort(`the adapter ${plan.adapter.split(/[\\/]/).at(-1)} has a mistake: ${text}`);
+  }
+
+  function pollAdapters(): void {
+    for (const line of host.pollAdapters?.() ?? []) adapter.receive(line);
+  }
+
+  function keepPolling(): void {
+    pollAdapters();
+    after(WATCH_INTERVAL, keepPolling);
+  }
+
+  function whenListening(members: string[], isWanted: () => boolean, then: () => void): void {
+    whenApplied(() =>
+      adapter.call({ hook: 'listening', members }, CALL_TIMEOUT, ({ error }) => {
+        if (isOver() || !isWanted()) return;
+        if (error === undefined && members.every(states.isRunning)) then();
+        else after(RETRY_INTERVAL, () => whenListening(members, isWanted, then));
+      }),
+    );
+  }
+
+  const succeeds =
+    (call: AdapterCall, limit: number): Condition =>
+    (remaining, then) =>
+      adapter.call(call, Math.min(limit, Math.max(remaining, LAST_CALL)), then);
+  // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
+  const isPrepared = succeeds({ hook: 'prepare' }, Infinity);
+  const isRecovered = succeeds({ hook: 'recovered' }, CALL_TIMEOUT);
+
+  const areAllStarted: Condition = (_remaining, then) => {
+    const awaited = states.awaited();
+    if (awaited.length === 0) whenApplied(() => then({}));
+    else then({ error: `to connect to ${awaited.join(', ')}, which must listen first (members.startOrder)` });
+  };
+
+  const answers: Condition = (remaining, then) => {
+    if (probeRequest === undefined) return then({});
+    adapter.call({ hook: 'probe', request: probeRequest }, run.scenario.limits.timeout + LAST_CALL, (reply) => {
+      if (hasStarted || !reply.isReachable || remaining > 0) return then(reply);
+      // This adapter may throw until something has been written, so only the workload can tell.
+      probeRequest = undefined;
+      then({});
+    });
+  };
+
+  /** Waits for each condition in turn, for `members.timeout` each. */
+  function waitFor(
+    [condition, ...rest]: readonly Condition[],
+    isPointless: () => boolean,
+    then: (problem?: string) => void,
+  ): void {
+    if (condition === undefined) return then();
+    const deadline = now() - lagTime() + timeout;
+    const attempt = (): void => {
+      if (isPointless()) return then();
+      const remaining = deadline - (now() - lagTime());
+      condition(remaining, ({ error }) => {
+        if (isOver()) return;
+        if (error === undefined) waitFor(rest, isPointless, then);
+        else if (remaining > 0 || isPointless()) after(RETRY_INTERVAL, attempt);
+        else then(`within ${timeout / 1e9} s (members.timeout). The adapter last failed ${error}`);
+      });
+    };
+    attempt();
+  }
+
+  function startServers(needsLeader: boolean, then: () => void): void {
+    const haveLeaders = (hooks.leader ? leaders : []).map(
+      ({ ask }): Condition =>
+        (_remaining, done) =>
+          ask((error) => done(needsLeader && error ? { error } : {})),
+    );
+    states.startAll();
+    waitFor(
+      [areAllStarted, isPrepared, isRecovered, answers, ...haveLeaders],
+      () => false,
+      (problem) => {
+        if (problem !== undefined)
+          return run.abort(`the cluster did not become ready ${problem}\n${host.explainNoService()}`);
+        host.finishStartup();
+        whenApplied(() => {
+          hasStarted = true;
+          then();
+        });
+      },
+    );
+  }
+
+  function exited(member: string, why: string): void {
+    if (!hasStarted) return run.abort(`the member ${member} exited with ${why}${host.explainEarlyExit?.(why) ?? ''}`);
+    hasExit = true;
+    states.exited(member);
+    run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) });
+  }
+
+  function awaitRecovery(then: () => void): void {
+    const faultsBefore = faultCount;
+    // The wait begins anew after a later fault, and an exit is a violation already.
+    const isPointless = () => active.size > 0 || faultCount > faultsBefore || hasExit;
+    waitFor([areAllStarted, isRecovered, ...(hooks.recovered ? [] : [answers])], isPointless, (problem) => {
+      if (problem === undefined) return then();
+      const why = `the cluster did not recover from a fault ${problem}`;
+      const isChecked = run.header.checks.some(({ name }) => name === 'progress');
+      if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
+      run.record({ v: 'run', k: 'unrecovered', why });
+      run.advanceTo('stopping');
+    });
+  }
+
+  /** The injector applies a fault's actions after this call, so the wait for them begins a moment later. */
+  function changeFaults({ channels }: MemberFault, then: () => void): void {
+    if (channels.length > 0) host.cut([...active].flatMap((fault) => fault.channels));
+    after(0, () => {
+      for (const leader of leaders) leader.report();
+      whenApplied(then);
+    });
+  }
+
+  return {
+    has: states.has,
+    apply: states.apply,
+    hasStarted: () => hasStarted,
+    startAll(then) {
+      host.open({ exited, adapterWrote: adapter.receive });
+      if (host.pollAdapters !== undefined) keepPolling();
+      adapter.call({ hook: 'load' }, LOAD_TIMEOUT, ({ value, error }) => {
+        if (error !== undefined) return run.abort(error);
+        hooks = value as typeof hooks;
+        const needsLeader = aimsAtLeader(run);
+        if (needsLeader && !hooks.leader)
+          return run.abort('a fault is aimed at the leader or a follower, but the adapter has no function "leader"');
+        host.install(timeout);
+        whenApplied(() => startServers(needsLeader, then));
+      });
+    },
+    watchLeaders() {
+      for (const leader of hooks.leader ? leaders : []) {
+        const watch = () => {
+          leader.report();
+          after(WATCH_INTERVAL, () => leader.ask(watch));
+        };
+        watch();
+      }
+    },
+    reviewAdapter() {
+      pollAdapters();
+      const text = adapter.findPersistentError();
+      if (text !== undefined) blameAdapter(text);
+    },
+    begin(fault, onBegun) {
+      const finishMeasuring = host.measure?.(fault);
+      faultCount++;
+      active.add(fault);
+      changeFaults(fault, onBegun);
+      return (onEnded) => {
+        let hits: number | undefined;
+        finishMeasuring?.((measured) => (hits = measured));
+        active.delete(fault);
+        recovering++;
+        changeFaults(fault, () =>
+          awaitRecovery(() => {
+            pollAdapters();
+            recovering--;
+            onEnded(hits);
+          }),
+        );
+      };
+    },
+  };
+}

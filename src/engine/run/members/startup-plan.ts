@@ -1,0 +1,50 @@
+import { rolesOf } from '../../../history/groups.js';
+import { startCoroutine } from '../../../runtime/clients/session.js';
+import { FOLLOWER, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
+import type { MembersPlan } from '../../../runtime/faults/outside-plan.js';
+import { isReadOnlyRequest } from '../../../runtime/node-api/adapter-protocol.js';
+import { nameGroupMembers } from '../../../runtime/node-api/members.js';
+import type { Body } from '../../../runtime/node-api/message.js';
+import type { RunContext } from '../runner/run-context.js';
+
+/** What a scenario needs from the startup of its members. */
+
+/** Returns the members by the entries of `startOrder`. Those that it omits come last. */
+export function listStartStages({ members: { groups = {}, startOrder = [] }, nodes }: MembersPlan): string[][] {
+  const byGroup = new Map(Object.entries(groups).map(([name, group]) => [name, nameGroupMembers(name, group)]));
+  const remaining = new Set([...nodes, ...[...byGroup.values()].flat()]);
+  const membersOf = (name: string) => byGroup.get(name) ?? (name === 'members' ? nodes : [name]);
+  const stages = startOrder.map((name) => membersOf(name).filter((member) => remaining.delete(member)));
+  return [...stages, [...remaining]];
+}
+
+/** Returns whether a fault has a leader or a follower as its target. */
+export function aimsAtLeader({ scenario, header }: RunContext): boolean {
+  const roles = Object.entries(rolesOf(header)).flatMap(([name, { gained }]) => (gained === 'lead' ? name : []));
+  const namesRole = (value: unknown): boolean =>
+    typeof value === 'string'
+      ? [...roles, FOLLOWER].includes(parseAllBut(value) ?? value)
+      : Object.values(value ?? {}).some(namesRole);
+  return scenario.faults.some(({ options }) => namesRole(options));
+}
+
+/** Returns a read that shows whether a member answers. There is none if requests may depend on a setup that comes later. */
+export function chooseProbeRequest({ scenario, system, header, placement }: RunContext): Body | undefined {
+  const { setup, environment, proxies } = scenario.outside!;
+  if (setup || system.setup || Object.keys({ ...environment, ...proxies }).length > 0) return undefined;
+  const { nodes, accounts, config } = header;
+  const used = Object.entries(scenario.workload?.mix ?? {}).flatMap(([name, weight]) => (weight > 0 ? name : []));
+  const context = {
+    ...{ at: nodes[0]!, client: 'c1', ordinal: 0, nodes, config, state: {}, draw: () => 0 },
+    ...{ accounts: Object.keys(accounts), placement: placement.latest, amount: [1, 1] as const },
+  };
+  for (const name of [...used, ...(system.finalRead?.operations ?? [])]) {
+    const operation = system.operations[name]!;
+    if (!isReadOnlyRequest({ type: name, txn: [] })) continue;
+    const first = startCoroutine(operation, operation.draw(context), { ...context, tx: 'probe', memory: {} }).next();
+    const request = first.done ? undefined : first.value.ask?.[0]?.body;
+    if (Array.isArray(request?.txn)) return { ...request, txn: request.txn.map((step) => ['r', step?.[1], null]) };
+    if (request !== undefined && isReadOnlyRequest(request)) return request;
+  }
+  return undefined;
+}

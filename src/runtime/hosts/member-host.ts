@@ -1,0 +1,42 @@
+import type { MemberChannel, MemberFault } from '../node-api/members.js';
+
+/**
+ * The part of a host that runs the servers of a cluster, and a process of their adapter. It makes no decision:
+ * src/engine/run/members does that, identically for every host.
+ *
+ * A change may take time. Those of one member take effect in call order, and so do those of the network. No callback runs
+ * during the call that passes it. If a change fails, the host reports the run as broken.
+ */
+export interface MemberHost {
+  /** Starts the adapter's process. It is the first call. */
+  open(listener: MemberListener): void;
+  /** Writes each member's files and runs its `install` command, for at most `timeout` ns. */
+  install(timeout: number): void;
+  start(member: string): void;
+  /** Kills a member, if it is running. After a crash it keeps all its writes, and after a power loss only the synced ones. */
+  end(member: string, how: 'crash' | 'power-loss'): void;
+  pause(member: string, paused: boolean): void;
+  /** Cuts exactly these channels, and restores all others. */
+  cut(channels: readonly MemberChannel[]): void;
+  /** Called once the members serve requests. Makes their writes so far durable, and runs `outside.setup`. */
+  finishStartup(): void;
+  /** Calls `then` when all changes so far have taken effect. */
+  whenApplied(then: () => void): void;
+  /** Called before the changes that begin a fault. The returned function is called before those that end it. */
+  measure?(fault: MemberFault): (then: (hits: number | undefined) => void) => void;
+  /** Sends an AdapterCall, as a line of JSON without its line break. */
+  sendToAdapter(line: string): void;
+  /** Returns the lines that other processes of the adapter have written since the last call, if there are such processes. */
+  pollAdapters?(): string[];
+  /** Returns sentences about why the members may not serve requests, such as the end of a log. */
+  explainNoService(): string;
+  /** Returns advice, on a line of its own, for a member that has exited during the startup. */
+  explainEarlyExit?(why: string): string;
+}
+
+export interface MemberListener {
+  /** A member has exited by itself. `why` has its status and its last output. */
+  exited(member: string, why: string): void;
+  /** The adapter's process has written a line. See AdapterOutput. */
+  adapterWrote(line: string): void;
+}

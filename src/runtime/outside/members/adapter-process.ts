@@ -1,0 +1,56 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
+import { compiledEntry } from '../../../support/package-root.js';
+import type { NodeExtras } from '../../hosts/process/node-launcher.js';
+import { startProcess } from '../../hosts/process/node-process.js';
+
+/** The process in which an adapter's functions for the whole cluster run. */
+export interface AdapterProcess {
+  send(line: string): void;
+  close(): Promise<void>;
+}
+
+/** The log is `adapter.err.log` in `folder`. `onExit` is called if the process ends before `close`. */
+export function startAdapterProcess(
+  folder: string,
+  { environment, secrets, prefix = [] }: NodeExtras,
+  onLine: (line: string) => void,
+  onExit: (problem: string) => void,
+): AdapterProcess {
+  let resolveEnded: () => void;
+  const ended = new Promise<void>((resolve) => (resolveEnded = resolve));
+  const command = [
+    ...prefix,
+    process.execPath,
+    compiledEntry('src/runtime/outside/members/adapter-main.ts'),
+    'cluster',
+  ];
+  const child = startProcess(
+    { command, environment, folder, name: 'adapter', secret: secrets, hasPipes: true },
+    ({ code, signal, planned, stderrTail }) => {
+      const status = [signal ?? `code ${code}`, stderrTail ?? []].flat().join(': ');
+      if (!planned) onExit(`the adapter exited (${summarizeExit(status)})`);
+      resolveEnded();
+    },
+  );
+  createInterface({ input: child.pipes!.stdout }).on('line', onLine);
+  return {
+    send: (line) => void child.pipes!.stdin.write(`${line}\n`),
+    close() {
+      child.kill();
+      return ended;
+    },
+  };
+}
+
+/** Creates AdapterSettings.noticesFile, and returns a function that reads its new lines. */
+export function openNoticesFile(path: string): () => string[] {
+  writeFileSync(path, '', { mode: 0o600 });
+  let count = 0;
+  return () => {
+    const lines = readFileSync(path, 'utf8').split('\n').slice(count, -1);
+    count += lines.length;
+    return lines;
+  };
+}
