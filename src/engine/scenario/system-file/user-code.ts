@@ -24,13 +24,18 @@ export function requireUserModule(file: string): unknown {
     return module?.default ?? (typeof module === 'object' ? { ...module } : module);
   } catch (error) {
     const message = LOAD_PROBLEMS[String((error as NodeJS.ErrnoException)?.code)] ?? describeThrown(error);
-    // jiti ends a syntax error with its position, which may be in an imported file.
-    const source = /^ParseError: .*\n\s*(.+):\d+:\d+\s*$/.exec(String((error as Error)?.message))?.[1];
+    const source = findUnparsedFile(error);
     const faulty = source === undefined || source === realpathSync(file) ? file : source;
     throw new ScenarioError([
       { file: faulty, ...locateLoadError(error, faulty), message: `cannot be loaded: ${message}` },
     ]);
   }
+}
+
+/** A syntax error may be in an imported file. jiti names that at the end of its message, and Node.js above the stack. */
+function findUnparsedFile(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  return (/^ParseError: .*\n\s*(.+):\d+:\d+\s*$/.exec(error.message) ?? /^(\/.+):\d+\n/.exec(error.stack ?? ''))?.[1];
 }
 
 /** Returns the first position in `file` that a stack trace mentions, or line 0. */
