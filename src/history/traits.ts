@@ -2,7 +2,14 @@ import { HARNESS, MAELSTROM_HARNESS, MAELSTROM_SERVICES } from './event.js';
 import type { SystemSpec } from './header.js';
 
 /** What generic code needs to know about a system. Only this file knows which traits `open` and `maelstrom` imply. */
-export type SystemTraits = Readonly<ReturnType<typeof protocolTraits> & ReturnType<typeof conventionTraits>>;
+export type SystemTraits = Readonly<
+  ReturnType<typeof protocolTraits> & ReturnType<typeof conventionTraits> & MemberTraits
+>;
+
+interface MemberTraits {
+  /** Whether the nodes are adapters of servers, whose messages to each other a history does not have. */
+  hasMembers: boolean;
+}
 
 function protocolTraits(isOpen: boolean) {
   return {
@@ -64,12 +71,14 @@ function conventionTraits(isMaelstrom: boolean) {
   };
 }
 
-/** All four combinations, because checkers ask once per event. */
-const TRAITS: readonly SystemTraits[] = [false, true].flatMap((isMaelstrom) =>
-  [false, true].map((isOpen) => ({ ...protocolTraits(isOpen), ...conventionTraits(isMaelstrom) })),
-);
+/** All combinations, because checkers ask once per event. */
+const TRAITS: readonly SystemTraits[] = [false, true]
+  .flatMap((isMaelstrom) =>
+    [false, true].map((isOpen) => ({ ...protocolTraits(isOpen), ...conventionTraits(isMaelstrom) })),
+  )
+  .flatMap((traits) => [false, true].map((hasMembers) => ({ ...traits, hasMembers })));
 
 /** Returns the traits of a system, or the default ones if the system is unknown. */
-export function traitsOf(spec: Pick<SystemSpec, 'open' | 'maelstrom'> | undefined): SystemTraits {
-  return TRAITS[(spec?.maelstrom ? 2 : 0) + (spec?.open ? 1 : 0)]!;
+export function traitsOf(spec: Pick<SystemSpec, 'open' | 'maelstrom' | 'members'> | undefined): SystemTraits {
+  return TRAITS[(spec?.maelstrom ? 4 : 0) + (spec?.open ? 2 : 0) + (spec?.members ? 1 : 0)]!;
 }

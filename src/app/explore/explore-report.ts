@@ -7,6 +7,7 @@ import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../en
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
+import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
@@ -109,7 +110,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     ...formatExploreOutcome(report, layout),
     '',
     ...wrapOnTerminal('', 2, formatExploreTitle(report), layout, 0).map(palette.bold),
-    ...wrapOnTerminal('covered  ', 9, formatExploreCoverage(exploration), layout),
+    ...wrapOnTerminal('covered  ', 9, formatExploreCoverage({ scenario, exploration }), layout),
     ...formatSearchProgress(exploration, scenario.generator !== undefined).flatMap(([label, text]) =>
       wrapText(label.padEnd(9), 9, text, layout),
     ),
@@ -249,13 +250,17 @@ function commonWarnings({ tally }: Exploration): [string, SeedFinding][] {
   return sortByRunCount(tally.warnings).filter(([, { runs }]) => runs * 2 > tally.runs);
 }
 
-export function formatExploreCoverage(exploration: Exploration): string {
+export function formatExploreCoverage({
+  scenario,
+  exploration,
+}: Pick<ExploreReport, 'scenario' | 'exploration'>): string {
   const { tally, seconds } = exploration;
   const { operations, deliveries, faults, events } = tally.covered;
   const counts = [
     pluralize(operations, 'operation'),
-    pluralize(deliveries, 'message'),
-    formatOrders(exploration),
+    ...(traitsOf(scenario.definition.spec).hasMembers
+      ? []
+      : [pluralize(deliveries, 'message'), formatOrders(exploration)]),
     ...(faults > 0 ? [pluralize(faults, 'fault')] : []),
     pluralize(events, 'event'),
   ];

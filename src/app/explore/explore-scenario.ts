@@ -6,6 +6,7 @@ import type { Exploration, ExploreOptions } from '../../engine/explore/explorati
 import { scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { listViolatedRules } from '../../engine/explore/tally.js';
 import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
 import { ownCheckersOf } from '../../engine/run/open-system.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
@@ -148,21 +149,21 @@ export async function explorePlanned(
 
 /** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
 export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
-  const hasMembers = scenario.outside?.members !== undefined;
+  const { repeatsRuns } = searchHostOf(scenario.definition);
   if (request.saveFailures !== undefined) {
-    if (hasMembers || request.nats !== undefined)
+    if (!repeatsRuns || request.nats !== undefined)
       throw new UsageError(
         (nameOf) =>
           `a run in real time cannot be repeated exactly, so it cannot be kept as a test. Remove ${nameOf('--save-failures')}.`,
       );
     ensureDirectoryWritable(request.saveFailures, '--save-failures');
   }
-  if (hasMembers && request.shrink === true)
+  if (!repeatsRuns && request.shrink === true)
     throw new UsageError(
       (nameOf) =>
         `a run of real servers cannot be repeated exactly, so it cannot be shrunk. Remove ${nameOf('--shrink')}.`,
     );
-  const sim = request.nats === undefined && !hasMembers;
+  const sim = request.nats === undefined && repeatsRuns;
   if (sim && scenario.host === 'nats')
     throw new UsageError(
       (nameOf) =>

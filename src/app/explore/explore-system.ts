@@ -1,12 +1,15 @@
 import { DISK_FAULT_KINDS } from '../../engine/explore/generate/fault-model.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
+import { assumeRealTimeProfile } from '../../engine/explore/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
+import { hasLeaderHook } from '../../runtime/outside/members/adapter-process.js';
 import type { SearchSetup, System } from '../../systems/api/system.js';
 import { type AppContext, createSilentContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
@@ -16,9 +19,8 @@ import type { HostChoice } from '../run/host-choice.js';
 import { saveScenarioDocument } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
-import { exploreMembers } from './explore-members.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
-import { parseFaultChoice, refuseFaultKinds } from './fault-choice.js';
+import { listInjectableFaults, parseFaultChoice, refuseFaultKinds } from './fault-choice.js';
 
 /**
  * Explores a system with one generated scenario per seed. By default it stops at the first failure and shrinks it. Throws
@@ -31,16 +33,32 @@ export async function exploreSystem(
   hooks: ExploreHooks = {},
 ): Promise<ExploredScenario> {
   const system = resolveSystemArgument(nameOrPath);
-  if (system.cluster !== undefined) return exploreMembers(system, nameOrPath, given, context, hooks);
-  ensureGenerable(system, given);
+  const { repeatsRuns } = searchHostOf(system);
+  if (repeatsRuns) ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
   const faults = parseFaultChoice(given);
-  if (setups.every(({ nodes }) => nodes === 1)) refuseFaultKinds(faults, ['partition'], 'there is only one node');
+  const isAlone = setups.every(({ nodes }) => nodes === 1) && !system.spec.members?.others.length;
+  if (isAlone) refuseFaultKinds(faults, ['partition'], 'there is only one node');
   const createPilot = (setup: SearchSetup) =>
     withMutant({ ...createPilotScenario(system, setup, faults), file: nameOrPath }, given.mutant);
   const unplanned = createPilot(setups[0]!);
-  const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? true };
+  const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
+  if (!repeatsRuns) return exploreUnmeasured({ ...given, ...defaults });
   const { pilot, hostChoice, request, stop } = chooseTransport(unplanned, { ...given, ...defaults }, context);
+
+  async function exploreUnmeasured(completed: RunRequest): Promise<ExploredScenario> {
+    const planned = planExploration(unplanned, completed, context);
+    const kinds = listInjectableFaults(
+      unplanned,
+      { ...faults, ...(isAlone && { partition: false }) },
+      context.onNotice,
+    );
+    const hasLeader = await hasLeaderHook(system.cluster!.adapter).catch((error: Error) => {
+      throw new UsageError(`${error.message}.`);
+    });
+    const generator = { setups, profile: assumeRealTimeProfile(hasLeader, kinds), faults };
+    return explorePlanned({ ...planned, scenario: { ...planned.scenario, generator } }, completed, context, hooks);
+  }
 
   function planSingleNode(): ScenarioSource | undefined {
     try {

@@ -4,11 +4,12 @@ import {
   type FaultChoice,
   type FaultKind,
   listOmittedFaults,
-  MEMBER_FAULT_KINDS,
   TOLERATES_KEYS,
   withPrerequisites,
 } from '../../engine/explore/generate/fault-model.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import type { RunRequest } from '../options/run-request.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
@@ -64,11 +65,31 @@ export function refuseFaultKinds(choice: FaultChoice, kinds: readonly FaultKind[
     );
 }
 
+/** Returns the kinds that the host can inject on this machine. It notes the others, because a pass says nothing about them. */
+export function listInjectableFaults(
+  { definition, outside }: Scenario,
+  choice: FaultChoice,
+  onNotice: (text: string) => void,
+): FaultKind[] {
+  const { faults } = searchHostOf(definition);
+  if (faults === undefined) return FAULT_KINDS;
+  const foreign = FAULT_KINDS.filter((kind) => !(kind in faults));
+  refuseFaultKinds(choice, foreign, `a search of real servers has only ${Object.keys(faults).join(', ')}`);
+  return FAULT_KINDS.filter((kind) => {
+    if (foreign.includes(kind) || choice[kind] === false) return false;
+    const why = faults[kind]!(outside!);
+    if (why === undefined) return true;
+    refuseFaultKinds(choice, [kind], why);
+    onNotice(`Note: the search leaves out ${kind}, because ${why}.`);
+    return false;
+  });
+}
+
 /** Returns the kinds of fault that a search leaves out. */
 export function omittedFaultsOf({ definition, generator }: ScenarioSource): FaultKind[] {
   if (generator === undefined) return [];
-  if ('cluster' in generator) return MEMBER_FAULT_KINDS.filter((kind) => !generator.cluster.kinds.includes(kind));
-  return listOmittedFaults(definition, generator);
+  const { faults } = searchHostOf(definition);
+  return listOmittedFaults(definition, generator).filter((kind) => faults === undefined || kind in faults);
 }
 
 export function formatOmittedFaults(source: ScenarioSource): string[] {

@@ -74,10 +74,14 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
 }
 
 /** Describes the host as a phrase, without any credentials in the broker's URL. */
-export function describeHostChoice(host: HostChoice, scenario?: Pick<Scenario, 'nodes' | 'client'>): string {
+export function describeHostChoice(
+  host: HostChoice,
+  scenario?: Pick<Scenario, 'nodes' | 'client' | 'outside'>,
+): string {
   if (host.kind === 'sim') return 'in simulation';
   if (host.external !== undefined)
     return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
+  if (scenario?.outside?.members !== undefined) return 'on real servers';
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';
   if (host.broker === 'embedded') return 'on the embedded broker';
   return host.broker === 'server' ? 'on nats-server' : `on ${withoutCredentials(host.broker)}`;

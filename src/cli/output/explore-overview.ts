@@ -137,7 +137,7 @@ export function buildExploreOverview(
         ? []
         : [`${pluralize(startDeathRuns, 'run')} could not start, because a node exited before replying to init.`]),
       formatExploreTitle(report),
-      `Covered ${formatExploreCoverage(exploration)}`,
+      `Covered ${formatExploreCoverage({ scenario, exploration })}`,
       ...formatSearchProgress(exploration, scenario.generator !== undefined).map(
         ([label, text]) => `${label[0]!.toUpperCase()}${label.slice(1)}: ${text}`,
       ),

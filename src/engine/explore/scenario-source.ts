@@ -1,10 +1,9 @@
 import { withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { generateScenario, type ScenarioSpace } from './generate/generate.js';
-import { generateMemberScenario, type MemberSpace } from './generate/member-scenario.js';
 
 /** What a generator needs besides its pilot scenario. It is plain JSON, and names no program. */
-export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'> | { cluster: MemberSpace };
+export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'>;
 
 /**
  * What gives an exploration the scenario of each seed. With `generator`, this scenario is only the pilot, which names the
@@ -14,6 +13,5 @@ export type ScenarioSource = Scenario & { generator?: GeneratorInputs };
 
 export function scenarioOfSeed({ generator, ...scenario }: ScenarioSource, seed: number): Scenario {
   if (generator === undefined) return withSeed(scenario, seed);
-  if ('cluster' in generator) return generateMemberScenario(scenario, generator.cluster, seed);
   return generateScenario({ pilot: scenario, ...generator }, seed);
 }

@@ -1,5 +1,6 @@
 import { type OutcomeCounts, reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import type { History } from '../../history/history.js';
+import { traitsOf } from '../../history/traits.js';
 import { formatThousands } from '../../support/pluralize.js';
 
 /** Formats Maelstrom's statistics, or nothing if they do not apply to the history. The lines are not escaped. */
@@ -15,7 +16,7 @@ export function formatMaelstromSummary(history: History): string[] {
     `availability: ${Math.floor(availability * 10_000) / 100}% (${formatOutcomes(operations)}${compared})`,
     ...Object.entries(byOperation).map(([name, counts]) => `${name}: ${formatOutcomes(counts)}`),
   ];
-  if (messages !== undefined) {
+  if (messages !== undefined && !traitsOf(history.header.spec).hasMembers) {
     const parts = Object.entries(messages).map(([name, { perOperation }]) => `${name} ${perOperation!.toFixed(2)}`);
     lines.push(`messages per operation: ${parts.join(', ')}`);
   }

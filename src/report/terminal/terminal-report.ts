@@ -244,7 +244,9 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
     ...(clusters.length === 0 ? [] : [escapeTerminal(clusters.join('; '))]),
     `${pluralize(stats.operations, 'operation')}${outcomes.length > 0 ? `: ${outcomes.join(', ')}` : ''}`,
     ...formatMigrationSummary(history).map((line) => escapeTerminal(line)),
-    ...(history.header.nodes.length === 0 ? [] : [`${messages}, ${pluralize(stats.localEvents, 'local event')}`]),
+    ...(history.header.nodes.length === 0 || traitsOf(history.header.spec).hasMembers
+      ? []
+      : [`${messages}, ${pluralize(stats.localEvents, 'local event')}`]),
     [...faultCounts, events, end].filter((part) => part !== '').join(', '),
     ...formatMaelstromSummary(history).map((line) => escapeTerminal(line)),
     ...(history.header.identities === 'trusted' && history.header.host === 'nats' ? [TRUSTED_IDENTITIES_NOTE] : []),

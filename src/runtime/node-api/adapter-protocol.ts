@@ -13,6 +13,9 @@ export type AdapterCall =
   /** Sends a read to every member. Fails if one refuses the connection, or if none answers. */
   | { hook: 'probe'; request: Body };
 
+/** How long `load` may take, in ns. */
+export const ADAPTER_LOAD_TIMEOUT = 30e9;
+
 export interface AdapterReply {
   value?: unknown;
   error?: string;

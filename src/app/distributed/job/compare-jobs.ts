@@ -38,7 +38,7 @@ export function findJobDifference(a: JobDescription, b: JobDescription, sides: S
     findProgramDifference('client', a.client, b.client, sides);
   if (code !== undefined) return code;
   const [faultsA, faultsB] = [a, b].map(
-    ({ generator }) => generator && ('cluster' in generator ? generator.cluster.kinds : generator.faults),
+    ({ generator }) => generator && [generator.faults, generator.profile.faultKinds],
   );
   if (faultsA && faultsB && !isDeepStrictEqual(faultsA, faultsB))
     return `${first} and ${second} generate different kinds of fault (see --with-faults and --without-faults)`;

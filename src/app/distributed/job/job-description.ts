@@ -87,9 +87,6 @@ const GENERATOR = closedRecord(
   { faults: { type: 'object', additionalProperties: { type: 'boolean' } } },
 );
 
-/** Only shard files have this, because workers run no real servers. */
-const MEMBER_GENERATOR = closedRecord({ cluster: { type: 'object' } });
-
 const DESCRIPTION_SCHEMA = closedRecord(
   {
     version: TEXT,
@@ -105,7 +102,7 @@ const DESCRIPTION_SCHEMA = closedRecord(
       Object.fromEntries(VERDICT_OPTIONS.map((name) => [name, RUN_OPTIONS[name].value.schema])),
     ),
   },
-  { client: closedRecord({ words: TEXTS, files: FILES }), generator: { anyOf: [GENERATOR, MEMBER_GENERATOR] } },
+  { client: closedRecord({ words: TEXTS, files: FILES }), generator: GENERATOR },
 );
 
 /** Returns a value from a queue or a file as a description, or undefined if it lacks a field or has an unknown one. */

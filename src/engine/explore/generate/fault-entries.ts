@@ -50,8 +50,9 @@ export function drawShape({ draw, nodes }: FaultContext): unknown {
 }
 
 /** A crash that is over before the other nodes can notice it. */
-export function restart({ draw, scale }: FaultContext, target: unknown): FaultEntry {
-  return { for: toDuration(scale * draw.magnitude(0.005, 0.3)), crash: target };
+export function restart({ draw, scale, tolerates }: FaultContext, target: unknown): FaultEntry {
+  const kind = tolerates.powerLoss && draw.chance(0.5) ? 'power-loss' : 'crash';
+  return { for: toDuration(scale * draw.magnitude(0.005, 0.3)), [kind]: target };
 }
 
 /** Sets a node's clock ahead or back, by anything from a fraction of a timeout to far more than one. */

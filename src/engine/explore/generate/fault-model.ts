@@ -26,7 +26,6 @@ export type FaultKind = keyof typeof FAULT_KIND_LABELS;
 
 export const FAULT_KINDS = Object.keys(FAULT_KIND_LABELS) as FaultKind[];
 export const DISK_FAULT_KINDS: readonly FaultKind[] = ['torn-write', 'failed-sync', 'slow-sync'];
-export const MEMBER_FAULT_KINDS: readonly FaultKind[] = ['pause', 'partition', 'crash', 'power-loss'];
 
 /** The kinds that the user has turned on or off. The system decides about the others. */
 export type FaultChoice = Partial<Record<FaultKind, boolean>>;
@@ -72,9 +71,9 @@ export function selectFaultKinds(
   { profile, faults = {} }: ModelInputs,
 ): Record<FaultKind, boolean> {
   const { loss, reordering, duplication, crashes, powerLoss = true, skew } = spec.tolerates;
-  const { assumesOnlyPartitions } = traitsOf(spec);
+  const { assumesOnlyPartitions, hasMembers } = traitsOf(spec);
   const usesDisk = isNonEmpty(profile.diskCalls);
-  const crash = faults.crash ?? (crashes && (usesDisk || !assumesOnlyPartitions));
+  const crash = faults.crash ?? (crashes && (usesDisk || hasMembers || !assumesOnlyPartitions));
   const losesWrites = faults['power-loss'] ?? (crash && powerLoss);
   return {
     partition: true,
@@ -90,12 +89,16 @@ export function selectFaultKinds(
     'slow-sync': (crash || crashes) && usesDisk,
     skew: skew ?? setup.skew === true,
     ...faults,
+    ...Object.fromEntries(
+      FAULT_KINDS.filter((kind) => profile.faultKinds?.includes(kind) === false).map((kind) => [kind, false]),
+    ),
   };
 }
 
 export function tolerancesOf(system: System, setup: SearchSetup, inputs: ModelInputs): Tolerances {
   const isOn = selectFaultKinds(system, setup, inputs);
   const diskFaults = isNonEmpty(inputs.profile.diskCalls) && (isOn.crash || isOn['slow-sync']);
+  const { hasMembers } = traitsOf(system.spec);
   const unguarded: FaultKind[] = ['partition', 'pause', 'delay'];
   if (diskFaults) unguarded.push('crash', ...DISK_FAULT_KINDS);
   return {
@@ -104,7 +107,10 @@ export function tolerancesOf(system: System, setup: SearchSetup, inputs: ModelIn
     duplication: isOn.duplicate,
     crashes: isOn.crash,
     diskFaults,
-    clientCrashes: isOn.crash && Object.values(system.operations).some((operation) => 'program' in operation),
+    powerLoss: hasMembers && isOn['power-loss'],
+    // A client's connection belongs to the adapter, so a member would not notice.
+    clientCrashes:
+      isOn.crash && !hasMembers && Object.values(system.operations).some((operation) => 'program' in operation),
     retries: inputs.faults?.duplicate === false ? [] : (setup.idempotent ?? []),
     skew: isOn.skew,
     excluded: unguarded.filter((kind) => !isOn[kind]),

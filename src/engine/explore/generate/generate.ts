@@ -30,7 +30,7 @@ export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
   const share = hasGoroutines(space.pilot) ? CONTENTION_SHARES.goroutines : CONTENTION_SHARES.otherwise;
   return createDraws(seed, 'contention').chance(share)
     ? generateContention(space, seed)
-    : generateStorm(space, seed, { mayHavePrelude: true });
+    : generateStorm(space, seed, { mayHavePrelude: !space.profile.isRealTime });
 }
 
 /** Generates a run with faults: possibly a prelude, then a storm of short faults, and then the calm phase. */
@@ -67,7 +67,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     seed,
     config: setup.config,
     workload: { ...workload, duration: toDuration(duration), ...(periods.length > 0 && { periods }) },
-    network: { delay: { exponential: toDuration(meanDelay) } },
+    ...(!profile.isRealTime && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
     ...chooseRequirements(space, duration, timeout),
   });
@@ -98,7 +98,7 @@ function drawStorm(context: FaultContext, seed: number): { names: string[]; faul
 }
 
 function mayLoseRequests(fault: FaultEntry): boolean {
-  return fault.drop === true || ['loss', 'crash', 'failed-sync'].some((kind) => kind in fault);
+  return fault.drop === true || ['loss', 'crash', 'power-loss', 'failed-sync'].some((kind) => kind in fault);
 }
 
 /**
@@ -142,7 +142,7 @@ function describeParticipants(
   const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
   const config = definition.configure(setup.config ?? {}, nodes);
   return {
-    nodes,
+    nodes: [...nodes, ...(definition.spec.members?.others ?? [])],
     clients: Array.from({ length: clients }, (_, i) => `c${i + 1}`),
     ...findLeadership({ definition, config, nodes: nodes.map((id) => ({ id })) }, profile),
     tolerates: tolerancesOf(definition, setup, { profile, faults }),
@@ -154,6 +154,8 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
   const { spec, limits: stated } = pilot.definition;
   const { scaleMs, ignoresRequests } = profile;
   const patience = stated?.patience ?? `${choosePatience(profile, durationMs) / 1000}s`;
+  // Timeouts that follow the time scale would cost real time.
+  if (profile.isRealTime) return { limits: { patience, ...stated } };
   // Where no reply is owed, a longer wait would prove nothing.
   const patientTimeout = traitsOf(spec).toleratesErrors ? toDuration(Math.max(1000, 10 * scaleMs)) : patience;
   const limits = {

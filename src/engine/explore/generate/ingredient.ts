@@ -8,6 +8,8 @@ export type FaultEntry = Readonly<Record<string, unknown>>;
 /** The faults under which a correct node must keep all its guarantees. */
 export interface Tolerances extends Conditions {
   diskFaults: boolean;
+  /** Whether `power-loss` is a fault of its own. For simulated nodes, it is a part of `crash`. */
+  powerLoss: boolean;
   clientCrashes: boolean;
   /** The types of request that clients may repeat. */
   retries: readonly string[];

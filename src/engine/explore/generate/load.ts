@@ -11,6 +11,8 @@ export type PeriodEntry = Readonly<Record<string, unknown>>;
 
 /** The load on a system that answers at once. */
 const OPERATIONS_PER_SCALE = [4, 8, 16];
+/** In real time, a run costs its length and not its operations. */
+const REAL_TIME_LOAD = { operationsPerScale: [200, 400, 800], minClients: 6 };
 /** Nodes that reject most requests, as followers may, get up to this many times as many. */
 const MAX_EXTRA_LOAD = 3;
 /**
@@ -24,8 +26,12 @@ const READ_ONLY_CALM_SHARE = 0.3;
  * successor, so there are several per node.
  */
 export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, scale: number) {
-  const clients = setup.nodes * draw.pick(profile.failoverMessages.length > 0 ? [2, 3, 4] : [1, 2, 3]);
-  const operations = draw.pick(OPERATIONS_PER_SCALE) * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
+  const { failoverMessages, isRealTime } = profile;
+  const perNode = draw.pick(failoverMessages.length > 0 || isRealTime ? [2, 3, 4] : [1, 2, 3]);
+  const clients = Math.max(setup.nodes * perNode, isRealTime ? REAL_TIME_LOAD.minClients : 1);
+  const operations =
+    draw.pick(isRealTime ? REAL_TIME_LOAD.operationsPerScale : OPERATIONS_PER_SCALE) *
+    Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
   const weights = setup.mix ?? pilot.workload!.mix;
   return {
     clients,

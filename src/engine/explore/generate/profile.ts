@@ -41,6 +41,36 @@ export interface SystemProfile {
   serviceRequests: Record<string, number>;
   events: Record<string, number>;
   diskCalls: Partial<Record<DiskCall, number>>;
+  /** Set if runs take real time. They are then shorter, and have more operations per time scale. */
+  isRealTime?: true;
+  /** The only kinds of fault that the host can inject. The default is all. */
+  faultKinds?: string[];
+}
+
+/** Real servers take a second or more to notice a failure. */
+const REAL_TIME_SCALE_MS = 2000;
+
+/** Takes the place of pilot runs on a host that does not repeat them, where a measurement would give each search other scenarios. */
+export function assumeRealTimeProfile(hasLeader: boolean, faultKinds: string[]): SystemProfile {
+  return {
+    ...countTriggers([]),
+    events: hasLeader ? { lead: 1 } : {},
+    scaleMs: REAL_TIME_SCALE_MS,
+    maxDelayMs: 0,
+    timersMs: [],
+    idleStepsPerSecond: 0,
+    retryStepsPerSecond: 0,
+    failoverMessages: [],
+    routineMessages: {},
+    startupMs: 300,
+    latencyMs: 0,
+    answeredShare: 1,
+    answeredShareInFaults: 1,
+    ignoresRequests: false,
+    features: [],
+    isRealTime: true,
+    faultKinds,
+  };
 }
 
 /** Nodes that fail over are expected to miss many requests, because most faults aim at their leader. */

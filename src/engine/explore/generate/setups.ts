@@ -1,6 +1,7 @@
 import { WORKLOAD_REVISION } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { SearchSetup, System } from '../../../systems/api/system.js';
+import { searchHostOf } from '../../run/host-traits.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { systemLocator } from '../../run/open-system.js';
 import { parseScenario } from '../../scenario/parse.js';
@@ -33,7 +34,7 @@ export function createPilotScenario(
   const document = {
     scenario: `generated scenarios for ${system.name}`,
     system: systemLocator(system),
-    host: 'sim',
+    ...(searchHostOf(system).repeatsRuns && { host: 'sim' }),
     nodes: { count: nodes },
     ...(config && { config }),
     workload: {
@@ -59,7 +60,7 @@ export function deriveScenario(pilot: Scenario, count: number, { scenario, seed,
     system,
     seed,
     revision: WORKLOAD_REVISION,
-    host: 'sim',
+    ...(searchHostOf(pilot.definition).repeatsRuns && { host: 'sim' }),
     nodes: { ...nodes, count },
     tolerates: pilot.tolerates,
     ...fields,

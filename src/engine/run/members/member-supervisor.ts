@@ -1,7 +1,11 @@
 import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
-import type { AdapterCall, AdapterReply } from '../../../runtime/node-api/adapter-protocol.js';
+import {
+  ADAPTER_LOAD_TIMEOUT,
+  type AdapterCall,
+  type AdapterReply,
+} from '../../../runtime/node-api/adapter-protocol.js';
 import { type MemberFault, memberTimeoutOf } from '../../../runtime/node-api/members.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -28,7 +32,6 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
 /** One attempt at a condition. `remaining` is the time left of `members.timeout`, in ns. */
 type Condition = (remaining: number, then: (reply: AdapterReply) => void) => void;
 
-const LOAD_TIMEOUT = 30e9;
 const RETRY_INTERVAL = 100e6;
 const WATCH_INTERVAL = 200e6;
 /** A query to a member that is paused or cut off may never return. */
@@ -198,7 +201,7 @@ export function createMemberSupervisor(
     startAll(then) {
       host.open({ exited, adapterWrote: adapter.receive });
       if (host.pollAdapters !== undefined) keepPolling();
-      adapter.call({ hook: 'load' }, LOAD_TIMEOUT, ({ value, error }) => {
+      adapter.call({ hook: 'load' }, ADAPTER_LOAD_TIMEOUT, ({ value, error }) => {
         if (error !== undefined) return run.abort(error);
         hooks = value as typeof hooks;
         const needsLeader = aimsAtLeader(run);

@@ -1,9 +1,14 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { startProcess } from '../../hosts/process/node-process.js';
+import { ADAPTER_LOAD_TIMEOUT, type AdapterReply, parseAdapterOutput } from '../../node-api/adapter-protocol.js';
+import { withDeadline } from './adapter.js';
 
 /** The process in which an adapter's functions for the whole cluster run. */
 export interface AdapterProcess {
@@ -53,4 +58,33 @@ export function openNoticesFile(path: string): () => string[] {
     count += lines.length;
     return lines;
   };
+}
+
+/** Loads an adapter without a cluster, and returns whether it has `leader`. Rejects with a message for the user. */
+export async function hasLeaderHook(adapter: string): Promise<boolean> {
+  const folder = mkdtempSync(join(tmpdir(), 'touchstone-adapter-'));
+  const TOUCHSTONE_CLUSTER = join(folder, 'adapter.json');
+  writeFileSync(TOUCHSTONE_CLUSTER, JSON.stringify({ adapter, cluster: { password: randomUUID() } }));
+  let onReply: (reply: AdapterReply) => void;
+  const reply = new Promise<AdapterReply>((resolve) => (onReply = resolve));
+  const onLine = (line: string) => {
+    const output = parseAdapterOutput(line);
+    if (output?.adapter === 'reply') onReply(output);
+  };
+  const child = startAdapterProcess(folder, { environment: { TOUCHSTONE_CLUSTER }, secrets: [] }, onLine, (error) =>
+    onReply({ error }),
+  );
+  try {
+    child.send(JSON.stringify({ id: 1, hook: 'load' }));
+    const { value, error } = await withDeadline(
+      reply,
+      performance.now() + ADAPTER_LOAD_TIMEOUT / 1e6,
+      'loading the adapter',
+    );
+    if (error !== undefined) throw new Error(error);
+    return (value as { leader: boolean }).leader;
+  } finally {
+    await child.close();
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
