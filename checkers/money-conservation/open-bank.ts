@@ -1,5 +1,5 @@
 import { BANK_LEVELS, bankLevelOf } from '../../src/history/bank-consistency.js';
-import { addIfAbsent } from '../../src/support/collections.js';
+import { addIfAbsent, groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { hasEndedUnsettled } from '../analysis/final-reads.js';
@@ -99,6 +99,7 @@ function checkFinalReads(bank: MoneyContext, isLinearizable: boolean): void {
     return bank.unjudged('balance', 'incomplete-history', 'no node returned its balances at the end of the run');
   if (!isLinearizable && hasEndedUnsettled(history))
     return bank.unjudged('balance', 'incomplete-history', NOT_SETTLED, 'not-settled');
+  if (!finalReads.some(({ isFull }) => isFull)) checkFinalTotal(bank);
   const search = createPrefixSearch(history);
   const reported = new Set<string>();
   for (const read of finalReads) {
@@ -116,4 +117,26 @@ function checkFinalReads(bank: MoneyContext, isLinearizable: boolean): void {
       callStep(read),
     );
   }
+}
+
+/** Without a read of all accounts, the harness reads each in several passes. If they agree, they show one state. */
+function checkFinalTotal(bank: MoneyContext): void {
+  const { finalReads, initial } = openBankOf(bank.history);
+  const byAccount = [...groupByKey(finalReads, ({ balances }) => balances[0][0]).values()];
+  const isStable = (reads: ReadCall[]) =>
+    reads.length > 1 && new Set(reads.map(({ balances }) => balances[0][1])).size === 1;
+  if (byAccount.length < initial.size || !byAccount.every(isStable))
+    return bank.unjudged(
+      'read-total',
+      'incomplete-history',
+      'not every account returned a steady balance at the end of the run',
+    );
+  const balances = byAccount.map(([read]) => read.balances[0]);
+  const [total, expected] = [sum(balances.map(([, balance]) => balance)), sum([...initial.values()])];
+  if (total === expected) return;
+  bank.violation(
+    'read-total',
+    `the final balances ${formatBalanceList(balances)} add up to ${total}, but the total must be ${expected}.`,
+    callStep(finalReads.at(-1)!),
+  );
 }

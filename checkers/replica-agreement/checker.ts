@@ -254,12 +254,14 @@ function checkBankConvergence(history: History): Findings {
     findings.unjudged('final-balances', ...reason);
     return findings.done({ comparisons: 0 });
   }
-  const unread = liveNodesOf(history).filter((node) => !finalReads.some((read) => read.node === node));
+  const contacted = new Set(finalReads.map(({ invoke }) => history.body(invoke).at));
+  const unread = liveNodesOf(history).filter((node) => !contacted.has(node));
   if (unread.length > 0)
     findings.unjudged('final-balances', 'incomplete-history', `${unread.join(', ')} did not answer the final read`);
-  const [first, ...others] = finalReads;
-  const expected = new Map(first?.balances);
-  for (const read of others) {
+  const firstReads = new Map<string | undefined, (typeof finalReads)[number]>();
+  for (const read of finalReads) {
+    const first = getOrCreate(firstReads, read.isFull ? undefined : read.balances[0][0], () => read);
+    const expected = new Map(first.balances);
     const [account, balance] = read.balances.find(([name, value]) => expected.get(name) !== value) ?? [];
     if (account === undefined) continue;
     findings.violation(

@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { MICRO_OP, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from '../../src/history/transactions/model.js';
 import { importedWorkloadLogOf } from '../../src/history/workload-log.js';
 import { findFirstIndex } from '../../src/support/numbers.js';
+import { askedNodeOf } from '../analysis/asked-members.js';
 
 const MAX_ELEMENTS = 4;
 
@@ -80,7 +81,7 @@ export function createTransactionFormatter(history: History, transactions: Trans
       const row = invoked[t]! >= 0 ? invoked[t]! : completed[t]!;
       const process = history.process[row];
       const { participant = '' } = process === undefined || process < 0 ? {} : history.processes[process]!;
-      if (participant === harnessOf(history.header)) return `the final read at ${history.body(row).at}`;
+      if (participant === harnessOf(history.header)) return `the final read at ${askedNodeOf(history, row)}`;
       const operation = history.seq[row] ?? -1;
       if (isSet)
         return micro[first[t]!] === MICRO_OP.write && first[t]! < first[t + 1]!

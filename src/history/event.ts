@@ -150,3 +150,6 @@ export interface EventLine {
 
 /** An event that is about to be recorded. A body from an in-process program need not be serialized yet. */
 export type NewEvent = Omit<EventLine, 'body'> & { body?: EventLine['body'] | LazyJson };
+
+/** The field of an adapter's reply that names the member it asked, if that is not its own. */
+export const ASKED_MEMBER = 'asked_member';

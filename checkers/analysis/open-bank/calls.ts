@@ -2,6 +2,7 @@ import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { getOrCreate } from '../../../src/support/collections.js';
+import { askedMembersOf } from '../asked-members.js';
 import { rowsOfKind } from '../event-index.js';
 import { finalReadsOf } from '../final-reads.js';
 import { oncePerHistory } from '../once-per-history.js';
@@ -92,7 +93,7 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
     const args = operations.args(operation);
     const [invoke, end, ending] = [operations.invoke, operations.end, operations.ending].map((all) => all[operation]);
     const result = operations.result(operation);
-    const node = lastRepliesOf(history).get(end)?.node ?? String(args.at);
+    const node = askedMembersOf(history).get(invoke) ?? lastRepliesOf(history).get(end)?.node ?? String(args.at);
     const call = { operation, client: operations.client(operation), session: operations.session[operation], node };
     if (args.do === totals!.transfer) {
       const [from, to, amount] = [String(args.from), String(args.to), Number(args.amount)];

@@ -2,6 +2,7 @@ import { formatAccount } from '../../../src/history/account-names.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
 import type { Findings } from '../../core/checker.js';
 import { createFindings } from '../../core/findings.js';
+import { askedMembersOf } from '../asked-members.js';
 import { formatIncarnation } from '../incarnations.js';
 import { operationNoun } from '../transfer-requests.js';
 import { type SessionAnalysis, writerOf } from './log.js';
@@ -45,8 +46,8 @@ export function sessionClientOf({ history }: SessionAnalysis, { session }: Sessi
   return formatIncarnation(history, session);
 }
 
-export function sessionNodeOf({ history }: SessionAnalysis, { at }: SessionStep): string {
-  return history.participants[at] ?? 'a node';
+export function sessionNodeOf({ history, operations }: SessionAnalysis, { at, operation }: SessionStep): string {
+  return askedMembersOf(history).get(operations.invoke[operation]) ?? history.participants[at] ?? 'a node';
 }
 
 /** Formats a step's request: `deposit c3-4 (amount 50)`, `transfer c1-1 (amount 4, to account b)`. */

@@ -4,6 +4,7 @@ import { traitsOf } from '../../../src/history/traits.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
 import { whyFaultsNotTolerated, whyNoFinalState } from '../../core/preconditions.js';
 import type { UncheckedCode } from '../../core/verdict.js';
+import { askedNodeOf } from '../asked-members.js';
 import { nodeAt } from '../incarnations.js';
 import type { WorkloadObject } from './objects.js';
 
@@ -69,7 +70,7 @@ function readerOf(history: History, { invoke }: WorkloadOperation): string {
 
 /** Names the node that served a read, as in " at n1". Empty if the history does not say. */
 export function formatServingNode(history: History, { invoke }: WorkloadOperation): string {
-  const { at } = history.body(invoke);
+  const at = askedNodeOf(history, invoke);
   return typeof at === 'string' ? ` at ${at}` : '';
 }
 

@@ -27,8 +27,9 @@ export function measureFinalReads(history: History, lastFault: number): FinalRea
   const accounts = Object.keys(header.accounts);
   if (isOpenBank(header)) {
     if (healed < 0) return undefined;
-    const isRead = openBankOf(history).finalReads.length > 0;
-    return coverageOf('account', 'harness', accounts, () => isRead);
+    const { finalReads } = openBankOf(history);
+    const read = new Set(finalReads.flatMap(({ isFull, balances }) => (isFull ? accounts : balances[0][0])));
+    return coverageOf('account', 'harness', accounts, (name) => read.has(name));
   }
   const { dumps, operations } = finalReadsOf(history);
   if (accounts.length > 0 && (dumps.length > 0 || hasEndedUnsettled(history)))

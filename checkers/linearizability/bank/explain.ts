@@ -2,6 +2,7 @@ import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { sum } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/pluralize.js';
+import { askedNodeOf } from '../../analysis/asked-members.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import { type Diagnosis, step, withCause } from '../../core/findings.js';
@@ -156,7 +157,8 @@ export function explainBankFailure(
   const fewest = states.reduce((least, state) => Math.min(least, mismatchesIn(state).length), Infinity);
   const best = states.filter((state) => mismatchesIn(state).length === fewest);
   const [account, observed] = mismatchesIn(best[0])[0];
-  const { at, read: kind } = clientOperationsOf(history).args(task.operation);
+  const at = askedNodeOf(history, clientOperationsOf(history).invoke[task.operation]);
+  const { read: kind } = clientOperationsOf(history).args(task.operation);
   const read = `a read of account ${formatAccount(history, account)}${typeof at === 'string' ? ` at ${at}` : ''} returned ${observed}`;
   const allBalances = balancesIn(seen, account);
   const expectedBalances = balancesIn(best, account).filter((balance) => balance !== observed);

@@ -33,5 +33,9 @@ export const bank: System<BankConfig> = {
   defaultClients: 5,
   isDefaultCheck: (name, { consistency }) =>
     LEVELS[consistency]!.checks.includes(name) || !Object.values(LEVELS).some(({ checks }) => checks.includes(name)),
-  finalRead: { operations: ['read', 'journal'], comparable: ({ balances }) => balances },
+  finalRead: {
+    operations: ['read', 'journal'],
+    byAccount: 'balance',
+    comparable: ({ balances, balance }) => balances ?? balance,
+  },
 };

@@ -32,11 +32,16 @@ export function parseNodeList(
 export function checkNodeName(
   name: string,
   path: (string | number)[],
-  { nodes, roles = [], aliases = [] }: FaultTargets,
+  { nodes, roles = [], aliases = [], outside }: FaultTargets,
   clients: readonly string[] = [],
 ): void {
   const known = [...nodes, ...roles, ...aliases, ...clients];
   if (known.includes(name)) return;
+  if (outside?.hasMembers && name.startsWith('leader of ') && roles.includes('leader'))
+    throw new FaultError(
+      `"${name}" needs shards. Declare them under "members" in the system file, as in "shards: 2"`,
+      path,
+    );
   const noun = clients.length === 0 ? 'node' : 'node or client';
   const kinds = [
     describeNames('nodes', nodes),

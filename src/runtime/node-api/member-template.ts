@@ -56,13 +56,21 @@ function expandBlock(body: string, block: string, scope: TemplateScope, group?: 
     const text = expandMemberTemplate(body, scope);
     return (member.index === 0) === (block === 'if first') ? text : '';
   }
-  const all = group === undefined ? cluster.members : lookUp(cluster.groups, group, `group "${group}"`);
+  const groups = { ...(cluster.shards && { shard: findShard(scope)[1] }), ...cluster.groups };
+  const all = group === undefined ? cluster.members : lookUp<Member[]>(groups, group, `group "${group}"`);
   const chosen = all.filter((other) =>
-    block === 'first' ? other.index === 0 : block === 'each' || other.name !== member.name,
+    block === 'first' ? other === all[0] : block === 'each' || other.name !== member.name,
   );
   return chosen
     .map((other) => expandMemberTemplate(body, { ...scope, member: other }))
     .join(lookUp(SEPARATORS, separator, `separator "${separator}"`));
+}
+
+/** Returns the name and the members of a member's shard. Both are empty if it is in none. */
+function findShard({ member, cluster }: Pick<TemplateScope, 'member' | 'cluster'>): [string, Member[]] {
+  return (
+    Object.entries(cluster.shards ?? {}).find(([, all]) => all.some(({ name }) => name === member.name)) ?? ['', []]
+  );
 }
 
 function findClosingBrace(template: string, from: number): number {
@@ -89,6 +97,7 @@ function valuesOf({ member, cluster, folder, quote = (path) => path }: TemplateS
     index: String(index),
     number: String(index + 1),
     count: String(cluster.members.length),
+    ...(cluster.shards && { shard: findShard({ member, cluster })[0] }),
     host,
     dir: quote(dir),
     folder: quote(folder),

@@ -120,6 +120,8 @@ export interface FinalRead {
    * `feature` goes only to the nodes that support it.
    */
   operations: readonly string[];
+  /** The operation that reads one `account`. It takes the place of the first of `operations` in a system that lacks that. */
+  byAccount?: string;
   /** Returns the part of a result on which all nodes must agree. The default is all of it. */
   comparable?(result: Record<string, unknown>): unknown;
   /**

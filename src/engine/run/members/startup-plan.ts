@@ -38,7 +38,8 @@ export function chooseProbeRequest({ scenario, system, header, placement }: RunC
     ...{ at: nodes[0]!, client: 'c1', ordinal: 0, nodes, config, state: {}, draw: () => 0 },
     ...{ accounts: Object.keys(accounts), placement: placement.latest, amount: [1, 1] as const },
   };
-  for (const name of [...used, ...(system.finalRead?.operations ?? [])]) {
+  const { byAccount = [], operations = [] } = system.finalRead ?? {};
+  for (const name of [used, byAccount, operations].flat()) {
     const operation = system.operations[name]!;
     if (!isReadOnlyRequest({ type: name, txn: [] })) continue;
     const first = startCoroutine(operation, operation.draw(context), { ...context, tx: 'probe', memory: {} }).next();

@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import { ERROR_CODES } from '../../../history/error-codes.js';
+import { traitsOf } from '../../../history/traits.js';
 import type { FinalRead } from '../../../systems/api/system.js';
 import { readUntilCaughtUp } from './catch-up-reads.js';
 import type { RunComponents } from './dispatch.js';
@@ -10,7 +12,9 @@ import type { RunContext } from './run-context.js';
 interface Reading {
   node: string;
   operation: string;
+  account?: string;
   value?: unknown;
+  isUnsupported?: true;
   /** See FinalRead.isComplete. */
   isBehind?: boolean;
 }
@@ -26,6 +30,8 @@ const MAX_STANDSTILL = 20;
 const MAX_STANDSTILL_WITH_ERRORS = 3;
 /** A node that is behind but keeps working off its backlog is awaited for this many times `limits.patience`. */
 const MAX_PATIENT_WAITS = 100;
+/** Each account is read at every node, unless that makes more requests than this. */
+const MAX_ACCOUNT_READS = 1024;
 
 /** Returns the reader for a system's final reads. A run that has not settled gets only one round. */
 export function createRoundReader(
@@ -53,12 +59,24 @@ export function createRoundReader(
 function readUntilAgreed(
   { system, header, scenario }: RunContext,
   { supervisor, clients }: RunComponents,
-  { operations, isComplete, mayLag, comparable = (result) => result }: FinalRead,
+  { operations, byAccount, isComplete, mayLag, comparable = (result) => result }: FinalRead,
   maxStandstill: number,
 ): RoundReader {
   const { quiet, settle, patience } = scenario.limits;
   let readings: Reading[] = [];
   let rounds = 0;
+  let switches = 0;
+  const { hasMembers } = traitsOf(system.spec);
+  const fullRead = operations[0]!;
+  let isByAccount = byAccount !== undefined && hasMembers && system.defaultMix?.[fullRead] === undefined;
+
+  /** An adapter may also throw at a request that it does not know. */
+  function isOperationMissing(): boolean {
+    const tried = isByAccount ? byAccount! : fullRead;
+    const attempts = readings.filter(({ operation }) => operation === tried);
+    const isUnused = hasMembers && !scenario.workload?.mix[tried];
+    return attempts.every((reading) => reading.isUnsupported || (isUnused && !('value' in reading)));
+  }
 
   function supports(node: string, operation: string): boolean {
     const { feature } = system.operations[operation]!;
@@ -73,9 +91,11 @@ function readUntilAgreed(
     supersedesEarlierRounds: true,
     round() {
       const previous = readings;
-      readings = header.nodes.flatMap((node) =>
-        operations.filter((operation) => supports(node, operation)).map((operation) => ({ node, operation })),
-      );
+      readings = isByAccount
+        ? planAccountReads(byAccount!, Object.keys(header.accounts), header.nodes)
+        : header.nodes.flatMap((node) =>
+            operations.filter((operation) => supports(node, operation)).map((operation) => ({ node, operation })),
+          );
       rounds++;
       return takeReadings(readings, previous, (result) => ({
         value: comparable(result),
@@ -85,10 +105,24 @@ function readUntilAgreed(
       }));
     },
     pauseAfterRound(standstill) {
+      if (byAccount !== undefined && maxStandstill > 0 && switches < 2 && isOperationMissing()) {
+        // If neither operation works, the nodes are only unavailable, and the first choice holds.
+        switches++;
+        isByAccount = !isByAccount;
+        return 0;
+      }
       if (standstill >= Math.min(standstillAllowed(readings) * quiet, maxStandstill)) return undefined;
       return Math.min(2 ** (rounds - 1), MAX_PAUSE) * quiet;
     },
   };
+}
+
+/** There are at least two passes, because a transfer in doubt may take effect between the reads of its accounts. */
+function planAccountReads(operation: string, accounts: readonly string[], nodes: readonly string[]): Reading[] {
+  const passes = Math.max(2, Math.min(nodes.length, Math.floor(MAX_ACCOUNT_READS / accounts.length)));
+  return Array.from({ length: passes }, (_, pass) =>
+    accounts.map((account, i) => ({ node: nodes[(i + pass) % nodes.length]!, operation, account })),
+  ).flat();
 }
 
 /** Fills in `readings`. The round has made progress if they differ from the previous ones. */
@@ -98,7 +132,9 @@ function* takeReadings(
   interpret: (result: Record<string, unknown>) => Pick<Reading, 'value' | 'isBehind'>,
 ): ReadRound {
   for (const reading of readings) {
-    const completion = yield { node: reading.node, operation: reading.operation, arguments: {} };
+    const { node, operation, account } = reading;
+    const completion = yield { node, operation, arguments: account === undefined ? {} : { account } };
+    if (completion?.errorCode === ERROR_CODES.notSupported.code) reading.isUnsupported = true;
     if (completion?.kind === 'ok') Object.assign(reading, interpret(completion.result));
   }
   return !isDeepStrictEqual(readings, previous);
@@ -107,12 +143,13 @@ function* takeReadings(
 /** Returns how long to wait for these readings to change, in multiples of `limits.quiet`, or Infinity if they must. */
 function standstillAllowed(readings: readonly Reading[]): number {
   if (readings.some(({ isBehind }) => isBehind)) return Infinity;
+  const subjectOf = ({ operation, account }: Reading) => account ?? operation;
   const firstValues = new Map<string, unknown>();
   for (const reading of readings) {
     if (!('value' in reading)) continue;
-    if (!firstValues.has(reading.operation)) firstValues.set(reading.operation, reading.value);
-    else if (!isDeepStrictEqual(reading.value, firstValues.get(reading.operation))) return Infinity;
+    if (!firstValues.has(subjectOf(reading))) firstValues.set(subjectOf(reading), reading.value);
+    else if (!isDeepStrictEqual(reading.value, firstValues.get(subjectOf(reading)))) return Infinity;
   }
-  if (readings.some(({ operation }) => !firstValues.has(operation))) return Infinity;
+  if (readings.some((reading) => !firstValues.has(subjectOf(reading)))) return Infinity;
   return readings.every((reading) => 'value' in reading) ? 0 : MAX_STANDSTILL_WITH_ERRORS;
 }

@@ -1,5 +1,5 @@
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
-import { HARNESS, harnessOf } from '../../../history/event.js';
+import { ASKED_MEMBER, HARNESS, harnessOf } from '../../../history/event.js';
 import { createLazyJson } from '../../../history/json/lazy-json.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { ClientProcess } from '../../../runtime/clients/client-process.js';
@@ -115,6 +115,8 @@ export function deliverMessage(
     return run.host.deliver(to, incarnation, delivery, payload);
   }
   const message = traitsOf(run.system.spec).hasExactIntegers ? decodeExactMessage(payload) : decodeMessage(payload);
+  // The history has this field, but it is no part of the result.
+  if (run.host.members !== undefined) Reflect.deleteProperty(message.body, ASKED_MEMBER);
   if (to !== harnessOf(run.header)) clients.sessions.get(to)?.receive(message);
   else if (message.body.type === 'init_ok') {
     const { src, body } = message;

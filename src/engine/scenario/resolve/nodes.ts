@@ -17,7 +17,23 @@ export function resolveNodeIds(
   members: SystemSpec['members'],
 ): string[] {
   const named = resolveNamedNodes(document, traits);
-  if (named !== undefined) return named;
+  const ids = named ?? resolveNumberedNodes(document, traits, members);
+  const sharded = Object.values(members?.shards ?? {}).flat();
+  const isChanged = ids.length !== members?.count || sharded.some((id) => !ids.includes(id));
+  if (sharded.length > 0 && isChanged && document.isValid(['nodes']))
+    document.report({
+      path: ['nodes'],
+      message: 'the shards of this system fix its members',
+      expected: `a count of ${members!.count}`,
+    });
+  return ids;
+}
+
+function resolveNumberedNodes(
+  document: ScenarioDocument,
+  traits: SystemTraits,
+  members: SystemSpec['members'],
+): string[] {
   const { count = members?.count ?? 3 } = (document.value.nodes ?? {}) as { count?: number };
   // Copies of a single server would not share their data, and would be accused of losing it.
   if (members?.count === 1 && count !== 1 && document.isValid(['nodes']))

@@ -67,6 +67,32 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
         },
       },
     },
+    shards: {
+      description:
+        'How many equal shards the members form, which are then named g1 and so on. Or the members of each shard, by its name. A fault can aim at "leader of g1".',
+      anyOf: [
+        { type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES },
+        {
+          type: 'object',
+          minProperties: 1,
+          additionalProperties: false,
+          patternProperties: {
+            '^[A-Za-z][A-Za-z0-9-]{0,23}$': {
+              title: 'a name of letters and digits',
+              examples: ['east'],
+              ...listSchema({ type: 'string' }),
+            },
+          },
+        },
+      ],
+      examples: ['3', '{east: [n1, n2], west: [n3, n4]}'],
+    },
+    startOrder: {
+      ...listSchema({ type: 'string' }),
+      description:
+        'Groups or single members, each of which starts once those before it listen. "members" stands for all that serve clients. The others start last.',
+      examples: ['[broker, n1]'],
+    },
     requires: {
       description: 'The programs that must be installed, each with the command that installs it.',
       type: 'object',

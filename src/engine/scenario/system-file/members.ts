@@ -16,6 +16,7 @@ import type { System } from '../../../systems/api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
+import { compileShards, validateStartOrder } from './member-layout.js';
 import type { SystemFileSource } from './source.js';
 
 const LEADER_EVENTS = {
@@ -32,7 +33,7 @@ export function compileMembers(
   document: SystemDocument,
   spec: SystemSpec,
   configSchema: object,
-): Pick<System, 'cluster' | 'node'> {
+): Pick<System, 'cluster' | 'node' | 'searchSetups'> {
   const { members, adapter } = document;
   const reject = (key: string, message: string, expected: string) => {
     source.report({ path: [key], key: true, message, expected });
@@ -57,10 +58,16 @@ export function compileMembers(
   validateFixedPorts(source, members);
 
   const others = Object.entries(members.groups ?? {}).flatMap(([name, group]) => nameGroupMembers(name, group));
-  spec.members = { count: members.count ?? 1, others };
+  const { count = 1 } = members;
+  const nodes = Array.from({ length: count }, (_, i) => `n${traitsOf(spec).firstNodeNumber + i}`);
+  const shards = compileShards(source, members, nodes);
+  validateStartOrder(source, members, [...nodes, ...others]);
+  spec.members = { count, others, ...(shards && { shards }) };
   spec.roles = { ...spec.roles, leader: { gained: 'lead', lost: 'resign' } };
   spec.events = { ...LEADER_EVENTS, ...spec.events };
   return {
+    // The setups of the extended system have settings that the servers may not read.
+    searchSetups: [{ nodes: count }],
     cluster: { members, adapter: resolve(folder, adapter), folder },
     node: {
       command: [process.execPath, compiledEntry('src/runtime/outside/members/adapter-main.ts')],
@@ -110,6 +117,7 @@ function validateTemplates(source: SystemFileSource, members: MembersSection, co
   const groups = Object.entries(members.groups ?? {});
   const cluster: Cluster = {
     members: standIns(members, 'n'),
+    ...(members.shards && { shards: { g1: standIns(members, 'n') } }),
     groups: Object.fromEntries(groups.map(([name, group]) => [name, standIns(group, name)])),
     config: (configSchema as { properties: Record<string, unknown> }).properties,
     password: '',

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
+import { ASKED_MEMBER } from '../../../history/event.js';
 import { redactSecrets } from '../../../support/redact.js';
 import { type AdapterNotice, isReadOnlyRequest } from '../../node-api/adapter-protocol.js';
 import type { Cluster, Member } from '../../node-api/members.js';
@@ -114,6 +115,8 @@ export function createRequestHandler(
     const { type } = request;
     const route: AdapterRoute = { asks: (other) => void asked.set(client, nameMember(other, cluster)) };
     if (!connections.has(client)) asked.set(client, member.name);
+    const withRoute = (reply: Fields) =>
+      asked.get(client) === member.name ? reply : { ...reply, [ASKED_MEMBER]: asked.get(client) };
     // A connection is taken while it is in use, because a client that has given up may already send its next request.
     const opening = connections.get(client) ?? attempt(() => adapter.open(member, cluster, route));
     connections.delete(client);
@@ -123,14 +126,14 @@ export function createRequestHandler(
       isSent = true;
       const result = attempt(() => adapter.invoke(connection, request, cluster, route));
       const reply = toReply(type, await withDeadline(result, deadline, 'invoke'), replyFields, ownCodes);
-      if (isRead && reply.type === 'error' && reply.code === ERROR_CODES.crash.code)
-        reply.code = ERROR_CODES.temporarilyUnavailable.code;
+      const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
+      if (isRead && isUnknown) reply.code = ERROR_CODES.temporarilyUnavailable.code;
       if (!served.has(type)) notify({ adapter: 'served', type });
       served.add(type);
       if (typeof reply.text === 'string') reply.text = redactSecrets(reply.text, secrets);
-      if (connections.has(client)) close(opening);
+      if (isUnknown || connections.has(client)) close(opening);
       else connections.set(client, opening);
-      return reply;
+      return withRoute(reply);
     } catch (error) {
       close(opening);
       const text = describeAdapterError(error, secrets);
@@ -138,7 +141,7 @@ export function createRequestHandler(
       if (isSuspect(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
       if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
       const { code } = isSent && !isRead ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
-      return { type: 'error', code, text };
+      return withRoute({ type: 'error', code, text });
     }
   };
 }

@@ -1,0 +1,27 @@
+import { ASKED_MEMBER } from '../../src/history/event.js';
+import type { History } from '../../src/history/history.js';
+import { nodeAt } from './incarnations.js';
+import { oncePerHistory } from './once-per-history.js';
+
+/** In a cluster: the member that served each operation, by its invoke event. An adapter may ask another one than its own. */
+export const askedMembersOf = oncePerHistory((history): ReadonlyMap<number, string> => {
+  const asked = new Map<number, string>();
+  if (history.header.spec.members === undefined) return asked;
+  const { kind, process, ref } = history;
+  const [invoke, send] = [history.kindOf('client', 'invoke'), history.kindOf('relay', 'send')];
+  const [invokeOfClient, invokeOfRequest] = [new Map<number, number>(), new Map<number, number>()];
+  for (let row = 0; row < history.length; row++) {
+    if (kind[row] === invoke) invokeOfClient.set(process[row], row);
+    if (kind[row] !== send) continue;
+    const [requesting, answered] = [invokeOfClient.get(process[row]), invokeOfRequest.get(ref[row])];
+    if (requesting !== undefined) invokeOfRequest.set(row, requesting);
+    else if (answered !== undefined)
+      asked.set(answered, String(history.body(row)[ASKED_MEMBER] ?? nodeAt(history, row)));
+  }
+  return asked;
+});
+
+/** Returns the node that a report names for the operation of an invoke event, if the history has one. */
+export function askedNodeOf(history: History, invoke: number): unknown {
+  return askedMembersOf(history).get(invoke) ?? history.body(invoke).at;
+}

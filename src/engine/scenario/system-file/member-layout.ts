@@ -1,0 +1,38 @@
+import { listShards, type MembersSection } from '../../../runtime/node-api/members.js';
+import { addIfAbsent } from '../../../support/collections.js';
+import { requireKnownName } from './sections.js';
+import type { SystemFileSource } from './source.js';
+
+/** Returns the members of each shard, if there are shards. A member may be in none, as a router is. */
+export function compileShards(source: SystemFileSource, members: MembersSection, nodes: string[]) {
+  const path = ['members', 'shards'];
+  if (typeof members.shards === 'number' && nodes.length % members.shards !== 0) {
+    source.report({
+      path,
+      message: `a count of ${nodes.length} cannot be split into ${members.shards} equal shards`,
+      expected: `a divisor of members.count, or the members of each shard, such as {g1: [${nodes[0]}]}`,
+    });
+    return undefined;
+  }
+  const shards = listShards(nodes, members);
+  const placed = new Set<string>();
+  for (const [shard, names] of Object.entries(shards ?? {}))
+    for (const [i, name] of names.entries())
+      if (requireKnownName(source, 'member', name, nodes, [...path, shard, i]) && !addIfAbsent(placed, name))
+        source.report({
+          path: [...path, shard, i],
+          message: `${name} is listed twice`,
+          expected: 'one shard for each member',
+        });
+  return shards;
+}
+
+export function validateStartOrder(
+  source: SystemFileSource,
+  { groups = {}, startOrder = [] }: MembersSection,
+  all: string[],
+): void {
+  const known = ['members', ...Object.keys(groups), ...all];
+  for (const [i, name] of startOrder.entries())
+    requireKnownName(source, 'group or member', name, known, ['members', 'startOrder', i]);
+}
