@@ -41,6 +41,7 @@ for (const [database, scenario, verdict, findForbidden] of [
   ['mariadb', 'anomaly', /^FAIL +serializability.*lost-update/s, undefined],
   ['redis', 'correct', /^PASS/, whyNoNamespaces],
   ['redis', 'anomaly', /^FAIL +set\/lost/, whyNoNamespaces],
+  ['redis-cluster', 'anomaly', /^FAIL +set\/lost/, whyNoNamespaces],
   ['nats', 'correct', /^PASS/, whyNoNamespaces],
   ['nats', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
 ] as const)

@@ -6,7 +6,7 @@ import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { findSystemName, readExampleFolder, readIfPresent, type Starter } from './starter.js';
 
 /** The folders of examples/databases. */
-export const DATABASES = ['etcd', 'postgresql', 'mariadb', 'redis', 'nats'];
+export const DATABASES = ['etcd', 'postgresql', 'mariadb', 'redis', 'redis-cluster', 'nats'];
 
 const ALIASES: Readonly<Record<string, string>> = { postgres: 'postgresql', jetstream: 'nats', 'nats-server': 'nats' };
 

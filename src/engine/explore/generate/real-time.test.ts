@@ -1,0 +1,24 @@
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { openSystemFile } from '../../run/open-system.js';
+import { generateScenario } from './generate.js';
+import { assumeRealTimeProfile } from './profile.js';
+import { createPilotScenario, searchSetupsOf } from './setups.js';
+
+test.each([
+  ['redis-cluster', ['crash', 'partition', 'pause', 'power-loss'], 'leader of g3'],
+  ['redis', ['crash', 'pause'], 'sentinel2'],
+  ['postgresql', ['pause'], 'n0'],
+])('%s gets short scenarios with a calm phase, and exactly the faults %j', (name, kinds, target) => {
+  const system = openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', name, 'system.yaml'));
+  const setups = searchSetupsOf(system);
+  const space = { pilot: createPilotScenario(system, setups[0]!), setups, profile: assumeRealTimeProfile(true, kinds) };
+  const scenarios = Array.from({ length: 60 }, (_, seed) => generateScenario(space, seed));
+  const faults = scenarios.flatMap((scenario) => scenario.faults);
+  expect([...new Set(faults.map(({ fault }) => fault))].sort()).toEqual(kinds);
+  expect(JSON.stringify(faults)).toContain(`"${target}"`);
+  for (const { workload, host } of scenarios) {
+    expect([host, workload!.calm]).toEqual(['any', expect.any(String)]);
+    expect(workload!.duration ?? 0).toBeLessThan(20e9);
+  }
+});
