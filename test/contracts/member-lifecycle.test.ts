@@ -70,14 +70,7 @@ test.each([
 });
 
 test.each(['stuck-after-restart', 'mute-after-restart'])('a server that is %s violates progress', async (mode) => {
-  // A call of prepare may outlast the short members.timeout, so a slow first start does not use it up.
-  const hooks = "async prepare({ members }) { while (!(await ask(members[0], { type: 'read' }).catch(() => {}))); }";
-  const output = await run({
-    mode,
-    hooks,
-    members: { timeout: '2s' },
-    scenario: { faults: CRASH, limits: { timeout: '1s' } },
-  });
+  const output = await run({ mode, members: { timeout: '3s' }, scenario: { faults: CRASH, limits: {} } });
   expect(output).toMatch(/^FAIL .*progress\/unrecovered/);
 });
 

@@ -40,6 +40,7 @@ export const SLOW_TESTS = [
   'test/contracts/own-system/{recovery,user-code,workload-mistakes}',
   'test/contracts/history/log-saboteurs',
   'test/contracts/library-environment',
+  'test/contracts/member-lifecycle',
   'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
   'test/contracts/snapshot-bank/outputs',
   'tools/build/{mutants,tarball}',
