@@ -1,8 +1,9 @@
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { createFaultLookup } from '../analysis/fault-lookup.js';
-import { nodeAt } from '../analysis/incarnations.js';
+import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isFinalAnswerCode } from '../analysis/recovery.js';
@@ -60,6 +61,8 @@ function check(history: History): Findings {
     kind.undisturbed += Number(!isDisturbed(invoke[i], end[i]));
     kind.last = i;
   }
+  const { unsettled } = runMilestonesOf(history);
+  const mayBeAdapter = traitsOf(history.header.spec).hasMembers && unsettled >= 0 && history.why(unsettled) !== '';
   const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
   for (const [name, { attempts, ok, declined, undisturbed, last }] of kinds) {
     if (ok > 0 || (declined === attempts && (attempts < MIN_FAILED_COMPARISONS || !hasWritten))) continue;
@@ -70,6 +73,10 @@ function check(history: History): Findings {
     }
     if (declined < attempts && isWithinPatience(history, last)) {
       findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but the system may only be slow`);
+      continue;
+    }
+    if (mayBeAdapter) {
+      findings.unjudged('never-succeeded', 'incomplete-history', `"${name}" never succeeded, but the run was aborted`);
       continue;
     }
     const why = history.why(end[last]) || 'no reason recorded';

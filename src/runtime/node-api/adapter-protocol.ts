@@ -28,7 +28,7 @@ export type AdapterNotice =
   | { adapter: 'mistake'; text: string }
   /** A request has ended with what is either a programming error, or a reaction to a server's unusual response. */
   | { adapter: 'suspect'; type: string; text: string }
-  /** `invoke` has returned for the first time for this type of request. */
+  /** This type of request has succeeded for the first time. */
   | { adapter: 'served'; type: string };
 
 /** `adapter` must be the first key. */

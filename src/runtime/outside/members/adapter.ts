@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import { ASKED_MEMBER } from '../../../history/event.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import { redactSecrets } from '../../../support/redact.js';
 import { type AdapterNotice, isReadOnlyRequest } from '../../node-api/adapter-protocol.js';
 import type { Cluster, Member } from '../../node-api/members.js';
@@ -128,8 +129,7 @@ export function createRequestHandler(
       const reply = toReply(type, await withDeadline(result, deadline, 'invoke'), replyFields, ownCodes);
       const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
       if (isRead && isUnknown) reply.code = ERROR_CODES.temporarilyUnavailable.code;
-      if (!served.has(type)) notify({ adapter: 'served', type });
-      served.add(type);
+      if (reply.type !== 'error' && addIfAbsent(served, type)) notify({ adapter: 'served', type });
       if (typeof reply.text === 'string') reply.text = redactSecrets(reply.text, secrets);
       if (isUnknown || connections.has(client)) close(opening);
       else connections.set(client, opening);
