@@ -80,6 +80,7 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
             '^[A-Za-z][A-Za-z0-9-]{0,23}$': {
               title: 'a name of letters and digits',
               examples: ['east'],
+              description: 'The members of one shard.',
               ...listSchema({ type: 'string' }),
             },
           },
