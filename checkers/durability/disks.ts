@@ -64,7 +64,7 @@ export type ObservedDisks = ReturnType<typeof observeDisks>;
 
 const NEVER = Number.NEGATIVE_INFINITY;
 export const WRITE_KINDS: ReadonlySet<string> = new Set(['append', 'overwrite', 'truncate', 'replace']);
-const DIRECTORY_CHANGE_KINDS: ReadonlySet<string> = new Set(['create', 'mkdir', 'rename', 'remove']);
+const DIRECTORY_CHANGE_KINDS: ReadonlySet<string> = new Set(['create', 'mkdir', 'link', 'rename', 'remove']);
 
 /** Tracks every node's disk. Call `step` with each event that belongs to a process. */
 export function observeDisks(history: History, counts: { writes: number }) {
@@ -176,7 +176,7 @@ export function hasUnsyncedRename({ mayBeTemporary, rename }: ObservedFile): boo
 
 function commitChanges(disk: ObservedDisk, count: number): void {
   for (const { row, kind, file } of disk.changes.splice(0, count)) {
-    if (kind === 'rename' || kind === 'remove') markPermanent(disk, file);
+    if (kind === 'rename' || kind === 'link' || kind === 'remove') markPermanent(disk, file);
     // A name can hold state too, such as an empty file that is named after a ballot.
     if (kind !== 'remove' && file.unsynced.length + file.lost.length === 0) markDurable(disk, file, row);
   }

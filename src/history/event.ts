@@ -30,6 +30,7 @@ export const EVENT_KINDS = {
     'rename',
     'remove',
     'undone',
+    'link',
   ],
   run: [
     'start',

@@ -35,10 +35,15 @@ export function createTestDisk(seed: number) {
     return succeeded;
   }
 
-  /** Returns the text of each file by path, and null for each folder. */
+  /** Returns the text of each file by path, the target of each symbolic link, and null for each folder. */
   function read(): Record<string, string | null> {
     return Object.fromEntries(
-      disk.listing().map(({ path, contents }) => [path, contents ? Buffer.from(contents).toString('latin1') : null]),
+      disk
+        .listing()
+        .map(({ path, inode: { contents, target = null } }) => [
+          path,
+          contents ? Buffer.from(contents.copy()).toString('latin1') : target,
+        ]),
     );
   }
 

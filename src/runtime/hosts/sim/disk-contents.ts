@@ -1,3 +1,13 @@
+import {
+  DISK_PAGE_BYTES,
+  type DiskImage,
+  type FileExtent,
+  flipImageBit,
+  listExtents,
+  resizeImage,
+  writeImage,
+} from './disk-image.js';
+
 /** A change to a file's contents that a crash may still undo. */
 export type UnsyncedWrite =
   /** `was` is the length of the file before the write. */
@@ -8,7 +18,11 @@ export type UnsyncedWrite =
 /** The contents of a simulated file: what the page cache holds, what the disk holds, and the writes in between. */
 export interface DiskContents {
   length(): number;
+  /** The space that the file takes, without its holes. */
+  storedBytes(): number;
   copy(): Uint8Array;
+  /** Returns the data in order, as views that are valid until the next change. The rest of the file is zeros. */
+  extents(): FileExtent[];
   /** Writes at an offset. A gap after the end of the file is filled with zeros. */
   write(at: number, bytes: Uint8Array): void;
   /** Shortens the file, or extends it with zeros. */
@@ -52,37 +66,46 @@ export function tearPointsOf(write: UnsyncedWrite | undefined): { count: number;
 
 export function createDiskContents(): DiskContents {
   const unsynced: UnsyncedWrite[] = [];
-  const [cached, stored] = [createImage(), createImage()];
+  const cached: DiskImage = { length: 0, pages: new Map() };
+  const stored: DiskImage = { length: 0, pages: new Map() };
+  const store = (write: UnsyncedWrite) => applyWrite(stored, cached, write);
 
   function change(write: UnsyncedWrite): void {
-    cached.apply(write);
+    applyWrite(cached, stored, write);
     unsynced.push(write);
   }
 
   return {
     unsynced,
-    length: () => cached.bytes().length,
-    copy: () => cached.bytes().slice(),
-    write: (at, bytes) => change({ kind: 'write', at, bytes: new Uint8Array(bytes), was: cached.bytes().length }),
-    truncate: (length) => change({ kind: 'truncate', length, was: cached.bytes().length }),
+    length: () => cached.length,
+    storedBytes: () => cached.pages.size * DISK_PAGE_BYTES,
+    copy() {
+      const whole = new Uint8Array(cached.length);
+      for (const { at, bytes } of listExtents(cached)) whole.set(bytes, at);
+      return whole;
+    },
+    extents: () => listExtents(cached),
+    write: (at, bytes) => change({ kind: 'write', at, bytes: new Uint8Array(bytes), was: cached.length }),
+    truncate: (length) => change({ kind: 'truncate', length, was: cached.length }),
     replace: (bytes) => change({ kind: 'replace', bytes: new Uint8Array(bytes) }),
     markSynced(count) {
-      for (const write of unsynced.splice(0, count)) stored.apply(write);
+      for (const write of unsynced.splice(0, count)) store(write);
     },
     markSyncFailed(count) {
       const failed = unsynced.splice(0, count);
-      for (const write of failed) if (write.kind !== 'write') stored.apply(write);
+      for (const write of failed) if (write.kind !== 'write') store(write);
       return countBytes(failed);
     },
     rollBack(whole, part) {
-      for (const write of unsynced.splice(0, whole)) stored.apply(write);
+      for (const write of unsynced.splice(0, whole)) store(write);
       const lost = unsynced.splice(0);
-      if (part > 0 && lost[0]?.kind === 'write') stored.apply({ ...lost[0], bytes: lost[0].bytes.subarray(0, part) });
-      cached.apply({ kind: 'replace', bytes: stored.bytes() });
+      if (part > 0 && lost[0]?.kind === 'write') store({ ...lost[0], bytes: lost[0].bytes.subarray(0, part) });
+      Object.assign(cached, { length: stored.length, pages: new Map(stored.pages) });
       return countBytes(lost) - part;
     },
     flip(bit) {
-      for (const image of [cached, stored]) image.bytes()[bit >> 3]! ^= 1 << (bit & 7);
+      flipImageBit(cached, stored, bit);
+      flipImageBit(stored, cached, bit);
     },
   };
 }
@@ -91,33 +114,12 @@ function countBytes(writes: readonly UnsyncedWrite[]): number {
   return writes.reduce((sum, write) => sum + (write.kind === 'write' ? write.bytes.length : 0), 0);
 }
 
-/** One copy of a file, in a buffer that grows as needed. */
-function createImage() {
-  let buffer = new Uint8Array(0);
-  let length = 0;
-
-  function resize(to: number): void {
-    if (to > buffer.length) {
-      const larger = new Uint8Array(Math.max(buffer.length * 2, to));
-      larger.set(buffer.subarray(0, length));
-      buffer = larger;
-    } else buffer.fill(0, length, to);
-    length = to;
-  }
-
-  return {
-    bytes: () => buffer.subarray(0, length),
-    apply(write: UnsyncedWrite): void {
-      if (write.kind === 'truncate') {
-        // After a failed sync the stored copy may be the shorter one, and shortening the file must not extend it.
-        resize(write.length > write.was ? write.length : Math.min(length, write.length));
-      } else if (write.kind === 'replace') {
-        resize(write.bytes.length);
-        buffer.set(write.bytes);
-      } else {
-        resize(Math.max(length, write.at + write.bytes.length));
-        buffer.set(write.bytes, write.at);
-      }
-    },
-  };
+function applyWrite(image: DiskImage, twin: DiskImage, write: UnsyncedWrite): void {
+  if (write.kind === 'truncate') {
+    // After a failed sync the stored copy may be the shorter one, and shortening the file must not extend it.
+    resizeImage(image, twin, write.length > write.was ? write.length : Math.min(image.length, write.length));
+  } else if (write.kind === 'replace') {
+    resizeImage(image, twin, write.bytes.length);
+    writeImage(image, twin, 0, write.bytes);
+  } else writeImage(image, twin, write.at, write.bytes);
 }

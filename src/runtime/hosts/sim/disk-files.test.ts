@@ -79,6 +79,19 @@ test('a crash may bring back a removed file', () => {
   expect(states).toEqual(['', 'old=x']);
 });
 
+test('hard links share their data, and a crash may lose a link of either kind', () => {
+  const states = crashStatesAfter((files, sync) => {
+    put(files, 'a', 'x');
+    sync('a');
+    files.link('a', 'b');
+    files.rename('a', 'b');
+    put(files, 'b', 'y');
+    files.remove('a');
+    files.symlink('c', 'b');
+  });
+  expect(states).toEqual(['a=x', 'a=x b=x', 'a=y', 'a=y b=y', 'b=x', 'b=x c=b', 'b=y', 'b=y c=b']);
+});
+
 test('an overwrite tears only between sectors', () => {
   const states = crashStatesAfter((files, sync) => {
     put(files, 'f', '.'.repeat(516));
@@ -147,7 +160,21 @@ test.each<[string, (files: FileSystem) => void]>([
   ['cannot rename a to b: it does not exist', (files) => files.rename('a', 'b')],
   ['the file handle 7 was never opened', (files) => files.sync(7, () => {})],
   ['-1 is not a valid offset', (files) => put(files, 'a', 'x', -1)],
-  ['cannot write to a: a simulated file holds at most 256 MiB', (files) => put(files, 'a', 'x', 2 ** 40)],
+  ['cannot write to a: a simulated file is at most 1 TiB long', (files) => put(files, 'a', 'x', 2 ** 40)],
+  [
+    'a simulated file holds at most 256 MiB',
+    (files) => {
+      files.open(1, 'a');
+      files.write(1, 0, new Uint8Array(2 ** 28 + 1));
+    },
+  ],
+  [
+    'cannot create up/x: there is no folder up',
+    (files) => {
+      files.symlink('up', '..');
+      files.open(1, 'up/x');
+    },
+  ],
 ])('refuses an impossible call: %s', (message, call) => {
   expect(() => call(createTestDisk(1).mount())).toThrow(message);
 });

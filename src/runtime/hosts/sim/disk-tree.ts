@@ -1,15 +1,23 @@
 import { posix } from 'node:path';
 import { createDiskContents, type DiskContents } from './disk-contents.js';
 
-/** A file or folder. It keeps its identity when it is renamed, and stays usable through a handle after it is removed. */
+/** A file, folder or symbolic link. It keeps its identity when renamed, and stays usable through a handle when removed. */
 export interface Inode {
   readonly number: number;
-  /** The current path, or the last one if the inode has been removed. */
+  /** One of the current paths, or the last one if the inode has been removed. */
   path: string;
-  /** Undefined for a folder. */
+  /** Set only for a file. */
   readonly contents: DiskContents | undefined;
+  /** Set only for a symbolic link. The disk never follows it. */
+  readonly target?: string;
   /** The journal position of the last change to this inode's name or, for a folder, to its entries. */
   lastChange: number;
+}
+
+/** A name on the disk. Hard links are entries with the same inode. */
+export interface DiskEntry {
+  path: string;
+  inode: Inode;
 }
 
 /**
@@ -19,8 +27,10 @@ export interface Inode {
 export interface DiskTree {
   find(path: string): Inode | undefined;
   /** Returns everything except the root, sorted by path, so that a folder precedes its entries. */
-  list(): Inode[];
+  list(): DiskEntry[];
   create(path: string, kind: 'file' | 'folder'): Inode;
+  link(from: string, to: string): Inode;
+  symlink(path: string, target: string): Inode;
   rename(from: string, to: string): Inode;
   remove(path: string): Inode;
   /** The number of changes that are not durable yet. */
@@ -39,6 +49,7 @@ interface DirectoryChange {
 }
 
 const ROOT = '.';
+const MAX_TARGET_BYTES = 4095;
 
 export function createDiskTree(): DiskTree {
   let inodeCount = 1;
@@ -47,12 +58,17 @@ export function createDiskTree(): DiskTree {
   const unsynced: DirectoryChange[] = [];
   /** The journal position of the last durable change. */
   let synced = 0;
+  /** The inodes that may have several names. */
+  const linked = new Set<Inode>();
 
   function change(entry: DirectoryChange): Inode {
     const position = synced + unsynced.push(entry);
+    const unlinked = entry.to === undefined ? entry.inode : cached.get(entry.to);
     for (const [path, inode] of applyChange(cached, entry)) Object.assign(inode, { path, lastChange: position });
     for (const path of [entry.from, entry.to])
       if (path !== undefined) cached.get(posix.dirname(path))!.lastChange = position;
+    if (unlinked !== undefined && linked.has(unlinked))
+      for (const [path, inode] of cached) if (inode === unlinked) inode.path = path;
     return entry.inode;
   }
 
@@ -74,25 +90,46 @@ export function createDiskTree(): DiskTree {
     if (path.split('/').some((name) => name === '' || name === '.' || name === '..'))
       throw new Error(`cannot ${action}: expected a normalized path inside the data folder, such as wal/1.log`);
     const parent = cached.get(posix.dirname(path));
-    if (parent === undefined || parent.contents !== undefined)
+    if (parent === undefined || !isFolder(parent))
       throw new Error(`cannot ${action}: there is no folder ${posix.dirname(path)} on the simulated disk`);
   }
 
-  function requireNoEntries({ path, contents }: Inode, action: string): void {
-    if (contents === undefined && [...cached.keys()].some((other) => isInside(other, path)))
+  function requireFree(path: string): void {
+    if (cached.has(path)) throw new Error(`cannot create ${path}: it already exists`);
+    requireParent(path, `create ${path}`);
+  }
+
+  function requireNoEntries(inode: Inode, action: string): void {
+    const { path } = inode;
+    if (isFolder(inode) && [...cached.keys()].some((other) => isInside(other, path)))
       throw new Error(`cannot ${action}: the folder ${path} is not empty`);
   }
 
   return {
     markSynced,
     find: (path) => cached.get(path),
-    list: () => [...cached.values()].filter(({ path }) => path !== ROOT).sort((a, b) => (a.path < b.path ? -1 : 1)),
+    list: () =>
+      Array.from(cached, ([path, inode]) => ({ path, inode }))
+        .filter(({ path }) => path !== ROOT)
+        .sort((a, b) => (a.path < b.path ? -1 : 1)),
     countUnsynced: () => unsynced.length,
     create(path, kind) {
-      if (cached.has(path)) throw new Error(`cannot create ${path}: it already exists`);
-      requireParent(path, `create ${path}`);
+      requireFree(path);
       const contents = kind === 'file' ? createDiskContents() : undefined;
       return change({ inode: { number: ++inodeCount, path, contents, lastChange: 0 }, to: path });
+    },
+    link(from, to) {
+      const inode = requireEntry(from, `link to ${from}`);
+      if (isFolder(inode)) throw new Error(`cannot link to ${from}: it is a folder`);
+      requireFree(to);
+      linked.add(inode);
+      return change({ inode, to });
+    },
+    symlink(path, target) {
+      if (target === '' || target.includes('\0') || Buffer.byteLength(target) > MAX_TARGET_BYTES)
+        throw new Error(`cannot create ${path}: its target is not a path`);
+      requireFree(path);
+      return change({ inode: { number: ++inodeCount, path, contents: undefined, target, lastChange: 0 }, to: path });
     },
     rename(from, to) {
       const action = `rename ${from} to ${to}`;
@@ -100,7 +137,7 @@ export function createDiskTree(): DiskTree {
       requireParent(to, action);
       if (isInside(to, from)) throw new Error(`cannot ${action}: a folder cannot be moved into itself`);
       if (replaced !== undefined && replaced !== inode) {
-        if ((replaced.contents === undefined) !== (inode.contents === undefined))
+        if (isFolder(replaced) !== isFolder(inode))
           throw new Error(`cannot ${action}: one is a file and the other a folder`);
         requireNoEntries(replaced, action);
       }
@@ -125,7 +162,7 @@ function applyChange(names: Map<string, Inode>, { inode, from, to }: DirectoryCh
   const added: [string, Inode][] = to === undefined ? [] : [[to, inode]];
   if (from !== undefined) {
     names.delete(from);
-    for (const [path, inner] of inode.contents === undefined ? names : []) {
+    for (const [path, inner] of isFolder(inode) ? names : []) {
       if (!isInside(path, from)) continue;
       names.delete(path);
       added.push([to + path.slice(from.length), inner]);
@@ -133,6 +170,10 @@ function applyChange(names: Map<string, Inode>, { inode, from, to }: DirectoryCh
   }
   for (const [path, named] of added) names.set(path, named);
   return added;
+}
+
+function isFolder({ contents, target }: Inode): boolean {
+  return contents === undefined && target === undefined;
 }
 
 function isInside(path: string, folder: string): boolean {

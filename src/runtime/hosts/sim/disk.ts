@@ -4,7 +4,7 @@ import type { DiskCall } from '../../node-api/machine-faults.js';
 import { DEFAULT_TEAR_PROBABILITY, type DiskFaults } from '../../node-api/machine-faults.js';
 import { integerIn, keyedRandom } from '../../node-api/random.js';
 import { createDiskContents, type DiskContents, tearPointsOf } from './disk-contents.js';
-import { createDiskTree, type Inode } from './disk-tree.js';
+import { createDiskTree, type DiskEntry, type Inode } from './disk-tree.js';
 import type { EventQueue } from './event-queue.js';
 
 /** A node's simulated disk, which persists across its incarnations. specs/README.md states what a crash may lose. */
@@ -16,12 +16,10 @@ export interface SimulatedDisk {
   mount(incarnation: number, allowCall: () => boolean, runCallback: (action: () => void) => void): FileSystem;
   /** Like `mount`, but for a built-in node, which has a single file without a name. */
   open(incarnation: number, allowCall: () => boolean, runCallback: (action: () => void) => void): Disk;
-  /** Returns all files and folders, each folder before its entries. Folders have no contents. */
-  listing(): { path: string; contents?: Uint8Array }[];
-  /** Returns the paths of `listing`, without copying any contents. */
-  paths(): string[];
-  /** When each path was last modified, in Unix seconds. The disk only keeps these between incarnations. */
-  readonly modificationTimes: Map<string, number>;
+  /** Returns all names, each folder before its entries. */
+  listing(): DiskEntry[];
+  /** The attributes of each path. The disk only keeps these between incarnations. */
+  readonly attributes: Map<string, FileAttributes>;
   /** The current faults. The caller may modify them. */
   readonly faults: DiskFaults;
   /** Predicts the latency, in ns, and the outcome of the sync after the next `skipped`, given the current faults. */
@@ -35,6 +33,13 @@ export interface SimulatedDisk {
   close(): void;
 }
 
+export interface FileAttributes {
+  /** In Unix seconds. */
+  modifiedAt: number;
+  /** The type and the permissions, as in `stat`. */
+  mode: number;
+}
+
 /**
  * The system calls that change a disk. Paths are relative to its root, which is `.`. The caller chooses the handles.
  * An impossible call throws an Error with a message for the user.
@@ -45,6 +50,9 @@ export interface FileSystem {
   write(handle: number, offset: number, bytes: Uint8Array): void;
   truncate(handle: number, length: number): void;
   rename(from: string, to: string): void;
+  /** Gives the file at `from` the further name `to`. */
+  link(from: string, to: string): void;
+  symlink(path: string, target: string): void;
   /** Removes a file or an empty folder. */
   remove(path: string): void;
   mkdir(path: string): void;
@@ -57,8 +65,9 @@ export type DiskEventRecorder = (incarnation: number, kind: string, fields: Reco
 /** Sync latency of a healthy disk. */
 const SYNC_LATENCY: DurationDistribution = { uniform: [50_000, 2_000_000] };
 
-/** Files are held in memory twice, and copied to the data folder at each restart. */
+/** A file's data is held in memory, and copied to the data folder at each restart. Holes do not count. */
 const MAX_FILE_MIB = 256;
+const MAX_LENGTH_TIB = 1;
 
 type FileInode = Inode & { contents: DiskContents };
 
@@ -82,7 +91,7 @@ export function createSimulatedDisk(
   /** For each inode that is being synced: the callers that wait for its next sync. */
   const waiting = new Map<Inode, SyncCallback[]>();
 
-  const allFiles = () => [unnamed, ...tree.list().filter(isFile)];
+  const allFiles = () => [unnamed, ...new Set(tree.list().map(({ inode }) => inode))].filter(isFile);
 
   function record(kind: string, inode: Inode, fields: Record<string, unknown> = {}): void {
     recordEvent(incarnation, kind, inode === unnamed ? fields : { file: inode.path, inode: inode.number, ...fields });
@@ -214,12 +223,20 @@ export function createSimulatedDisk(
         rename(from, to) {
           if (!allowCall()) return;
           const replaces = from === to ? undefined : tree.find(to)?.number;
+          // rename(2) does nothing if both names are links to one file.
+          if (replaces !== undefined && replaces === tree.find(from)?.number) return;
           record('rename', tree.rename(from, to), replaces === undefined ? { from } : { from, replaces });
           afterCall('rename');
         },
+        link(from, to) {
+          if (allowCall()) record('link', tree.link(from, to), { from });
+        },
+        symlink(path, target) {
+          if (allowCall()) record('create', tree.symlink(path, target), { target });
+        },
         remove(path) {
           if (!allowCall()) return;
-          record('remove', tree.remove(path));
+          record('remove', tree.remove(path), { file: path });
           afterCall('remove');
         },
         mkdir(path) {
@@ -252,9 +269,8 @@ export function createSimulatedDisk(
         },
       };
     },
-    listing: () => tree.list().map(({ path, contents }) => (contents ? { path, contents: contents.copy() } : { path })),
-    paths: () => tree.list().map(({ path }) => path),
-    modificationTimes: new Map(),
+    listing: tree.list,
+    attributes: new Map(),
     predictSync: (skipped) => ({
       latency: latencyOf(syncCount + skipped + 1),
       fails: isFailure(syncCount + skipped + 1),
@@ -284,8 +300,11 @@ function isFile(inode: Inode): inode is FileInode {
 /** Throws unless the inode is a file that can hold `size` bytes at `offset`. */
 function requireWritable(inode: Inode, offset: number, size: number): FileInode {
   const refuse = (why: string) => new Error(`cannot write to ${inode.path}: ${why}`);
-  if (!isFile(inode)) throw refuse('it is a folder');
+  if (!isFile(inode)) throw refuse(inode.target === undefined ? 'it is a folder' : 'it is a symbolic link');
   if (!Number.isInteger(offset) || offset < 0) throw refuse(`${offset} is not a valid offset`);
-  if (offset + size > MAX_FILE_MIB * 2 ** 20) throw refuse(`a simulated file holds at most ${MAX_FILE_MIB} MiB`);
+  if (offset + size > MAX_LENGTH_TIB * 2 ** 40) throw refuse(`a simulated file is at most ${MAX_LENGTH_TIB} TiB long`);
+  const { contents } = inode;
+  const mayHold = Math.min(contents.storedBytes() + size, Math.max(contents.length(), offset + size));
+  if (size > 0 && mayHold > MAX_FILE_MIB * 2 ** 20) throw refuse(`a simulated file holds at most ${MAX_FILE_MIB} MiB`);
   return inode;
 }

@@ -68,6 +68,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   const output: NodeOutput[] = [];
   let hasHung = false;
   let isHealed = false;
+  let isClosed = false;
   /** Thrown by `run` rather than where it occurs, because that may be inside a call from the listener. */
   let failure: { error: unknown } | undefined;
 
@@ -81,9 +82,10 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
         (incarnation, kind, fields) => {
           const instance = running.get(node);
           if (kind === 'failed' && instance !== undefined) instance.hasFailedSync = true;
-          listener.disk?.(node, incarnation, kind, fields);
+          if (!isClosed) listener.disk?.(node, incarnation, kind, fields);
         },
-        (call) => listener.diskCalled?.(node, call),
+        // The last stores to a memory map arrive after the incarnation's end, too late to trigger a fault.
+        (call) => running.has(node) && listener.diskCalled?.(node, call),
       );
       const clock = createSimulatedClock(queue, keyedRandom(seed, 'uptime', node)(0), options.hasLegacyClocks);
       machine = { disk, clock, bootedAt: 0 };
@@ -237,6 +239,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       if (failure !== undefined) throw failure.error;
     },
     close() {
+      isClosed = true;
       for (const [node, instance] of running) remove(node, instance);
     },
     hasHung: () => hasHung,

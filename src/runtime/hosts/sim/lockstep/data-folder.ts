@@ -1,26 +1,32 @@
 import {
   accessSync,
+  chmodSync,
   constants,
+  type Dirent,
   existsSync,
+  linkSync,
+  lstatSync,
+  lutimesSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
+  readlinkSync,
   realpathSync,
   rmSync,
   statfsSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
+  symlinkSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { guardFolder } from '../../../../support/process-groups.js';
 import type { SimulatedDisk } from '../disk.js';
+import type { DiskEntry, Inode } from '../disk-tree.js';
+import { matchesSparseFile, writeSparseFile } from './sparse-file.js';
 
 /** The user's program reads real files. These functions keep its data folder consistent with the simulated disk. */
 
-type Listing = ReturnType<SimulatedDisk['listing']>;
+const PERMISSIONS = 0o777;
+const DEFAULT_FOLDER_MODE = 0o755;
 
 /** Enough for a file of the maximum size. */
 const MIN_FREE_BYTES = 256 * 2 ** 20;
@@ -49,42 +55,88 @@ export function rebuildDataFolder(folder: string, disk: SimulatedDisk, now: numb
   const listing = disk.listing();
   // The previous incarnation may have removed the folder itself.
   if (!existsSync(folder)) mkdirSync(folder);
+  chmodSync(folder, DEFAULT_FOLDER_MODE);
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
-  for (const { path, contents } of listing) {
-    if (contents === undefined) mkdirSync(join(folder, path));
-    else writeFileSync(join(folder, path), contents);
+  const firstNames = new Map<Inode, string>();
+  for (const { path, inode } of listing) {
+    const [real, first] = [join(folder, path), firstNames.get(inode)];
+    if (inode.target !== undefined) continue;
+    if (first !== undefined) linkSync(first, real);
+    else if (inode.contents === undefined) mkdirSync(real);
+    else writeSparseFile(real, inode.contents);
+    firstNames.set(inode, first ?? real);
   }
-  for (const path of ['.', ...listing.map(({ path }) => path)]) {
-    const time = disk.modificationTimes.get(path) ?? now;
-    utimesSync(join(folder, path), time, time);
+  // These come last, so that nothing is written through one, even where names ignore case.
+  for (const { path, inode } of listing) if (inode.target !== undefined) symlinkSync(inode.target, join(folder, path));
+  // A folder's permissions may deny access to its entries, so the entries come first.
+  for (const path of ['.', ...listing.map(({ path }) => path)].reverse()) {
+    const [real, saved] = [join(folder, path), disk.attributes.get(path)];
+    const time = saved?.modifiedAt ?? now;
+    lutimesSync(real, time, time);
+    if (saved !== undefined) restorePermissions(real, saved.mode);
   }
 }
 
-/** Saves the times that the link has given to the files, for the node's next incarnation. */
-export function saveModificationTimes(folder: string, disk: SimulatedDisk): void {
-  for (const path of ['.', ...disk.paths()]) {
-    try {
-      disk.modificationTimes.set(path, statSync(join(folder, path)).mtimeMs / 1000);
-    } catch {
-      // The program has removed or replaced the entry in a step that a crash cut short.
-    }
+function restorePermissions(path: string, mode: number): void {
+  const status = lstatSync(path);
+  // A crash may have brought back something else under this name.
+  const isSameType = (status.mode & constants.S_IFMT) === (mode & constants.S_IFMT);
+  if (isSameType && status.mode !== mode && !status.isSymbolicLink()) chmodSync(path, mode & PERMISSIONS);
+}
+
+/**
+ * Saves times and permissions for the node's next incarnation, and leaves every folder removable. After a step that a
+ * crash cut short, the real entries may differ from the disk's.
+ */
+export function saveFileAttributes(folder: string, disk: SimulatedDisk): void {
+  const known = new Set(['.', ...disk.listing().map(({ path }) => path)]);
+  const paths = ['.'];
+  for (const path of paths) {
+    const real = join(folder, path);
+    const status = lstatSync(real, { throwIfNoEntry: false });
+    if (status === undefined) continue;
+    if (known.has(path)) disk.attributes.set(path, { modifiedAt: status.mtimeMs / 1000, mode: status.mode });
+    if (!status.isDirectory()) continue;
+    if ((status.mode & constants.S_IRWXU) !== constants.S_IRWXU) chmodSync(real, DEFAULT_FOLDER_MODE);
+    for (const name of readdirSync(real)) paths.push(join(path, name));
   }
 }
 
-/** Returns the path of a file or folder that differs from the listing, or undefined if there is none. */
-export function findUnreportedChange(folder: string, listing: Listing): string | undefined {
+/** Returns the path of an entry that differs from the listing, or undefined if there is none. */
+export function findUnreportedChange(folder: string, listing: readonly DiskEntry[]): string | undefined {
   if (!existsSync(folder)) return '.';
-  const expected = new Map(listing.map(({ path, contents }) => [path, contents]));
+  const expected = new Map(listing.map(({ path, inode }) => [path, inode]));
   const prefixes = [''];
   for (const prefix of prefixes) {
+    if (!isPermitted(join(folder, prefix), constants.R_OK | constants.X_OK)) {
+      for (const path of expected.keys()) if (path.startsWith(prefix)) expected.delete(path);
+      continue;
+    }
     for (const entry of readdirSync(join(folder, prefix), { withFileTypes: true })) {
+      // A socket holds no data.
+      if (entry.isSocket()) continue;
       const path = prefix + entry.name;
-      const contents = expected.get(path);
-      if (!expected.delete(path)) return path;
-      if (contents === undefined && entry.isDirectory()) prefixes.push(`${path}/`);
-      else if (contents === undefined || !entry.isFile() || !readFileSync(join(folder, path)).equals(contents))
-        return path;
+      const inode = expected.get(path);
+      if (inode === undefined || !matchesInode(join(folder, path), entry, inode)) return path;
+      expected.delete(path);
+      if (entry.isDirectory()) prefixes.push(`${path}/`);
     }
   }
   return expected.keys().next().value;
+}
+
+function matchesInode(path: string, entry: Dirent, { contents, target }: Inode): boolean {
+  if (target !== undefined) return entry.isSymbolicLink() && readlinkSync(path) === target;
+  if (contents === undefined) return entry.isDirectory();
+  return entry.isFile() && (!isPermitted(path, constants.R_OK) || matchesSparseFile(path, contents));
+}
+
+/** A program may have made an entry unreadable, which then cannot be compared. */
+function isPermitted(path: string, access: number): boolean {
+  try {
+    accessSync(path, access);
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -26,7 +26,7 @@ const everyStep = (text: string) =>
   script(`say 'ready 1'; while hear; do if [ $word = end ]; then say 'ready 1'; else ${text}; fi; done`);
 
 /** Starts n1, lets `plan` schedule further actions, and runs to the end. A local event `mark` crashes the node. */
-function simulateNode(command: string[], plan: (host: Simulator) => void = () => {}, seed = 1) {
+function simulateNode(command: string[], plan: (host: Simulator) => void = () => {}, seed = 1, powerLoss = true) {
   const trace: string[] = [];
   const listener: HostListener = {
     started() {},
@@ -39,7 +39,10 @@ function simulateNode(command: string[], plan: (host: Simulator) => void = () =>
       trace.push(['ended', signal ?? code, afterFailedSync && 'crashed', stderrTail].filter(Boolean).join(' ')),
     broken: (problem) => trace.push(problem),
   };
-  const host = createSimulator({ seed, programs: { n1: createLinkCommandFactory()(command) }, inbox: 0 }, listener);
+  const host = createSimulator(
+    { seed, programs: { n1: createLinkCommandFactory()(command) }, inbox: 0, powerLoss },
+    listener,
+  );
   try {
     host.start('n1', 1);
     plan(host);
@@ -126,6 +129,24 @@ describe('faults', () => {
       deliverInit(host);
     });
     expect(trace).toEqual(['ended 1 crashed startingEIO']);
+  });
+
+  test('a crash cuts no file changes of a program with a memory map', () => {
+    const link = everyStep(`cd "$TOUCHSTONE_DATA_DIR"
+      case $word in
+        start) if [ -e f ]; then say 'event - -' "$(cat f)"; else : >f; say 'open 1 f'; say mapped; fi ;;
+        deliver) printf 012345 >f; for n in 0 1 2 3 4; do say "write 1 $n" $n; done; say 'send n2 1 -' ;;
+        flush) [ ! -s f ] || say 'write 1 5' 5 ;;
+      esac; say 'idle -'`);
+    const plan = (host: Simulator) => {
+      host.schedule(1e6, () => {
+        host.end('n1', 1, 'kill soon');
+        deliverInit(host);
+      });
+      host.schedule(1e9, () => host.start('n1', 2));
+    };
+    const traces = Array.from({ length: 8 }, (_, seed) => simulateNode(link, plan, seed, false).trace.join(' '));
+    expect(new Set(traces).add('ended SIGKILL ')).toEqual(new Set(['ended SIGKILL ', 'ended SIGKILL 012345']));
   });
 
   test('a restarted node finds its synced data, and may have lost the rest', () => {

@@ -9,8 +9,9 @@ import type { OutputLine } from '../../stdio/output-line.js';
 import { createStdoutReader } from '../../stdio/stdout-reader.js';
 import { hintAtNats, hintAtStdio } from '../../stdio/transport-hints.js';
 import type { IncarnationContext, SimulatedCode } from '../incarnation.js';
-import { findUnreportedChange, rebuildDataFolder, saveModificationTimes } from './data-folder.js';
+import { findUnreportedChange, rebuildDataFolder, saveFileAttributes } from './data-folder.js';
 import { incarnationVariables, type LinkCommand } from './environment.js';
+import { createFileFrames } from './file-frames.js';
 import {
   EPOCH_SECONDS,
   type Frame,
@@ -18,7 +19,6 @@ import {
   LinkError,
   malformedFrame,
   parseDecimal,
-  pathArgument,
   stepWords,
   syncedWords,
 } from './frames.js';
@@ -51,7 +51,7 @@ const MAX_POLL_DELAY = 1_000_000;
  */
 export function startLockstepNode(command: LinkCommand, context: IncarnationContext, bootDelay: number): SimulatedCode {
   const { node, clock, disk } = context;
-  const files = disk.mount(context.incarnation, context.allowCall, context.runCallback);
+  const files = createFileFrames(command, context, beginSync);
   const log = createStampedLog();
   const inbox: { delivery: number; payload: Uint8Array | Envelope }[] = [];
   let link: LinkProcess = startHostedLink(command, context) ?? acquireProcess(command);
@@ -63,6 +63,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   let alarm: { time: number; timer: Timer } | undefined;
   let minTimerDelay = MIN_TIMER_DELAY;
   let hasFailed = false;
+  /** Whether the link's last step left the program running. */
+  let isRunning = false;
   /** Whether the link has announced that it can stall goroutines. */
   let canStall = false;
   /** What caused the current step. See EventLine.handling. */
@@ -112,10 +114,11 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   function step(words: InputWords, payload?: Uint8Array): void {
     state = 'stepping';
     const result = link.step(canStall && context.isHealed() ? [...words, 'healed'] : words, payload);
+    isRunning = result.last?.words[0] === 'idle' || result.last?.words[0] === 'block';
     // These two outcomes invalidate the run even if a crash would have cut the step short.
     if (result.last?.words[0] === 'unsupported') throw refusalOf(result.last);
     if (result.last === undefined && result.end.hang !== undefined) return reportHang(words, result.frames, result.end);
-    for (const frame of result.frames) if (!hasEnded) apply(frame);
+    files.applyStep(result.frames, apply);
     if (hasEnded) return;
     if (result.last === undefined) exit(result.end);
     else finishStep(result.last);
@@ -129,7 +132,6 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     else if (words[0] === 'log') log.append(decode(frame), context.now());
     else if (words[0] === 'stdout') readStdout(payload);
     else if (words[0] === 'stall') reportStall(frame);
-    else changeFiles(frame);
   }
 
   function reportStall(frame: Frame): void {
@@ -143,39 +145,24 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     stdout.read(bytes);
   }
 
-  function changeFiles(frame: Frame): void {
-    const integer = (index: number) => integerArgument(frame, index);
-    const path = (index: number) => pathArgument(frame, index);
-    try {
-      switch (frame.words[0]) {
-        case 'open':
-          return files.open(integer(1), path(2));
-        case 'write':
-          return files.write(integer(1), integer(2), frame.payload);
-        case 'truncate':
-          return files.truncate(integer(1), integer(2));
-        case 'rename':
-          return files.rename(path(1), path(2));
-        case 'remove':
-          return files.remove(path(1));
-        case 'mkdir':
-          return files.mkdir(path(1));
-        case 'sync':
-          return sync(integer(1), frame.words[2]!);
-      }
-    } catch (error) {
-      if (error instanceof LinkError) throw error;
-      throw refuseProgram(command, `the simulated disk rejected "${frame.words[0]}": ${(error as Error).message}`);
-    }
+  /** Collects what the program has stored through memory maps. No code of the program runs. */
+  function flushMappings(): void {
+    if (!files.isMapped() || !isRunning || !link.isUsable()) return;
+    const { frames, last } = link.step(stepWords('flush', clock, context.now()));
+    if (last?.words[0] === 'unsupported') throw refusalOf(last);
+    if (last?.words[0] !== 'idle') throw new LinkError('did not answer "flush" with "idle"');
+    files.applyStep(frames, ({ words }) => {
+      throw new LinkError(`answered "flush" with "${words[0]}"`);
+    });
   }
 
   /** The step after a sync continues the work that requested it. */
-  function sync(file: number, id: string): void {
+  function beginSync(id: string): (error?: string) => void {
     const requester = handling;
-    files.sync(file, (error) => {
+    return (error) => {
       handling = requester;
       step(syncedWords(clock, context.now(), id, error !== undefined));
-    });
+    };
   }
 
   function finishStep(last: Frame): void {
@@ -202,7 +189,11 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (state !== 'idle' || inbox.length === 0) return;
     const { delivery, payload } = inbox.shift()!;
     // By now the program has handled `init` and opened its files. A crash may leave no later chance to compare them.
-    if (++deliveries === 2) verifyDataFolder();
+    if (++deliveries === 2) {
+      flushMappings();
+      if (hasEnded) return;
+      verifyDataFolder();
+    }
     minTimerDelay = MIN_TIMER_DELAY;
     handling = delivery;
     const bytes = payloadBytes(payload);
@@ -280,6 +271,21 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     context.fail(refuseProgram(command, why, 'Native libraries, such as database engines, and memory maps do that.'));
   }
 
+  function fail(error: unknown): void {
+    const isLinkError = error instanceof LinkError;
+    context.fail(isLinkError ? refuseProgram(command, `its link ${error.message} (see specs/lockstep.md)`) : error);
+  }
+
+  function endFiles(): void {
+    try {
+      files.end();
+      flushMappings();
+    } catch (error) {
+      link.terminate();
+      fail(error);
+    }
+  }
+
   function refusalOf(frame: Frame): Error {
     return refuseUnsupported(command, decode(frame), frame.words.slice(1));
   }
@@ -297,17 +303,17 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     },
     handleError(error) {
       if (!hasEnded) link.terminate();
-      const isLinkError = error instanceof LinkError;
-      context.fail(isLinkError ? refuseProgram(command, `its link ${error.message} (see specs/lockstep.md)`) : error);
+      fail(error);
     },
     end() {
       hasEnded = true;
       alarm?.timer.cancel();
+      endFiles();
       if (state !== 'booting') collectDirectOutput();
       const output = log.text();
       if (output !== '') context.saveOutput(output);
       if (link.isUsable() && !link.isAhead() && (state === 'idle' || state === 'blocked')) verifyDataFolder();
-      if (link.isUsable() && state !== 'booting') saveModificationTimes(link.dataFolder, disk);
+      if (link.isUsable() && state !== 'booting') saveFileAttributes(link.dataFolder, disk);
       releaseProcess(link);
     },
   };
