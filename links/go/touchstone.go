@@ -173,6 +173,9 @@ func (l *Link) Remove(name string) error {
 
 // Mkdir is like os.Mkdir, for a name in the data folder.
 func (l *Link) Mkdir(name string) error {
+	if l.isDiskFull() && canCreate(l.Path(name)) {
+		return l.noSpace("mkdir", l.Path(name))
+	}
 	return l.mirror(os.Mkdir(l.Path(name), 0o777), nil, "mkdir", escape(name))
 }
 
@@ -182,6 +185,21 @@ func (l *Link) mirror(err error, payload []byte, words ...any) error {
 		l.sim.write(payload, words...)
 	}
 	return err
+}
+
+func (l *Link) isDiskFull() bool { return l.sim != nil && l.sim.diskFull }
+
+// noSpace reports that a call fails because the simulated disk is full, and returns its error.
+func (l *Link) noSpace(op, path string) error {
+	l.sim.write(nil, "nospace")
+	return &os.PathError{Op: op, Path: path, Err: syscall.ENOSPC}
+}
+
+// canCreate reports whether path is missing and its parent exists.
+func canCreate(path string) bool {
+	_, err := os.Stat(path)
+	_, parentErr := os.Stat(filepath.Dir(path))
+	return os.IsNotExist(err) && parentErr == nil
 }
 
 func escape(name string) string {
@@ -194,10 +212,14 @@ type File struct {
 	link        *Link
 	real        *os.File
 	syncsWrites bool
+	appends     bool
 }
 
 // OpenFile is like os.OpenFile, for a name in the data folder. To sync the data folder itself, open "." with os.O_RDONLY.
 func (l *Link) OpenFile(name string, flag int) (*File, error) {
+	if l.isDiskFull() && flag&os.O_CREATE != 0 && canCreate(l.Path(name)) {
+		return nil, l.noSpace("open", l.Path(name))
+	}
 	real, err := os.OpenFile(l.Path(name), flag&^os.O_SYNC, 0o666)
 	if err != nil {
 		return nil, err
@@ -206,10 +228,21 @@ func (l *Link) OpenFile(name string, flag int) (*File, error) {
 	if flag&os.O_TRUNC != 0 {
 		l.mirror(nil, nil, "truncate", real.Fd(), 0)
 	}
-	return &File{real, l, real, flag&os.O_SYNC != 0}, nil
+	return &File{real, l, real, flag&os.O_SYNC != 0, flag&os.O_APPEND != 0}, nil
+}
+
+func (f *File) isShorterThan(size int64) bool {
+	info, err := f.real.Stat()
+	return err == nil && info.Size() < size
 }
 
 func (f *File) Write(data []byte) (int, error) {
+	if f.link.isDiskFull() && len(data) > 0 {
+		at, err := f.Seek(0, io.SeekCurrent)
+		if err == nil && (f.appends || f.isShorterThan(at+int64(len(data)))) {
+			return 0, f.link.noSpace("write", f.real.Name())
+		}
+	}
 	count, err := f.real.Write(data)
 	if err != nil {
 		return count, err
@@ -222,6 +255,9 @@ func (f *File) Write(data []byte) (int, error) {
 }
 
 func (f *File) Truncate(size int64) error {
+	if f.link.isDiskFull() && f.isShorterThan(size) {
+		return f.link.noSpace("truncate", f.real.Name())
+	}
 	return f.link.mirror(f.real.Truncate(size), nil, "truncate", f.real.Fd(), size)
 }
 
@@ -298,6 +334,7 @@ type simulator struct {
 	lead      time.Duration // how far readings have advanced both clocks
 	frozen    bool          // whether readings take no time
 	syncs     int
+	diskFull  bool
 }
 
 // countReading advances the clocks, so that no two readings are equal, and returns their lead.
@@ -315,7 +352,7 @@ func runInSimulator(start func(*Link) (Handler, error)) error {
 	}
 	defer sim.out.Flush() // what the node sent before an error or a panic still counts
 	// On a hang, the simulator sends the named signal, and Go prints the stack.
-	sim.write([]byte(runtime.Version()), "ready", 1, "SIGQUIT")
+	sim.write([]byte(runtime.Version()), "ready", 1, "SIGQUIT", "space")
 	var settings struct {
 		Seed         uint64
 		Env          map[string]string
@@ -391,6 +428,7 @@ func (s *simulator) read() (words []string, payload []byte) {
 	number := func(word string) int64 { n, _ := strconv.ParseInt(word, 10, 64); return n }
 	s.lead = max(0, s.monotonic+s.lead-time.Duration(number(words[1])))
 	s.monotonic, s.wall = time.Duration(number(words[1])), time.Unix(0, number(words[2]))
+	s.diskFull = slices.Contains(words, "full")
 	payload = make([]byte, number(words[len(words)-1]))
 	if _, err := io.ReadFull(s.in, payload); err != nil {
 		os.Exit(0)

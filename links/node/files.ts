@@ -67,6 +67,25 @@ function writablePath(path: fs.PathLike): string {
   return framePath(path) ?? refuse(`writes to ${absolutePath(path)}, outside TOUCHSTONE_DATA_DIR,`);
 }
 
+function failWithNoSpace(syscall: string): never {
+  sendFrame('nospace');
+  throw Object.assign(new Error(`ENOSPC: no space left on device, ${syscall}`), {
+    errno: -28,
+    code: 'ENOSPC',
+    syscall,
+  });
+}
+
+/** Fails if the disk is full, unless the real call will fail because the parent is missing. */
+function requireSpaceForEntry(absolute: string, syscall: string): void {
+  if (incarnation.isDiskFull && realFs.existsSync(dirname(absolute))) failWithNoSpace(syscall);
+}
+
+function requireSpaceUpTo(fd: number, end: number, syscall: string): void {
+  if (incarnation.isDiskFull && openFiles().get(fd)?.isSimulated && end > realFs.fstatSync(fd).size)
+    failWithNoSpace(syscall);
+}
+
 function touch(file: number | string): void {
   const seconds = Number(incarnation.wallNs) / 1e9;
   if (typeof file === 'number') realFs.futimesSync(file, seconds, seconds);
@@ -142,6 +161,7 @@ function openSync(path: fs.PathLike, flags?: string | number, mode?: fs.Mode): n
   if (/^\/dev\/u?random$/.test(absolute)) refuse(`reads unseeded randomness from ${absolute}`);
   const name = changes ? writablePath(path) : framePath(path);
   const isNew = name !== undefined && (bits & O_CREAT) !== 0 && !realFs.existsSync(path);
+  if (isNew) requireSpaceForEntry(absolute, 'open');
   const fd = realFs.openSync(stream === undefined ? path : '/dev/null', bits & ~(O_SYNC | O_DSYNC), mode);
   if (stream !== undefined) standardStreams().set(fd, stream);
   openFiles().set(fd, {
@@ -191,6 +211,7 @@ function writeBytes(fd: number, bytes: Uint8Array, position?: unknown, flush = f
   const explicit = isPosition(position) ? Number(position) : null;
   // Linux appends even if a position is given.
   const offset = file.appends ? realFs.fstatSync(fd).size : (explicit ?? file.position);
+  if (bytes.length > 0) requireSpaceUpTo(fd, offset + bytes.length, 'write');
   const count = realFs.writeSync(fd, bytes, 0, bytes.length, explicit);
   if (explicit === null) file.position = offset + count;
   if (count > 0) {
@@ -258,6 +279,7 @@ function readFileSync(path: fs.PathOrFileDescriptor, options?: Untyped): string 
 function ftruncateSync(fd: number, length = 0): void {
   unwindIfEnded();
   checkOwner(fd);
+  requireSpaceUpTo(fd, length, 'ftruncate');
   realFs.ftruncateSync(fd, length);
   if (!openFiles().get(fd)?.isSimulated) return;
   touch(fd);
@@ -268,6 +290,7 @@ function mkdirSync(path: fs.PathLike, options?: Untyped): string | undefined {
   const missing: string[] = [];
   for (let folder = absolutePath(path); !realFs.existsSync(folder); folder = dirname(folder)) missing.unshift(folder);
   const names = missing.map(writablePath);
+  if (missing.length > 0) requireSpaceForEntry(options?.recursive ? missing[0] : absolutePath(path), 'mkdir');
   const result = realFs.mkdirSync(path, options);
   for (const name of names) sendFrame(`mkdir ${name}`);
   for (const folder of missing) touch(folder);

@@ -20,6 +20,7 @@ export interface Incarnation {
   readonly frozenClocks: boolean;
   /** The wall clock in nanoseconds, as the simulator sent it. It is too large for a number. */
   wallNs: string;
+  isDiskFull: boolean;
   /** Counts inputs from the simulator. */
   step: number;
   ended: boolean;
@@ -77,6 +78,7 @@ export function createIncarnation(
     leadNs: 0,
     frozenClocks,
     wallNs: String(words[2]),
+    isDiskFull: words.includes('full'),
     step: 0,
     ended: false,
     unwinds: 0,
@@ -123,6 +125,7 @@ export function applyInput({ words, payload }: InputFrame): void {
   incarnation.nowNs = Math.max(incarnation.nowNs, sentNs);
   incarnation.leadNs = incarnation.nowNs - sentNs;
   incarnation.wallNs = String(words[2]);
+  incarnation.isDiskFull = words.includes('full');
   if (words[0] === 'deliver') {
     incarnation.deliveries.push({ number: words[3], data: payload });
   } else if (words[0] === 'synced') {

@@ -33,7 +33,7 @@ export function serveSimulator(inputPath: string, outputPath: string, launch: Pr
       if (incarnations > MAX_INCARNATIONS || isTooLarge || !restoreSharedState()) realExit(0);
     }
     // On a hang, the simulator sends the named signal, and --trace-sigint prints the stack.
-    channel.write(`ready ${PROTOCOL_VERSION} SIGINT`, `Node.js ${process.versions.node}`);
+    channel.write(`ready ${PROTOCOL_VERSION} SIGINT space`, `Node.js ${process.versions.node}`);
     channel.flush();
     switchIncarnation(createIncarnation(channel, launch, channel.read()));
     process.exitCode = undefined;

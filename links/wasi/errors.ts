@@ -10,6 +10,7 @@ export const ERRNO = {
   ISDIR: 31,
   NAMETOOLONG: 37,
   NOENT: 44,
+  NOSPC: 51,
   NOTDIR: 54,
   NOTEMPTY: 55,
   SPIPE: 70,

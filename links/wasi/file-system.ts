@@ -64,7 +64,7 @@ export function pathOfNode({ parent, name }: FileNode): string {
 
 export function createModuleFileSystem(
   realDataFolder: string,
-  steps: Pick<Steps, 'send' | 'now' | 'wallOffset'>,
+  steps: Pick<Steps, 'send' | 'now' | 'wallOffset' | 'isDiskFull'>,
 ): ModuleFileSystem {
   let inodes = 0;
   const root = add(undefined, '', { isFolder: true, origin: '/' });
@@ -131,6 +131,13 @@ export function createModuleFileSystem(
     else fs.futimesSync(descriptor, seconds, seconds);
   }
 
+  /** Throws unless a file can grow, or a folder can get a new entry. */
+  function ensureSpace(node: FileNode): void {
+    if (!node.isDurable || !steps.isDiskFull) return;
+    steps.send('nospace');
+    throw new ErrnoError('NOSPC');
+  }
+
   function openNode(node: FileNode, isNew: boolean): OpenFile {
     const { O_CREAT, O_RDWR } = fs.constants;
     const real = node.isDurable && !node.isFolder ? fs.openSync(realPathOf(node), O_CREAT | O_RDWR) : undefined;
@@ -146,6 +153,7 @@ export function createModuleFileSystem(
       read: (offset) => load(node).subarray(Math.min(offset, node.size), node.size),
       write(offset, bytes) {
         if (bytes.length === 0) return;
+        if (offset + bytes.length > node.size) ensureSpace(node);
         resize(node, Math.max(node.size, offset + bytes.length));
         node.bytes.set(bytes, offset);
         if (real !== undefined) {
@@ -155,6 +163,7 @@ export function createModuleFileSystem(
         touch(node, real);
       },
       truncate(size) {
+        if (size > node.size) ensureSpace(node);
         resize(node, size);
         if (real !== undefined) {
           fs.ftruncateSync(real, size);
@@ -180,6 +189,7 @@ export function createModuleFileSystem(
       const { parent, name, node } = locate(path);
       if (node === undefined) {
         if (!creates) throw new ErrnoError('NOENT');
+        ensureSpace(parent);
         return openNode(add(parent, name, {}), true);
       }
       if (creates && isExclusive) throw new ErrnoError('EXIST');
@@ -190,6 +200,7 @@ export function createModuleFileSystem(
     mkdir(path) {
       const { parent, name, node } = locate(path);
       if (node !== undefined) throw new ErrnoError('EXIST');
+      ensureSpace(parent);
       const folder = add(parent, name, { isFolder: true });
       if (folder.isDurable) {
         fs.mkdirSync(realPathOf(folder));

@@ -20,7 +20,7 @@ if (typeof program === 'string') {
 } else {
   do {
     // On a hang, the simulator sends the named signal, and --trace-sigint prints the module's stack.
-    channel.write(`ready ${PROTOCOL_VERSION} SIGINT${program.sources === undefined ? '' : ' stalls'}`, 'WASI');
+    channel.write(`ready ${PROTOCOL_VERSION} SIGINT${program.sources === undefined ? '' : ' stalls'} space`, 'WASI');
     channel.flush();
     runIncarnation(program, channel);
   } while (process.memoryUsage.rss() < MAX_RESIDENT_BYTES);

@@ -11,6 +11,7 @@ export interface Steps {
   count: number;
   /** Whether the run's faults have ended. */
   isHealed: boolean;
+  isDiskFull: boolean;
   /** Input that the module has not read yet. */
   stdin: Buffer;
   /** Called before a step ends with `idle`. It may throw IncarnationEndError. */
@@ -55,6 +56,7 @@ export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
     steps.wallOffset = BigInt(wall!) - BigInt(monotonic!);
     steps.count++;
     steps.isHealed = words.at(-1) === 'healed';
+    steps.isDiskFull = words.includes('full');
     if (word === 'deliver') steps.stdin = steps.stdin.length === 0 ? payload : Buffer.concat([steps.stdin, payload]);
     if (word === 'synced') {
       syncs.get(String(id))!.errno = result === 'ok' ? 0 : ERRNO.IO;
@@ -67,6 +69,7 @@ export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
     wallOffset: 0n,
     count: 0,
     isHealed: false,
+    isDiskFull: false,
     stdin: Buffer.alloc(0),
     print(stream, bytes) {
       if (printed?.stream !== stream || printed.length > MAX_JOINED_BYTES) flushPrinted();

@@ -31,6 +31,7 @@ export const EVENT_KINDS = {
     'remove',
     'undone',
     'link',
+    'nospace',
   ],
   run: [
     'start',

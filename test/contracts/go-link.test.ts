@@ -42,8 +42,9 @@ func main() {
 		link.After(time.Millisecond, func() { link.Logf("stopped") }).Stop()
 		link.After(1500*time.Millisecond, func() {
 			link.Logf("timer %v", (link.Monotonic()-start).Round(time.Microsecond))
-			file.Write([]byte("!"))
+			_, err := file.Write([]byte("longer than before"))
 			link.Logf("sync fails %v", errors.Is(file.Sync(), syscall.EIO))
+			link.Logf("no space %v", errors.Is(err, syscall.ENOSPC) && errors.Is(link.Mkdir("c"), syscall.ENOSPC))
 		})
 		return func(src string, body json.RawMessage) error {
 			var request struct { Type string; ID int \`json:"msg_id"\` }
@@ -59,7 +60,7 @@ func main() {
 }`;
 
 const SCENARIO = `{scenario: one node, system: paxos-bank, seed: 1, nodes: {count: 1}, checks: [protocol], steps: [{wait: 3s}],
-  faults: [{at: 1s, for: 1ms, crash: n1}, {at: 2s, for: 1s, failed-sync: n1}]}`;
+  faults: [{at: 1s, for: 1ms, crash: n1}, {at: 2s, for: 1s, failed-sync: n1}, {at: 2s, for: 1s, disk-full: n1}]}`;
 
 testWithLanguages('go')(
   'the Go link simulates timers, clocks, randomness and files, and refuses goroutines',
@@ -76,7 +77,15 @@ testWithLanguages('go')(
 
     const lines = run();
     const random = expect.stringMatching(/^random \d+$/);
-    expect(lines).toEqual(['start 1 "" 2024', random, 'start 1 "Saved" 2024', random, 'timer 1.5s', 'sync fails true']);
+    expect(lines).toEqual([
+      'start 1 "" 2024',
+      random,
+      'start 1 "Saved" 2024',
+      random,
+      'timer 1.5s',
+      'sync fails true',
+      'no space true',
+    ]);
     expect(lines[1]).not.toBe(lines[3]);
     expect(run()).toEqual(lines);
     expect(() => run('goroutine')).toThrow('it leaves a goroutine running at main.go:6.');

@@ -37,6 +37,7 @@ export const FAULT_TARGETS: Readonly<Record<string, FaultTarget>> = {
   'bit-flip': 'disk',
   'failed-sync': 'disk',
   'slow-sync': 'disk',
+  'disk-full': 'disk',
   cut: 'connection',
   stall: 'connection',
   'lose-reply': 'connection',
@@ -51,6 +52,7 @@ const DISK_EVENTS: Readonly<Record<string, string>> = {
   'bit-flip': 'flipped',
   'failed-sync': 'failed',
   'slow-sync': 'sync',
+  'disk-full': 'nospace',
 };
 
 /** Returns a test for whether a fault affected the system under test. One whose effect cannot be observed passes it. */

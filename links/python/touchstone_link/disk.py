@@ -15,7 +15,7 @@ import posix
 import sys
 from collections.abc import Iterable
 from fcntl import fcntl as real_fcntl
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple, NoReturn, Union
 from urllib.parse import quote_from_bytes
 
 from . import channel, patching, stdin, steps, streams
@@ -95,6 +95,28 @@ def _report(line: bytes, payload: bytes = b'') -> None:
     channel.queue(channel.encode(line, payload))
 
 
+def _fail_with_no_space() -> NoReturn:
+    _report(b'nospace')
+    raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+
+def _require_space_for_entry(resolved: str) -> None:
+    """Fails if the disk is full, unless the entry exists or its parent does not."""
+    if not steps.is_disk_full or _frame_path(resolved) is None:
+        return
+    if not posix.access(resolved, os.F_OK) and posix.access(os.path.dirname(resolved), os.F_OK):
+        _fail_with_no_space()
+
+
+def _require_space_for_write(fd: int, data: Any, offset: int | None = None) -> None:
+    if not steps.is_disk_full or fd not in _open_files:
+        return
+    count = memoryview(data).nbytes
+    start = posix.lseek(fd, 0, os.SEEK_CUR) if offset is None else offset
+    if count > 0 and (_open_files[fd].flags & os.O_APPEND or start + count > posix.fstat(fd).st_size):
+        _fail_with_no_space()
+
+
 def _touch(file: str | int) -> None:
     posix.utime(file, ns=(steps.wall_ns, steps.wall_ns))
 
@@ -141,6 +163,8 @@ def open_descriptor(path: Path, flags: int, mode: int = 0o777, *, dir_fd: int | 
     resolved = _resolve(path, dir_fd)
     name = _require_simulated('writes to', path, dir_fd) if flags & WRITE_FLAGS else _frame_path(resolved)
     is_new = name is not None and flags & os.O_CREAT and not posix.access(resolved, os.F_OK)
+    if is_new:
+        _require_space_for_entry(resolved)
     fd = posix.open(path, flags & ~_SYNC_FLAGS, mode, dir_fd=dir_fd)
     forget(fd)
     if name is not None:
@@ -188,6 +212,7 @@ def write(fd: int, data: Any) -> int:
         text = bytes(memoryview(data))
         (steps.write_stdout if stream == streams.STDOUT and stdin.IS_SIMULATED else steps.log)(text)
         return len(text)
+    _require_space_for_write(fd, data)
     count = posix.write(fd, data)
     if file is not None:
         _report_write(fd, posix.lseek(fd, 0, os.SEEK_CUR) - count, bytes(data)[:count])
@@ -195,6 +220,7 @@ def write(fd: int, data: Any) -> int:
 
 
 def pwrite(fd: int, data: Any, offset: int) -> int:
+    _require_space_for_write(fd, data, offset)
     count = posix.pwrite(fd, data, offset)
     if file := _open_files.get(fd):
         if file.flags & os.O_APPEND and sys.platform == 'linux':  # Linux ignores the offset.
@@ -219,6 +245,8 @@ def _report_write(fd: int, offset: int, data: bytes) -> None:
 
 
 def ftruncate(fd: int, length: int) -> None:
+    if steps.is_disk_full and fd in _open_files and length > posix.fstat(fd).st_size:
+        _fail_with_no_space()
     posix.ftruncate(fd, length)
     if file := _open_files.get(fd):
         _touch(fd)
@@ -302,8 +330,9 @@ def rmdir(path: Path, *, dir_fd: int | None = None) -> None:
 
 
 def mkdir(path: Path, mode: int = 0o777, *, dir_fd: int | None = None) -> None:
-    posix.mkdir(path, mode, dir_fd=dir_fd)
     resolved = _resolve(path, dir_fd)
+    _require_space_for_entry(resolved)
+    posix.mkdir(path, mode, dir_fd=dir_fd)
     if name := _frame_path(resolved):
         _report(b'mkdir ' + name)
         _touch(resolved)

@@ -21,6 +21,9 @@ lead_ns = 0
 # Whether readings take no time.
 frozen_clocks = False
 
+# Whether creating or growing a file must fail.
+is_disk_full = False
+
 # Whether the program has connected to NATS.
 uses_nats = False
 
@@ -31,7 +34,8 @@ deliveries: collections.deque[tuple[str, bytes]] = collections.deque()
 def await_start(description: str) -> tuple[int, dict[str, str]]:
     """Announces that the link is ready, and returns the next incarnation's seed and environment."""
     global frozen_clocks
-    channel.flush(channel.encode(b'ready %d %b' % (PROTOCOL_VERSION, HANG_SIGNAL.name.encode()), description.encode()))
+    line = b'ready %d %b space' % (PROTOCOL_VERSION, HANG_SIGNAL.name.encode())
+    channel.flush(channel.encode(line, description.encode()))
     _, payload = _read_input(b'start')
     start = json.loads(payload)
     frozen_clocks = start.get('frozenClocks', False)
@@ -98,7 +102,7 @@ def _end_incarnation(line: bytes, text: str) -> NoReturn:
 
 
 def _read_input(*expected: bytes) -> tuple[list[bytes], bytes]:
-    global monotonic_ns, wall_ns, lead_ns
+    global monotonic_ns, wall_ns, lead_ns, is_disk_full
     words, payload = channel.read()
     if words[0] not in expected:
         if words[0] == b'end':
@@ -108,4 +112,5 @@ def _read_input(*expected: bytes) -> tuple[list[bytes], bytes]:
     lead_ns = max(0, monotonic_ns - sent_ns)
     monotonic_ns = sent_ns + lead_ns
     wall_ns = int(words[2]) + lead_ns
+    is_disk_full = b'full' in words
     return words, payload

@@ -76,12 +76,13 @@ test('TypeScript nodes are hosted, and see the exports that change', async () =>
   expect(await hosted(scenario, 3)).toMatchObject({ tally: { pass: 3 } });
 });
 
-test('hosted nodes give the same runs under crashes, failed syncs, and pauses within syncs', async () => {
+test('hosted nodes give the same runs under crashes, disk errors, and pauses within syncs', async () => {
   const faults = [
     { at: '0ms', for: '1500ms', 'slow-sync': ['n1', 'n2', 'n3'], by: '30ms' },
     { at: '600ms', for: '200ms', pause: 'busiest' },
     { when: { disk: 'sync', since: '900ms', nth: 1 }, for: '100ms', pause: 'sender' },
     { when: { disk: 'sync', since: '1100ms', nth: 1 }, for: '50ms', crash: 'sender' },
+    { at: '1300ms', for: '150ms', 'disk-full': ['n1', 'n3'] },
     { at: '1600ms', for: '200ms', 'failed-sync': ['n2'] },
   ];
   const workload = { clients: 3, duration: '2s', think: '80ms', route: 'any' };

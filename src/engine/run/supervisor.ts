@@ -242,7 +242,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     },
     exited(id, incarnation, status) {
       const node = nodes.get(id)!;
-      if (status.afterFailedSync && !isLeaving(node)) Object.assign(node, { killed: true, restart: true });
+      if (status.afterDiskError && !isLeaving(node)) Object.assign(node, { killed: true, restart: true });
       const neverReady = !node.ready && !isLeaving(node);
       Object.assign(node, { alive: false, ready: false });
       relay.stopped(id);

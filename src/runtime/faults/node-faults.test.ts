@@ -95,6 +95,7 @@ test('faults name the hosts that do not support them', () => {
   expect(hosts.sort()).toEqual([
     'bit-flip: nats',
     'broker: sim, server',
+    'disk-full: nats',
     'failed-sync: nats',
     'skew: nats',
     'slow-sync: nats',

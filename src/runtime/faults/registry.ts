@@ -2,6 +2,7 @@ import { bitFlip } from './bit-flip.js';
 import { brokerRestart } from './broker.js';
 import { crash } from './crash.js';
 import { delay } from './delay.js';
+import { diskFull } from './disk-full.js';
 import { duplicate } from './duplicate.js';
 import { failedSync } from './failed-sync.js';
 import type { Fault } from './fault.js';
@@ -29,6 +30,7 @@ const BASIC_FAULTS = {
   reorder,
   skew,
   'bit-flip': bitFlip,
+  'disk-full': diskFull,
   'failed-sync': failedSync,
   'slow-sync': slowSync,
   'torn-write': tornWrite,

@@ -76,8 +76,8 @@ export interface ExitStatus {
   planned: boolean;
   /** Set if the process could not be spawned. */
   neverStarted?: true;
-  /** Set if the node exited after one of its syncs had failed. That is a crash, and the node must be restarted. */
-  afterFailedSync?: true;
+  /** Set if the node exited after a failed sync or a full disk. That is a crash, and the node must be restarted. */
+  afterDiskError?: true;
   /** The last lines of stderr, for error messages. */
   stderrTail?: string;
 }

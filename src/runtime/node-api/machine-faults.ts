@@ -21,6 +21,8 @@ export interface DiskFaults {
   tear?: number;
   /** Number of bits that each crash flips. */
   flip?: number;
+  /** Whether creating or growing a file fails. */
+  full?: boolean;
 }
 
 /** Returns the reading at true time `now` of a clock that has been skewed since `since`, in ns. */

@@ -104,6 +104,21 @@ test('a failed sync is EIO', () => {
   expect(printed(program, { faults })).toEqual(['EIO fsync', 'EIO fdatasync']);
 });
 
+test('creating and growing are ENOSPC while the disk is full', () => {
+  const program = `${PRELUDE}
+    await serve();
+    const handle = await fsp.open('a', 'w');
+    await handle.write('12');
+    const attempt = (promise) => promise.then(() => 'ok', (error) => error.code);
+    for (const round of [1, 2]) {
+      await new Promise((done) => setTimeout(done, 1000));
+      log(await attempt(handle.write('x', 1)), await attempt(handle.write('3')), await attempt(handle.truncate(9)),
+        await attempt(fsp.writeFile('b', '')), await attempt(fsp.mkdir('c')));
+    }`;
+  const faults = '[{at: 500ms, for: 1s, disk-full: n1}]';
+  expect(printed(program, { faults })).toEqual(['ok ENOSPC ENOSPC ENOSPC ENOSPC', 'ok ok ok ok ok']);
+});
+
 test('other callbacks run during an asynchronous sync, but not during a synchronous one', () => {
   const lines = printed(`${PRELUDE}
     await serve();

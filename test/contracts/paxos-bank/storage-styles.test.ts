@@ -17,11 +17,11 @@ afterEach(discardPooledProcesses);
 function simulateNode(command: string[]) {
   const result = checkInSimulation(withNodeCommand(openScenario(join(FOLDER, 'disk-faults.yaml')), command));
   const { verdict, violations } = result.checks.find(({ checker }) => checker === 'durability')!;
-  const hasFailedSync = result.log!.kindOf('disk', 'failed') >= 0;
-  return { asExpected: result.asExpected, hasFailedSync, verdict, summary: violations[0]?.summary };
+  const hasDiskError = result.log!.kindOf('disk', 'failed') >= 0;
+  return { asExpected: result.asExpected, hasDiskError, verdict, summary: violations[0]?.summary };
 }
 
-const PASSED = { asExpected: true, hasFailedSync: true, verdict: 'pass', summary: undefined };
+const PASSED = { asExpected: true, hasDiskError: true, verdict: 'pass', summary: undefined };
 
 for (const style of ['Renames', 'SeveralFiles', 'GroupCommit'])
   testWithPython(`a correct node passes: ${style}`, async () => {

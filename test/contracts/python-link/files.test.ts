@@ -96,6 +96,24 @@ test('raises EIO if a sync fails', async () => {
   expect(printed(program, { faults: '[{at: 0s, for: 2s, failed-sync: n1}]' })).toEqual(['EIO']);
 });
 
+test('raises ENOSPC for creating and growing while the disk is full', async () => {
+  const program = `
+    def attempt(call, *args):
+        try: call(*args)
+        except OSError as error: return error.errno
+        return 0
+    async def main():
+        fd = os.open(DATA + '/a', os.O_CREAT | os.O_RDWR)
+        os.write(fd, b'12')
+        for _ in range(2):
+            await asyncio.sleep(1)
+            print(attempt(os.pwrite, fd, b'x', 1), attempt(os.write, fd, b'3'), attempt(os.ftruncate, fd, 9),
+                  attempt(open, DATA + '/b', 'w'), attempt(os.mkdir, DATA + '/c'), attempt(os.mkdir, DATA))
+    serve(main)`;
+  const faults = '[{at: 500ms, for: 1s, disk-full: n1}]';
+  expect(printed(program, { faults })).toEqual(['0 28 28 28 28 17', '0 0 0 0 0 17']);
+});
+
 test('lets `logging` write outside the data folder', async () => {
   const path = join(folder, 'node.log');
   printed(`import logging; logging.basicConfig(filename=${JSON.stringify(path)}); logging.error('kept'); serve()`);

@@ -53,15 +53,16 @@ testGo('clocks, randomness and map order depend only on the seed, and configurat
   expect(printedLines(simulate('runtime'))).toEqual(lines);
 });
 
-testGo('files survive a crash, and a sync can fail and stops only its own goroutine', async () => {
+testGo('files survive a crash, a disk can fill, and a sync can fail and stops only its own goroutine', async () => {
   const faults = [
     { at: '1s', for: '1ms', crash: 'n0' },
     { at: '2s', for: '1s', 'failed-sync': 'n0' },
+    { at: '2s', for: '1s', 'disk-full': 'n0' },
   ];
   const concurrent = 'others ran during the sync true';
   expect(printedLines(simulate('files', { ...IDLE, faults }))).toEqual([
     ...['found  0', concurrent],
-    ...['found Saved 1', concurrent, 'sync fails true'],
+    ...['found Saved 1', concurrent, 'sync fails true', 'no space true true'],
   ]);
 });
 

@@ -19,13 +19,14 @@ export const FAULT_KIND_LABELS = {
   'torn-write': 'torn writes',
   'failed-sync': 'failed syncs',
   'slow-sync': 'slow syncs',
+  'disk-full': 'full disks',
   skew: 'wrong clocks',
 };
 
 export type FaultKind = keyof typeof FAULT_KIND_LABELS;
 
 export const FAULT_KINDS = Object.keys(FAULT_KIND_LABELS) as FaultKind[];
-export const DISK_FAULT_KINDS: readonly FaultKind[] = ['torn-write', 'failed-sync', 'slow-sync'];
+export const DISK_FAULT_KINDS: readonly FaultKind[] = ['torn-write', 'failed-sync', 'slow-sync', 'disk-full'];
 
 /** The kinds that the user has turned on or off. The system decides about the others. */
 export type FaultChoice = Partial<Record<FaultKind, boolean>>;
@@ -42,7 +43,8 @@ export const TOLERATES_KEYS: Partial<Record<FaultKind, keyof FaultModel>> = {
 /** Returns a kind and those that it cannot occur without. A failed sync drops written data, as only a power loss may. */
 export function withPrerequisites(kind: FaultKind): FaultKind[] {
   if (kind === 'torn-write' || kind === 'failed-sync') return [kind, 'power-loss', 'crash'];
-  return kind === 'power-loss' ? [kind, 'crash'] : [kind];
+  // A node may answer a full disk by exiting, which counts as a crash.
+  return kind === 'power-loss' || kind === 'disk-full' ? [kind, 'crash'] : [kind];
 }
 
 /**
@@ -87,6 +89,7 @@ export function selectFaultKinds(
     'torn-write': losesWrites && usesDisk,
     'failed-sync': losesWrites && usesDisk,
     'slow-sync': (crash || crashes) && usesDisk,
+    'disk-full': false,
     skew: skew ?? setup.skew === true,
     ...faults,
     ...Object.fromEntries(
@@ -100,13 +103,14 @@ export function tolerancesOf(system: System, setup: SearchSetup, inputs: ModelIn
   const diskFaults = isNonEmpty(inputs.profile.diskCalls) && (isOn.crash || isOn['slow-sync']);
   const { hasMembers } = traitsOf(system.spec);
   const unguarded: FaultKind[] = ['partition', 'pause', 'delay'];
-  if (diskFaults) unguarded.push('crash', ...DISK_FAULT_KINDS);
+  if (diskFaults) unguarded.push('crash', 'torn-write', 'failed-sync', 'slow-sync');
   return {
     loss: isOn.loss,
     reordering: isOn.reorder,
     duplication: isOn.duplicate,
     crashes: isOn.crash,
     diskFaults,
+    fullDisks: isOn['disk-full'],
     powerLoss: hasMembers && isOn['power-loss'],
     // A client's connection belongs to the adapter, so a member would not notice.
     clientCrashes:

@@ -98,7 +98,8 @@ function drawStorm(context: FaultContext, seed: number): { names: string[]; faul
 }
 
 function mayLoseRequests(fault: FaultEntry): boolean {
-  return fault.drop === true || ['loss', 'crash', 'power-loss', 'failed-sync'].some((kind) => kind in fault);
+  const kinds = ['loss', 'crash', 'power-loss', 'failed-sync', 'disk-full'];
+  return fault.drop === true || kinds.some((kind) => kind in fault);
 }
 
 /**

@@ -195,6 +195,18 @@ export const OUTAGES: readonly Ingredient[] = [
         ...restart(context, client),
       })),
   },
+  {
+    // It is generated only on request, so it gets a large share.
+    name: 'full disks',
+    weight: 6,
+    applies: ({ tolerates }) => tolerates.fullDisks,
+    create: repeat(({ draw, scale, nodes }) => [
+      {
+        for: toDuration(scale * draw.between(0.2, 1.5)),
+        'disk-full': draw.sample(nodes, draw.integer(1, nodes.length)),
+      },
+    ]),
+  },
 ];
 
 /** Repeats a group of faults that begin together. */

@@ -56,6 +56,8 @@ export interface FileSystem {
   /** Removes a file or an empty folder. */
   remove(path: string): void;
   mkdir(path: string): void;
+  /** Records that a call has failed because the disk is full. */
+  reportNoSpace(): void;
   /** Makes a file's contents and name, or a folder's entries and name, durable. `error` is set if the sync failed. */
   sync(handle: number, done: (error?: string) => void): void;
 }
@@ -242,6 +244,7 @@ export function createSimulatedDisk(
         mkdir(path) {
           if (allowCall()) create(path, 'folder');
         },
+        reportNoSpace: () => recordEvent(incarnation, 'nospace', {}),
         sync(handle, done) {
           if (allowCall()) sync(inodeOf(handle), (error) => runCallback(() => done(error)));
         },

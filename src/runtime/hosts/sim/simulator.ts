@@ -53,7 +53,7 @@ export interface NodeOutput {
 const MAX_CALLS_BEFORE_CRASH = 4;
 const MAX_CRASH_DELAY = 2_000_000;
 
-/** How long a node that exits after a failed sync takes to start again, in ns. Its disk may still be failing. */
+/** How long a node that exits after a disk error takes to start again, in ns. Its disk may still be failing. */
 const REBOOT_TIME = 100e6;
 
 /**
@@ -81,7 +81,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
         queue,
         (incarnation, kind, fields) => {
           const instance = running.get(node);
-          if (kind === 'failed' && instance !== undefined) instance.hasFailedSync = true;
+          if ((kind === 'failed' || kind === 'nospace') && instance !== undefined) instance.hasDiskError = true;
           if (!isClosed) listener.disk?.(node, incarnation, kind, fields);
         },
         // The last stores to a memory map arrive after the incarnation's end, too late to trigger a fault.
@@ -158,7 +158,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       runCallback,
       inboxLag: keyedRandom(seed, 'inbox lag', `${node}.${incarnation}`),
       busyUntil: 0,
-      hasFailedSync: false,
+      hasDiskError: false,
     };
     running.set(node, instance);
     machineOf(node).latestCode = instance.code;
@@ -173,17 +173,17 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     return true;
   }
 
-  /** Ends an incarnation whose code has exited on its own. After a failed sync, that counts as a crash. */
+  /** Ends an incarnation whose code has exited on its own. After a disk error, that counts as a crash. */
   function exit(node: string, instance: SimulatedNode, status: ExitStatus): void {
     if (!remove(node, instance)) return;
     const machine = machineOf(node);
-    if (!instance.hasFailedSync) {
+    if (!instance.hasDiskError) {
       machine.disk.close();
       return listener.exited(node, instance.incarnation, status);
     }
     machine.disk.crash(options.powerLoss);
     machine.bootedAt = queue.now() + REBOOT_TIME;
-    listener.exited(node, instance.incarnation, { ...status, afterFailedSync: true });
+    listener.exited(node, instance.incarnation, { ...status, afterDiskError: true });
   }
 
   /** Ends an incarnation without warning. */
@@ -269,5 +269,5 @@ interface SimulatedNode {
   inboxLag: KeyedRandom;
   /** The time at which the latest delivery will be consumed. */
   busyUntil: number;
-  hasFailedSync: boolean;
+  hasDiskError: boolean;
 }

@@ -48,6 +48,7 @@ export function createFileFrames(
     remove: (frame) => files.remove(pathArgument(frame, 1)),
     mkdir: (frame) => files.mkdir(pathArgument(frame, 1)),
     sync: (frame) => hasEnded || files.sync(integerArgument(frame, 1), beginSync(frame.words[2]!)),
+    nospace: files.reportNoSpace,
     mapped: () => void (isMapped = true),
   };
 

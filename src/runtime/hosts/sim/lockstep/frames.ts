@@ -1,5 +1,6 @@
 /** The framing of the lockstep protocol (specs/lockstep.md): a line `word argument ... LENGTH`, then LENGTH bytes. */
 
+import type { DiskFaults } from '../../../node-api/machine-faults.js';
 import type { SimulatedClock } from '../clock.js';
 import type { InputWords } from './hosted/link-api.js';
 
@@ -45,6 +46,7 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['mapped', [0, 0]],
   ['remove', [1, 1]],
   ['mkdir', [1, 1]],
+  ['nospace', [0, 0]],
   ['sync', [2, 2]],
   ['stall', [2, 2]],
   ['idle', [1, 1]],
@@ -68,6 +70,11 @@ function formatWallClock(ns: number): string {
 
 export function syncedWords(clock: SimulatedClock, time: number, id: string, hasFailed: boolean): InputWords {
   return stepWords('synced', clock, time, id, hasFailed ? 'failed' : 'ok');
+}
+
+/** Adds `full` to the words of a step while the disk is full. */
+export function withDiskState(words: InputWords, { full }: DiskFaults): InputWords {
+  return full ? [...words, 'full'] : words;
 }
 
 /** Serializes a frame. `line` is its word and arguments. */

@@ -35,8 +35,8 @@ function simulateNode(command: string[], plan: (host: Simulator) => void = () =>
       trace.push(String(payload));
       if (String(payload) === 'mark') host.end(node, incarnation, 'kill');
     },
-    exited: (_node, _incarnation, { code, signal, afterFailedSync, stderrTail }) =>
-      trace.push(['ended', signal ?? code, afterFailedSync && 'crashed', stderrTail].filter(Boolean).join(' ')),
+    exited: (_node, _incarnation, { code, signal, afterDiskError, stderrTail }) =>
+      trace.push(['ended', signal ?? code, afterDiskError && 'crashed', stderrTail].filter(Boolean).join(' ')),
     broken: (problem) => trace.push(problem),
   };
   const host = createSimulator(
@@ -129,6 +129,14 @@ describe('faults', () => {
       deliverInit(host);
     });
     expect(trace).toEqual(['ended 1 crashed startingEIO']);
+  });
+
+  test.each([
+    ['ready 1 - space', 'ended 1 crashed'],
+    ['ready 1', 'ended 1'],
+  ])('a full disk after "%s" gives: %s', (ready, end) => {
+    const link = script(`say '${ready}'; hear; case $line in *full*) say nospace; esac; say 'exit 1'`);
+    expect(simulateNode(link, (host) => host.setDisk!('n1', { full: true })).trace).toEqual([end]);
   });
 
   test('a crash cuts no file changes of a program with a memory map', () => {

@@ -21,6 +21,7 @@ import {
   parseDecimal,
   stepWords,
   syncedWords,
+  withDiskState,
 } from './frames.js';
 import { startHostedLink } from './hosted/hosted-link.js';
 import type { InputWords } from './hosted/link-api.js';
@@ -67,6 +68,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   let isRunning = false;
   /** Whether the link has announced that it can stall goroutines. */
   let canStall = false;
+  /** Whether the link has announced that it can simulate a full disk. */
+  let canFillDisk = false;
   /** What caused the current step. See EventLine.handling. */
   let handling: number | undefined;
   /** When each stalled goroutine resumes, in virtual time. */
@@ -101,7 +104,9 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     for (;;) {
       const result = link.awaitReady();
       const unexpected = [...result.frames, result.last].find((frame) => frame && frame.words[0] !== 'log');
-      canStall = unexpected?.words[3] === 'stalls';
+      const features = unexpected?.words.slice(3) ?? [];
+      canStall = features.includes('stalls');
+      canFillDisk = features.includes('space');
       if (unexpected?.words[0] === 'ready') return;
       if (unexpected?.words[0] === 'unsupported') throw refusalOf(unexpected);
       if (unexpected !== undefined) throw new LinkError(`sent "${unexpected.words[0]}" instead of "ready"`);
@@ -113,7 +118,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
 
   function step(words: InputWords, payload?: Uint8Array): void {
     state = 'stepping';
-    const result = link.step(canStall && context.isHealed() ? [...words, 'healed'] : words, payload);
+    const input = canFillDisk ? withDiskState(words, disk.faults) : words;
+    const result = link.step(canStall && context.isHealed() ? [...input, 'healed'] : input, payload);
     isRunning = result.last?.words[0] === 'idle' || result.last?.words[0] === 'block';
     // These two outcomes invalidate the run even if a crash would have cut the step short.
     if (result.last?.words[0] === 'unsupported') throw refusalOf(result.last);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { IncarnationContext } from '../../incarnation.js';
 import { createScratchFolder } from '../data-folder.js';
 import type { LinkCommand } from '../environment.js';
-import { type Frame, syncedWords } from '../frames.js';
+import { type Frame, LOCKSTEP_VERSION, syncedWords, withDiskState } from '../frames.js';
 import { type LinkProcess, MAX_STEP_BYTES, MAX_STEP_FRAMES, type StepResult } from '../link-process.js';
 import { currentHostedRun, HostingError, MispredictionError, type SyncEnd } from './hosting.js';
 import type { HostedIncarnation, InputFrame, InputWords, LinkChannel } from './link-api.js';
@@ -11,7 +11,10 @@ import { nodeArgvOf } from './node-script.js';
 
 const NO_PAYLOAD = Buffer.alloc(0);
 const END: InputFrame = { words: ['end'], payload: NO_PAYLOAD };
-const READY: StepResult = { frames: [], last: { words: ['ready'], payload: NO_PAYLOAD } };
+const READY: StepResult = {
+  frames: [],
+  last: { words: ['ready', LOCKSTEP_VERSION, '-', 'space'], payload: NO_PAYLOAD },
+};
 
 const argvByCommand = new Map<string, string[] | undefined>();
 const freeDataFolders: string[] = [];
@@ -80,7 +83,8 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
 
   function predictSync(id: string): SyncEnd {
     const { latency, fails } = context.disk.predictSync(predictions.length);
-    return { words: syncedWords(context.clock, time + latency, id, fails), time: time + latency };
+    const words = syncedWords(context.clock, time + latency, id, fails);
+    return { words: withDiskState(words, context.disk.faults), time: time + latency };
   }
 
   function takeStep(words: InputWords, payload: Uint8Array): void {
@@ -115,7 +119,7 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
     step(words, payload = NO_PAYLOAD) {
       const predicted = predictions.shift();
       if (predicted === undefined) takeStep(words, payload);
-      else if (predicted.some((word, index) => word !== words[index])) {
+      else if (predicted.length !== words.length || predicted.some((word, index) => word !== words[index])) {
         const key = keyOf(predicted[3]!);
         if (corrections.has(key)) throw new HostingError(`${context.node} is not deterministic`);
         corrections.set(key, { words, time: context.now() });

@@ -68,8 +68,9 @@ var probes = map[string]func(){
 			opened.Sync()
 		}
 		time.Sleep(1500 * time.Millisecond)
-		file.WriteString("!")
+		_, err := file.WriteString("!")
 		show("sync fails", errors.Is(file.Sync(), syscall.EIO))
+		show("no space", errors.Is(err, syscall.ENOSPC), errors.Is(os.Mkdir(folder+"/c", 0o755), syscall.ENOSPC))
 	},
 	"points": func() {
 		var number atomic.Int64
