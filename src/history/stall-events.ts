@@ -1,6 +1,6 @@
 import type { History } from './history.js';
 
-/** The body of a `stall` event: one goroutine of a node sleeps at a source line, while the others run. */
+/** The body of a `stall` event: one thread or goroutine of a node sleeps at a source line, while the others run. */
 export interface RecordedStall {
   /** The source line, as `file:line`. */
   at: string;
@@ -8,6 +8,8 @@ export interface RecordedStall {
   nth: number;
   /** In ns. */
   length: number;
+  /** Set by the native simulator. Otherwise a goroutine stalls. */
+  thread?: boolean;
 }
 
 export type StallEvent = RecordedStall & { node: string; life: number };
@@ -18,13 +20,14 @@ export function readStallEvents(history: History): StallEvent[] {
   for (let row = 0; kind >= 0 && row < history.length; row++) {
     const process = history.kind[row] === kind ? history.processes[history.process[row]!] : undefined;
     if (process === undefined) continue;
-    const { at, nth, length } = history.body(row);
+    const { at, nth, length, thread } = history.body(row);
     stalls.push({
       node: process.participant,
       life: process.life,
       at: String(at),
       nth: Number(nth),
       length: Number(length),
+      ...(thread === true && { thread }),
     });
   }
   return stalls;

@@ -1,12 +1,12 @@
 /** The imports that the overlay adds to Go's standard library. overlay-files.ts declares them. */
 
 import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { createStallSites, type StallSite } from '../../../src/runtime/node-api/stall-sites.js';
 import type { LinkStalls } from '../../../src/runtime/node-api/stalls.js';
 import { FD_FLAGS } from '../descriptors.js';
 import { ErrnoError, IncarnationEndError, refuseModule } from '../errors.js';
 import { beginDescriptorSync } from '../file-calls.js';
 import type { ModuleImports, Sandbox } from '../sandbox.js';
-import { createStallSites, type StallSite } from '../stalls.js';
 import { createDeadlockDetector } from './deadlocks.js';
 import { FATAL_ERROR_CODE } from './exits.js';
 import { classifySourceLine, type GoSources, type SourceLine } from './sources.js';

@@ -1,5 +1,5 @@
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
-import { hasGoroutines } from '../../engine/explore/user-programs.js';
+import { hasStallableNodes } from '../../engine/explore/user-programs.js';
 import { systemReference } from '../../engine/run/open-system.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { withoutStalls } from '../../engine/scenario/overrides.js';
@@ -61,7 +61,7 @@ export async function runBenchmark(
 ): Promise<BenchmarkRun | undefined> {
   const [plan] = planRuns([scenario], request, context);
   // Stalls would add to the latencies.
-  const planned = hasGoroutines(plan.scenario) ? { ...plan, scenario: withoutStalls(plan.scenario) } : plan;
+  const planned = hasStallableNodes(plan.scenario) ? { ...plan, scenario: withoutStalls(plan.scenario) } : plan;
   const source = [system, ...formatOptions(request.flags, BENCHMARK_OPTIONS)];
   const again = ['bench', ...rerunArguments(planned, request, source).slice(1)];
   const { hooks, figures } = observeBenchmark(gates, warmupNs, again);

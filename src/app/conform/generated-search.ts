@@ -28,10 +28,10 @@ export async function searchAfterScenarios(
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<ConformanceSearch> {
-  const { out, jobs, node, transport, mix, client, blackBox } = request;
+  const { out, jobs, node, transport, simulator, mix, client, blackBox } = request;
   const seeds = Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, SEARCH_SEEDS_PER_SEED * seedsPerScenario);
   const search: RunRequest = {
-    ...{ out, jobs, node, transport, mix, client, blackBox },
+    ...{ out, jobs, node, transport, simulator, mix, client, blackBox },
     ...{ firstSeed: 1, seeds, shrink: false, checkers: [], flags: searchFlagsOf(nameOrPath, request) },
   };
   try {

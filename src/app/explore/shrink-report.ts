@@ -53,12 +53,14 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, {
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
     ...(yaml ?? []).map((line) => `    ${escapeTerminal(line)}`),
-    ...(Array.isArray(document.stalls) ? document.stalls.map(formatListedStall) : []),
+    ...(Array.isArray(document.stalls)
+      ? document.stalls.map((stall) => formatListedStall(stall, document.simulator === 'native'))
+      : []),
   ];
 }
 
-function formatListedStall({ node, at, for: length }: Record<string, string | undefined>): string {
-  return `  stall    ${escapeTerminal(`a goroutine of ${node ?? 'any node'} stalls at ${at} for ${length}`)}`;
+function formatListedStall({ node, at, for: length }: Record<string, string | undefined>, isThread: boolean): string {
+  return `  stall    ${escapeTerminal(`a ${isThread ? 'thread' : 'goroutine'} of ${node ?? 'any node'} stalls at ${at} for ${length}`)}`;
 }
 
 /** Returns an element of `shrunk` in the `--json` document. */

@@ -77,6 +77,12 @@ export const RUN_OPTIONS = {
     value: VALUES.transport,
     affects: 'programs',
   },
+  simulator: {
+    flag: '--simulator <name>',
+    help: 'what simulates stdio nodes: portable (Python, Node.js, Go), native (any Linux program) or auto (the default)',
+    value: VALUES.simulator,
+    affects: 'programs',
+  },
   mix: {
     flag: '--mix',
     help: "run the --node command as the first node only, and keep the scenario's other nodes",

@@ -1,4 +1,5 @@
-import { TRANSPORTS, type Transport } from '../../runtime/node-api/transport.js';
+import { SIMULATOR_CHOICES } from '../../engine/scenario/simulator-choice.js';
+import { TRANSPORTS } from '../../runtime/node-api/transport.js';
 import { UsageError } from '../usage-error.js';
 import { parseFractionFlag, parseIntegerFlag, parseJobsFlag, parseTimeLimitFlag, parseTimeoutFlag } from './numbers.js';
 
@@ -35,7 +36,8 @@ export const OPTION_VALUES = {
   timeout: { type: 'number or string', parse: parseTimeoutFlag, schema: { type: 'number', minimum: 0 } },
   /** In milliseconds. */
   timeLimit: { type: 'number or string', parse: parseTimeLimitFlag },
-  transport: { type: 'string', parse: parseTransport },
+  transport: oneOf('transport', TRANSPORTS),
+  simulator: oneOf('simulator', SIMULATOR_CHOICES),
 } satisfies Record<string, OptionValue<unknown>>;
 
 function integerFrom(minimum: number): ValueWithSchema<number> {
@@ -46,10 +48,14 @@ function integerFrom(minimum: number): ValueWithSchema<number> {
   };
 }
 
-function parseTransport(flag: string, text: string): Transport {
-  const known = TRANSPORTS.find((name) => name === text);
-  if (known !== undefined) return known;
-  throw new UsageError(
-    (nameOf) => `unknown transport "${text}" in ${nameOf(flag)}. Expected ${TRANSPORTS.join(' or ')}.`,
-  );
+function oneOf<Name extends string>(noun: string, names: readonly Name[]) {
+  function parse(flag: string, text: string): Name {
+    const known = names.find((name) => name === text);
+    if (known !== undefined) return known;
+    throw new UsageError(
+      (nameOf) =>
+        `unknown ${noun} "${text}" in ${nameOf(flag)}. Expected ${names.slice(0, -1).join(', ')} or ${names.at(-1)}.`,
+    );
+  }
+  return { type: 'string' as const, parse };
 }

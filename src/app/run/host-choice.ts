@@ -1,4 +1,5 @@
 import { needsBroker, stdioNodesOf } from '../../engine/run/header.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { ExternalNodes } from '../../runtime/hosts/process/join/external-nodes.js';
@@ -76,9 +77,9 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
 /** Describes the host as a phrase, without any credentials in the broker's URL. */
 export function describeHostChoice(
   host: HostChoice,
-  scenario?: Pick<Scenario, 'nodes' | 'client' | 'outside'>,
+  scenario?: Pick<Scenario, 'nodes' | 'client' | 'outside' | 'simulator'>,
 ): string {
-  if (host.kind === 'sim') return 'in simulation';
+  if (host.kind === 'sim') return scenario && hasNativeNodes(scenario) ? 'in native simulation' : 'in simulation';
   if (host.external !== undefined)
     return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
   if (scenario?.outside?.members !== undefined) return 'on real servers';

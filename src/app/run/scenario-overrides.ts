@@ -1,4 +1,4 @@
-import { withClientCommand, withNodeCommand, withSeed } from '../../engine/scenario/overrides.js';
+import { withClientCommand, withNodeCommand, withSeed, withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { traitsOf } from '../../history/traits.js';
 import type { OptionsAffecting } from '../options/option-table.js';
@@ -11,7 +11,7 @@ export type RunOverrides = Pick<ParsedOptions, 'seed' | OptionsAffecting<'progra
 
 /** Returns a function that applies the overrides to a scenario. Throws UsageError at once if a command is malformed. */
 export function createScenarioOverride(overrides: RunOverrides): (scenario: Scenario) => Scenario {
-  const { seed, node, transport, mix, client } = overrides;
+  const { seed, node, transport, simulator, mix, client } = overrides;
   ensureTransportHasNode(overrides);
   if (mix === true && node === undefined)
     throw new UsageError(
@@ -19,7 +19,8 @@ export function createScenarioOverride(overrides: RunOverrides): (scenario: Scen
     );
   const nodeCommand = node === undefined ? undefined : splitCommand(node);
   const clientCommand = client === undefined ? undefined : splitCommand(client, '--client');
-  return (scenario) => {
+  return (given) => {
+    const scenario = simulator === undefined ? given : withSimulator(given, simulator);
     const seeded = seed === undefined ? scenario : withSeed(scenario, seed);
     const traits = traitsOf(scenario.definition.spec);
     if (mix === true && !traits.prescribesProtocol && scenario.nodes.slice(1).some(({ run }) => !('command' in run)))

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { scenarioProcesses } from '../../engine/run/header.js';
+import { runsNatively } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
+import { prepareNativeProgram } from '../../runtime/hosts/sim/lockstep/native/program.js';
 import { ensureLanguageSupported } from '../../runtime/hosts/sim/lockstep/unsupported-languages.js';
 import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
 import { rebuildGoModule } from '../../runtime/hosts/sim/lockstep/wasi/go-modules.js';
@@ -26,7 +28,8 @@ export function prepareUserPrograms(
       const key = JSON.stringify([hostChoice.kind, command, transport]);
       if (prepared.has(key)) continue;
       prepared.add(key);
-      if (hostChoice.kind === 'sim') prepareForSimulator(command, transport, onNotice);
+      if (hostChoice.kind === 'sim' && runsNatively(scenario, run)) prepareNativeProgram(command);
+      else if (hostChoice.kind === 'sim') prepareForSimulator(command, transport, onNotice);
       else if (isWasmFile(command[0]!))
         throw new UsageError(
           (nameOf) =>

@@ -42,6 +42,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
       'the command that starts your node (default: the reference implementation, or the node of a system file)',
     ),
     'transport',
+    'simulator',
     declareOption('client', 'the command that starts your client (default: the built-in client)'),
     declareOption('mix', 'run your program as the first node only, and the reference implementation as the others'),
     ...PROGRAM_OPTIONS,

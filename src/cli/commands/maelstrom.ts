@@ -34,6 +34,7 @@ export const addMaelstromCommand: AddCommand = (program, console, finish) => {
   addMaelstromFlags(command)
     .option('--print-scenario', 'print the scenario that the flags describe, and run nothing')
     .addOption(declareOption('sim'))
+    .addOption(declareOption('simulator'))
     .addOption(declareOption('seed', 'the seed for operations, latencies and faults (default: 1)'))
     .addOption(
       declareOption('out', "the directory for the scenario, and for each test's history, verdict and node logs"),
@@ -70,7 +71,7 @@ function unsupportedCommandError(name: string): UsageError {
 
 async function runMaelstromTest(args: readonly string[], flags: Flags, console: CliConsole): Promise<number> {
   // Other flags of Maelstrom share their names with options, as --node does, but mean something else.
-  const request = await parseRunRequest(pickFlags(flags, ['sim', 'seed', 'out']));
+  const request = await parseRunRequest(pickFlags(flags, ['sim', 'simulator', 'seed', 'out']));
   const { seed } = request;
   const testCount = parseIntegerFlag('--test-count', flags.testCount, 1);
   if (testCount > MAX_PLANNED_RUNS)

@@ -37,6 +37,7 @@ export const addReplayCommand: AddCommand = (program, console, finish) => {
     declareOption('seed', 'the seed with which to rerun a scenario'),
     declareOption('node', 'the command that starts your node; a command in a history is never run'),
     'transport',
+    'simulator',
     declareOption(
       'system',
       "the file that defines the history's system; a file that a history names is never loaded",

@@ -32,7 +32,7 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
     'nats',
     'sim',
     declareOption('seed', "override the scenario's seed"),
-    ...(['node', 'transport', 'mix'] as const),
+    ...(['node', 'transport', 'simulator', 'mix'] as const),
     declareOption('jobs', 'run this many scenarios in parallel, each with its own broker').default('1'),
     ...PROGRAM_OPTIONS,
     'out',

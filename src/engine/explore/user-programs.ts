@@ -1,5 +1,6 @@
 import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
+import { hasNativeNodes } from '../run/native-nodes.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
@@ -12,9 +13,12 @@ export function hasUserPrograms(scenario: Pick<Scenario, 'nodes' | 'client'>): b
   return userCommandsOf(scenario).length > 0;
 }
 
-/** Returns whether a node is a Go program that the simulator builds, so that its goroutines can stall. */
-export function hasGoroutines({ nodes }: Pick<Scenario, 'nodes'>): boolean {
-  return nodes.some(({ run }) => 'command' in run && usesStdio(run) && parseGoRunCommand(run.command) !== undefined);
+/** Returns whether a node has threads or goroutines that the simulator can stall. */
+export function hasStallableNodes(scenario: Pick<Scenario, 'nodes' | 'simulator'>): boolean {
+  return (
+    hasNativeNodes(scenario) ||
+    scenario.nodes.some(({ run }) => 'command' in run && usesStdio(run) && parseGoRunCommand(run.command) !== undefined)
+  );
 }
 
 /**

@@ -5,7 +5,7 @@ import { parseHistory } from '../../history/io/read.js';
 import { createMemoryRecorder, type MemoryRecorder } from '../../history/io/recorder/memory-recorder.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import type { HistorySink } from '../../history/recorder.js';
-import { createLinkCommandFactory } from '../../runtime/hosts/sim/lockstep/environment.js';
+import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime/hosts/sim/lockstep/environment.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
@@ -15,6 +15,7 @@ import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioProcesses } from './header.js';
+import { runsNatively } from './native-nodes.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
@@ -162,10 +163,13 @@ export function startSimulation(
 function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions['programs'] {
   const toLinkCommand = createLinkCommandFactory();
   return Object.fromEntries(
-    scenarioProcesses(scenario).map(({ id, run }) => [
-      id,
-      'command' in run ? toLinkCommand(run.command, run.transport) : builtInProgram(system, id, run),
-    ]),
+    scenarioProcesses(scenario).map(({ id, run }) => {
+      if (!('command' in run)) return [id, builtInProgram(system, id, run)];
+      return [
+        id,
+        runsNatively(scenario, run) ? createNativeLinkCommand(run.command) : toLinkCommand(run.command, run.transport),
+      ];
+    }),
   );
 }
 

@@ -14,8 +14,14 @@ export function planStalls({ stalls, limits }: Pick<Scenario, 'stalls' | 'limits
 }
 
 /** Returns a warning for each source line at which a listed stall never happened, as after an edit that moves the line. */
-export function warnUnreachedStalls({ stalls = [] }: Pick<Scenario, 'stalls'>, history: History): string[] {
+export function warnUnreachedStalls(
+  { stalls = [], simulator }: Pick<Scenario, 'stalls' | 'simulator'>,
+  history: History,
+): string[] {
   const unreached = new Set(stalls.map(({ at }) => at));
   if (unreached.size > 0) for (const { at } of readStallEvents(history)) unreached.delete(at);
-  return [...unreached].map((at) => `no goroutine stalled at ${at}; if that line has moved, change it under "stalls"`);
+  return [...unreached].map(
+    (at) =>
+      `no ${simulator === 'native' ? 'thread' : 'goroutine'} stalled at ${at}; if that line has moved, change it under "stalls"`,
+  );
 }

@@ -2,6 +2,7 @@ import { traitsOf } from '../../history/traits.js';
 import { type Transport, usesStdio } from '../../runtime/node-api/transport.js';
 import { redactUrls } from '../../support/redact.js';
 import type { Scenario } from './scenario.js';
+import type { SimulatorChoice } from './simulator-choice.js';
 
 /** Returns a copy of the scenario with a different seed. */
 export function withSeed(scenario: Scenario, seed: number): Scenario {
@@ -51,6 +52,11 @@ export function withClientCommand(scenario: Scenario, command: readonly string[]
 /** Returns a copy of the scenario in which no goroutine stalls. */
 export function withoutStalls(scenario: Scenario): Scenario {
   return { ...scenario, stalls: [], source: { ...documentOf(scenario), stalls: 'off' } };
+}
+
+/** Returns a copy of the scenario for another simulator. */
+export function withSimulator(scenario: Scenario, simulator: SimulatorChoice): Scenario {
+  return { ...scenario, simulator, source: { ...documentOf(scenario), simulator } };
 }
 
 function documentOf(scenario: Scenario): Record<string, unknown> {

@@ -7,6 +7,7 @@ import type { ListedStall } from '../../runtime/node-api/stalls.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import type { System } from '../../systems/api/system.js';
 import type { ReshardOptions } from '../../systems/reshard/problem.js';
+import type { SimulatorChoice } from './simulator-choice.js';
 
 /** A validated scenario. Defaults are filled in, and durations are in nanoseconds. */
 export interface Scenario {
@@ -20,6 +21,8 @@ export interface Scenario {
   definition: System;
   seed: number;
   host: 'any' | 'sim' | 'nats';
+  /** Which simulator runs the stdio nodes. The engine treats `auto`, the default, as `portable`. */
+  simulator?: SimulatorChoice;
   nodes: PlannedNode[];
   /** The external program that every client runs. If absent, the built-in clients are used. */
   client?: { command: string[] };

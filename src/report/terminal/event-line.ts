@@ -98,9 +98,9 @@ function describeEventOfKind(history: DescribableHistory, row: number, v: string
   }
 }
 
-export function describeStallEvent({ at, length }: Record<string, unknown>): string {
+export function describeStallEvent({ at, length, thread }: Record<string, unknown>): string {
   const line = truncateText(escapeTerminal(String(at)), MAX_DETAIL_LENGTH);
-  return `a goroutine stalls for ${formatStallLength(Number(length))} at ${line}`;
+  return `a ${thread === true ? 'thread' : 'goroutine'} stalls for ${formatStallLength(Number(length))} at ${line}`;
 }
 
 function joinWithSpace(name: string, data: string): string {

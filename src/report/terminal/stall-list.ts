@@ -5,7 +5,7 @@ import { pluralize } from '../../support/pluralize.js';
 /** Most random stalls have nothing to do with the failure, so their lines are listed only if there are few. */
 const MAX_RANDOM_LINES = 3;
 
-/** Returns sentences that say where goroutines stalled in a failing run. They are not escaped. */
+/** Returns sentences that say where threads or goroutines stalled in a failing run. They are not escaped. */
 export function describeStalls(history: History): string[] {
   const stalls = readStallEvents(history);
   const byLine = new Map<string, StallEvent[]>();
@@ -16,12 +16,14 @@ export function describeStalls(history: History): string[] {
   }
   const areListed = Array.isArray((history.header.scenario as { stalls?: unknown } | null)?.stalls);
   if (!areListed && byLine.size > MAX_RANDOM_LINES)
-    return [`Goroutines stalled ${stalls.length} times. "explore --shrink" finds the stalls that the failure needs.`];
+    return [
+      `${stalls[0]!.thread ? 'Threads' : 'Goroutines'} stalled ${stalls.length} times. "explore --shrink" finds the stalls that the failure needs.`,
+    ];
   return [...byLine.values()].map((group) => {
-    const { node, at } = group[0]!;
+    const { node, at, thread } = group[0]!;
     const longest = formatStallLength(group.reduce((max, { length }) => Math.max(max, length), 0));
     const extent = group.length === 1 ? `for ${longest}` : `${pluralize(group.length, 'time')}, for up to ${longest}`;
-    return `A goroutine of ${node} stalled at ${at} ${extent}.`;
+    return `A ${thread ? 'thread' : 'goroutine'} of ${node} stalled at ${at} ${extent}.`;
   });
 }
 

@@ -1,8 +1,8 @@
-/** A stall holds one goroutine of a node at a source line, while the node's other goroutines run. Lengths are in ns. */
+/** A stall holds one thread or goroutine of a node at a source line, while the others run. Lengths are in ns. */
 
 /** A stall that a scenario lists. */
 export interface ListedStall {
-  /** The source line, as `file:line`. */
+  /** The source line, as `file:line`. The native simulator also names functions, offsets and system calls. */
   at: string;
   length: number;
   /** Which pass through the line stalls, counting from 1 in each incarnation. By default every pass does. */

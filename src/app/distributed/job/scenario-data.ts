@@ -11,6 +11,7 @@ const FIELD_ORIGINS = {
   name: 'job',
   system: 'job',
   host: 'job',
+  simulator: 'job',
   config: 'job',
   workload: 'job',
   steps: 'job',
@@ -53,6 +54,7 @@ export function scenarioDataOf(scenario: Scenario): ScenarioData {
 const DOCUMENT_KEYS = new Set([
   ...['scenario', 'system', 'seed', 'host', 'nodes', 'config', 'consistency', 'workload', 'steps', 'finally', 'kept'],
   ...['network', 'faults', 'tolerates', 'stalls', 'checks', 'expect', 'targets', 'recorded', 'limits', 'revision'],
+  'simulator',
 ]);
 
 /** Returns a top-level key of a scenario document that a worker does not accept. */

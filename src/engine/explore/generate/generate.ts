@@ -3,7 +3,7 @@ import { traitsOf } from '../../../history/traits.js';
 import { BUSIEST } from '../../../runtime/faults/dynamic-targets.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { hasGoroutines } from '../user-programs.js';
+import { hasStallableNodes } from '../user-programs.js';
 import { AIMED_FAULTS } from './aimed-faults.js';
 import { BACKGROUNDS } from './backgrounds.js';
 import { createDraws, toDuration } from './draws.js';
@@ -27,7 +27,7 @@ export interface ScenarioSpace {
 
 /** Generates the scenario of a seed. */
 export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
-  const share = hasGoroutines(space.pilot) ? CONTENTION_SHARES.goroutines : CONTENTION_SHARES.otherwise;
+  const share = hasStallableNodes(space.pilot) ? CONTENTION_SHARES.goroutines : CONTENTION_SHARES.otherwise;
   return createDraws(seed, 'contention').chance(share)
     ? generateContention(space, seed)
     : generateStorm(space, seed, { mayHavePrelude: !space.profile.isRealTime });

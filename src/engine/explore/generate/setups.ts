@@ -62,6 +62,7 @@ export function deriveScenario(pilot: Scenario, count: number, { scenario, seed,
     revision: WORKLOAD_REVISION,
     ...(searchHostOf(pilot.definition).repeatsRuns && { host: 'sim' }),
     nodes: { ...nodes, count },
+    simulator: pilot.simulator,
     tolerates: pilot.tolerates,
     ...fields,
   };

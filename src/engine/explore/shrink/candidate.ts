@@ -49,6 +49,7 @@ export interface CandidateBase {
   system: System;
   checks?: unknown;
   tolerates?: unknown;
+  simulator?: Scenario['simulator'];
   revision?: number | undefined;
   /** The user's client, which a scenario file cannot name. */
   client?: Scenario['client'];
@@ -72,6 +73,7 @@ export function candidateToDocument(
     system: systemLocator(base.system),
     seed,
     host: 'sim',
+    ...(base.simulator && { simulator: base.simulator }),
     revision: base.revision ?? WORKLOAD_REVISION,
     nodes: nodesToDocument(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),

@@ -159,6 +159,7 @@ export async function shrink(
     system: scenario.definition,
     checks,
     tolerates,
+    simulator: scenario.simulator,
     revision: scenario.workloadRevision,
     client: scenario.client,
   };

@@ -2,7 +2,7 @@ import type { History } from '../../../history/history.js';
 import { readStallEvents, type StallEvent } from '../../../history/stall-events.js';
 import { ddminAsync } from '../../../support/ddmin.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { hasGoroutines } from '../user-programs.js';
+import { hasStallableNodes } from '../user-programs.js';
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 
@@ -19,7 +19,7 @@ export function readStallSetting(scenario: Scenario, history: History): Pick<Shr
   const { stalls } = scenario.source as Pick<ShrinkCandidate, 'stalls'>;
   if (stalls !== undefined) return { stalls };
   if (readStallEvents(history).length > 0) return { stalls: 'random' };
-  return hasGoroutines(scenario) ? { stalls: 'off' } : {};
+  return hasStallableNodes(scenario) ? { stalls: 'off' } : {};
 }
 
 /**

@@ -104,6 +104,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const delaysReorder = traits.delaysReorder && (mayReorder === true || predatesRevision({ workloadRevision }, 3));
   const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
   const targets = resolveTargets(document, checks);
+  const simulator = value.simulator as Scenario['simulator'];
   const stalls = resolveStalls(document, nodes);
 
   // The title is recorded with the source, because a history does not keep the file's name.
@@ -124,6 +125,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
     faults: resolveFaults(document, registries.faults, names),
     ...(tolerates && { tolerates }),
+    ...(simulator && { simulator }),
     ...(stalls && { stalls }),
     ...(outside && { outside }),
     checks,

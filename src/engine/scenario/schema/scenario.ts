@@ -1,6 +1,7 @@
 import { BANK_LEVEL_NAMES } from '../../../history/bank-consistency.js';
 import { WORKLOAD_REVISION } from '../../../history/header.js';
 import type { CompleteRegistries } from '../registries.js';
+import { SIMULATOR_CHOICES } from '../simulator-choice.js';
 import { checksSchema, expectationSchema } from './checks.js';
 import { type GrammarSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
 import { faultsSchema, stepFaultSchema } from './faults.js';
@@ -113,6 +114,12 @@ function topLevelSchema(
     faults: faultsSchema(registries),
     tolerates: toleratesSchema("Overrides these keys of the system's tolerates, for the run and its checks."),
     stalls: STALLS_SCHEMA,
+    simulator: {
+      description:
+        "Which simulator runs stdio nodes: their language's link (portable), the one for any Linux program (native), or the first of these that can (auto).",
+      enum: [...SIMULATOR_CHOICES],
+      default: 'auto',
+    },
     checks: checksSchema(registries),
     expect: expectationSchema(registries),
     targets: TARGETS_SCHEMA,

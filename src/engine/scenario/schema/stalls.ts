@@ -6,12 +6,13 @@ const LISTED_STALL = recordSchema(
   {
     at: {
       title: 'source line',
-      description: "The source line, with the file's path relative to the root of the Go module.",
+      description:
+        "The source line, with the file's path relative to the root of the Go module. For the native simulator, the place as a report names it.",
       type: 'string',
-      pattern: '^[^\\n]{1,1000}:\\d{1,9}$',
+      pattern: '^([^\\n]{1,1000}(:\\d{1,9}( in [^\\n]{1,100})?|\\+0x[0-9a-f]+)|system call \\w+)$',
       examples: ['cmd/node/main.go:42'],
     },
-    for: { ...schemaRef('duration'), description: 'How long the goroutine stalls.' },
+    for: { ...schemaRef('duration'), description: 'How long the thread or goroutine stalls.' },
     node: { ...schemaRef('id'), description: 'The node. Default: every node.' },
     life: { ...ordinal, description: "The node's incarnation, counting from 1. Default: every incarnation." },
     nth: {
@@ -26,7 +27,7 @@ const LISTED_STALL = recordSchema(
 export const STALLS_SCHEMA: GrammarSchema = {
   title: 'choice of stalls',
   description:
-    'Where the goroutines of simulated Go nodes stall: at random, nowhere, or only as listed. Default: random, or off if the scenario has targets.',
+    'Where the threads or goroutines of simulated nodes stall: at random, nowhere, or only as listed. Default: random, or off if the scenario has targets.',
   anyOf: [{ enum: ['random', 'off'] }, listSchema(LISTED_STALL)],
   examples: ['off', '[{node: n1, at: main.go:42, for: 5ms}]'],
 };

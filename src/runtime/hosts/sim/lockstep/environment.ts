@@ -6,6 +6,8 @@ import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
 import type { Transport } from '../../../node-api/transport.js';
 import { inheritedEnvironment } from '../../process/node-process.js';
 import { stdioVariables } from '../../stdio/environment.js';
+import { findNativeLink } from './native/build.js';
+import { findNativeProgram, type NativeProgram } from './native/program.js';
 import { findTypeScriptLaunch, type TypeScriptLaunch } from './typescript-launch.js';
 import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
 
@@ -20,6 +22,8 @@ export interface LinkCommand {
   wasi?: WasiLaunch;
   /** Set if `command` names tsx or ts-node. It is what is started in place of `command`. */
   typescript?: TypeScriptLaunch;
+  /** Set if the native link runs the program. Its `command` and `variables` start the link. */
+  native?: { command: string[]; variables: Record<string, string>; program: NativeProgram };
   /** Identifies all of the above. A process can be reused only for the same key. */
   key: string;
 }
@@ -48,9 +52,22 @@ export function createLinkCommandFactory(): (command: readonly string[], transpo
   };
 }
 
+/** Prepares a stdio program for the native link. One process of that link can serve any program. Throws NotSimulableError. */
+export function createNativeLinkCommand(command: readonly string[]): LinkCommand {
+  const trace = process.env.TOUCHSTONE_NATIVE_TRACE;
+  const variables: Record<string, string> = trace ? { TOUCHSTONE_NATIVE_TRACE: trace } : {};
+  const native = { command: [findNativeLink()], variables, program: findNativeProgram(command) };
+  const key = JSON.stringify([native.command, variables]);
+  return { command, transport: 'stdio', cwd: process.cwd(), environment: readUserEnvironment(), native, key };
+}
+
+function readUserEnvironment(): Record<string, string> {
+  return Object.fromEntries(Object.entries(inheritedEnvironment()).filter((entry) => !isNatsLogin(entry)));
+}
+
 /** Returns the current directory and environment, with the variables that make Python and Node.js load our links. */
 function captureEnvironment(): SharedSettings {
-  const inherited = Object.fromEntries(Object.entries(inheritedEnvironment()).filter((entry) => !isNatsLogin(entry)));
+  const inherited = readUserEnvironment();
   const preload = `${NODE_LINK_FLAGS.join(' ')} --trace-sigint --import=${pathToFileURL(NODE_LINK)}`;
   const environment = {
     ...inherited,

@@ -53,6 +53,10 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['block', [1, 1]],
   ['exit', [1, 1]],
   ['unsupported', [0, 2]],
+  // Only the native link sends these.
+  ['ask', [1, 3]],
+  ['volatile', [0, 0]],
+  ['absent', [1, 1]],
 ]);
 
 /** Returns the words of a frame that begins a step at a virtual time: `word`, the two clocks, and `rest`. */

@@ -26,7 +26,7 @@ export interface LinkProcess {
   /** Waits until the link can begin an incarnation. Throws LinkError. */
   awaitReady(): StepResult;
   /** Sends a frame and reads the whole step that it causes. Throws LinkError. */
-  step(words: InputWords, payload?: Uint8Array): StepResult;
+  step(words: InputWords, payload?: Uint8Array, answer?: Answerer): StepResult;
   /** Tells the link to forget its incarnation, if it has one. Does not wait. */
   endIncarnation(): void;
   /** Returns and forgets what the process has written to its real stdout and stderr. */
@@ -37,6 +37,9 @@ export interface LinkProcess {
 
 /** The frames of a step, followed by either the frame that ended the step or the end of the process. */
 export type StepResult = { frames: Frame[]; last: Frame } | { frames: Frame[]; last?: undefined; end: ProcessEnd };
+
+/** Answers a question that a link asks during a step. `frame` takes the question's place among the frames of the step. */
+export type Answerer = (question: Frame) => { payload: Uint8Array; frame?: Frame };
 
 const LAST_WORDS = new Set(['idle', 'block', 'exit', 'unsupported', 'ready']);
 export const MAX_STEP_FRAMES = 200_000;
@@ -52,11 +55,11 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
   // Output goes to a file because, unlike a pipe, a file never blocks the writer while the simulator is blocked too.
   const output = openUnnamedFile(join(tmpdir(), `${basename(folder)}.log`));
   const spawned = monitor.spawn({
-    command: (command.wasi ?? command.typescript ?? command).command,
+    command: (command.native ?? command.wasi ?? command.typescript ?? command).command,
     cwd: command.wasi?.cwd ?? command.cwd,
     environment: {
       ...command.environment,
-      ...command.wasi?.variables,
+      ...(command.native ?? command.wasi)?.variables,
       ...processVariables(command.transport, dataFolder),
       TOUCHSTONE_NATS_URL: UNLINKED_NATS_URL,
       TOUCHSTONE_SIM_IN: inPath,
@@ -107,13 +110,27 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
     }
   }
 
-  function exchange(input?: Buffer): StepResult {
+  /** Reads the next frame that is not a question. The time that an answer takes does not count towards a hang. */
+  function readAnswering(answer: Answerer | undefined): Frame | undefined {
+    for (;;) {
+      const next = readFrame();
+      if (next?.words[0] !== 'ask') return next;
+      if (answer === undefined) throw malformedFrame(next.words);
+      monitor.unwatch();
+      const { payload, frame } = answer(next);
+      monitor.resume(pid);
+      write(encodeFrame('answer', payload));
+      if (frame !== undefined) return frame;
+    }
+  }
+
+  function exchange(input?: Buffer, answer?: Answerer): StepResult {
     const frames: Frame[] = [];
     let last: Frame | undefined;
     monitor.watch(pid, !hasLink, stackSignal);
     try {
       if (input !== undefined) write(input);
-      last = readStep(readFrame, frames);
+      last = readStep(() => readAnswering(answer), frames);
     } catch (error) {
       terminate();
       throw error;
@@ -149,9 +166,9 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
       if (result.last?.words[0] === 'ready') acceptReady(result.last);
       return result;
     },
-    step(words, payload) {
+    step(words, payload, answer) {
       state = 'serving';
-      const result = exchange(encodeFrame(words.join(' '), payload));
+      const result = exchange(encodeFrame(words.join(' '), payload), answer);
       if (result.last?.words[0] === 'exit') state = 'resetting';
       return result;
     },

@@ -13,6 +13,8 @@ export interface ProcessMonitor {
   /** Starts the clock for a hang. `stackSignal` is the number of the signal that asks for a stack trace, or 0. */
   watch(pid: number, isStarting: boolean, stackSignal: number): void;
   unwatch(): void;
+  /** Continues the latest watch after `unwatch`, with the time that it had already counted. */
+  resume(pid: number): void;
   /** Returns whether the monitor has declared the latest watched process hung. */
   hasTimedOut(): boolean;
   stop(): void;
@@ -81,6 +83,7 @@ export function startProcessMonitor(): ProcessMonitor {
       Atomics.store(shared, MONITOR_SLOTS.pid, pid);
     },
     unwatch: () => void Atomics.store(shared, MONITOR_SLOTS.pid, 0),
+    resume: (pid) => void Atomics.store(shared, MONITOR_SLOTS.pid, pid),
     hasTimedOut: () => Atomics.load(shared, MONITOR_SLOTS.timedOut) === shared[MONITOR_SLOTS.watches],
     stop() {
       port.close();

@@ -27,6 +27,8 @@ import { startHostedLink } from './hosted/hosted-link.js';
 import type { InputWords } from './hosted/link-api.js';
 import type { LinkProcess } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
+import { createNativeMachine } from './native/machine.js';
+import { refuseNatively } from './native/refusals.js';
 import { acquireProcess, releaseProcess } from './pool.js';
 import {
   refuseBusyGoroutine,
@@ -55,6 +57,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   const files = createFileFrames(command, context, beginSync);
   const log = createStampedLog();
   const inbox: { delivery: number; payload: Uint8Array | Envelope }[] = [];
+  const native = createNativeMachine(command, context);
   let link: LinkProcess = startHostedLink(command, context) ?? acquireProcess(command);
   /** Deliveries wait unless the state is `idle`. In `stepping`, the data folder may be ahead of the simulated disk. */
   let state: 'booting' | 'stepping' | 'idle' | 'blocked' = 'booting';
@@ -97,7 +100,10 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     const env = incarnationVariables(command.transport, node, link.dataFolder);
     const stalls = canStall ? selectIncarnationStalls(context.stalls, node, context.incarnation) : undefined;
     const settings = { seed, env, stalls, ...(clock.isLegacy && { frozenClocks: true }) };
-    step(stepWords('start', clock, context.now()), Buffer.from(JSON.stringify(settings)));
+    step(
+      stepWords('start', clock, context.now()),
+      native?.boot(seed, stalls!) ?? Buffer.from(JSON.stringify(settings)),
+    );
   }
 
   function awaitLink(): void {
@@ -110,7 +116,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       if (unexpected?.words[0] === 'ready') return;
       if (unexpected?.words[0] === 'unsupported') throw refusalOf(unexpected);
       if (unexpected !== undefined) throw new LinkError(`sent "${unexpected.words[0]}" instead of "ready"`);
-      if (result.last === undefined && !link.hasLink()) throw refuseUnlinkedProgram(command, result.end, outputTail());
+      if (result.last === undefined && !link.hasLink())
+        throw native?.refuseEnd(result.end, outputTail()) ?? refuseUnlinkedProgram(command, result.end, outputTail());
       // A link that cannot reset its process exits after each incarnation.
       link = acquireProcess(command);
     }
@@ -119,11 +126,12 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   function step(words: InputWords, payload?: Uint8Array): void {
     state = 'stepping';
     const input = canFillDisk ? withDiskState(words, disk.faults) : words;
-    const result = link.step(canStall && context.isHealed() ? [...input, 'healed'] : input, payload);
+    const result = link.step(canStall && context.isHealed() ? [...input, 'healed'] : input, payload, native?.answer);
     isRunning = result.last?.words[0] === 'idle' || result.last?.words[0] === 'block';
-    // These two outcomes invalidate the run even if a crash would have cut the step short.
+    // These outcomes invalidate the run even if a crash would have cut the step short.
     if (result.last?.words[0] === 'unsupported') throw refusalOf(result.last);
     if (result.last === undefined && result.end.hang !== undefined) return reportHang(words, result.frames, result.end);
+    if (result.last === undefined && native) throw native.refuseEnd(result.end, outputTail());
     files.applyStep(result.frames, apply);
     if (hasEnded) return;
     if (result.last === undefined) exit(result.end);
@@ -138,12 +146,13 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     else if (words[0] === 'log') log.append(decode(frame), context.now());
     else if (words[0] === 'stdout') readStdout(payload);
     else if (words[0] === 'stall') reportStall(frame);
+    else if (words[0] === 'volatile' || words[0] === 'absent') native?.note(frame);
   }
 
   function reportStall(frame: Frame): void {
     const length = integerArgument(frame, 2);
     stallEnds.push(context.now() + length);
-    context.stalled({ at: decode(frame), nth: integerArgument(frame, 1), length });
+    context.stalled({ at: decode(frame), nth: integerArgument(frame, 1), length, ...(native && { thread: true }) });
   }
 
   function readStdout(bytes: Buffer): void {
@@ -180,6 +189,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
         argument === '0' &&
         context.incarnation === 1 &&
         !hasPublished &&
+        !native &&
         !command.wasi &&
         !command.typescript &&
         refuseWrapper(command);
@@ -234,12 +244,15 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (text !== '') log.append(`${text.trimEnd()}\n`, context.now());
     hasFailed = code !== 0;
     const stderrTail = log.tail();
+    if (hasFailed) native?.reviewFailure(stderrTail);
     context.exit({ code, signal, planned: false, ...(stderrTail !== '' && { stderrTail }) });
   }
 
-  function reportHang([input]: InputWords, frames: readonly Frame[], { hang }: ProcessEnd): void {
+  function reportHang([input]: InputWords, frames: readonly Frame[], end: ProcessEnd): void {
+    const { hang } = end;
     for (const frame of frames) if (frame.words[0] === 'log') apply(frame);
     const tail = outputTail();
+    if (native) throw native.refuseEnd(end, tail);
     if (command.wasi?.hasGoroutines) throw refuseBusyGoroutine(command, hang!, tail);
     const when = `at t=${(context.now() / 1e9).toFixed(3)} s, ${INPUT_DESCRIPTIONS[input!]}`;
     context.hang(
@@ -293,6 +306,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   }
 
   function refusalOf(frame: Frame): Error {
+    if (native) return refuseNatively(command, frame.words[1] ?? '', decode(frame));
     return refuseUnsupported(command, decode(frame), frame.words.slice(1));
   }
 

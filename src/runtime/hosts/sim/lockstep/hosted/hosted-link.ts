@@ -28,7 +28,7 @@ const freeDataFolders: string[] = [];
  */
 export function startHostedLink(command: LinkCommand, context: IncarnationContext): LinkProcess | undefined {
   const run = currentHostedRun();
-  if (run === undefined) return undefined;
+  if (run === undefined || command.native !== undefined) return undefined;
   if (!argvByCommand.has(command.key)) argvByCommand.set(command.key, nodeArgvOf(command.command));
   const argv = argvByCommand.get(command.key);
   if (argv === undefined) return undefined;

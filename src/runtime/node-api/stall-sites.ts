@@ -1,18 +1,20 @@
-import { keyedRandom } from '../../src/runtime/node-api/random.js';
-import type { LinkStalls, ListedStall } from '../../src/runtime/node-api/stalls.js';
+import { keyedRandom } from './random.js';
+import type { LinkStalls, ListedStall } from './stalls.js';
 
 /**
- * Decides where goroutines stall. A stall stands for the operating system, which may deschedule a thread anywhere.
+ * Decides where threads and goroutines stall. A stall stands for the operating system, which may deschedule a thread anywhere.
  * Computing takes no virtual time, so yielding would not be enough: a goroutine must sleep for the next message to
  * overtake it.
  */
 
-/** A source line at which goroutines can stall. */
+/** A source line at which threads can stall. */
 export interface StallSite {
-  /** As `file:line`. */
+  /** See ListedStall. */
   readonly at: string;
   /** How often the incarnation has passed the line. */
   passes: number;
+  /** Returns whether any later pass may stall. */
+  canStall(): boolean;
   /** Counts a pass at the monotonic time `now`. Returns the length of the stall in ns, or 0. */
   pass(now: number): number;
 }
@@ -46,9 +48,9 @@ export function createStallSites(seed: number, plan: LinkStalls): (at: string, i
   const admit = createBudget(Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
   const sites = new Map<string, StallSite>();
 
-  function chooseAtRandom(at: string, isLibrary: boolean): Chooser {
+  function chooseAtRandom(at: string, isLibrary: boolean): Chooser | undefined {
     const ofLine = keyedRandom(seed, 'stall site', at);
-    if (ofLine(0) >= share * (isLibrary ? LIBRARY_FACTOR : 1)) return () => 0;
+    if (ofLine(0) >= share * (isLibrary ? LIBRARY_FACTOR : 1)) return undefined;
     const [chance, limit] = [pick(SHARES_OF_PASSES, ofLine(1)), longest * pick(SHARES_OF_LENGTH, ofLine(2))];
     const ofPass = keyedRandom(seed, 'stall', at);
     return (nth, now) => {
@@ -65,8 +67,17 @@ export function createStallSites(seed: number, plan: LinkStalls): (at: string, i
 
   return (at, isLibrary) => {
     if (!sites.has(at)) {
-      const choose = listed ? chooseListed(listed.filter((stall) => stall.at === at)) : chooseAtRandom(at, isLibrary);
-      const site: StallSite = { at, passes: 0, pass: (now) => choose(++site.passes, now) };
+      const own = listed?.filter((stall) => stall.at === at);
+      const choose = own ? chooseListed(own) : chooseAtRandom(at, isLibrary);
+      const site: StallSite = {
+        at,
+        passes: 0,
+        canStall: () => own?.some(({ nth = Infinity }) => nth > site.passes) ?? choose !== undefined,
+        pass(now) {
+          site.passes++;
+          return choose?.(site.passes, now) ?? 0;
+        },
+      };
       sites.set(at, site);
     }
     return sites.get(at)!;

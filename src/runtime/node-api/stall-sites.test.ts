@@ -1,4 +1,4 @@
-import { createStallSites } from './stalls.js';
+import { createStallSites } from './stall-sites.js';
 
 const MS = 1e6;
 

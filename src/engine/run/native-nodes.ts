@@ -1,0 +1,15 @@
+import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
+import { usesStdio } from '../../runtime/node-api/transport.js';
+import type { NodeRun, Scenario } from '../scenario/scenario.js';
+
+export function canRunNatively(run: NodeRun): boolean {
+  return 'command' in run && usesStdio(run) && !isWasmFile(run.command[0]!);
+}
+
+export function runsNatively({ simulator }: Pick<Scenario, 'simulator'>, run: NodeRun): boolean {
+  return simulator === 'native' && canRunNatively(run);
+}
+
+export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes'>): boolean {
+  return scenario.nodes.some(({ run }) => runsNatively(scenario, run));
+}

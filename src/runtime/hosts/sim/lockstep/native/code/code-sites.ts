@@ -1,0 +1,83 @@
+import { readFileSync, type Stats, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { locateExecutable } from '../../../../process/executable-check.js';
+import { NotSimulableError } from '../../../not-simulable-error.js';
+import { findCachedFolder } from '../cache.js';
+import { readElfSections } from './elf.js';
+import { listElfFunctions } from './functions.js';
+import { findInstructions, INSTRUCTION_KINDS } from './instructions.js';
+import { findLockTargets, isRuntimeCode } from './locks.js';
+import { nameStallPlaces, type StallPlace } from './places.js';
+
+/** An instruction that the link can replace. */
+export interface CodeSite {
+  /** The offset in the file. */
+  offset: number;
+  kind: number;
+  length: number;
+  /** Set if a thread can stall here. */
+  place?: StallPlace | undefined;
+}
+
+/** Increase this whenever the files of this folder would find other sites or names. */
+const ANALYSIS_VERSION = 1;
+
+const loaded = new Map<string, CodeSite[]>();
+
+/** Like `analyzeCode`, but cached on disk. A file that exists only inside the simulated machine has no sites. */
+export function findCodeSites(path: string): readonly CodeSite[] {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (!stats?.isFile()) return [];
+  const identity = identifyFile(path, stats);
+  if (!loaded.has(identity)) {
+    const key = [ANALYSIS_VERSION, identity, locateExecutable('addr2line')];
+    const folder = findCachedFolder('code', key, (partial) =>
+      writeFileSync(join(partial, 'sites.json'), JSON.stringify(analyzeOrRefuse(path))),
+    );
+    loaded.set(identity, JSON.parse(readFileSync(join(folder, 'sites.json'), 'utf8')));
+  }
+  return loaded.get(identity)!;
+}
+
+/** Returns a text that changes whenever the file does. */
+export function identifyFile(path: string, { ino, size, mtimeMs, ctimeMs }: Stats): string {
+  return [path, ino, size, mtimeMs, ctimeMs].join(' ');
+}
+
+function analyzeOrRefuse(path: string): CodeSite[] {
+  try {
+    return analyzeCode(path);
+  } catch (error) {
+    throw new NotSimulableError(`the native simulator cannot read the code in ${path}: ${(error as Error).message}`);
+  }
+}
+
+/** Returns the sites of an executable or a shared library, sorted by offset. */
+export function analyzeCode(path: string): CodeSite[] {
+  const sections = readElfSections(readFileSync(path));
+  const functions = listElfFunctions(sections);
+  const locks = findLockTargets(sections, functions);
+  const code = sections.filter(({ isCode, name }) => isCode && !name.startsWith('.plt'));
+  const found = functions.flatMap((owner) => {
+    const section = code.find(
+      ({ address, bytes }) => address <= owner.address && owner.address + owner.size <= address + bytes.length,
+    );
+    if (section === undefined) return [];
+    const start = owner.address - section.address;
+    return findInstructions(section.bytes.subarray(start, start + owner.size), owner.address, locks)
+      .filter(({ kind }) => kind !== INSTRUCTION_KINDS.stall || !isRuntimeCode(basename(path), owner.name))
+      .map((instruction) => ({
+        ...instruction,
+        owner,
+        offset: instruction.address - section.address + section.offset,
+      }));
+  });
+  // Functions with several entry points overlap.
+  const sites = [...new Map(found.map((site) => [site.offset, site])).values()].sort((a, b) => a.offset - b.offset);
+  const stalls = sites.filter(({ kind }) => kind === INSTRUCTION_KINDS.stall);
+  const hasDebugInfo = sections.some(({ name }) => /^\.z?debug_info$/.test(name));
+  const places = new Map(
+    nameStallPlaces(path, stalls, hasDebugInfo).map((place, index) => [stalls[index]!.offset, place]),
+  );
+  return sites.map(({ offset, kind, length }) => ({ offset, kind, length, place: places.get(offset) }));
+}

@@ -1,0 +1,96 @@
+import { createRequire } from 'node:module';
+import type * as Iced from 'iced-x86';
+
+/** The kinds of links/native/README.md. */
+export const INSTRUCTION_KINDS = { cpuid: 1, random: 2, timestamp: 3, rdpid: 4, stall: 5 } as const;
+
+export interface FoundInstruction {
+  address: number;
+  kind: number;
+  length: number;
+  /** The lock function that it calls. */
+  callee: string | undefined;
+}
+
+type LockTargets = ReadonlyMap<number, string>;
+
+const [LOCK, ESCAPE, CALL, JUMP] = [0xf0, 0x0f, 0xe8, 0xe9];
+
+/** Loaded on demand, because most commands decode nothing. */
+let iced: typeof Iced;
+
+/** Returns the instructions of a function that the link can replace. Returns none if its bytes are not all code. */
+export function findInstructions(code: Buffer, address: number, locks: LockTargets): FoundInstruction[] {
+  if (!isWorthDecoding(code, address, locks)) return [];
+  iced ??= createRequire(import.meta.url)('iced-x86');
+  const { FlowControl } = iced;
+  const decoder = new iced.Decoder(64, code, iced.DecoderOptions.None);
+  const instruction = new iced.Instruction();
+  const found: FoundInstruction[] = [];
+  try {
+    // Assembly code may keep a table after its last instruction, so decoding ends where no branch leads further.
+    for (let at = 0, reach = 0; at <= reach && at < code.length; ) {
+      decoder.decodeOut(instruction);
+      if (instruction.isInvalid) return [];
+      const { length, flowControl: flow } = instruction;
+      const callee = calleeAt(code, at, address, locks);
+      const kind = callee === undefined ? classify(instruction, code[at]!) : INSTRUCTION_KINDS.stall;
+      if (kind !== undefined) found.push({ address: address + at, kind, length, callee });
+      at += length;
+      if (flow === FlowControl.IndirectBranch) reach = code.length;
+      if (flow === FlowControl.ConditionalBranch || flow === FlowControl.UnconditionalBranch) {
+        const target = Number(instruction.nearBranchTarget);
+        if (target < code.length) reach = Math.max(reach, target);
+      }
+      if (flow !== FlowControl.Return && flow !== FlowControl.UnconditionalBranch) reach = Math.max(reach, at);
+    }
+    return found;
+  } finally {
+    instruction.free();
+    decoder.free();
+  }
+}
+
+function classify({ mnemonic }: Iced.Instruction, firstByte: number): number | undefined {
+  const { Mnemonic } = iced;
+  switch (mnemonic) {
+    case Mnemonic.Cpuid:
+      return INSTRUCTION_KINDS.cpuid;
+    case Mnemonic.Rdrand:
+    case Mnemonic.Rdseed:
+      return INSTRUCTION_KINDS.random;
+    case Mnemonic.Rdtsc:
+    case Mnemonic.Rdtscp:
+      return INSTRUCTION_KINDS.timestamp;
+    case Mnemonic.Rdpid:
+      return INSTRUCTION_KINDS.rdpid;
+    case Mnemonic.Cmpxchg:
+    case Mnemonic.Cmpxchg16b:
+    case Mnemonic.Xadd:
+      return firstByte === LOCK ? INSTRUCTION_KINDS.stall : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Returns the lock function that a `call rel32`, `jmp rel32` or `call [rip+disp32]` at this position would reach. */
+function calleeAt(code: Buffer, at: number, address: number, locks: LockTargets): string | undefined {
+  const isDirect = code[at] === CALL || code[at] === JUMP;
+  if (!isDirect && !(code[at] === 0xff && code[at + 1] === 0x15)) return undefined;
+  const end = at + (isDirect ? 5 : 6);
+  return end > code.length ? undefined : locks.get(address + end + code.readInt32LE(end - 4));
+}
+
+/** The byte after ESCAPE in cpuid, rdtsc, the group of rdrand, cmpxchg and xadd. */
+const OPCODES = new Set([0xa2, 0x31, 0xc7, 0xb0, 0xb1, 0xc0, 0xc1]);
+
+/** Decoding is slow, and most functions do not even contain the bytes of a wanted instruction. */
+function isWorthDecoding(code: Buffer, address: number, locks: LockTargets): boolean {
+  for (let at = 0; at < code.length - 1; at++) {
+    if (code[at] === ESCAPE) {
+      const isRdtscp = code[at + 1] === 0x01 && code[at + 2] === 0xf9;
+      if (isRdtscp || OPCODES.has(code[at + 1]!)) return true;
+    } else if (code[at]! >= CALL && calleeAt(code, at, address, locks) !== undefined) return true;
+  }
+  return false;
+}

@@ -1,0 +1,60 @@
+import type { LinkStalls } from '../../../../node-api/stalls.js';
+import type { SimulatedDisk } from '../../disk.js';
+import type { IncarnationContext } from '../../incarnation.js';
+import type { LinkCommand } from '../environment.js';
+import type { Frame } from '../frames.js';
+import type { Answerer } from '../link-process.js';
+import type { ProcessEnd } from '../monitor.js';
+import { createQuestionHandler, type QuestionHandler } from './questions.js';
+import { refuseNatively } from './refusals.js';
+import { encodeSettings } from './settings.js';
+
+/** What the native link adds to the lockstep protocol, for one incarnation. See links/native/README.md. */
+export interface NativeMachine {
+  /** Returns the payload of `start`. Throws NotSimulableError. */
+  boot(seed: number, stalls: LinkStalls): Buffer;
+  answer: Answerer;
+  /** Handles `volatile` and `absent`. */
+  note(frame: Frame): void;
+  /** Throws NotSimulableError if the simulator may have caused the program's failing exit. */
+  reviewFailure(outputTail: string): void;
+  /** Explains the end of the link itself, which is never evidence against the program. */
+  refuseEnd(end: ProcessEnd, outputTail: string): Error;
+}
+
+/** A program that runs this many ns after a missing call has found another way. */
+const ABSENT_CALL_WINDOW = 50e6;
+/** Runtimes try these whenever they start a thread or inspect a file, and all have a fallback. */
+const ROUTINE_PROBES = new Set(['rseq', 'clone3', 'statx']);
+
+/** A file outside the data folder that an incarnation has synced. A node keeps its disk for the whole run. */
+const volatileFiles = new WeakMap<SimulatedDisk, string>();
+
+export function createNativeMachine(command: LinkCommand, context: IncarnationContext): NativeMachine | undefined {
+  const { native, environment } = command;
+  if (native === undefined) return undefined;
+  let questions: QuestionHandler;
+  let absent: { name: string; time: number } | undefined;
+  return {
+    boot(seed, stalls) {
+      const lost = volatileFiles.get(context.disk);
+      if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
+      questions = createQuestionHandler(seed, stalls, context.isHealed);
+      const { stallCalls } = questions;
+      return encodeSettings({ seed, node: context.node, program: native.program, environment, stallCalls });
+    },
+    answer: (question) => questions.answer(question),
+    note({ words: [word, name], payload }) {
+      if (word === 'volatile') volatileFiles.set(context.disk, payload.toString());
+      else if (!ROUTINE_PROBES.has(name!)) absent = { name: name!, time: context.now() };
+    },
+    reviewFailure(outputTail) {
+      if (absent !== undefined && context.now() - absent.time <= ABSENT_CALL_WINDOW)
+        throw refuseNatively(command, 'absent', absent.name, outputTail);
+    },
+    refuseEnd: ({ hang, signal, code }, outputTail) =>
+      hang === undefined
+        ? refuseNatively(command, 'internal', `its link ended with ${signal ?? `code ${code}`}`, outputTail)
+        : refuseNatively(command, 'hang', hang, outputTail),
+  };
+}

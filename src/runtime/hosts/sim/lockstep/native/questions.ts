@@ -1,0 +1,79 @@
+import { createStallSites, type StallSite } from '../../../../node-api/stall-sites.js';
+import type { LinkStalls } from '../../../../node-api/stalls.js';
+import { type Frame, integerArgument, malformedFrame } from '../frames.js';
+import type { Answerer } from '../link-process.js';
+import { findCodeSites } from './code/code-sites.js';
+
+/** Answers the questions of one incarnation. See "Questions" in links/native/README.md. */
+export interface QuestionHandler {
+  /** The system calls at which the link must ask for stalls. */
+  stallCalls: string[];
+  answer: Answerer;
+}
+
+/** Calls whose effects other threads can see. */
+const STALL_CALLS = [
+  'write',
+  'writev',
+  'pwrite64',
+  'futex',
+  'openat',
+  'rename',
+  'renameat',
+  'unlink',
+  'unlinkat',
+  'fsync',
+  'fdatasync',
+];
+const RECORD_BYTES = 12;
+/** Each question costs two context switches. A site may ask this often, and once more per QUESTION_INTERVAL ns. */
+const QUESTION_BURST = 500;
+const QUESTION_INTERVAL = 1e6;
+
+const NO_STALL = { payload: Buffer.from('0') };
+const NEVER_AGAIN = { payload: Buffer.from('-') };
+
+export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: () => boolean): QuestionHandler {
+  const findSite = createStallSites(seed, plan);
+  const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex');
+  const numbered: StallSite[] = [];
+  /** A site may have several instructions. All must stop counting together, or a listed pass would be another one. */
+  const hotSites = new Set<StallSite>();
+  let firstAskedAt: number | undefined;
+
+  function listInstructions(path: string): Buffer {
+    const records: Buffer[] = [];
+    for (const { offset, kind, length, place } of findCodeSites(path)) {
+      const site = place && findSite(place.at, place.isLibrary);
+      if (site?.canStall() === false) continue;
+      const record = Buffer.alloc(RECORD_BYTES);
+      record.writeUInt32LE(offset, 0);
+      record.writeUInt32LE(site === undefined ? 0 : numbered.push(site) - 1, 4);
+      record.set([kind, length], 8);
+      records.push(record);
+    }
+    return Buffer.concat(records);
+  }
+
+  function decideStall(site: StallSite, time: number): ReturnType<Answerer> {
+    firstAskedAt ??= time;
+    if (plan.listed === undefined && site.passes > QUESTION_BURST + (time - firstAskedAt) / QUESTION_INTERVAL)
+      hotSites.add(site);
+    if (isHealed() || hotSites.has(site) || !site.canStall()) return NEVER_AGAIN;
+    const length = site.pass(time);
+    if (length === 0) return NO_STALL;
+    const frame: Frame = { words: ['stall', String(site.passes), String(length)], payload: Buffer.from(site.at) };
+    return { payload: Buffer.from(String(length)), frame };
+  }
+
+  return {
+    stallCalls: STALL_CALLS.filter((name) => siteOfCall(name).canStall()),
+    answer(question) {
+      const { words, payload } = question;
+      if (words[1] === 'code') return { payload: listInstructions(payload.toString()) };
+      const site = words[1] === 'call' ? siteOfCall(words[2]!) : numbered[Number(words[2])];
+      if (site === undefined || words.length !== 4) throw malformedFrame(words);
+      return decideStall(site, integerArgument(question, 3));
+    },
+  };
+}
