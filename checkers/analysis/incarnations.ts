@@ -52,6 +52,11 @@ export function nodeAt({ processes, process }: History, row: number): string {
 /** Formats a process as `n1`, or as `n1 (incarnation 2)` after a restart. */
 export function formatIncarnation(history: History, process: number): string {
   const { participant, life } = history.processes[process];
+  return formatLife(participant, life);
+}
+
+/** The same for a member of a cluster, which is not a process of the history. */
+export function formatLife(participant: string, life: number): string {
   return life > 1 ? `${participant} (incarnation ${life})` : participant;
 }
 

@@ -6,7 +6,7 @@ import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { withInvariantsCheck } from '../core/run-checkers.js';
 import { rankOfRule } from '../core/violation-order.js';
 import { invariants } from './checker.js';
-import { reachedNamesOf } from './events.js';
+import { probeHitsOf } from './events.js';
 
 interface Reported {
   node: string;
@@ -84,7 +84,7 @@ test('lists each reached name once, and skips malformed events', () => {
     name: 'other',
     ok: true,
   });
-  expect(reachedNamesOf(history)).toEqual(['election', 'snapshot']);
+  expect(probeHitsOf(history)).toEqual({ election: 1, snapshot: 1 });
 });
 
 test('is added to the checks only if a node reports an invariant', () => {

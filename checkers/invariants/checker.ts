@@ -1,9 +1,10 @@
 import type { History } from '../../src/history/history.js';
-import { canonicalJson, parseExactJson } from '../../src/history/json/exact-json.js';
+import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { findHandledDelivery, possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { formatIncarnation, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { formatIncarnation, formatLife, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { memberEventsOf } from '../analysis/member-events.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import {
   createFindings,
@@ -14,7 +15,7 @@ import {
   truncateMessage,
 } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
-import { type InvariantKind, invariantRowsOf, isName } from './events.js';
+import { type InvariantClaim as Claim, type InvariantKind, invariantClaimsOf, isName } from './events.js';
 import { createNameLimiter, nameOfInvariantKey } from './names.js';
 import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
 
@@ -36,13 +37,6 @@ export const invariants: Checker = {
   check,
 };
 
-/** A well-formed invariant event. */
-interface Claim {
-  row: number;
-  process: number;
-  body: Record<string, unknown>;
-}
-
 type InvariantFindings = FindingsBuilder & { limitName: ReturnType<typeof createNameLimiter> };
 
 function check(history: History): Findings {
@@ -58,7 +52,19 @@ function check(history: History): Findings {
     const why = `${nodeAt(history, garbled)} published a payload that cannot be parsed (event ${garbled}), which may have been an invariant`;
     findings.unjudged(Object.keys(invariants.rules), 'bad-evidence', why);
   }
-  return findings.done({ invariants: agreed.length + monotonic.length + asserted.length, reached: reached.length });
+  const unread = memberEventsOf(history).find(({ body }) => body === undefined);
+  if (unread !== undefined) {
+    const why = `${unread.member} ${history.why(unread.row)} (event ${unread.row})`;
+    findings.unjudged(Object.keys(invariants.rules), 'bad-evidence', why);
+  }
+  return findings.done({
+    invariants: agreed.length + monotonic.length + asserted.length,
+    reached: reached.filter(({ body }) => body.hit !== false).length,
+  });
+}
+
+function formatAuthor({ node, life }: Claim): string {
+  return formatLife(node, life);
 }
 
 interface FieldRule {
@@ -87,17 +93,16 @@ const FIELD_RULES: Record<InvariantKind, FieldRule[]> = {
 /** Returns the well-formed events of one kind, and reports the first malformed one for each node and field. */
 function readClaims({ history, violation, reportedKeys }: FindingsBuilder, kind: InvariantKind): Claim[] {
   const claims: Claim[] = [];
-  for (const row of invariantRowsOf(history, kind)) {
-    // Hashes and timestamps often exceed 2^53, and must not be rounded.
-    const body = (parseExactJson(history.bodyText(row) || '{}') ?? {}) as Claim['body'];
+  for (const claim of invariantClaimsOf(history, kind)) {
+    const { row, body } = claim;
     const broken = FIELD_RULES[kind].find(({ field, isValid }) => !isValid(body[field]));
     if (broken === undefined) {
-      claims.push({ row, process: history.process[row], body });
+      claims.push(claim);
       continue;
     }
     const { field, expected } = broken;
-    if (!addIfAbsent(reportedKeys, `malformed ${nodeAt(history, row)} ${kind} ${field}`)) continue;
-    const node = formatIncarnation(history, history.process[row]);
+    if (!addIfAbsent(reportedKeys, `malformed ${claim.node} ${kind} ${field}`)) continue;
+    const node = formatAuthor(claim);
     const found = body[field] === undefined ? 'missing' : formatReported(body[field]);
     const summary = `${node} reported a malformed "${kind}" event: ${field} is ${found}. Expected ${expected}.`;
     violation('malformed', summary, step(`${node} reports "${kind}"`, row));
@@ -117,7 +122,7 @@ function checkAgree(
     if (first === undefined) firstByKey.set(key, { claim, value });
     if (first === undefined || first.value === value || !addIfAbsent(reportedKeys, `agree ${key}`)) continue;
     lazyViolation(limitName({ rule: 'agree', name: nameOfInvariantKey(claim.body.key) }), () => {
-      const [a, b] = [first.claim, claim].map(({ process }) => formatIncarnation(history, process));
+      const [a, b] = [first.claim, claim].map(formatAuthor);
       const [x, y] = formatDifference(first.claim.body.value, claim.body.value);
       return [
         `${formatReported(claim.body.key)} is ${x} at ${a}, but ${a === b ? 'later ' : ''}${y} at ${b}. All reports of a key must have the same value.`,
@@ -128,18 +133,17 @@ function checkAgree(
 }
 
 function checkMonotonic(findings: InvariantFindings, claims: readonly Claim[]): void {
-  const { processes } = findings.history;
   /** By node and key: the last report, and the last one that is not volatile. */
   const [latest, latestDurable] = [new Map<string, Claim>(), new Map<string, Claim>()];
   // On a broker, the last events of a crashed process may be recorded after the first ones of its successor.
-  for (const claim of claims.toSorted((a, b) => processes[a.process].life - processes[b.process].life)) {
-    const series = `${processes[claim.process].participant} ${canonicalJson(claim.body.key)}`;
+  for (const claim of claims.toSorted((a, b) => a.life - b.life)) {
+    const series = `${claim.node} ${canonicalJson(claim.body.key)}`;
     const previous = latest.get(series);
-    if (previous?.process === claim.process) checkOrder(findings, series, previous, claim);
+    if (previous?.life === claim.life) checkOrder(findings, series, previous, claim);
     latest.set(series, claim);
     if (claim.body.volatile === true) continue;
     const durable = latestDurable.get(series);
-    if (durable !== undefined && durable.process !== claim.process) checkOrder(findings, series, durable, claim);
+    if (durable !== undefined && durable.life !== claim.life) checkOrder(findings, series, durable, claim);
     latestDurable.set(series, claim);
   }
 }
@@ -150,21 +154,21 @@ function checkOrder(findings: InvariantFindings, series: string, earlier: Claim,
   const order = compareOrdered(earlier.body.value, later.body.value);
   if (order !== undefined && order <= 0) return;
   const rule = order === undefined ? 'malformed' : 'monotonic';
-  const isCorrupted = (row: number) => row < later.row && nodeAt(history, row) === nodeAt(history, later.row);
-  const flip = earlier.process === later.process ? undefined : rowsOfKind(history, 'disk', 'flipped').find(isCorrupted);
+  const isCorrupted = (row: number) => row < later.row && nodeAt(history, row) === later.node;
+  const flip = earlier.life === later.life ? undefined : rowsOfKind(history, 'disk', 'flipped').find(isCorrupted);
   if (rule === 'monotonic' && flip !== undefined) {
     const why = `a bit flipped on ${nodeAt(history, flip)}'s disk (event ${flip}), so even a correct node may have lost a synced value`;
     return findings.unjudged(rule, 'precondition', why);
   }
   if (!addIfAbsent(reportedKeys, `${rule} ${series}`)) return;
   lazyViolation(rule === 'malformed' ? rule : limitName({ rule, name: nameOfInvariantKey(later.body.key) }), () => {
-    const [node, key] = [nodeAt(history, later.row), formatReported(later.body.key)];
+    const [node, key] = [later.node, formatReported(later.body.key)];
     const [x, y] = formatDifference(earlier.body.value, later.body.value);
     const observed = `${key} decreased from ${x} to ${y} at ${node}`;
     const summary =
       rule === 'malformed'
         ? `${node} reported a malformed "monotonic" event: ${key} was ${x} and is now ${y}. Expected values of the same type.`
-        : earlier.process === later.process
+        : earlier.life === later.life
           ? `${observed}. A monotonic value must never decrease.`
           : `${observed}, across a restart. The node did not recover it. It must write and sync a value before it reports it, unless the value is meant to be volatile: true.`;
     return [summary, ...explainPair(history, earlier, later)];
@@ -176,13 +180,14 @@ function checkAssert(
   { history, lazyViolation, reportedKeys, limitName }: InvariantFindings,
   claims: readonly Claim[],
 ): void {
-  for (const { row, process, body } of claims) {
-    if (body.ok || !addIfAbsent(reportedKeys, `assert ${nodeAt(history, row)} ${body.name}`)) continue;
+  for (const claim of claims) {
+    const { row, body } = claim;
+    if (body.ok || !addIfAbsent(reportedKeys, `assert ${claim.node} ${body.name}`)) continue;
     lazyViolation(limitName({ rule: 'assert', name: truncateMessage(body.name as string) }), () => {
       const { kind, name, ok, ...others } = body;
       // Over stdio, an event carries its order evidence as a field.
       if (others.seen === history.seen[row]) delete others.seen;
-      const node = formatIncarnation(history, process);
+      const node = formatAuthor(claim);
       const fields = Object.entries(others).map(([field, value]) => `${field} = ${formatReported(value)}`);
       return [
         `the assertion ${formatReported(name)} failed at ${node}${fields.length === 0 ? '' : `, with ${fields.join(', ')}`}.`,
@@ -196,11 +201,12 @@ function checkAssert(
 /** Returns the steps of two conflicting reports: each report, the message before it, and a restart between them. */
 function explainPair(history: History, earlier: Claim, later: Claim): ViolationStep[] {
   const [x, y] = formatDifference(earlier.body.value, later.body.value);
-  const describe = ({ process, body }: Claim, value: string) =>
-    `${formatIncarnation(history, process)} reports ${formatReported(body.key)} = ${value}`;
-  const node = nodeAt(history, later.row);
-  const isRestarted = earlier.process !== later.process && node === nodeAt(history, earlier.row);
-  const end = isRestarted ? runMilestonesOf(history).ended[earlier.process] : -1;
+  const describe = (claim: Claim, value: string) =>
+    `${formatAuthor(claim)} reports ${formatReported(claim.body.key)} = ${value}`;
+  const { node } = later;
+  const process = history.process[earlier.row];
+  const isRestarted = earlier.life !== later.life && node === earlier.node;
+  const end = isRestarted && process >= 0 ? runMilestonesOf(history).ended[process] : -1;
   const before = explainLastMessage(history, earlier.row);
   const isNew = ({ events }: ViolationStep) => events.at(-1) !== before[0]?.events.at(-1);
   return [
@@ -225,6 +231,8 @@ function isIncidental(history: History, send: number, report: number): boolean {
 function explainLastMessage(history: History, row: number): ViolationStep[] {
   const { at, delivery, exact } = possibleConsumptionOf(history);
   const process = history.process[row];
+  // A history does not have the messages of a member.
+  if (process < 0) return [];
   const handled = findHandledDelivery(history, row);
   if (handled === 'timer') return [];
   const last = handled ?? delivery[at.findLastIndex((own) => own <= row && history.process[own] === process)];

@@ -1,8 +1,10 @@
 import { INVARIANT_KINDS } from '../../src/history/event.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { parseExactJson } from '../../src/history/json/exact-json.js';
 import { didYouMean } from '../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../analysis/event-index.js';
+import { memberEventsOf } from '../analysis/member-events.js';
 import { formatReported } from './values.js';
 
 export type InvariantKind = (typeof INVARIANT_KINDS)[number];
@@ -12,9 +14,13 @@ export function isInvariantKind({ events }: SystemSpec, kind: string): boolean {
   return (INVARIANT_KINDS as readonly string[]).includes(kind) && !Object.hasOwn(events, kind);
 }
 
-/** Whether any node reported an invariant. */
-export function hasInvariantEvents({ kinds, header }: History): boolean {
-  return kinds.some(({ v, k }) => v === 'node' && isInvariantKind(header.spec, k));
+/** Whether any node or member reported an invariant, or a member may have. */
+export function hasInvariantEvents(history: History): boolean {
+  const { kinds, header } = history;
+  return (
+    kinds.some(({ v, k }) => v === 'node' && isInvariantKind(header.spec, k)) ||
+    memberEventsOf(history).some(({ body }) => body === undefined || isInvariantKind(header.spec, body.kind as string))
+  );
 }
 
 /** Returns the indices of the invariant events of one kind, ascending. */
@@ -22,14 +28,34 @@ export function invariantRowsOf(history: History, kind: InvariantKind): Int32Arr
   return rowsOfKind(history, 'node', isInvariantKind(history.header.spec, kind) ? kind : undefined);
 }
 
-/** Returns the distinct names of the well-formed `reached` events, sorted. It reads no other event's body. */
-export function reachedNamesOf(history: History): string[] {
-  const names = new Set<string>();
-  for (const row of invariantRowsOf(history, 'reached')) {
-    const { name } = history.body(row);
-    if (isName(name)) names.add(name);
-  }
-  return [...names].sort();
+/** An invariant event of a node, or of a member of a cluster. */
+export interface InvariantClaim {
+  row: number;
+  node: string;
+  life: number;
+  body: Record<string, unknown>;
+}
+
+/** Returns the events of one kind, whether or not they are well-formed. */
+export function invariantClaimsOf(history: History, kind: InvariantKind): InvariantClaim[] {
+  if (!isInvariantKind(history.header.spec, kind)) return [];
+  const ofNodes = Array.from(invariantRowsOf(history, kind), (row) => {
+    const { participant: node, life } = history.processes[history.process[row]];
+    // Hashes and timestamps often exceed 2^53, and must not be rounded.
+    return { row, node, life, body: (parseExactJson(history.bodyText(row) || '{}') ?? {}) as InvariantClaim['body'] };
+  });
+  const ofMembers = memberEventsOf(history).flatMap(({ row, member: node, life, body }) =>
+    body?.kind === kind ? { row, node, life, body } : [],
+  );
+  return ofNodes.concat(ofMembers);
+}
+
+/** Returns the names of the well-formed `reached` events, sorted: 1 if it was reached, and 0 if `hit: false` only declared it. */
+export function probeHitsOf(history: History): Record<string, number> {
+  const hits = new Map<string, number>();
+  for (const { body } of invariantClaimsOf(history, 'reached'))
+    if (isName(body.name)) hits.set(body.name, hits.get(body.name) || Number(body.hit !== false));
+  return Object.fromEntries([...hits].sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
 /** Whether a value can be the `name` of an `assert` or `reached` event. */
@@ -47,11 +73,15 @@ const INVARIANT_FIELDS: Readonly<Record<InvariantKind, readonly string[]>> = {
 /** Returns a warning for each undeclared kind of event that resembles an invariant in both its spelling and its fields. */
 export function warnMisspelledInvariants(history: History): string[] {
   const { spec } = history.header;
-  return history.kinds.flatMap(({ v, k }) => {
-    if (v !== 'node' || Object.hasOwn(spec.events, k) || isInvariantKind(spec, k)) return [];
+  const ofMembers = new Map(memberEventsOf(history).flatMap(({ body }) => (body ? [[body.kind as string, body]] : [])));
+  const kinds = [...history.kinds.flatMap(({ v, k }) => (v === 'node' ? k : [])), ...ofMembers.keys()];
+  return kinds.flatMap((k) => {
+    if (Object.hasOwn(spec.events, k) || isInvariantKind(spec, k)) return [];
     const meant = INVARIANT_KINDS.find((kind) => k.toLowerCase().startsWith(kind) || didYouMean(k, [kind]) === kind);
-    const [first] = meant === undefined ? [] : rowsOfKind(history, 'node', k);
-    if (first === undefined || !INVARIANT_FIELDS[meant!].every((field) => field in history.body(first))) return [];
+    if (meant === undefined) return [];
+    const [first] = rowsOfKind(history, 'node', k);
+    const example = first === undefined ? (ofMembers.get(k) ?? {}) : history.body(first);
+    if (!INVARIANT_FIELDS[meant].every((field) => field in example)) return [];
     return `nodes reported events of the kind ${formatReported(k)}, which are not checked as invariants. Did you mean "${meant}"?`;
   });
 }

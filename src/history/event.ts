@@ -44,6 +44,8 @@ export const EVENT_KINDS = {
     'planned',
     'resharded',
     'exit',
+    'member-ready',
+    'member-event',
     'member-exit',
     'unrecovered',
     'crash',

@@ -5,8 +5,10 @@ import { escapeTerminal } from './escape.js';
 /** What one incarnation printed. The text is read on demand, so that only one log is in memory at a time. */
 export interface NodeLog {
   file: string;
-  /** The index of the incarnation in the history's `processes`. */
+  /** The index of the incarnation in the history's `processes`, or -1 for a member that has no adapter. */
   process: number;
+  /** Set if a member of a cluster wrote the log. */
+  member?: string;
   /** `times[i]` is the time of `lines[i]` on the history's clock, if that is known. */
   read(): { lines: readonly string[]; times: readonly (number | undefined)[] };
 }

@@ -18,15 +18,26 @@ const MISSES: Readonly<Record<Exclude<FaultTarget, 'connection'>, string>> = {
   process: 'hit only adapters, and not the outside system',
 };
 
+/** The same in a cluster, by the kind of fault. */
+const MEMBER_MISSES: Readonly<Record<string, string>> = {
+  partition: 'dropped no packet, because the separated members sent each other nothing',
+  'power-loss': 'acted only as a crash, because nothing was written to the disk. A member must keep its data in {dir}',
+  crash: 'found no running member to kill',
+  pause: 'found no running member to pause',
+};
+
 export function warnAboutFaults(history: History): FaultWarning[] {
   const faults = findUntouchedFaults(history);
   const never = faults.filter(({ hasFired }) => !hasFired);
+  const hasMembers = history.header.spec.members !== undefined;
   return [
     ...nameInOneWarning(never, 'never fired'),
     ...(never.length > 0 ? warnMisspelledTriggers(history) : []).map((text) => ({ text })),
-    ...Object.entries(MISSES).flatMap(([missed, outcome]) =>
+    ...Object.entries(hasMembers ? { ...MISSES, ...MEMBER_MISSES } : MISSES).flatMap(([missed, outcome]) =>
       nameInOneWarning(
-        faults.filter(({ hasFired, target }) => hasFired && target === missed),
+        faults.filter(
+          ({ hasFired, kind, target }) => hasFired && missed === (hasMembers && kind in MEMBER_MISSES ? kind : target),
+        ),
         outcome,
       ),
     ),
@@ -49,7 +60,7 @@ function findUntouchedFaults(history: History) {
     if (fault > planned.length || kinds.some(({ touched }) => touched > 0)) return [];
     const [{ kind, fired }] = kinds;
     const target: FaultTarget | undefined = FAULT_TARGETS[kind];
-    return { name: formatFault(history, planned, fault, fired > 0), hasFired: fired > 0, target };
+    return { name: formatFault(history, planned, fault, fired > 0), hasFired: fired > 0, kind, target };
   });
 }
 

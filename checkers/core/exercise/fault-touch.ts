@@ -15,7 +15,7 @@ export interface FaultInstance {
   entry: Record<string, unknown>;
   begin: number;
   end: number;
-  /** True if a proxy reported that the fault affected no connection. */
+  /** True if the fault was measured, at a proxy or in a cluster, and affected nothing. */
   hasMissed?: boolean;
 }
 
@@ -84,7 +84,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
   return (instance) => {
     const { kind, options, begin, end, hasMissed } = instance;
     if (begin === end) return true;
-    if (history.header.spec.members !== undefined && MEMBER_FAULTS.includes(kind)) return true;
+    if (history.header.spec.members !== undefined && MEMBER_FAULTS.includes(kind)) return hasMissed !== true;
     switch (FAULT_TARGETS[kind]) {
       case 'message':
         return hasAffectedMessage(instance);

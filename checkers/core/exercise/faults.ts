@@ -65,7 +65,9 @@ export const faultImpactOf = oncePerHistory((history: History) => {
       counts.fired++;
       counts.touched += Number(isTouched);
     }
-    if (isTouched) [firstEnd, lastEnd] = [firstEnd < 0 ? end : Math.min(firstEnd, end), Math.max(lastEnd, end)];
+    // A power loss that finds nothing on the disk is still a crash, from which the members must recover.
+    if (isTouched || (kind === 'power-loss' && instance.hasMissed))
+      [firstEnd, lastEnd] = [firstEnd < 0 ? end : Math.min(firstEnd, end), Math.max(lastEnd, end)];
   }
   const fired = [...byFault.values()];
   const never = planned.flatMap(({ kind }, i) =>

@@ -7,6 +7,8 @@ export interface ExplorationProgress {
   behaviours: BehaviourGrowth;
   /** The number of runs in which nodes reported each `reached` name. */
   reached: Record<string, number>;
+  /** The names that were declared with `hit: false`, and that no run reached. */
+  unreached: string[];
   /** The runs in which the faults left too little to check. */
   starved: number;
   /** The kinds of fault that were planned, but affected nothing in any run. */

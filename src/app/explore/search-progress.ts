@@ -8,6 +8,9 @@ export function measureSearchProgress({ behaviours, ran, tally }: Exploration): 
   return {
     behaviours: measureBehaviourGrowth(behaviours, ran),
     reached: Object.fromEntries(listReached(tally)),
+    unreached: Object.keys(tally.reached)
+      .filter((name) => tally.reached[name] === 0)
+      .sort(),
     starved: tally.starvedRuns,
     neverFired: Object.keys(tally.fired)
       .filter((kind) => tally.fired[kind] === 0)
@@ -17,7 +20,9 @@ export function measureSearchProgress({ behaviours, ran, tally }: Exploration): 
 
 /** The rarest name comes first, because it says most about what the search has yet to cover. */
 function listReached({ reached }: SeedTally): [name: string, runs: number][] {
-  return Object.entries(reached).sort(([one, a], [other, b]) => a - b || (one < other ? -1 : 1));
+  return Object.entries(reached)
+    .filter(([, runs]) => runs > 0)
+    .sort(([one, a], [other, b]) => a - b || (one < other ? -1 : 1));
 }
 
 /** Formats the parts of the progress line that a generated search adds. */
@@ -36,13 +41,12 @@ const MAX_LISTED_NAMES = 30;
 /** Returns the lines of the summary, each with a label. A scenario's faults have warnings of their own. */
 export function formatSearchProgress(exploration: Exploration, isGenerated: boolean): [label: string, text: string][] {
   const { tally } = exploration;
-  const { behaviours, starved, neverFired } = measureSearchProgress(exploration);
-  const reached = listReached(tally);
-  const names = reached.slice(0, MAX_LISTED_NAMES).map(([name, runs]) => `${name} in ${pluralize(runs, 'run')}`);
-  if (reached.length > names.length) names.push(`and ${reached.length - names.length} more, which --json lists`);
+  const { behaviours, unreached, starved, neverFired } = measureSearchProgress(exploration);
+  const names = listReached(tally).map(([name, runs]) => `${name} in ${pluralize(runs, 'run')}`);
   const lines: [string, string][] = [];
   if (isGenerated && tally.runs > 0) lines.push(['seen', formatGrowth(behaviours)]);
-  if (names.length > 0) lines.push(['reached', names.join(', ')]);
+  if (names.length > 0) lines.push(['reached', formatNames(names)]);
+  if (unreached.length > 0) lines.push(['never', `no run reached these probes: ${formatNames(unreached)}`]);
   if (isGenerated && starved > 0)
     lines.push([
       'starved',
@@ -51,6 +55,11 @@ export function formatSearchProgress(exploration: Exploration, isGenerated: bool
   if (isGenerated && neverFired.length > 0)
     lines.push(['unfired', `these kinds of fault had no effect in any run: ${neverFired.join(', ')}`]);
   return lines;
+}
+
+function formatNames(names: readonly string[]): string {
+  const more = names.length - MAX_LISTED_NAMES;
+  return names.slice(0, MAX_LISTED_NAMES).join(', ') + (more > 0 ? `, and ${more} more, which --json lists` : '');
 }
 
 function formatGrowth(growth: BehaviourGrowth): string {

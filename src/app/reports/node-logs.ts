@@ -1,29 +1,49 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { RunResult } from '../../engine/run/result.js';
+import { ID_PATTERN } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import type { NodeLog } from '../../report/node-log.js';
 import { MAX_LOG_BYTES } from '../../runtime/hosts/process/bounded-log.js';
 import { lineTimesPath, parseLineTimes } from '../../runtime/hosts/process/line-times.js';
 import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
+import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../runtime/outside/members/member-files.js';
 import { createStreamRedactor, isSecretName } from '../../support/redact.js';
 
 /** Shorter values, such as `1` or `true`, would mask ordinary text. */
 const MIN_SECRET_LENGTH = 6;
+const MAX_FILES_PER_MEMBER = 10;
 
 /** Finds the logs that a run left beside its history. A history that was imported, renamed or never saved has none. */
 export function readNodeLogs(path: string | undefined, { header, processes }: History): NodeLog[] {
   if (path === undefined || header.host === 'import' || basename(path) !== 'history.jsonl') return [];
   const [endings, read] =
     header.host === 'sim' ? [['log'], readSimulatedLog] : [['err.log', 'out.log'], readProcessLog];
-  return processes.flatMap(({ participant, life: incarnation }, index) =>
-    endings
-      .map((ending) => `${participant}.${incarnation}.${ending}`)
-      // A member's adapter has one life, however often the server restarts.
-      .concat(header.spec.members === undefined ? [] : `${participant}.member.log`)
-      .filter((file) => file === basename(file) && isLogFile(join(dirname(path), file)))
-      .map((file) => ({ file, process: index, read: () => read(join(dirname(path), file)) })),
+  const folder = dirname(path);
+  const ofProcesses = processes.flatMap(({ participant, life: incarnation }, process) =>
+    participant === basename(participant)
+      ? endings.map((ending) => ({ file: `${participant}.${incarnation}.${ending}`, process }))
+      : [],
   );
+  const members = header.spec.members === undefined ? [] : [...header.nodes, ...header.spec.members.others];
+  const ofMembers = members
+    .filter((member) => ID_PATTERN.test(member))
+    .flatMap((member) => {
+      // A member's adapter has one life, however often the server restarts.
+      const process = processes.findIndex(({ participant }) => participant === member);
+      return listMemberLogs(folder, member).map((file) => ({ file, process, member }));
+    });
+  return [...ofMembers, ...ofProcesses]
+    .filter(({ file }) => isLogFile(join(folder, file)))
+    .map((log) => ({ ...log, read: () => read(join(folder, log.file)) }));
+}
+
+/** Returns the paths of a member's output and of the log files that were kept, relative to the run's folder. */
+function listMemberLogs(folder: string, member: string): string[] {
+  const kept = join(KEPT_MEMBERS_FOLDER, member);
+  const isFolder = lstatSync(join(folder, KEPT_MEMBERS_FOLDER), { throwIfNoEntry: false })?.isDirectory();
+  const logs = isFolder ? listMemberFiles(join(folder, kept)).filter(({ isLog }) => isLog) : [];
+  return [`${member}.member.log`, ...logs.slice(0, MAX_FILES_PER_MEMBER).map(({ path }) => join(kept, path))];
 }
 
 /** Returns the logs of a run. A simulation has them in memory, whether or not it was saved. */

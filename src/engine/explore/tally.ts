@@ -3,7 +3,7 @@ import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
 import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { UnknownReason } from '../../../checkers/core/verdict.js';
 import { rankOfRule, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
-import { reachedNamesOf } from '../../../checkers/invariants/events.js';
+import { probeHitsOf } from '../../../checkers/invariants/events.js';
 import { createNameLimiter } from '../../../checkers/invariants/names.js';
 import type { History } from '../../history/history.js';
 import type { RunResult } from '../run/result.js';
@@ -41,7 +41,7 @@ export interface SeedTally {
   /** The lowest seed that did not pass, and the reason. */
   firstNonPass?: { seed: number; because: string };
   covered: ExplorationCoverage;
-  /** The number of runs in which each `reached` name occurred. */
+  /** The number of runs in which each `reached` name occurred. It is 0 for a name that was only declared. */
   reached: Record<string, number>;
   /** For each kind of fault that was planned, the number of runs in which it affected the system. */
   fired: Record<string, number>;
@@ -133,7 +133,7 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   if (log !== undefined) {
     tally.talkingRuns = Number(hasMessageBetweenNodes(log));
     tally.covered = measureRunCoverage(log);
-    tally.reached = Object.fromEntries(reachedNamesOf(log).map((name) => [name, 1]));
+    tally.reached = probeHitsOf(log);
   }
   for (const { kind, touched } of verdict.exercise?.faults ?? []) tally.fired[kind] ||= Number(touched > 0);
   const diedAtStart = 'protocol/died' in tally.rules && tally.covered.operations === 0;

@@ -5,7 +5,7 @@ import { maskPasswords } from '../../support/redact.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { RunNotStartedError } from './not-started-error.js';
 
-interface OutsideRunOptions {
+interface OutsideRunOptions extends Pick<MemberNeeds, 'afterVerdict'> {
   folder: string;
   signal: AbortSignal | undefined;
   onProgress: ((text: string) => void) | undefined;
@@ -17,12 +17,17 @@ interface OutsideRunOptions {
  */
 export async function withOutsideSystem<Outcome extends { broken?: string | undefined }>(
   scenario: Scenario,
-  { folder, signal, onProgress }: OutsideRunOptions,
+  { folder, signal, onProgress, afterVerdict }: OutsideRunOptions,
   work: (outside?: OutsideSystem) => Promise<Outcome>,
 ): Promise<Outcome> {
   const { outside: plan, config } = scenario;
   if (plan === undefined) return work();
-  const outside = createOutsideSystem(plan, folder, config, plan.members && findMemberNeeds(scenario, plan));
+  const outside = createOutsideSystem(
+    plan,
+    folder,
+    config,
+    plan.members && { ...findMemberNeeds(scenario, plan), afterVerdict },
+  );
   const withProblems = (first: string | undefined) =>
     [...new Set([...(first === undefined ? [] : [first]), ...outside.problems])].join('\nAlso, ');
   const close = () => {
@@ -47,7 +52,10 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 /** The adapter gives up before the client does, because only the adapter knows whether the request was sent. */
 const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
 
-function findMemberNeeds({ faults, live, limits, definition }: Scenario, plan: OutsidePlan): MemberNeeds {
+function findMemberNeeds(
+  { faults, live, limits, definition }: Scenario,
+  plan: OutsidePlan,
+): Omit<MemberNeeds, 'afterVerdict'> {
   return {
     hasNamespaces: whyNoNamespaces(plan) === undefined,
     // The faults of a live run are not known yet.

@@ -90,12 +90,19 @@ export async function runScenario(
   const folder = createRunFolder(options.out, `${slugify(scenario.name)}-${run}`);
   const path = join(folder, 'history.jsonl');
   const base = { scenario, seed: scenario.seed, host: options.host.kind };
+  const cleanups: ((needsEvidence: boolean) => void)[] = [];
+  let hasPassed = false;
   try {
     const outcome: SimulationOutcome = sim
       ? await runSimulated(scenario, path, options, control)
       : await withOutsideSystem(
           scenario,
-          { folder, signal: options.signal, onProgress: options.onProgress },
+          {
+            folder,
+            signal: options.signal,
+            onProgress: options.onProgress,
+            afterVerdict: (cleanup) => cleanups.push(cleanup),
+          },
           (outside) =>
             withBroker(scenario, run, options, (broker) =>
               runProcesses(scenario, { run, folder, path, outside, broker }, options, control),
@@ -107,7 +114,7 @@ export async function runScenario(
     options.onProgress?.('reading the history');
     const executed = control.onSealed?.() ?? scenario;
     const log = readHistoryFile(path);
-    return {
+    const result = {
       ...base,
       scenario: executed,
       history: path,
@@ -115,10 +122,14 @@ export async function runScenario(
       ...outcome,
       ...checkRun(executed, log, outcome.broken ?? outcome.silent, options.checkOverrides, options.onProgress),
     };
+    hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
+    return result;
   } catch (error) {
     if (!(error instanceof RunNotStartedError)) throw error;
     const verdict = { verdict: 'unknown' as const, because: error.message, notExercised: [], remarks: [], onTrust: [] };
     return { ...base, stepRows: [], checks: [], unmet: [], verdict, asExpected: false, broken: error.message };
+  } finally {
+    for (const cleanup of cleanups) cleanup(!hasPassed && options.signal?.aborted !== true);
   }
 }
 

@@ -90,6 +90,12 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v === 'fault') return labelFault(history, row);
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';
   if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
+  if (v === 'run' && k === 'member-event') {
+    const { member, event } = history.body(row);
+    const { kind, ...fields } = Object(event);
+    if (typeof member === 'string' && typeof kind === 'string')
+      return joinFields(`${member} reports ${kind}`, fields, focus);
+  }
   if (v === 'run') return `${withFields(RUN_LABELS.get(k) ?? k)}${k === 'crash' ? '' : why}`;
   if (v === 'disk' && k === 'lost') return withFields('loses unsynced data:');
   if (v === 'node' && k === 'lead') return withFields('becomes leader,').replace(/,$/, '');

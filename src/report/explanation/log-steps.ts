@@ -48,9 +48,9 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
   }
   const steps = new Map<string, ExplanationStep>();
   for (const { process, from, to, lines: count, relevance } of windows) {
-    for (const { file, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
+    for (const { file, member, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
       const { lines, times } = read();
-      const isAdapter = history.header.spec.members !== undefined && !file.endsWith('.member.log');
+      const isAdapter = history.header.spec.members !== undefined && member === undefined;
       const isInside = (time = Number.NaN) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
       const quoted = lines.flatMap((line, i) => (isInside(times[i]) && line.trim() !== '' ? [i] : [])).slice(-count);
       for (const i of quoted)
@@ -58,7 +58,7 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
           kind: 'log',
           events: [],
           time: times[i]!,
-          subject: history.processes[process]!.participant,
+          subject: member ?? history.processes[process]!.participant,
           text: `${isAdapter ? 'its adapter prints' : 'prints'}: ${truncateText(cleanLogLine(putMessageFirst(lines[i]!)), MAX_LINE_LENGTH)}`,
           context: [],
           warnings: [],

@@ -1,3 +1,4 @@
+import { memberExecutablesOf } from '../../../checkers/analysis/member-events.js';
 import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { endSentence } from '../../../checkers/core/findings.js';
@@ -240,7 +241,9 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
     ([name, { nodes, accounts }]) =>
       `${name} (${nodes.join(', ')}) holds accounts ${accounts.slice(0, 3).map(formatRange).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
   );
+  const executables = memberExecutablesOf(history);
   const lines = [
+    ...(executables.length === 0 ? [] : [escapeTerminal(`members ran: ${executables.join(', ')}`)]),
     ...(clusters.length === 0 ? [] : [escapeTerminal(clusters.join('; '))]),
     `${pluralize(stats.operations, 'operation')}${outcomes.length > 0 ? `: ${outcomes.join(', ')}` : ''}`,
     ...formatMigrationSummary(history).map((line) => escapeTerminal(line)),

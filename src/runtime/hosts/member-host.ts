@@ -28,10 +28,24 @@ export interface MemberHost {
   sendToAdapter(line: string): void;
   /** Returns the lines that other processes of the adapter have written since the last call, if there are such processes. */
   pollAdapters?(): string[];
+  /** Yields what the members have added to the files of MEMBER_EVENT_VARIABLES since the last call. */
+  pollEvents(): Iterable<MemberLine>;
+  /** Returns the files that each member executed at `finishStartup`. */
+  executables(): Record<string, string[]>;
   /** Returns sentences about why the members may not serve requests, such as the end of a log. */
   explainNoService(): string;
   /** Returns advice, on a line of its own, for a member that has exited during the startup. */
   explainEarlyExit?(why: string): string;
+}
+
+/** A line of a member's event file. */
+export interface MemberLine {
+  member: string;
+  /** The member's incarnation, from 1. */
+  life: number;
+  text: string;
+  /** Set if the file cannot be read. It completes a sentence whose subject is the member. */
+  problem?: string;
 }
 
 export interface MemberListener {

@@ -182,7 +182,11 @@ export function createFaultInjector(
     changing++;
     outsideEnds.get(plan)!((hits) => {
       outsideEnds.delete(plan);
-      if (hits === 0) recordMissed(plan, 'it affected no connection');
+      if (hits === 0)
+        recordMissed(
+          plan,
+          FAULTS[plan.fault]!.outside ? 'it affected no connection' : 'it affected no packet, data or process',
+        );
       ports.record({ v: 'fault', k: 'end', fault: plan.number, ...(hits && { body: JSON.stringify({ hits }) }) });
       finishChange();
     });

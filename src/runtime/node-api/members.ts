@@ -35,6 +35,10 @@ export interface MembersDefinition {
   folder: string;
 }
 
+/** Each of these variables names a file to which a member appends events, one per line. */
+export const MEMBER_EVENT_VARIABLES = ['TOUCHSTONE_EVENTS', 'ANTITHESIS_SDK_LOCAL_OUTPUT'];
+export const MAX_MEMBER_EVENT_LENGTH = 2 ** 18;
+
 /** One server of a running cluster. */
 export interface Member {
   name: string;

@@ -1,9 +1,12 @@
 import type { AdapterCalls } from './adapter-calls.js';
 
-/** Follows the leader of a cluster, or of one shard, by asking the adapter. */
+/** Follows the leader of a cluster, or of one shard, by asking the adapter or from the members' own events. */
 export interface LeaderWatch {
   /** Asks once. `problem` says why no leader is known. */
   ask(then: (problem: string | undefined) => void): void;
+  /** Notes a member's `lead` or `resign` event. The latest `lead` wins. */
+  claim(member: string, isLeader: boolean): void;
+  isKnown(): boolean;
   /** Reports a change since the last report as local events, so that faults can use it. */
   report(): void;
 }
@@ -39,6 +42,11 @@ export function createLeaderWatch(
         );
       });
     },
+    claim(member, isLeader) {
+      if (isLeader && members.includes(member)) named = member;
+      else if (named === member) named = undefined;
+    },
+    isKnown: () => named !== undefined,
     report() {
       // The answer may be older than a crash.
       if (named !== undefined && !ports.isRunning(named)) named = undefined;

@@ -11,6 +11,7 @@ import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { createAdapterCalls } from './adapter-calls.js';
 import { createLeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
+import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { aimsAtLeader, chooseProbeRequest, listStartStages } from './startup-plan.js';
 
@@ -25,7 +26,7 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   hasStarted(): boolean;
   /** Reports the leaders from now on. */
   watchLeaders(): void;
-  /** Aborts the run if its requests have shown a mistake in the adapter. */
+  /** Reads the members' last events, and aborts the run if its requests have shown a mistake in the adapter. */
   reviewAdapter(): void;
 }
 
@@ -33,6 +34,7 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
 type Condition = (remaining: number, then: (reply: AdapterReply) => void) => void;
 
 const RETRY_INTERVAL = 100e6;
+const EVENT_INTERVAL = 50e6;
 const WATCH_INTERVAL = 200e6;
 /** A query to a member that is paused or cut off may never return. */
 const CALL_TIMEOUT = 5e9;
@@ -73,6 +75,19 @@ export function createMemberSupervisor(
   const leaders = shards
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
     : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
+
+  const readEvents = createMemberEventReader({
+    record: run.record,
+    onRoleChange(member, isLeader) {
+      if (!hooks.leader) for (const leader of leaders) leader.claim(member, isLeader);
+    },
+  });
+  const pollEvents = () => readEvents(host.pollEvents());
+
+  function keepReadingEvents(): void {
+    pollEvents();
+    after(EVENT_INTERVAL, keepReadingEvents);
+  }
 
   function blameAdapter(text: string): void {
     run.abort(`the adapter ${plan.adapter.split(/[\\/]/).at(-1)} has a mistake: ${text}`);
@@ -148,9 +163,17 @@ export function createMemberSupervisor(
         (_remaining, done) =>
           ask((error) => done(needsLeader && error ? { error } : {})),
     );
+    const haveClaims: Condition = (remaining, done) => {
+      if (hooks.leader || !needsLeader || leaders.every((leader) => leader.isKnown())) return done({});
+      if (remaining > 0) return done({ error: 'to name a leader' });
+      run.abort(
+        'a fault is aimed at the leader or a follower, but the adapter has no function "leader", and no leader has reported a "lead" event',
+      );
+    };
     states.startAll();
+    keepReadingEvents();
     waitFor(
-      [areAllStarted, isPrepared, isRecovered, answers, ...haveLeaders],
+      [areAllStarted, isPrepared, isRecovered, answers, ...haveLeaders, haveClaims],
       () => false,
       (problem) => {
         if (problem !== undefined)
@@ -158,6 +181,8 @@ export function createMemberSupervisor(
         host.finishStartup();
         whenApplied(() => {
           hasStarted = true;
+          for (const [member, executables] of Object.entries(host.executables()))
+            run.record({ v: 'run', k: 'member-ready', body: JSON.stringify({ member, executables }) });
           then();
         });
       },
@@ -166,6 +191,7 @@ export function createMemberSupervisor(
 
   function exited(member: string, why: string): void {
     if (!hasStarted) return run.abort(`the member ${member} exited with ${why}${host.explainEarlyExit?.(why) ?? ''}`);
+    pollEvents();
     hasExit = true;
     states.exited(member);
     run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) });
@@ -189,6 +215,7 @@ export function createMemberSupervisor(
   function changeFaults({ channels }: MemberFault, then: () => void): void {
     if (channels.length > 0) host.cut([...active].flatMap((fault) => fault.channels));
     after(0, () => {
+      pollEvents();
       for (const leader of leaders) leader.report();
       whenApplied(then);
     });
@@ -204,23 +231,22 @@ export function createMemberSupervisor(
       adapter.call({ hook: 'load' }, ADAPTER_LOAD_TIMEOUT, ({ value, error }) => {
         if (error !== undefined) return run.abort(error);
         hooks = value as typeof hooks;
-        const needsLeader = aimsAtLeader(run);
-        if (needsLeader && !hooks.leader)
-          return run.abort('a fault is aimed at the leader or a follower, but the adapter has no function "leader"');
         host.install(timeout);
-        whenApplied(() => startServers(needsLeader, then));
+        whenApplied(() => startServers(aimsAtLeader(run), then));
       });
     },
     watchLeaders() {
-      for (const leader of hooks.leader ? leaders : []) {
+      for (const leader of leaders) {
         const watch = () => {
           leader.report();
-          after(WATCH_INTERVAL, () => leader.ask(watch));
+          if (hooks.leader) after(WATCH_INTERVAL, () => leader.ask(watch));
+          else after(EVENT_INTERVAL, watch);
         };
         watch();
       }
     },
     reviewAdapter() {
+      pollEvents();
       pollAdapters();
       const text = adapter.findPersistentError();
       if (text !== undefined) blameAdapter(text);

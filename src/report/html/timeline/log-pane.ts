@@ -8,7 +8,7 @@ export function createLogPane({ logs, process, ref, time, isSimulated }: Unpacke
   if (logs.length === 0) return () => {};
   const files = document.getElementById('log-file') as HTMLSelectElement;
   const list = document.getElementById('log-lines')!;
-  const hasLog = new Set(logs.map((log) => log.process));
+  const hasLog = new Set(logs.map((log) => log.process).filter((index) => index >= 0));
   let shown: PlacedLog | undefined;
   let selected = 0;
 

@@ -12,6 +12,7 @@ import { listMemberSecrets } from '../variables.js';
 import type { AdapterSettings } from './adapter-main.js';
 import { openNoticesFile } from './adapter-process.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
+import { keepMemberFiles } from './member-files.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
 import { createMemberServer, type MemberServer } from './member-server.js';
 import { type MemberNetwork, openLoopbackNetwork, openNamespaceNetwork } from './network.js';
@@ -42,6 +43,10 @@ export interface MachineOptions {
   logFolder: string;
   now(): number;
   onExit(member: string, why: string): void;
+  /** Called if the run cannot continue, or cannot be trusted. */
+  onFailure(problem: string): void;
+  /** Registers the last step of the cleanup, which must run when the members are closed and the verdict is known. */
+  afterVerdict(cleanup: (needsEvidence: boolean) => void): void;
   /** Registers a step of the cleanup. Later steps run first. */
   defer(cleanup: () => unknown): void;
 }
@@ -52,10 +57,14 @@ const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
 export async function createMemberMachines(plan: MembersPlan, options: MachineOptions): Promise<MemberMachines> {
   const { hasNamespaces, hasLossyDisks, requestTimeoutMs, replyFields, config, defer } = options;
   const { members: section, adapter } = plan;
-  // Data folders are large and may hold the password, so they stay out of the run's folder.
+  // Data folders are large and may hold the password, so the run's folder gets at most a masked copy.
   const folder = mkdtempSync(resolve(tmpdir(), 'touchstone-cluster-'));
   guardFolder(folder);
-  defer(() => removeGuardedFolder(folder));
+  let keepFiles = () => {};
+  options.afterVerdict((needsEvidence) => {
+    if (needsEvidence) keepFiles();
+    removeGuardedFolder(folder);
+  });
   const owner = section.nonRoot === true && !hasNamespaces && process.getuid?.() === 0 ? UNPRIVILEGED_ID : undefined;
   if (owner !== undefined) chmodSync(folder, 0o711);
 
@@ -95,6 +104,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
 
   const environment = { ...NO_PROXY, PATH: memberSearchPath(plan) };
   const secrets = listMemberSecrets(cluster.password);
+  keepFiles = () => keepMemberFiles(members, options.logFolder, secrets);
   const disks = new Map<string, LossyDisk>();
   defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
   const servers = members.map((member, i) =>
@@ -110,7 +120,9 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       onExit: (why) => options.onExit(member.name, why),
     }),
   );
-  defer(() => Promise.all(servers.map((server) => server.close())));
+  defer(() =>
+    Promise.all(servers.map((server) => server.close().catch((error: Error) => options.onFailure(error.message)))),
+  );
 
   return {
     cluster,

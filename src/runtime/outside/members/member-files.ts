@@ -1,4 +1,4 @@
-import { closeSync, constants, lstatSync, mkdirSync, openSync, readSync, writeFileSync } from 'node:fs';
+import { closeSync, constants, lstatSync, mkdirSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { maskSecretBytes } from '../../../support/redact.js';
@@ -10,7 +10,9 @@ import type { Member } from '../../node-api/members.js';
 export const KEPT_MEMBERS_FOLDER = 'members';
 
 /** The members share this limit equally. */
-const MAX_KEPT_BYTES = 256 * 2 ** 20;
+const MAX_KEPT_BYTES = 64 * 2 ** 20;
+/** A larger file is not even read. */
+const MAX_FILE_BYTES = 256 * 2 ** 20;
 /** Even a tiny file takes this much space. */
 const BLOCK_BYTES = 4096;
 const LOG_PATH = /(\.(log|err|out)|(^|[/_-])log(file|\.txt)?)(\.\d+)?$|(^|\/)logs?\//i;
@@ -83,12 +85,12 @@ export function keepMemberFiles(
   secrets: readonly string[],
   maxBytes = MAX_KEPT_BYTES,
 ): void {
+  const root = join(runFolder, KEPT_MEMBERS_FOLDER);
   const omissions: string[] = [];
-  function save(path: string, read: () => Buffer | string): void {
-    const target = join(runFolder, KEPT_MEMBERS_FOLDER, path);
+  function attempt(path: string, write: (target: string) => void): void {
     try {
-      mkdirSync(dirname(target), { recursive: true, mode: 0o700 });
-      writeFileSync(target, read(), { flag: 'wx' });
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      write(join(root, path));
     } catch (error) {
       // A full disk must not cost the run its verdict.
       omissions.push(`${path}: cannot be copied (${(error as NodeJS.ErrnoException).code})`);
@@ -99,15 +101,27 @@ export function keepMemberFiles(
     let room = Math.floor(maxBytes / members.length);
     for (const file of listMemberFiles(dir).sort((a, b) => Number(b.isLog) - Number(a.isLog) || a.size - b.size)) {
       const path = join(name, file.path);
-      const length = file.isLog ? Math.min(file.size, MAX_LOG_BYTES, room) : file.size;
-      if (Math.max(length, BLOCK_BYTES) > room) {
-        omissions.push(`${path}: its ${file.size} bytes exceed the limit`);
-        continue;
-      }
-      if (length < file.size) omissions.push(`${path}: only the last ${length} of ${file.size} bytes are kept`);
-      room -= Math.max(length, BLOCK_BYTES);
-      save(path, () => readMaskedEnd(dir, file, length, secrets));
+      const omit = () => void omissions.push(`${path}: its ${file.size} bytes exceed the limit`);
+      attempt(path, (target) => {
+        const length = file.isLog ? Math.min(file.size, MAX_LOG_BYTES, room) : file.size;
+        if (room < BLOCK_BYTES || length > MAX_FILE_BYTES) return omit();
+        const bytes = trimZeroBlocks(readMaskedEnd(dir, file, length, secrets));
+        if (bytes.length > room) return omit();
+        if (length < file.size) omissions.push(`${path}: only the last ${length} of ${file.size} bytes are kept`);
+        room -= Math.max(bytes.length, BLOCK_BYTES);
+        writeFileSync(target, bytes, { flag: 'wx', mode: 0o600 });
+        truncateSync(target, length);
+      });
     }
   }
-  if (omissions.length > 0) save('omitted.txt', () => `${omissions.join('\n')}\n`);
+  if (omissions.length > 0)
+    attempt('omitted.txt', (target) => writeFileSync(target, `${omissions.join('\n')}\n`, { flag: 'wx' }));
+}
+
+/** Servers preallocate their write-ahead logs. In the copy, the unused end is a hole that takes no space. */
+function trimZeroBlocks(bytes: Buffer): Buffer {
+  const zeros = Buffer.alloc(BLOCK_BYTES);
+  let end = bytes.length;
+  while (end >= BLOCK_BYTES && zeros.equals(bytes.subarray(end - BLOCK_BYTES, end))) end -= BLOCK_BYTES;
+  return bytes.subarray(0, end);
 }

@@ -3,11 +3,13 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { STOP_GRACE_MS } from '../../../support/child-processes.js';
+import type { MemberLine } from '../../hosts/member-host.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { expandMemberTemplate, type TemplateScope } from '../../node-api/member-template.js';
 import type { MemberGroupSection } from '../../node-api/members.js';
 import { quoteForSh } from '../cleanup-script.js';
 import { withDeadline } from './adapter.js';
+import { createEventFiles, type EventFiles } from './event-files.js';
 import { explainWrongAddress, findSurvivingPort, listListeningSockets } from './listening-ports.js';
 import { quoteLatestLogFile } from './member-files.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
@@ -27,6 +29,10 @@ export interface MemberServer {
   explainAddress(): string | undefined;
   /** Returns the files that the server's processes execute now. */
   listExecutables(): Promise<string[]>;
+  hasProcess(): boolean;
+  /** Yields the new lines of its event files. */
+  readEvents(): Iterable<MemberLine>;
+  /** Rejects if it turns out that pauses cannot have reached the server. */
   close(): Promise<void>;
 }
 
@@ -59,16 +65,22 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let state: MemberState = 'down';
   let hasFailed = false;
   let startedMs = 0;
+  let wasPaused = false;
+  let incarnation = 0;
+  /** By incarnation. Those of an earlier one are read once more, and then dropped. */
+  const eventFiles = new Map<number, EventFiles>();
   const isIsolated = options.prefix.length > 0;
 
-  function run(template: string, stdin: MemberProcessOptions['stdin']): MemberProcess {
+  function run(template: string, stdin: MemberProcessOptions['stdin'], variables = {}): MemberProcess {
     const command = expandMemberTemplate(template, { ...scope, quote: quoteForSh });
+    const environment = { ...options.environment, ...variables };
     startedMs = Date.now();
     return startMemberProcess(replaceShell(joinLines(command)), {
       ...options,
       dir,
       output,
       stdin,
+      environment,
       wrapper: options.findWrapper(),
     });
   }
@@ -83,7 +95,10 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   }
 
   function start(): void {
-    const started = run(group.command, 'pipe');
+    // The files are beside the member's folder, where a power loss cannot undo a report.
+    const files = createEventFiles(`${dir}.events.${++incarnation}`, owner, secrets);
+    eventFiles.set(incarnation, files);
+    const started = run(group.command, 'pipe', files.environment);
     current = started;
     void started.exited.then(async (code) => {
       if (current !== started) return;
@@ -122,6 +137,19 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
         ? explainWrongAddress(scope.member, listListeningSockets(current.pid))
         : undefined,
     listExecutables: async () => current?.listExecutables() ?? [],
+    hasProcess: () => current !== undefined,
+    *readEvents() {
+      for (const [life, files] of eventFiles) {
+        if (life < incarnation) eventFiles.delete(life);
+        try {
+          for (const text of files.readLines()) yield { member: name, life, text };
+        } catch (error) {
+          eventFiles.delete(life);
+          const problem = `made its event file unreadable (${(error as NodeJS.ErrnoException).code})`;
+          yield { member: name, life, text: '', problem };
+        }
+      }
+    },
     async install(timeoutMs) {
       mkdirSync(dir, { mode: 0o700 });
       for (const [file, template] of Object.entries(group.files ?? {})) {
@@ -142,6 +170,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       if (wanted === state || hasFailed) return;
       const previous = state;
       state = wanted;
+      wasPaused ||= wanted === 'paused';
       if (wanted === 'down') {
         if (!(await end()))
           throw new Error(
@@ -159,6 +188,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       await end(group.stopSignal);
       await setImmediate();
       log.close();
+      if (wasPaused) await confirmPortsClosed();
     },
   };
 }

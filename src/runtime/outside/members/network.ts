@@ -23,7 +23,7 @@ export interface MemberNetwork {
   mountPrefix?: string[];
   /** Drops all packets on these directed channels between hosts, and restores the other channels. */
   cut(channels: readonly HostChannel[]): Promise<void>;
-  /** Starts to count the packets dropped on channels that are cut. Read the count before they are restored. */
+  /** Starts to count the packets dropped on these channels. Read the count before they are restored. */
   watchDrops(channels: readonly HostChannel[]): () => number;
   close(): Promise<void>;
 }

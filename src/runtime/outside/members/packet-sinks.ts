@@ -8,7 +8,7 @@ export type HostChannel = readonly [from: string, to: string];
 export interface PacketSinks {
   /** Returns the commands of `ip` after which exactly these channels are cut. */
   reroute(channels: readonly HostChannel[]): string[];
-  /** Returns a function that counts the packets which the sinks of these channels have taken since this call. */
+  /** Returns a function that counts the packets which the sinks of these channels have taken since this call. They may be cut after it. */
   watch(channels: readonly HostChannel[]): () => number;
 }
 
@@ -22,6 +22,11 @@ export function createPacketSinks(readDevices: () => string): PacketSinks {
   const sinkBySelector = new Map<string, number>();
   const created = new Set<number>();
   const selectorOf = ([from, to]: HostChannel) => `from ${from} to ${to}`;
+
+  function countPackets(): Map<number, number> {
+    const lines = [...readDevices().matchAll(/sink(\d+): *(.*)/g)];
+    return new Map(lines.map(([, sink, counters]) => [Number(sink), Number(counters!.split(/ +/)[PACKETS_COLUMN])]));
+  }
 
   function cut(selectors: readonly string[]): string[] {
     if (selectors.length === 0) return [];
@@ -46,13 +51,13 @@ export function createPacketSinks(readDevices: () => string): PacketSinks {
       return commands;
     },
     watch(channels) {
-      const sinks = new Set(channels.map((channel) => sinkBySelector.get(selectorOf(channel))));
-      const count = () =>
-        [...readDevices().matchAll(/sink(\d+): *(.*)/g)]
-          .filter(([, sink]) => sinks.has(Number(sink)))
-          .reduce((sum, [, , counters]) => sum + Number(counters!.split(/ +/)[PACKETS_COLUMN]), 0);
-      const before = count();
-      return () => count() - before;
+      const before = countPackets();
+      return () => {
+        const sinks = new Set(channels.map((channel) => sinkBySelector.get(selectorOf(channel))));
+        return [...countPackets()]
+          .filter(([sink]) => sinks.has(sink))
+          .reduce((sum, [sink, packets]) => sum + packets - (before.get(sink) ?? 0), 0);
+      };
     },
   };
 }

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { MemberHost, MemberListener } from '../../hosts/member-host.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
+import type { MemberFault } from '../../node-api/members.js';
 import { type AdapterProcess, startAdapterProcess } from './adapter-process.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
@@ -24,8 +25,6 @@ export interface RunningMembers {
 export interface RunningMembersOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'defer'> {
   /** Called once the members serve requests. The run waits for it. */
   onServing(): Promise<void>;
-  /** Called if the run cannot continue. */
-  onFailure(problem: string): void;
 }
 
 const LOG_LINES = 5;
@@ -36,6 +35,9 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   /** The latest change of each member, and of the network. */
   const changes = new Map<string, Promise<unknown>>();
   const closing = new AbortController();
+  const executables: Record<string, string[]> = {};
+  /** What each member had written to its disk by its latest power loss. */
+  const writtenBytes = new Map<string, number>();
   let machines: MemberMachines;
   let adapter: AdapterProcess;
   let disks: Map<string, LossyDisk>;
@@ -56,6 +58,17 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
 
   function changeAll(work: () => unknown): void {
     change([NETWORK, ...machines.servers.map(({ name }) => name)], work);
+  }
+
+  /** Returns a function that counts a fault's hits: dropped packets, bytes on the disks, or else running members. */
+  function startCounting({ kind, members, channels }: MemberFault): () => number {
+    if (channels.length > 0)
+      return machines.network.watchDrops(channels.map(([from, to]) => [hostOf(from), hostOf(to)]));
+    if (kind === 'power-loss') return () => members.reduce((sum, member) => sum + (writtenBytes.get(member) ?? 0), 0);
+    const listRunning = () => members.filter((member) => serverOf(member).hasProcess());
+    const before = listRunning();
+    // A member that restarts during a pause is paused too.
+    return () => new Set([...before, ...listRunning()]).size;
   }
 
   return {
@@ -88,7 +101,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       end: (member, how) =>
         change([member], async () => {
           await serverOf(member).setState('down');
-          if (how === 'power-loss') await disks.get(member)!.discardUnsynced();
+          if (how === 'power-loss') writtenBytes.set(member, await disks.get(member)!.discardUnsynced());
         }),
       pause: (member, paused) => change([member], () => serverOf(member).setState(paused ? 'paused' : 'running')),
       cut: (channels) =>
@@ -97,15 +110,29 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         changeAll(async () => {
           // Real servers would have run for a long time before the first fault.
           for (const disk of disks.values()) await disk.keepUnsynced();
+          await Promise.all(
+            machines.servers.map(async (server) => (executables[server.name] = await server.listExecutables())),
+          );
           await options.onServing();
         }),
       whenApplied: (then) => changeAll(() => dispatch(then)),
+      measure(fault) {
+        let count: () => number;
+        changeAll(() => (count = startCounting(fault)));
+        return (then) => changeAll(() => dispatch(() => then(count())));
+      },
+      *pollEvents() {
+        for (const server of machines.servers) yield* server.readEvents();
+      },
+      executables: () => executables,
       sendToAdapter: (line) => adapter.send(line),
       pollAdapters: machines.readAdapterNotices,
       explainNoService() {
+        const wrongAddress = machines.servers.map((server) => server.explainAddress()).find(Boolean);
         const [{ name, tail }] = machines.servers;
         const end = tail().trimEnd().split('\n').slice(-LOG_LINES).join('\n');
-        return end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;
+        const log = end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;
+        return wrongAddress === undefined ? log : `${wrongAddress}\n${log}`;
       },
       explainEarlyExit: adviseOnEarlyExit,
     }),

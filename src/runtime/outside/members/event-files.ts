@@ -1,0 +1,49 @@
+import { chownSync, writeFileSync } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
+import { redactSecrets } from '../../../support/redact.js';
+import { MAX_MEMBER_EVENT_LENGTH, MEMBER_EVENT_VARIABLES } from '../../node-api/members.js';
+import { readFileRange } from './member-files.js';
+
+/**
+ * The files to which one incarnation of a member appends its events. No file is shared between variables or incarnations,
+ * because older Antithesis SDKs truncate theirs, and a crash may leave half a line.
+ */
+export interface EventFiles {
+  environment: Record<string, string>;
+  /** Yields the lines that have been completed since the last call. */
+  readLines(): Iterable<string>;
+}
+
+const CHUNK_BYTES = 2 ** 16;
+
+/** The files' paths begin with `prefix`. */
+export function createEventFiles(prefix: string, owner: number | undefined, secrets: readonly string[]): EventFiles {
+  const environment = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `${prefix}.${i}.jsonl`]));
+  const readers = Object.values(environment).map((path) => {
+    writeFileSync(path, '', { mode: 0o600, flag: 'wx' });
+    if (owner !== undefined) chownSync(path, owner, owner);
+    return followLines(path);
+  });
+  return {
+    environment,
+    *readLines() {
+      for (const read of readers) for (const line of read()) yield redactSecrets(line, secrets);
+    },
+  };
+}
+
+function followLines(path: string): () => Iterable<string> {
+  const decoder = new StringDecoder();
+  let [position, unfinished] = [0, ''];
+  return function* () {
+    for (;;) {
+      const chunk = readFileRange(path, position, CHUNK_BYTES);
+      position += chunk.length;
+      const lines = (unfinished + decoder.write(chunk)).split('\n');
+      // An endless line is passed on in parts, which the reader rejects.
+      unfinished = lines.at(-1)!.length > MAX_MEMBER_EVENT_LENGTH ? '' : lines.pop()!;
+      yield* lines;
+      if (chunk.length < CHUNK_BYTES) return;
+    }
+  };
+}
