@@ -30,7 +30,7 @@ export const SLOW_TESTS = [
   'src/report/html/diagram',
   'src/engine/run/{drivers/workload-scenarios,faults-on-nats,live/live-run}',
   'src/engine/selftest/run-mutations',
-  'test/contracts/{assignment-prompts,clusters,databases,example-nodes,go-link,outside-examples,partial-evidence,printed-outputs}',
+  'test/contracts/{assignment-prompts,clusters,databases,example-nodes,go-link,member-machines,outside-examples,partial-evidence,printed-outputs}',
   'test/contracts/{nats,node-link,python-link,saboteurs,stdio,wasi}/*',
   'test/contracts/bank/checks',
   'test/contracts/branch-bank/{execution-search,output-variants}',

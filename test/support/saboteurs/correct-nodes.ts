@@ -130,7 +130,7 @@ const transactions: StateMachine = () => {
   return { txn: ({ txn }) => ({ txn: txn.map(execute) }) };
 };
 
-const STATE_MACHINES: Readonly<Record<string, StateMachine>> = {
+export const STATE_MACHINES: Readonly<Record<string, StateMachine>> = {
   echo: () => ({ echo: ({ echo }) => ({ echo }) }),
   'unique-ids': () => {
     let next = 0;
