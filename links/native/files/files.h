@@ -1,0 +1,118 @@
+// Files. A change in the data folder happens for real, and is reported to the simulator, whose disk decides what a crash loses.
+#pragma once
+#include <sys/uio.h>
+
+#include "calls/calls.h"
+
+// What the link knows about a file, folder, pipe or socket.
+typedef struct Inode {
+  dev_t device;
+  ino_t real_number;
+  int number;  // What the program sees, and the handle in frames.
+  enum {
+    UNSEEN,
+    ORDINARY,
+    STORED,  // In the data folder.
+    OUTPUT,  // Writes become frames.
+  } kind;
+  const char *frame;  // That of an OUTPUT.
+  long modified_at;   // By the wall clock, or 0 if the incarnation has not changed it.
+  bool is_listed;
+  struct Inode *next_changed;
+  struct Code *code;
+  struct MappedFile *mapping;
+  struct Socket *socket;
+} Inode;
+
+// inodes.c
+Inode *inode_at(dev_t device, ino_t number);
+// Returns NULL for an invalid descriptor. A stored file gets its handle when it is first seen.
+Inode *identify(int fd, struct stat *status);
+// The same for a file that may be new, and have the number of a removed one.
+Inode *identify_anew(int fd, struct stat *status);
+void capture_output(int fd, const char *frame);
+// The stored files and folders that the incarnation has changed.
+extern Inode *changed_inodes;
+void mark_changed(Inode *inode, int fd);
+
+// paths.c
+enum { MAX_NAME = 3 * PATH_MAX };
+void read_descriptor_path(int fd, char path[PATH_MAX]);
+// Reads a path that is relative to the descriptor `folder`, and makes it absolute. Returns false if the call must fail.
+bool read_path(const Thread *thread, long folder, long address, char path[PATH_MAX]);
+// Resolves all but the last component. Returns false if their folder does not exist.
+bool resolve_parent(char path[PATH_MAX]);
+// Returns the rest of a path inside `folder`, which is empty or begins with a slash, or NULL.
+const char *path_within(const char *path, const char *folder);
+// Formats a resolved path for a frame. Returns false if it is outside the data folder.
+bool format_stored_name(const char *path, char name[MAX_NAME]);
+
+// opening.c
+Handler open_file;
+
+// names.c
+// Performs a call that changes `path`, and refuses the program if that is one of the host's files.
+long perform_change(Thread *thread, const char *path);
+void mark_parent_changed(const char *path);
+Handler make_folder, remove_name, rename_file, link_file, make_symlink;
+
+// status.c
+void start_file_times(void);
+Handler get_status, get_file_system_status;
+
+// listing.c
+Handler list_folder;
+
+// transfers.c
+// A read or write moves at most this many bytes, which fit into a frame.
+#define MAX_TRANSFER (64UL << 20)
+// The arguments of any call that reads or writes.
+typedef struct {
+  struct iovec parts[IOV_MAX];
+  int part_count;
+  long size;
+  long offset;  // -1 for the descriptor's position.
+  int flags;    // Those of send(2) and recv(2).
+  bool needs_socket, has_control;
+  long header;  // The address of a msghdr, or 0.
+  long address, address_length, address_length_at;
+} Transfer;
+char *transfer_buffer(void);
+// Returns false if the call is invalid.
+bool decode_transfer(const Thread *thread, Transfer *transfer);
+// These copy between the transfer buffer and the program's buffers, after what the call has already transferred.
+bool gather_bytes(const Thread *thread, const Transfer *transfer, long size);
+bool scatter_bytes(const Thread *thread, const Transfer *transfer, long size);
+Outcome finish_transfer(Thread *thread, const Transfer *transfer, long size);
+bool may_block(int fd, const Transfer *transfer);
+
+// reading.c
+Handler read_descriptor;
+
+// writing.c
+Handler write_descriptor, copy_from_file;
+
+// contents.c
+// Fails a call that needs space on the full disk.
+Outcome deny_space(Thread *thread);
+// Writes the transfer buffer to a regular file.
+Outcome write_regular_file(Thread *thread, int fd, const struct stat *status, long offset, long size);
+Handler truncate_file, allocate_space;
+
+// syncs.c
+// Holds the thread until the simulator has synced the file.
+void begin_sync(Thread *thread, const Inode *inode);
+void complete_sync(int tid, bool has_succeeded);
+void report_volatile_sync(int fd);
+Handler sync_file, sync_everything;
+
+// mappings.c
+// Reports what the program has stored through memory maps in a range of a file.
+void report_stores(Inode *inode, long start, long end);
+void report_all_stores(void);
+// Notes that a system call has changed a range of a file.
+void forget_pages(Inode *inode, long start, long end);
+Handler map_file, sync_mapping;
+
+// locks.c
+Handler lock_file, lock_range;

@@ -1,0 +1,70 @@
+// Identifies what a descriptor refers to. The link tracks no descriptors, so `dup`, `close` and `fork` need no stop.
+#include <search.h>
+
+#include "files/files.h"
+
+Inode *changed_inodes;
+
+static int compare_inodes(const void *a, const void *b) {
+  const Inode *first = a;
+  const Inode *second = b;
+  if (first->device != second->device) return first->device < second->device ? -1 : 1;
+  return (first->real_number > second->real_number) - (first->real_number < second->real_number);
+}
+
+Inode *inode_at(dev_t device, ino_t number) {
+  static void *tree;
+  static int count;
+  Inode key = {.device = device, .real_number = number};
+  Inode **found = tfind(&key, &tree, compare_inodes);
+  if (found) return *found;
+  Inode *inode = memcpy(allocate(sizeof key), &key, sizeof key);
+  inode->number = ++count;
+  if (!tsearch(inode, &tree, compare_inodes)) refuse("internal", "tsearch: %m");
+  return inode;
+}
+
+static void classify(Inode *inode, int fd, const struct stat *status) {
+  char path[PATH_MAX];
+  char name[MAX_NAME];
+  inode->kind = ORDINARY;
+  if (!S_ISREG(status->st_mode) && !S_ISDIR(status->st_mode)) return;
+  read_descriptor_path(fd, path);
+  // The path of a removed file ends with " (deleted)".
+  if (!format_stored_name(path, name) || access(path, F_OK) < 0) return;
+  inode->kind = STORED;
+  send_frame("open %d %s", inode->number, name);
+}
+
+Inode *identify(int fd, struct stat *status) {
+  if (fd < 0 || syscall(SYS_fstat, fd, status) < 0) return NULL;
+  Inode *inode = inode_at(status->st_dev, status->st_ino);
+  if (inode->kind == UNSEEN) classify(inode, fd, status);
+  return inode;
+}
+
+Inode *identify_anew(int fd, struct stat *status) {
+  MUST(fstat(fd, status));
+  Inode *inode = inode_at(status->st_dev, status->st_ino);
+  if (inode->kind != OUTPUT) classify(inode, fd, status);
+  return inode;
+}
+
+void capture_output(int fd, const char *frame) {
+  struct stat status;
+  Inode *inode = identify_anew(fd, &status);
+  inode->kind = OUTPUT;
+  inode->frame = frame;
+}
+
+void mark_changed(Inode *inode, int fd) {
+  inode->modified_at = read_clock(shared, CLOCK_REALTIME);
+  if (inode->kind != STORED) return;
+  // The simulator keeps the real file's time for the next incarnation.
+  struct timespec time = {inode->modified_at / SECOND, inode->modified_at % SECOND};
+  futimens(fd, (struct timespec[]){time, time});
+  if (inode->is_listed) return;
+  inode->is_listed = true;
+  inode->next_changed = changed_inodes;
+  changed_inodes = inode;
+}

@@ -1,0 +1,52 @@
+// Reads from any descriptor.
+#include <sys/sysmacros.h>
+
+#include "network/network.h"
+
+static bool is_random_device(const struct stat *status) {
+  return S_ISCHR(status->st_mode) && (status->st_rdev == makedev(1, 8) || status->st_rdev == makedev(1, 9));
+}
+
+static bool is_stream(int fd) {
+  int type = 0;
+  getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
+  return type == SOCK_STREAM;
+}
+
+// Reads in the link, which can then wait for more, and report the errors of TCP. `socket` is NULL for a Unix socket.
+static Outcome read_stream(Thread *thread, int fd, Socket *socket, const Transfer *transfer) {
+  bool waits_for_all = transfer->flags & MSG_WAITALL;
+  if (transfer->flags & (MSG_OOB | MSG_TRUNC) || (waits_for_all && transfer->flags & MSG_PEEK))
+    refuse_variant(thread, transfer->flags);
+  long *total = &thread->progress.transferred;
+  long count = recv(fd, transfer_buffer(), transfer->size, (transfer->flags & MSG_PEEK) | MSG_DONTWAIT);
+  int error = count < 0 ? errno : 0;
+  if (count > 0 && !scatter_bytes(thread, transfer, count)) return finish(thread, -EFAULT);
+  *total += MAX(count, 0);
+  bool wants_more = error == EAGAIN || (waits_for_all && count > 0 && count < transfer->size);
+  if (wants_more && may_block(fd, transfer)) return park_on_descriptor(thread, fd, POLLIN);
+  if (*total == 0 && socket && error != EAGAIN) error = socket->state < CONNECTING ? ENOTCONN : take_socket_error(socket, fd);
+  if (*total == 0 && error != 0) return finish(thread, -error);
+  write_message_header(thread, transfer, NULL, NULL, 0);
+  return finish_transfer(thread, transfer, *total);
+}
+
+Outcome read_descriptor(Thread *thread, const long *args) {
+  SCOPED_FD fd = borrow_descriptor(thread, args[0]);
+  struct stat status;
+  Transfer transfer;
+  if (fd < 0 || syscall(SYS_fstat, fd, &status) < 0 || S_ISREG(status.st_mode)) return RUN;
+  if (!decode_transfer(thread, &transfer)) return RUN;
+  if (transfer.needs_socket ? !S_ISSOCK(status.st_mode) : transfer.size == 0) return RUN;
+  if (is_random_device(&status)) {
+    fill_randomly(transfer_buffer(), transfer.size);
+    return finish(thread, scatter_bytes(thread, &transfer, transfer.size) ? transfer.size : -EFAULT);
+  }
+  Socket *socket = S_ISSOCK(status.st_mode) ? inode_at(status.st_dev, status.st_ino)->socket : NULL;
+  if (socket && transfer.flags & MSG_ERRQUEUE) return finish(thread, -EAGAIN);
+  if (socket && socket->type == SOCK_DGRAM) return receive_datagram(thread, fd, socket, &transfer);
+  if (socket || (transfer.flags & MSG_WAITALL && !transfer.has_control && is_stream(fd)))
+    return read_stream(thread, fd, socket, &transfer);
+  if (!may_block(fd, &transfer) || is_ready(fd, POLLIN) || is_ready_signalfd(thread, fd)) return RUN;
+  return (fcntl(fd, F_GETFL) & O_ACCMODE) == O_WRONLY ? RUN : park_on_descriptor(thread, fd, POLLIN);
+}

@@ -1,0 +1,75 @@
+// Removes from stat and statfs what differs between hosts and runs: numbers of inodes, real times and free space.
+#include <linux/magic.h>
+#include <sys/statfs.h>
+
+#include "files/files.h"
+
+enum { BLOCK_BYTES = 4096, SECTOR_BYTES = 512, DISK_BLOCKS = 1 << 26 };
+#define DAY (86400 * SECOND)
+
+static long real_start;
+static dev_t data_device;
+
+static long to_ns(struct timespec time) { return MIN(time.tv_sec, UINT_MAX) * SECOND + time.tv_nsec; }
+
+void start_file_times(void) {
+  struct stat status;
+  // The link has just created this folder.
+  MUST(stat("/run/tmp", &status));
+  real_start = to_ns(status.st_mtim) - 20 * MILLISECOND;
+  MUST(stat(DATA_FOLDER, &status));
+  data_device = status.st_dev;
+}
+
+// The host's files keep their times, with which caches of compiled code are validated.
+static bool has_real_time(const struct stat *status) {
+  long age = real_start - to_ns(status->st_mtim);
+  // A store through a memory map may have given a file the real time in an earlier incarnation.
+  if (status->st_dev == data_device) return labs(age) < DAY;
+  return !S_ISREG(status->st_mode) || (age <= 0 && age > -DAY);
+}
+
+static void normalize_status(struct stat *status) {
+  const Inode *inode = inode_at(status->st_dev, status->st_ino);
+  if (has_real_time(status)) {
+    long time = inode->modified_at != 0 ? inode->modified_at : shared->started_at + shared->wall_offset;
+    status->st_mtim = (struct timespec){time / SECOND, time % SECOND};
+  }
+  status->st_atim = status->st_ctim = status->st_mtim;
+  status->st_ino = inode->number;
+  status->st_dev = 1;
+  if (S_ISDIR(status->st_mode)) {
+    status->st_size = BLOCK_BYTES;
+    status->st_nlink = MIN(status->st_nlink, 1);
+  }
+  status->st_blksize = BLOCK_BYTES;
+  status->st_blocks = roundup(status->st_size, BLOCK_BYTES) / SECTOR_BYTES;
+}
+
+Outcome get_status(Thread *thread, const long *args) {
+  long address = args[thread->call.number == SYS_newfstatat ? 2 : 1];
+  struct stat status;
+  if (perform(thread) < 0 || !READ(thread, address, status)) return DONE;
+  normalize_status(&status);
+  WRITE(thread, address, status);
+  return DONE;
+}
+
+Outcome get_file_system_status(Thread *thread, const long *args) {
+  struct statfs status;
+  if (perform(thread) < 0 || !READ(thread, args[1], status) || status.f_type == PROC_SUPER_MAGIC) return DONE;
+  long free_blocks = is_disk_full ? 0 : DISK_BLOCKS / 2;
+  status = (struct statfs){
+      .f_type = EXT4_SUPER_MAGIC,
+      .f_bsize = BLOCK_BYTES,
+      .f_frsize = BLOCK_BYTES,
+      .f_blocks = DISK_BLOCKS,
+      .f_bfree = free_blocks,
+      .f_bavail = free_blocks,
+      .f_files = DISK_BLOCKS,
+      .f_ffree = free_blocks,
+      .f_namelen = NAME_MAX,
+      .f_flags = status.f_flags,
+  };
+  return FINISH_WITH(thread, args[1], status);
+}

@@ -1,0 +1,75 @@
+// The framing of the lockstep protocol.
+#include <stdarg.h>
+
+#include "machine/machine.h"
+
+static FILE *from_simulator;
+static FILE *to_simulator;
+
+void open_frames(const char *input_path, const char *output_path) {
+  static char buffer[1 << 16];
+  from_simulator = fopen(input_path, "re");
+  to_simulator = fopen(output_path, "we");
+  if (!from_simulator || !to_simulator) {
+    perror("native-link");
+    _exit(2);
+  }
+  setvbuf(to_simulator, buffer, _IOFBF, sizeof buffer);
+}
+
+void flush_frames(void) {
+  if (fflush(to_simulator) != 0) _exit(1);
+}
+
+bool receive_frame(Frame *frame) {
+  flush_frames();
+  if (!fgets(frame->line, sizeof frame->line, from_simulator)) return false;
+  char *length = strrchr(frame->line, ' ');
+  if (!length) return false;
+  *length = '\0';
+  frame->size = parse_number(length + 1);
+  char *rest = frame->line;
+  for (int i = 0; i < MAX_FRAME_WORDS; i++) frame->words[i] = rest ? strsep(&rest, " ") : "";
+  frame->payload = resize(frame->payload, frame->size + 1);
+  frame->payload[frame->size] = '\0';
+  return (long)fread(frame->payload, 1, frame->size, from_simulator) == frame->size;
+}
+
+void send_frame(const char *format, ...) {
+  va_list arguments;
+  va_start(arguments, format);
+  vfprintf(to_simulator, format, arguments);
+  va_end(arguments);
+  fputs(" 0\n", to_simulator);
+}
+
+void send_payload(const void *payload, long size, const char *format, ...) {
+  va_list arguments;
+  va_start(arguments, format);
+  vfprintf(to_simulator, format, arguments);
+  va_end(arguments);
+  fprintf(to_simulator, " %ld\n", size);
+  fwrite(payload, 1, size, to_simulator);
+}
+
+const Frame *await_answer(void) {
+  static Frame answer;
+  if (!receive_frame(&answer) || !equals(answer.words[0], "answer")) _exit(1);
+  return &answer;
+}
+
+void refuse(const char *code, const char *format, ...) {
+  char detail[PATH_MAX];
+  va_list arguments;
+  va_start(arguments, format);
+  vsnprintf(detail, sizeof detail, format, arguments);
+  va_end(arguments);
+  send_payload(detail, (long)strlen(detail), "unsupported %s", code);
+  flush_frames();
+  _exit(1);
+}
+
+long require(long result, const char *code, const char *step) {
+  if (result == -1) refuse(code, "%s: %m", step);
+  return result;
+}

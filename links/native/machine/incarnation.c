@@ -1,0 +1,135 @@
+// The steps of one incarnation: applies a frame, runs the threads until all wait, and reports the next timer.
+#include <sched.h>
+#include <sys/prctl.h>
+
+#include "network/network.h"
+
+SharedPage *shared;
+bool is_healed;
+bool is_disk_full;
+
+// A step includes the timers that are due this soon, which saves a step for each short sleep.
+#define RUN_AHEAD (200 * MICROSECOND)
+// A machine that is still busy after this time lets the others catch up.
+#define LONGEST_STEP MILLISECOND
+
+// The link and the program take turns thousands of times a second.
+static void make_switches_cheap(void) {
+  // Waking another core costs several times as much as a switch on this one.
+  cpu_set_t cores;
+  CPU_ZERO(&cores);
+  CPU_SET(sched_getcpu(), &cores);
+  sched_setaffinity(0, sizeof cores, &cores);
+#ifndef __SANITIZE_ADDRESS__
+  // With the program's setting, a switch need not write a control register. The link then cannot use the real vDSO.
+  prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
+#endif
+}
+
+static void boot(const Frame *start, int vdso) {
+  parse_settings(start);
+  seed_randomness(settings.seed);
+  make_switches_cheap();
+  start_scheduler();
+  mount_file_systems();
+  shared = map_shared_page(vdso);
+  shared->started_at = parse_number(start->words[1]);
+  start_file_times();
+  start_network();
+  arm_call_stalls();
+  first_pid = launch_program();
+  start_spin_watch();
+}
+
+static bool has_word(const Frame *frame, const char *word) {
+  for (int i = 1; i < MAX_FRAME_WORDS; i++)
+    if (equals(frame->words[i], word)) return true;
+  return false;
+}
+
+static void set_clocks(long monotonic, long wall) {
+  long jump = wall - monotonic - shared->wall_offset;
+  shared->now = MAX(shared->now, monotonic);
+  shared->wall_offset += jump;
+  if (jump == 0) return;
+  shift_wall_deadlines(jump);
+  shift_wall_timers(jump);
+}
+
+static void apply_input(const Frame *frame) {
+  const char *word = frame->words[0];
+  const char *const *arguments = frame->words + 3;
+  set_clocks(parse_number(frame->words[1]), parse_number(frame->words[2]));
+  is_healed = has_word(frame, "healed");
+  is_disk_full = has_word(frame, "full");
+  if (equals(word, "deliver")) append_to_stdin(frame->payload, frame->size);
+  else if (equals(word, "synced")) complete_sync((int)parse_number(arguments[0]), equals(arguments[1], "ok"));
+  else if (equals(word, "datagram")) deliver_datagram(arguments, frame);
+  else if (!equals(word, "start") && !equals(word, "wake")) apply_stream_frame(arguments, frame);
+}
+
+// Moves bytes through the pipes and sockets whose other end the link holds, and repeats calls that cannot be polled.
+static void settle(void) {
+  refill_stdin();
+  pump_streams();
+  wake_retrying_threads();
+}
+
+// Returns the time at which the machine must run again.
+static long run_step(long started_at) {
+  bool is_settled = false;
+  while (exit_code < 0) {
+    long next_timer = fire_timers();
+    if (shared->now > started_at + LONGEST_STEP) {
+      settle();
+      return shared->now;
+    }
+    if (run_some_thread()) {
+      is_settled = false;
+    } else if (!is_settled) {
+      settle();
+      is_settled = true;
+    } else {
+      long next = MIN(next_timer, earliest_wake_time());
+      if (next > started_at + RUN_AHEAD) return next;
+      shared->now = next;
+    }
+  }
+  return NEVER;
+}
+
+static void report_exit(void) {
+  if (shared->exec_error != 0) refuse("exec", "%s", strerror(shared->exec_error));
+  kill_all_processes();
+  pump_streams();
+  report_all_stores();
+  send_frame("exit %d", exit_code);
+  flush_frames();
+}
+
+bool serve_incarnation(int vdso) {
+  static Frame frame;
+  send_payload("native", 6, "ready 1 - stalls space");
+  while (receive_frame(&frame)) {
+    const char *word = frame.words[0];
+    if (equals(word, "end")) {
+      kill_all_processes();
+      return true;
+    }
+    long next = NEVER;
+    if (equals(word, "flush")) {
+      report_all_stores();
+    } else {
+      if (equals(word, "start")) boot(&frame, vdso);
+      apply_input(&frame);
+      next = run_step(parse_number(frame.words[1]));
+    }
+    if (exit_code >= 0) {
+      report_exit();
+      return true;
+    }
+    if (next == NEVER) send_frame("idle -");
+    else send_frame("idle %ld", next);
+  }
+  return false;
+}

@@ -1,0 +1,81 @@
+// The files that a program sees. Nothing that it writes outside its data folder reaches the host or another run.
+#include <sys/mman.h>
+#include <sys/mount.h>
+
+#include "machine/machine.h"
+
+// From Linux 5.12. Older C libraries do not declare mount_setattr.
+enum { MOUNT_SETATTR_CALL = 442, WHOLE_TREE = 0x8000, READ_ONLY_ATTRIBUTE = 1 };
+typedef struct {
+  uint64_t set, clear, propagation, user_namespace;
+} MountAttributes;
+
+int write_file(const char *path, const char *text) {
+  SCOPED_FD fd = open(path, O_WRONLY | O_CREAT, 0644);
+  return fd < 0 || write(fd, text, strlen(text)) < 0 ? -1 : 0;
+}
+
+static void set_mount_attributes(const char *path, MountAttributes attributes) {
+  long result = syscall(MOUNT_SETATTR_CALL, AT_FDCWD, path, WHOLE_TREE, &attributes, sizeof attributes);
+  require(result, "mounts", "mount_setattr");
+}
+
+static void mount_empty(const char *path) { require(mount("tmpfs", path, "tmpfs", 0, "size=1g"), "mounts", path); }
+
+static void mount_data_folder(int folder) {
+  char source[32];
+  snprintf(source, sizeof source, "/proc/self/fd/%d", folder);
+  MUST(mkdir(DATA_FOLDER, 0700));
+  require(mount(source, DATA_FOLDER, NULL, MS_BIND, NULL), "mounts", DATA_FOLDER);
+  set_mount_attributes(DATA_FOLDER, (MountAttributes){.clear = READ_ONLY_ATTRIBUTE});
+}
+
+// If the kernel cannot do this, the folder stays read-only, and a program that writes there is refused.
+static void mount_private_copy(const char *path, int number) {
+  char upper[64];
+  char work[64];
+  char options[256];
+  if (access(path, W_OK) == 0 || equals(path, "/")) return;
+  SCOPED_FD lower = open(path, O_PATH);
+  snprintf(upper, sizeof upper, LINK_FOLDER "/upper-%d", number);
+  snprintf(work, sizeof work, LINK_FOLDER "/work-%d", number);
+  snprintf(options, sizeof options, "lowerdir=/proc/self/fd/%d,upperdir=%s,workdir=%s,userxattr", lower, upper, work);
+  MUST(mkdir(upper, 0777));
+  MUST(mkdir(work, 0700));
+  mount("overlay", path, "overlay", 0, options);
+}
+
+// Leaves only the paths in `settings.files`. open_file finds the text by its position there.
+static void write_fixed_files(void) {
+  for (int i = 0; i < settings.files.count; i++) {
+    char path[64];
+    char *text = settings.files.items[i];
+    strsep(&text, "\n");
+    snprintf(path, sizeof path, LINK_FOLDER "/file-%d", i);
+    MUST(write_file(path, text ? text : ""));
+  }
+}
+
+void mount_file_systems(void) {
+  const char *data_path = getenv("TOUCHSTONE_DATA_DIR");
+  SCOPED_FD data = MUST(open(data_path ? data_path : "", O_PATH));
+  umask(022);
+  set_mount_attributes("/", (MountAttributes){.set = READ_ONLY_ATTRIBUTE, .propagation = MS_PRIVATE});
+  require(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL), "mounts", "/proc");
+  mount_empty("/run");
+  MUST(mkdir("/run/tmp", 0777));
+  MUST(mkdir(LINK_FOLDER, 0700));
+  mount_data_folder(data);
+  mount_empty("/dev/shm");
+  mount_empty("/sys");
+  for (int i = 0; i < settings.private_folders.count; i++) mount_private_copy(settings.private_folders.items[i], i);
+  write_fixed_files();
+}
+
+SharedPage *map_shared_page(int vdso) {
+  SCOPED_FD file = MUST(open(VDSO_FILE, O_RDWR | O_CREAT, 0700));
+  MUST(ftruncate(file, VDSO_SIZE));
+  char *memory = (char *)MUST(mmap(NULL, VDSO_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0));
+  MUST(pread(vdso, memory, VDSO_CODE_SIZE, 0));
+  return (SharedPage *)(memory + VDSO_CODE_SIZE);
+}

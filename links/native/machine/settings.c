@@ -1,0 +1,36 @@
+// The payload of `start`. README.md lists its keys.
+#include "machine/machine.h"
+
+Settings settings = {.cores = 1, .hostname = "localhost", .address = "127.0.0.1", .cwd = DATA_FOLDER};
+
+static void append_string(Strings *list, char *item) {
+  list->items = resize(list->items, (list->count + 2) * sizeof *list->items);
+  list->items[list->count++] = item;
+  list->items[list->count] = NULL;
+}
+
+static void apply_setting(const char *key, char *value) {
+  if (equals(key, "seed")) settings.seed = parse_number(value);
+  else if (equals(key, "cores")) settings.cores = (int)parse_number(value);
+  else if (equals(key, "hostname")) settings.hostname = value;
+  else if (equals(key, "address")) settings.address = value;
+  else if (equals(key, "cwd")) settings.cwd = value;
+  else if (equals(key, "arg")) append_string(&settings.arguments, value);
+  else if (equals(key, "env")) append_string(&settings.environment, value);
+  else if (equals(key, "private")) append_string(&settings.private_folders, value);
+  else if (equals(key, "file")) append_string(&settings.files, value);
+  else if (equals(key, "output")) append_string(&settings.outputs, value);
+  else if (equals(key, "stall")) append_string(&settings.stalled_calls, value);
+  else refuse("internal", "setting %s", key);
+}
+
+void parse_settings(const Frame *start) {
+  static char *records;
+  records = memcpy(allocate(start->size + 1), start->payload, start->size);
+  for (char *next = records; next < records + start->size;) {
+    char *value = next;
+    next += strlen(next) + 1;
+    const char *key = strsep(&value, "=");
+    if (value) apply_setting(key, value);
+  }
+}

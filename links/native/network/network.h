@@ -1,0 +1,105 @@
+// TCP and UDP. The program gets a Unix socket in place of each, so the kernel still buffers and polls, but no packet
+// exists. The link holds the other end, and exchanges the bytes with the simulator.
+#pragma once
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include "files/files.h"
+
+// An IPv4 host is mapped into IPv6. The port is in the machine's byte order.
+typedef struct {
+  struct in6_addr host;
+  int port;
+} Address;
+
+typedef struct {
+  int level, name;
+  socklen_t size;
+  char value[32];
+} SocketOption;
+
+typedef struct Socket {
+  long id;  // Even, or odd if the simulator has chosen it for an incoming connection.
+  int family, type;
+  enum { UNCONNECTED, LISTENING, CONNECTING, CONNECTED, REFUSED, RESET } state;
+  Address local, peer;
+  int error;  // See SO_ERROR.
+  SocketOption *options;
+  int option_count;
+  struct Socket *next_bound;
+  // From a listener, its connections that have not been accepted yet.
+  struct Socket *next_waiting;
+
+  int far_end;  // The link's end of a connection, or -1.
+  Queue unread;
+  long credit;    // How many more bytes may be sent.
+  long consumed;  // Bytes received, for which the peer has not been given credit yet.
+  bool has_sent_fin, has_received_fin, has_passed_fin, is_connect_reported;
+} Socket;
+
+// addresses.c
+extern Address own_address;
+Address parse_address(const char *host, const char *port);
+typedef struct {
+  char text[INET6_ADDRSTRLEN + 8];
+} AddressText;
+// Returns `HOST PORT`, for a frame.
+AddressText format_address(Address address);
+// Returns 0 or a negative errno.
+long read_address(const Thread *thread, const Socket *socket, long at, long length, Address *address);
+bool write_address(const Thread *thread, const Socket *socket, const Address *address, long at, long length_at);
+// Completes the results of a call that receives. `sender` may be NULL.
+void write_message_header(const Thread *thread, const Transfer *transfer, const Socket *socket, const Address *sender, int flags);
+bool is_ipv4(Address address);
+bool is_wildcard(Address address);
+bool is_loopback(Address address);
+bool is_same_host(Address a, Address b);
+// Replaces a wildcard in `peer`, and returns the address from which the socket reaches it.
+Address route(const Socket *socket, Address *peer);
+
+// interfaces.c
+void start_network(void);
+Handler query_interface;
+
+// ports.c
+// These use the name in the abstract namespace that a bound socket has. The ID 0 names the link's own listener.
+int bind_to_name(int fd, long id);
+int connect_to_name(int fd, long id);
+// Binds a socket, to a free port if that is 0. Returns 0 or a negative errno.
+long claim_port(Socket *socket, int fd, Address address);
+bool is_port_taken(const Socket *socket, Address address);
+int choose_free_port(const Socket *socket, Address address);
+Socket *find_receiver(int type, Address from, Address to);
+
+// sockets.c
+Socket *create_socket_state(long id, int family, int type);
+// Returns NULL unless the descriptor stands for a TCP or UDP socket.
+Socket *socket_of(int fd);
+int take_socket_error(Socket *socket, int fd);
+// Refuses the program if the address is that of a Unix socket of the host.
+void refuse_outside_socket(const Thread *thread, long address, long length);
+Handler create_socket, bind_socket, listen_on_socket, connect_socket, accept_connection, get_socket_address;
+
+// options.c
+// Returns the option as the program has set it, or NULL.
+const void *find_option_value(const Socket *socket, int level, int name);
+int integer_option(const Socket *socket, int level, int name, int otherwise);
+void copy_options(Socket *to, const Socket *from);
+// Gives a new Unix socket the options that it has to apply itself.
+void apply_options(const Socket *socket, int fd);
+void report_timeouts(const Socket *socket);
+Handler set_socket_option, get_socket_option;
+
+// streams.c
+// The send buffer of each end, whatever the host's default. The kernel doubles it.
+enum { STREAM_BUFFER_SIZE = 96 << 10 };
+void start_streams(void);
+void open_stream(Socket *socket, int fd);
+void apply_stream_frame(const char *const *arguments, const Frame *frame);
+// Sends what the program has written, and passes on what it has made room for.
+void pump_streams(void);
+
+// datagrams.c
+Outcome send_datagram(Thread *thread, int fd, Socket *socket, const Transfer *transfer);
+Outcome receive_datagram(Thread *thread, int fd, const Socket *socket, const Transfer *transfer);
+void deliver_datagram(const char *const *arguments, const Frame *frame);

@@ -1,0 +1,174 @@
+// The link's ends of TCP connections.
+#include <search.h>
+#include <sys/epoll.h>
+
+#include "network/network.h"
+
+// A connection has at most this many bytes in the network, and its receiver returns credit in quarters of that.
+enum { WINDOW_SIZE = 1 << 20 };
+// A Unix socket connects at once. It is not writable while a quarter of its buffer is in use, so this many bytes are put
+// into it until the peer has accepted.
+enum { PLUG_SIZE = STREAM_BUFFER_SIZE / 2 + 1024 };
+
+static int own_listener;
+static int far_ends;
+static void *open_streams;
+
+void start_streams(void) {
+  far_ends = MUST(epoll_create1(0));
+  own_listener = MUST(socket(AF_UNIX, SOCK_STREAM, 0));
+  MUST(bind_to_name(own_listener, 0));
+  MUST(listen(own_listener, 1));
+}
+
+static int compare_ids(const void *a, const void *b) {
+  long difference = ((const Socket *)a)->id - ((const Socket *)b)->id;
+  return (difference > 0) - (difference < 0);
+}
+
+static void add_stream(Socket *socket, int far_end) {
+  socket->far_end = far_end;
+  socket->credit = WINDOW_SIZE;
+  setsockopt(far_end, SOL_SOCKET, SO_SNDBUF, &(int){STREAM_BUFFER_SIZE}, sizeof(int));
+  if (!tsearch(socket, &open_streams, compare_ids)) refuse("internal", "tsearch: %m");
+  report_timeouts(socket);
+}
+
+static void close_stream(Socket *socket) {
+  tdelete(socket, &open_streams, compare_ids);
+  clear_queue(&socket->unread);
+  close(socket->far_end);
+  socket->far_end = -1;
+}
+
+static void reset_stream(Socket *socket) {
+  send_frame("reset %ld", socket->id);
+  close_stream(socket);
+}
+
+static void watch_far_end(Socket *socket, int operation) {
+  uint32_t events = EPOLLET | EPOLLIN | EPOLLRDHUP | (socket->unread.bytes ? EPOLLOUT : 0);
+  MUST(epoll_ctl(far_ends, operation, socket->far_end, &(struct epoll_event){events, {.ptr = socket}}));
+}
+
+void open_stream(Socket *socket, int fd) {
+  MUST(connect_to_name(fd, 0));
+  MUST(send(fd, transfer_buffer(), PLUG_SIZE, MSG_DONTWAIT));
+  socket->state = CONNECTING;
+  send_frame("connect %ld %s %s", socket->id, format_address(socket->local).text, format_address(socket->peer).text);
+  add_stream(socket, MUST(accept4(own_listener, NULL, NULL, SOCK_NONBLOCK)));
+}
+
+static void complete_connection(Socket *socket) {
+  MUST(read(socket->far_end, transfer_buffer(), PLUG_SIZE));
+  socket->state = CONNECTED;
+  watch_far_end(socket, EPOLL_CTL_ADD);
+}
+
+static void accept_stream(long id, Address from, Address to) {
+  Socket *listener = find_receiver(SOCK_STREAM, from, to);
+  int far_end = MUST(socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0));
+  if (!listener || connect_to_name(far_end, listener->id) < 0) {
+    close(far_end);
+    send_frame("reset %ld", id);
+    return;
+  }
+  Socket *accepted = create_socket_state(id, listener->family, SOCK_STREAM);
+  accepted->state = CONNECTED;
+  accepted->is_connect_reported = true;
+  accepted->local = to;
+  accepted->peer = from;
+  copy_options(accepted, listener);
+  Socket *last = listener;
+  while (last->next_waiting) last = last->next_waiting;
+  last->next_waiting = accepted;
+  send_frame("accepted %ld", id);
+  add_stream(accepted, far_end);
+  watch_far_end(accepted, EPOLL_CTL_ADD);
+}
+
+// Whether the program has closed its end, as opposed to shutting down one direction.
+static bool is_hung_up(const Socket *socket) { return is_ready(socket->far_end, 0); }
+
+static bool closes_with_reset(const Socket *socket) {
+  const struct linger *linger = find_option_value(socket, SOL_SOCKET, SO_LINGER);
+  return linger && linger->l_onoff && linger->l_linger == 0 && is_hung_up(socket);
+}
+
+static void send_written_bytes(Socket *socket) {
+  while (socket->far_end >= 0 && !socket->has_sent_fin && socket->credit > 0) {
+    long count = read(socket->far_end, transfer_buffer(), socket->credit);
+    if (count < 0 && errno == EAGAIN) return;
+    if (count > 0) {
+      send_payload(transfer_buffer(), count, "data %ld", socket->id);
+      socket->credit -= count;
+    } else if (count < 0 || closes_with_reset(socket)) {
+      // As with TCP, closing a socket with unread input resets the connection.
+      reset_stream(socket);
+    } else {
+      send_frame("fin %ld", socket->id);
+      socket->has_sent_fin = true;
+    }
+  }
+}
+
+static void pass_on_received_bytes(Socket *socket) {
+  if (socket->far_end < 0) return;
+  long count = write_queue(&socket->unread, socket->far_end);
+  if (count < 0 && is_hung_up(socket)) {
+    reset_stream(socket);
+    return;
+  }
+  socket->consumed += MAX(count, 0);
+  if (socket->consumed >= WINDOW_SIZE / 4) {
+    send_frame("credit %ld %ld", socket->id, socket->consumed);
+    socket->consumed = 0;
+  }
+  if (socket->unread.bytes) watch_far_end(socket, EPOLL_CTL_MOD);
+  else if (socket->has_received_fin && socket->has_sent_fin) close_stream(socket);
+  else if (socket->has_received_fin && !socket->has_passed_fin) socket->has_passed_fin = shutdown(socket->far_end, SHUT_WR) == 0;
+}
+
+void pump_streams(void) {
+  static struct epoll_event events[MAX_DESCRIPTORS];
+  int count = open_streams ? epoll_wait(far_ends, events, COUNT_OF(events), 0) : 0;
+  for (int i = 0; i < count; i++) {
+    send_written_bytes(events[i].data.ptr);
+    pass_on_received_bytes(events[i].data.ptr);
+  }
+}
+
+static int error_of_reset(const Socket *socket, const char *reason) {
+  if (equals(reason, "timeout")) return ETIMEDOUT;
+  if (equals(reason, "unreachable")) return EHOSTUNREACH;
+  if (socket->state == CONNECTING) return ECONNREFUSED;
+  // After a FIN, reads end normally, and the closed Unix socket gives EPIPE for writes.
+  return socket->has_passed_fin ? 0 : ECONNRESET;
+}
+
+void apply_stream_frame(const char *const *arguments, const Frame *frame) {
+  const char *word = frame->words[0];
+  Socket key = {.id = parse_number(arguments[0])};
+  if (equals(word, "incoming")) {
+    accept_stream(key.id, parse_address(arguments[1], arguments[2]), parse_address(arguments[3], arguments[4]));
+    return;
+  }
+  Socket **found = tfind(&key, &open_streams, compare_ids);
+  if (!found) return;
+  Socket *socket = *found;
+  if (equals(word, "accepted")) {
+    complete_connection(socket);
+  } else if (equals(word, "data")) {
+    enqueue(&socket->unread, frame->payload, frame->size);
+  } else if (equals(word, "fin")) {
+    socket->has_received_fin = true;
+  } else if (equals(word, "credit")) {
+    socket->credit += parse_number(arguments[1]);
+    send_written_bytes(socket);
+  } else {
+    socket->error = error_of_reset(socket, arguments[1]);
+    socket->state = socket->state == CONNECTING ? REFUSED : RESET;
+    close_stream(socket);
+  }
+  pass_on_received_bytes(socket);
+}

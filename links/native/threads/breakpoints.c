@@ -1,0 +1,97 @@
+// Puts `int3` on the instructions that the simulator has found by decoding a file. Only the process's own copy changes.
+#include "files/files.h"
+
+enum { INT3 = 0xcc, MAX_INSTRUCTION_LENGTH = 15 };
+enum { CPUID_SITE = 1, RDRAND_SITE, RDTSC_SITE, RDPID_SITE, LOCK_SITE };
+
+// A record in the answer to `ask code`.
+typedef struct {
+  uint32_t offset, number;
+  uint8_t kind, length, unused[2];
+} Site;
+
+typedef struct Code {
+  int fd;
+  Site *sites;
+  long site_count;
+} Code;
+
+// A list with the newest mapping first, whose tail a child shares with its parent.
+typedef struct CodeMapping {
+  struct CodeMapping *next;
+  const Code *code;
+  long start, end, offset;
+} CodeMapping;
+
+static Code *ask_for_code(int fd) {
+  char path[PATH_MAX];
+  read_descriptor_path(fd, path);
+  send_payload(path, (long)strlen(path), "ask code");
+  const Frame *answer = await_answer();
+  Code *code = allocate(sizeof *code);
+  code->sites = memcpy(allocate(answer->size), answer->payload, answer->size);
+  code->site_count = answer->size / (long)sizeof(Site);
+  code->fd = code->site_count > 0 ? MUST(dup(fd)) : -1;
+  return code;
+}
+
+static void replace_byte(const Thread *thread, long address, uint8_t byte) {
+  long word_address = address & ~7L;
+  long word = ptrace(PTRACE_PEEKTEXT, thread->tid, word_address, 0);
+  ((uint8_t *)&word)[address - word_address] = byte;
+  MUST(ptrace(PTRACE_POKETEXT, thread->tid, word_address, word));
+}
+
+void plant_breakpoints(Thread *thread, int fd, const Region *region) {
+  struct stat status;
+  Inode *inode = identify(fd, &status);
+  // The simulator cannot see a file that the program has written.
+  if (!inode || !S_ISREG(status.st_mode) || inode->kind == STORED || inode->modified_at != 0) return;
+  if (!inode->code) inode->code = ask_for_code(fd);
+  const Code *code = inode->code;
+  Image *image = &thread->process->image;
+  CodeMapping *mapping = allocate(sizeof *mapping);
+  *mapping = (CodeMapping){image->code, code, region->start, region->end, region->offset};
+  image->code = mapping;
+  for (long i = 0; i < code->site_count; i++) {
+    long address = region->start + code->sites[i].offset - region->offset;
+    if (address >= region->start && address < region->end) replace_byte(thread, address, INT3);
+  }
+}
+
+static int compare_sites(const void *a, const void *b) {
+  uint32_t first = ((const Site *)a)->offset;
+  uint32_t second = ((const Site *)b)->offset;
+  return (first > second) - (first < second);
+}
+
+static const Site *find_site(const Thread *thread, long address, uint8_t original[MAX_INSTRUCTION_LENGTH]) {
+  const CodeMapping *mapping = thread->process->image.code;
+  while (mapping && (address < mapping->start || address >= mapping->end)) mapping = mapping->next;
+  if (!mapping) return NULL;
+  const Code *code = mapping->code;
+  Site key = {.offset = address - mapping->start + mapping->offset};
+  const Site *site = bsearch(&key, code->sites, code->site_count, sizeof key, compare_sites);
+  if (site) MUST(pread(code->fd, original, MAX_INSTRUCTION_LENGTH, site->offset));
+  return site;
+}
+
+bool handle_breakpoint(Thread *thread) {
+  Registers *registers = &thread->registers;
+  long address = (long)registers->rip - 1;
+  uint8_t code[MAX_INSTRUCTION_LENGTH];
+  const Site *site = find_site(thread, address, code);
+  if (!site) return false;
+  registers->rip = address;
+  bool stays = true;
+  switch (site->kind) {
+    case CPUID_SITE: emulate_cpuid(registers); break;
+    case RDRAND_SITE: emulate_rdrand(registers, code, site->length); break;
+    case RDPID_SITE: emulate_rdpid(registers, code, site->length); break;
+    case RDTSC_SITE: stays = emulate_rdtsc(thread, code); break;
+    default: stays = emulate_lock_site(thread, code) && stall_at_site(thread, site->number);
+  }
+  if (!stays) replace_byte(thread, address, code[0]);
+  store_registers(thread);
+  return true;
+}

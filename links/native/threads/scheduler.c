@@ -1,0 +1,131 @@
+// Chooses the thread that runs. Threads change only at stops, which come at the same instructions in every run.
+#include "calls/calls.h"
+
+// The virtual time that a system call takes.
+#define CALL_TIME MICROSECOND
+enum { READINGS_BEFORE_YIELD = 500, MAX_YIELD_DOUBLINGS = 10 };
+
+// One stop in this many ends a thread's turn.
+static long switch_odds;
+static int urgent_tid;
+// Whether the program's own code has run since threads last retried their calls.
+static bool has_run_code;
+static FILE *trace;
+
+void start_scheduler(void) {
+  switch_odds = 2L << choose(5);
+  const char *path = getenv("TOUCHSTONE_NATIVE_TRACE");
+  trace = path ? fopen(path, "ae") : NULL;
+  if (trace) setlinebuf(trace);
+}
+
+void hold(Thread *thread, long until) {
+  thread->state = HELD;
+  thread->wake_at = until;
+}
+
+void yield_thread(Thread *thread) {
+  hold(thread, shared->now + (MICROSECOND << MIN(thread->yields / 2, MAX_YIELD_DOUBLINGS)));
+  thread->yields++;
+}
+
+void run_next(Thread *thread) { urgent_tid = thread->tid; }
+
+void wake_retrying_threads(void) {
+  FOR_EACH_THREAD(thread) {
+    if (thread->state == RETRYING && has_run_code) thread->state = READY;
+  }
+  has_run_code = false;
+}
+
+static void enter_call(Thread *thread) {
+  const Registers *r = &thread->registers;
+  thread->call = (Syscall){r->orig_rax, {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}};
+  thread->progress = (CallProgress){.is_open = true, .deadline = NEVER};
+  if (thread->call.number != SYS_sched_yield) thread->yields = 0;
+  stall_at_call(thread);
+}
+
+static void trace_stop(const Thread *thread) {
+  const Registers *r = &thread->registers;
+  fprintf(trace, "%s %ld %d stop %x %s(%llx, %llx, %llx) at %llx\n", settings.hostname, shared->now, thread->tid,
+          thread->status >> 8, name_of_call((long)r->orig_rax), r->rdi, r->rsi, r->rdx, r->rip);
+}
+
+// Emulates a replaced instruction, or an `rdtsc` in generated code, which faults.
+static bool handle_instruction(Thread *thread) {
+  if (IS_SIGNAL_STOP(thread->status, SIGTRAP)) return handle_breakpoint(thread);
+  uint8_t code[3];
+  if (!IS_SIGNAL_STOP(thread->status, SIGSEGV) || !READ(thread, thread->registers.rip, code)) return false;
+  if (!emulate_rdtsc(thread, code)) return false;
+  store_registers(thread);
+  return true;
+}
+
+static void handle_stop(Thread *thread) {
+  shared->now += CALL_TIME;
+  if (trace) trace_stop(thread);
+  switch (EVENT_OF(thread->status)) {
+    case PTRACE_EVENT_SECCOMP: enter_call(thread); break;
+    case PTRACE_EVENT_EXEC: prepare_image(thread); break;
+    case PTRACE_EVENT_CLONE:
+    case PTRACE_EVENT_FORK:
+    case PTRACE_EVENT_VFORK: adopt_child(thread); break;
+    case PTRACE_EVENT_STOP: refuse("stop-signal", "%d", WSTOPSIG(thread->status));
+    default: deliver_signal(thread);
+  }
+}
+
+// A breakpoint that does not stall leaves no trace, so a run is the same with only the breakpoints that did stall.
+static void run_code(Thread *thread) {
+  has_run_code = true;
+  shared->readings_left = READINGS_BEFORE_YIELD;
+  while (thread->state == READY) {
+    if (!run_to_stop(thread)) yield_thread(thread);
+    if (thread->state != READY) return;
+    load_registers(thread);
+    if (handle_instruction(thread)) continue;
+    handle_stop(thread);
+    return;
+  }
+}
+
+static bool keeps_turn(const Thread *thread) {
+  return thread->state == READY && urgent_tid == 0 && choose(switch_odds) != 0;
+}
+
+static void take_turn(Thread *thread) {
+  do {
+    // A call that was found not to block must run before anything else does.
+    if (thread->progress.is_open && serve_call(thread) != RUN && !keeps_turn(thread)) return;
+    run_code(thread);
+  } while (keeps_turn(thread));
+}
+
+static Thread *choose_thread(void) {
+  Thread *urgent = urgent_tid == 0 ? NULL : find_thread(urgent_tid);
+  urgent_tid = 0;
+  if (urgent && urgent->state == READY) return urgent;
+  wake_polling_threads();
+  Thread *chosen = NULL;
+  long ready_count = 0;
+  FOR_EACH_THREAD(thread) {
+    if (thread->wake_at <= shared->now) thread->state = READY;
+    if (thread->state == READY && choose(++ready_count) == 0) chosen = thread;
+  }
+  return chosen;
+}
+
+bool run_some_thread(void) {
+  Thread *thread = choose_thread();
+  if (!thread) return false;
+  take_turn(thread);
+  free_dead_threads();
+  return true;
+}
+
+long earliest_wake_time(void) {
+  long earliest = NEVER;
+  FOR_EACH_THREAD(thread) { earliest = MIN(earliest, thread->wake_at); }
+  return earliest;
+}

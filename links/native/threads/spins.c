@@ -1,0 +1,136 @@
+// Finds threads that wait for another thread in a loop without a system call.
+//
+// A real timer interrupts a thread that has computed for a while, and the link single-steps it. If its state repeats, it
+// would loop forever. It is then left at the least state of the cycle, which does not depend on when the timer fired. If
+// not, it goes on, and the interruption leaves no trace. A loop that counts its turns never repeats, and so hangs.
+#include <sys/time.h>
+
+#include "calls/calls.h"
+
+#define WATCH_INTERVAL (10 * MILLISECOND)
+enum { LONGEST_CYCLE = 600, PUSHF_OPCODE = 0x9c, RESUME_FLAG = 0x10000 };
+// A counter in memory shows only in the parity flag, whose pattern can repeat twice but no more.
+enum { CYCLES_TO_CONFIRM = 4 };
+
+static Thread *volatile computing;
+// The CPU time after which `computing` is interrupted.
+static volatile long patience;
+
+static long read_cpu_time(int pid) {
+  clockid_t clock;
+  struct timespec time = {0};
+  if (clock_getcpuclockid(pid, &clock) == 0) syscall(SYS_clock_gettime, clock, &time);
+  return time.tv_sec * SECOND + time.tv_nsec;
+}
+
+static void check_computing_thread(int signal) {
+  static long watched_stop;
+  static long cpu_time_at_start;
+  const Thread *thread = computing;
+  if (!thread) return;
+  int saved_errno = errno;
+  long cpu_time = read_cpu_time(thread->process->pid);
+  long message;
+  if (watched_stop != stop_count) {
+    watched_stop = stop_count;
+    cpu_time_at_start = cpu_time;
+  } else if (cpu_time - cpu_time_at_start > patience && ptrace(PTRACE_GETEVENTMSG, thread->tid, 0, &message) < 0) {
+    // A thread that has stopped by now is left alone, because the interruption would hit its next call.
+    ptrace(PTRACE_INTERRUPT, thread->tid, 0, 0);
+  }
+  errno = saved_errno;
+}
+
+void start_spin_watch(void) {
+  struct sigaction action = {.sa_handler = check_computing_thread, .sa_flags = SA_RESTART};
+  sigaddset(&action.sa_mask, SIGALRM);
+  sigaction(SIGALRM, &action, NULL);
+  sigprocmask(SIG_UNBLOCK, &action.sa_mask, NULL);
+  struct timeval interval = {0, WATCH_INTERVAL / MICROSECOND};
+  setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, NULL);
+}
+
+typedef struct {
+  uint64_t address, hash;
+} LoopState;
+
+static LoopState read_loop_state(Thread *thread) {
+  load_registers(thread);
+  Registers registers = thread->registers;
+  registers.eflags &= ~RESUME_FLAG;
+  struct user_fpregs_struct floats = {0};
+  ptrace(PTRACE_GETFPREGS, thread->tid, 0, &floats);
+  char stack[256] = {0};
+  READ(thread, registers.rsp - sizeof stack / 2, stack);
+  uint64_t hash = hash_bytes(0, &registers, sizeof registers);
+  hash = hash_bytes(hash, floats.st_space, sizeof floats.st_space);
+  hash = hash_bytes(hash, floats.xmm_space, sizeof floats.xmm_space);
+  return (LoopState){registers.rip, hash_bytes(hash, stack, sizeof stack)};
+}
+
+typedef enum { STEPPED, SPINS, COMPUTES, HAS_STOPPED } Probe;
+
+static Probe step_once(Thread *thread, LoopState *state) {
+  // `pushf` would save the flag with which ptrace steps.
+  uint8_t opcode;
+  if (!READ(thread, thread->registers.rip, opcode) || opcode == PUSHF_OPCODE) return COMPUTES;
+  resume(thread, PTRACE_SINGLESTEP);
+  siginfo_t info;
+  if (thread->state == DEAD || !IS_SIGNAL_STOP(thread->status, SIGTRAP)) return HAS_STOPPED;
+  ptrace(PTRACE_GETSIGINFO, thread->tid, 0, &info);
+  if (info.si_code != TRAP_TRACE && info.si_code != TRAP_BRKPT) return HAS_STOPPED;
+  *state = read_loop_state(thread);
+  return STEPPED;
+}
+
+static int find_least_state(const LoopState *cycle, int length) {
+  int least = 0;
+  for (int i = 1; i < length; i++) {
+    bool is_same_address = cycle[i].address == cycle[least].address;
+    if (is_same_address ? cycle[i].hash < cycle[least].hash : cycle[i].address < cycle[least].address) least = i;
+  }
+  return least;
+}
+
+static Probe probe_for_cycle(Thread *thread) {
+  LoopState cycle[LONGEST_CYCLE];
+  load_registers(thread);
+  int length = 0;
+  for (;; length++) {
+    if (length == LONGEST_CYCLE) return COMPUTES;
+    Probe result = step_once(thread, &cycle[length]);
+    if (result != STEPPED) return result;
+    if (length > 0 && cycle[length].hash == cycle[0].hash) break;
+  }
+  int steps = CYCLES_TO_CONFIRM * length + find_least_state(cycle, length);
+  for (int i = 1; i <= steps; i++) {
+    LoopState state;
+    Probe result = step_once(thread, &state);
+    if (result != STEPPED) return result;
+    if (state.hash != cycle[i % length].hash) return COMPUTES;
+  }
+  return SPINS;
+}
+
+static bool is_interrupted(const Thread *thread) {
+  return thread->state != DEAD && thread->status >> 8 == (PTRACE_EVENT_STOP << 8 | SIGTRAP);
+}
+
+// An interruption would restart these calls, and they stop again before the program's code runs.
+static bool is_creating_child(const Thread *thread) {
+  long call = thread->call.number;
+  return EVENT_OF(thread->status) == PTRACE_EVENT_SECCOMP && !thread->progress.is_at_exit &&
+         (call == SYS_clone || call == SYS_fork || call == SYS_vfork);
+}
+
+bool run_to_stop(Thread *thread) {
+  Probe result = thread->was_spinning ? probe_for_cycle(thread) : COMPUTES;
+  for (patience = WATCH_INTERVAL / 2; result == COMPUTES || is_interrupted(thread); patience *= 4) {
+    computing = is_creating_child(thread) ? NULL : thread;
+    resume(thread, PTRACE_CONT);
+    computing = NULL;
+    result = is_interrupted(thread) ? probe_for_cycle(thread) : HAS_STOPPED;
+  }
+  thread->was_spinning = result == SPINS;
+  return result != SPINS;
+}

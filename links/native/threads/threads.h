@@ -1,0 +1,158 @@
+// The program's threads. At most one runs, and all others are in a ptrace stop. None ever sleeps in the kernel.
+#pragma once
+#include <poll.h>
+#include <sys/ptrace.h>
+#include <sys/user.h>
+#include <sys/wait.h>
+
+#include "machine/machine.h"
+
+enum { MAX_THREADS = 4096, MAX_DESCRIPTORS = 16384 };
+
+typedef struct user_regs_struct Registers;
+
+// What a process gets at `exec`, and passes on to its children.
+typedef struct {
+  struct CodeMapping *code;
+  long auxv, auxv_size;
+  uint64_t signalfd_signals;  // The signals for which it has created a signalfd.
+} Image;
+
+typedef struct {
+  int pid, pidfd, thread_count;
+  Image image;
+} Process;
+
+typedef struct {
+  long number;
+  long args[6];
+} Syscall;
+
+typedef enum {
+  READY,
+  // A signal ends these three waits.
+  WAITING,   // For a time, a futex or a child.
+  POLLING,   // For the descriptors in `watched`.
+  RETRYING,  // For something that cannot be polled, such as a file lock.
+  // No signal ends this one: a stall, a sync, or a child of vfork.
+  HELD,
+  DEAD,
+} ThreadState;
+
+// The progress of a system call. A call that has to wait is served again whenever its thread wakes.
+typedef struct {
+  bool is_open;       // The thread is stopped in the call, which has no result yet.
+  bool has_waited;
+  bool is_at_exit;    // The kernel has run the call.
+  long deadline;
+  bool follows_wall;  // The deadline is a time of day, and moves if the clock is set.
+  long transferred;
+  long futex;  // The address on which it waits, or 0.
+  uint32_t futex_bits;
+  bool is_futex_shared, is_woken;
+} CallProgress;
+
+typedef struct Thread {
+  struct Thread *next;
+  Process *process;
+  int tid;
+  int status;  // From waitpid.
+  bool is_stopped;
+  bool exits_alone;
+  Registers registers;
+  ThreadState state;
+  long wake_at;
+  Syscall call;
+  CallProgress progress;
+  struct pollfd *watched;
+  int watched_count;
+  int signal_to_deliver;
+  bool may_have_signal;  // If false, none is pending, which saves a look at /proc.
+  int yields;            // Since its last other call.
+  bool was_spinning;
+  int pending_syncs;
+  int vfork_parent;
+  long tid_address;  // See set_tid_address(2).
+} Thread;
+
+#define FOR_EACH_THREAD(thread) for (Thread *thread = threads; thread; thread = thread->next)
+#define EVENT_OF(status) ((status) >> 16)
+#define IS_SIGNAL_STOP(status, signal) ((status) >> 8 == (signal))
+
+// tracing.c
+extern Thread *threads;
+extern int first_pid;
+extern int exit_code;  // That of the first process, or -1.
+extern volatile long stop_count;
+Thread *find_thread(int tid);
+void seize_process(int pid);
+// Runs a thread until it stops or dies. `how` is a request such as PTRACE_CONT.
+void resume(Thread *thread, int how);
+// Takes over the thread or process that `parent` has just created.
+void adopt_child(Thread *parent);
+void release_vfork_parent(Thread *child);
+// The kernel ends a process asynchronously, so nothing may run until all that have been killed are gone.
+void reap_killed_processes(void);
+void kill_all_processes(void);
+void free_dead_threads(void);
+
+// access.c
+void load_registers(Thread *thread);
+void store_registers(const Thread *thread);
+void put_arguments(Registers *registers, const Syscall *call);
+// These return false if the address is invalid.
+bool read_memory(const Thread *thread, long address, void *to, long size);
+bool write_memory(const Thread *thread, long address, const void *from, long size);
+bool read_string(const Thread *thread, long address, char to[PATH_MAX]);
+#define READ(thread, address, variable) read_memory(thread, address, &(variable), sizeof(variable))
+#define WRITE(thread, address, variable) write_memory(thread, address, &(variable), sizeof(variable))
+// Returns a copy of a thread's descriptor, or -1.
+int borrow_descriptor(const Thread *thread, long fd);
+int open_proc_file(const Thread *thread, const char *name, int flags);
+typedef struct {
+  long start, end, offset;
+  bool is_executable, is_shared;
+  dev_t device;
+  ino_t inode;
+  const char *path;
+} Region;
+void for_each_region(Thread *thread, void visit(Thread *thread, const Region *region));
+
+// scheduler.c
+void start_scheduler(void);
+// Runs one thread for a while. Returns false if all are waiting.
+bool run_some_thread(void);
+long earliest_wake_time(void);
+void run_next(Thread *thread);
+void hold(Thread *thread, long until);
+// Lets other threads run, and time pass: the more of it, the more often the thread has just yielded.
+void yield_thread(Thread *thread);
+void wake_retrying_threads(void);
+
+// exec.c
+void prepare_image(Thread *thread);
+
+// breakpoints.c
+// Replaces instructions in a private mapping of the file `fd`.
+void plant_breakpoints(Thread *thread, int fd, const Region *region);
+// Returns false if the thread is not at one of the link's breakpoints.
+bool handle_breakpoint(Thread *thread);
+
+// instructions.c. Each begins at the instruction, whose original bytes are `code`, and changes only the saved registers.
+void emulate_cpuid(Registers *registers);
+void emulate_rdrand(Registers *registers, const uint8_t *code, int length);
+void emulate_rdpid(Registers *registers, const uint8_t *code, int length);
+// These return false for another instruction.
+bool emulate_rdtsc(Thread *thread, const uint8_t *code);
+bool emulate_lock_site(Thread *thread, const uint8_t *code);
+
+// stalls.c
+void arm_call_stalls(void);
+// These may hold the thread. The first returns false if the site will not stall again.
+bool stall_at_site(Thread *thread, unsigned site);
+void stall_at_call(Thread *thread);
+
+// spins.c
+void start_spin_watch(void);
+// Runs a thread to its next stop. Returns false if it spins instead, waiting for another thread without a call.
+bool run_to_stop(Thread *thread);

@@ -1,0 +1,161 @@
+// Creates, resumes and reaps traced threads.
+#include <sched.h>
+
+#include "calls/calls.h"
+
+Thread *threads;
+int first_pid;
+int exit_code = -1;
+volatile long stop_count;
+
+// Callers may still refer to these.
+static Thread *dead_threads;
+
+Thread *find_thread(int tid) {
+  FOR_EACH_THREAD(thread) {
+    if (thread->tid == tid) return thread;
+  }
+  return NULL;
+}
+
+// A new thread may stop before its parent has reported it.
+static Thread *find_or_add_thread(int tid) {
+  Thread **link = &threads;
+  for (int count = 1; *link && (*link)->tid != tid; link = &(*link)->next)
+    if (++count > MAX_THREADS) refuse("threads", "%d", MAX_THREADS);
+  if (!*link) {
+    *link = allocate(sizeof **link);
+    (*link)->tid = tid;
+  }
+  return *link;
+}
+
+void release_vfork_parent(Thread *child) {
+  Thread *parent = find_thread(child->vfork_parent);
+  if (parent) parent->state = READY;
+  child->vfork_parent = 0;
+}
+
+static void remove_thread(Thread *thread) {
+  Thread **link = &threads;
+  while (*link != thread) link = &(*link)->next;
+  *link = thread->next;
+  thread->next = dead_threads;
+  dead_threads = thread;
+  thread->state = DEAD;
+  thread->is_stopped = true;
+  unwatch_all(thread);
+  release_vfork_parent(thread);
+  recheck_shared_futexes();
+  Process *process = thread->process;
+  if (!process) return;
+  process->thread_count--;
+  // A main thread that has asked to exit waits for the others.
+  Thread *main_thread = find_thread(process->pid);
+  if (main_thread && main_thread->exits_alone) main_thread->state = READY;
+  if (process->thread_count > 0) return;
+  close(process->pidfd);
+  process->pidfd = -1;
+  delete_timers_of(process, false);
+  notify_all_of_signal();
+}
+
+void free_dead_threads(void) {
+  while (dead_threads) {
+    Thread *thread = dead_threads;
+    dead_threads = thread->next;
+    free(thread->watched);
+    free(thread);
+  }
+}
+
+// A thread that calls exec takes the place and the ID of the main thread, whose end is never reported.
+static void replace_main_thread(int pid) {
+  long former_tid = pid;
+  ptrace(PTRACE_GETEVENTMSG, pid, 0, &former_tid);
+  if (former_tid == pid) return;
+  remove_thread(find_or_add_thread(pid));
+  find_or_add_thread((int)former_tid)->tid = pid;
+}
+
+static void collect_event(void) {
+  int status;
+  int tid = MUST(waitpid(-1, &status, __WALL));
+  if (WIFSTOPPED(status)) {
+    if (EVENT_OF(status) == PTRACE_EVENT_EXEC) replace_main_thread(tid);
+    Thread *thread = find_or_add_thread(tid);
+    thread->status = status;
+    thread->is_stopped = true;
+    return;
+  }
+  if (tid == first_pid) exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  // An orphan is reported twice, because the link is then also its parent.
+  Thread *thread = find_thread(tid);
+  if (thread) remove_thread(thread);
+}
+
+// A thread that has been killed has left its stop, so ptrace cannot read it.
+static bool is_any_thread_dying(void) {
+  long message;
+  FOR_EACH_THREAD(thread) {
+    if (ptrace(PTRACE_GETEVENTMSG, thread->tid, 0, &message) < 0) return true;
+  }
+  return false;
+}
+
+void reap_killed_processes(void) {
+  while (is_any_thread_dying()) collect_event();
+}
+
+void kill_all_processes(void) {
+  FOR_EACH_THREAD(thread) { kill(thread->tid, SIGKILL); }
+  while (threads) collect_event();
+}
+
+void resume(Thread *thread, int how) {
+  if (thread->state == DEAD) return;
+  long signal = thread->signal_to_deliver;
+  thread->signal_to_deliver = 0;
+  thread->is_stopped = false;
+  stop_count++;
+  ptrace(how, thread->tid, 0, signal);
+  while (!thread->is_stopped) collect_event();
+  if (thread->state == DEAD) reap_killed_processes();
+}
+
+static Process *create_process(int pid, Image image) {
+  Process *process = allocate(sizeof *process);
+  *process = (Process){.pid = pid, .image = image};
+  process->pidfd = require(syscall(SYS_pidfd_open, pid, 0), "ptrace", "pidfd_open");
+  return process;
+}
+
+static Thread *await_first_stop(int tid, Process *process) {
+  Thread *thread = find_or_add_thread(tid);
+  thread->process = process;
+  process->thread_count++;
+  while (!thread->is_stopped) collect_event();
+  return thread;
+}
+
+void seize_process(int pid) {
+  long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
+                 PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL;
+  require(ptrace(PTRACE_SEIZE, pid, 0, options), "ptrace", "ptrace");
+  MUST(ptrace(PTRACE_INTERRUPT, pid, 0, 0));
+  Thread *thread = await_first_stop(pid, create_process(pid, (Image){0}));
+  close(require(borrow_descriptor(thread, STDERR_FILENO), "ptrace", "pidfd_getfd"));
+}
+
+void adopt_child(Thread *parent) {
+  long tid;
+  MUST(ptrace(PTRACE_GETEVENTMSG, parent->tid, 0, &tid));
+  long flags = parent->call.number == SYS_clone ? parent->call.args[0] : 0;
+  Process *process = flags & CLONE_THREAD ? parent->process : create_process((int)tid, parent->process->image);
+  Thread *child = await_first_stop((int)tid, process);
+  child->may_have_signal = parent->may_have_signal;
+  if (flags & CLONE_CHILD_CLEARTID) child->tid_address = parent->call.args[3];
+  if (EVENT_OF(parent->status) != PTRACE_EVENT_VFORK) return;
+  child->vfork_parent = parent->tid;
+  hold(parent, NEVER);
+}

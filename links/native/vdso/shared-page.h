@@ -1,0 +1,40 @@
+// The memory that the link shares with every process of its machine. It follows the code of the vDSO.
+#pragma once
+#include <stdbool.h>
+#include <time.h>
+
+#define VDSO_ADDRESS 0x6f0000000000L
+#define VDSO_CODE_SIZE 0x4000L
+#define VDSO_SIZE 0x5000L
+#define SHARED_PAGE_ADDRESS (VDSO_ADDRESS + VDSO_CODE_SIZE)
+
+#define MICROSECOND 1000L
+#define MILLISECOND 1000000L
+#define SECOND 1000000000L
+// The time that a reading of the clock takes, so that no two are equal.
+#define READING_TIME 50
+
+typedef struct {
+  long now;          // The monotonic clock, in ns.
+  long wall_offset;  // The wall clock minus the monotonic one.
+  long started_at;
+  long readings_left;  // A thread that has used these up is waiting for the clock, and must yield.
+  int exec_error;      // Why the first process could not start its program.
+  char path[64];       // A path that the link passes to a call in place of the program's.
+} SharedPage;
+
+static inline bool is_wall_clock(int clock) {
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+}
+
+static inline bool is_cpu_clock(int clock) {
+  return clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID || clock < 0;
+}
+
+static inline bool is_valid_clock(int clock) { return clock <= CLOCK_BOOTTIME_ALARM || clock == CLOCK_TAI; }
+
+// Computing takes no virtual time, so a CPU clock shows the age of the incarnation.
+static inline long read_clock(const SharedPage *page, int clock) {
+  if (is_wall_clock(clock)) return page->now + page->wall_offset;
+  return is_cpu_clock(clock) ? page->now - page->started_at : page->now;
+}
