@@ -31,7 +31,7 @@ export const SLOW_TESTS = [
   'src/engine/run/{drivers/workload-scenarios,faults-on-nats,live/live-run}',
   'src/engine/selftest/run-mutations',
   'test/contracts/{assignment-prompts,clusters,databases,example-nodes,go-link,member-machines,outside-examples,partial-evidence,printed-outputs}',
-  'test/contracts/{nats,node-link,python-link,saboteurs,stdio,wasi}/*',
+  'test/contracts/{native-link,nats,node-link,python-link,saboteurs,stdio,wasi}/*',
   'test/contracts/bank/checks',
   'test/contracts/branch-bank/{execution-search,output-variants}',
   'test/contracts/checkers/{contract,resharding,session-guarantees}',

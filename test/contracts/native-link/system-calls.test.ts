@@ -1,0 +1,132 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import type { HostListener } from '../../../src/runtime/hosts/host.js';
+import { createNativeLinkCommand } from '../../../src/runtime/hosts/sim/lockstep/environment.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { createSimulator, type Simulator } from '../../../src/runtime/hosts/sim/simulator.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+
+const LINK = join(PACKAGE_ROOT, 'links/native');
+const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-link/testdata');
+const SOURCES = readdirSync(TESTDATA).filter((name) => name.endsWith('.c'));
+const RUN_NS = 10e9;
+
+const missing = probeNativeLink();
+const testNative = testUnlessMissing(missing);
+const folder = mkdtempSync(join(tmpdir(), 'touchstone-probes-'));
+const program = join(folder, 'probes');
+
+beforeAll(() => {
+  if (missing !== undefined) return;
+  const flags = ['-O0', '-Werror', '-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
+  execFileSync('sh', ['build.sh', folder, ...flags], { cwd: LINK });
+  execFileSync('cc', ['-pthread', '-o', program, ...SOURCES], { cwd: TESTDATA });
+  process.env.TOUCHSTONE_NATIVE_LINK = folder;
+}, 300_000);
+
+afterAll(() => {
+  discardPooledProcesses();
+  delete process.env.TOUCHSTONE_NATIVE_LINK;
+  rmSync(folder, { recursive: true });
+});
+
+function findInSources(names: readonly string[], pattern: RegExp): string[] {
+  return names.flatMap((name) => readFileSync(join(TESTDATA, name), 'utf8').match(pattern) ?? []);
+}
+
+function runOnKernel(probe: string): string[] {
+  const env = { TOUCHSTONE_DATA_DIR: mkdtempSync(join(folder, 'data-')) };
+  return spawnSync(program, [probe], { env, encoding: 'utf8', timeout: 100_000 }).stderr.trimEnd().split('\n');
+}
+
+/** Returns what the last incarnation printed. Throws if the simulated disk differs from the real folder at the end. */
+function simulate(probe: string, seed = 1, plan: (host: Simulator) => void = () => {}): string[] {
+  const listener: HostListener = { started() {}, published() {}, reported() {}, exited() {}, broken() {} };
+  const programs = { n1: createNativeLinkCommand([program, probe]) };
+  const host = createSimulator({ seed, programs, inbox: 0 }, listener);
+  try {
+    host.start('n1', 1);
+    plan(host);
+    host.schedule(RUN_NS, host.close);
+    host.run(() => false);
+  } finally {
+    host.close();
+  }
+  return (host.output.at(-1)?.text ?? '').replace(/^\[t=[\d.]+\] /gm, '').trimEnd().split('\n');
+}
+
+const resultsOf = (lines: readonly string[]) => lines.map((line) => line.replace(/.*[:=] /, ''));
+
+for (const probe of findInSources(SOURCES.filter((name) => name !== 'simulated.c'), /(?<=^PROBE\()\w+/gm)) {
+  testNative(`the link agrees with the kernel: ${probe}`, async () => {
+    const expected = runOnKernel(probe);
+    expect(expected.at(-1)).toBe('done');
+    for (const seed of [1, 2, 3]) expect(simulate(probe, seed)).toEqual(expected);
+  });
+}
+
+test('every call that the link handles has a probe', () => {
+  const probed = findInSources(SOURCES, /(?<=CALL\(|TRY\(|SYS_)\w+/g);
+  const handled = readFileSync(join(LINK, 'calls/table.c'), 'utf8').match(/(?<=^ +HANDLE\()\w+(?=, )/gm)!;
+  expect(handled).toContain('futex');
+  expect(handled.filter((call) => !probed.includes(call))).toEqual([]);
+});
+
+for (const [probe, message] of Object.entries({
+  unknown_call: 'the system call 1000',
+  write_flags: 'pwritev2',
+  stopping: 'stops a process',
+  exchanging: 'renameat2',
+})) {
+  testNative(`refuses a program even if it ignores the result: ${probe}`, async () => {
+    expect(() => simulate(probe)).toThrow(message);
+  });
+}
+
+testNative('optional calls fail as on a kernel or file system without them', async () => {
+  expect(resultsOf(simulate('absent_calls'))).toEqual([
+    ...Array(12).fill('Function not implemented'),
+    ...['Invalid argument', 'Operation not supported', 'Operation not supported', 'done'],
+  ]);
+});
+
+testNative('calls that only tune performance succeed', async () => {
+  expect(new Set(resultsOf(simulate('tuning')))).toEqual(new Set(['0', 'done']));
+});
+
+testNative('a power loss keeps what was synced, and may keep the rest', async () => {
+  const restart = (host: Simulator) =>
+    host.schedule(1e9, () => {
+      host.end('n1', 1, 'kill');
+      host.start('n1', 2);
+    });
+  const lines = Array.from({ length: 12 }, (_, seed) => simulate('durability', seed, restart)).flat();
+  const kept = ['fsync', 'o_dsync', 'msync', 'unsynced', 'stored'].map((name) => `${name} holds 1: "1"`);
+  expect(new Set(lines)).toEqual(new Set([...kept, 'unsynced holds 1: "0"', 'stored holds 1: "0"', 'done']));
+});
+
+testNative('a full and failing disk gives ENOSPC and EIO', async () => {
+  const lines = simulate('disk_errors', 1, (host) => host.schedule(1e9, () => host.setDisk!('n1', { full: true, fail: 1 })));
+  expect(resultsOf(lines)).toEqual([
+    ...['1', '0', 'File exists', 'No such file or directory', 'Input/output error'],
+    ...Array(7).fill('No space left on device'),
+    'done',
+  ]);
+});
+
+function countDaemonProbes(): number {
+  return Number(spawnSync('pgrep', ['--count', '--full', `^${program} daemon`], { encoding: 'utf8' }).stdout);
+}
+
+for (const [when, end] of Object.entries({ 'is reused': () => {}, 'is killed': discardPooledProcesses })) {
+  testNative(`no daemon outlives a run whose link ${when}`, async () => {
+    simulate('daemon', 1, (host) => host.schedule(1e9, () => expect(countDaemonProbes()).toBe(2)));
+    end();
+    while (countDaemonProbes() > 0) await setTimeout(20);
+  });
+}

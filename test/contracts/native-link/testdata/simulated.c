@@ -1,0 +1,96 @@
+// These probes run only under the link. Their tests state the results.
+#include "probe.h"
+
+PROBE(unknown_call) { syscall(1000); }
+
+PROBE(stopping) { raise(SIGSTOP); }
+
+PROBE(exchanging) {
+  create_file("a", "1");
+  create_file("b", "2");
+  renameat2(AT_FDCWD, "a", AT_FDCWD, "b", RENAME_EXCHANGE);
+}
+
+PROBE(write_flags) { pwritev2(create_file("a", ""), &(struct iovec){"x", 1}, 1, 0, RWF_APPEND); }
+
+#ifndef SYS_fchmodat2
+#define SYS_fchmodat2 452
+#endif
+
+PROBE(absent_calls) {
+  CALL(clone3);
+  CALL(rseq);
+  CALL(statx);
+  CALL(openat2);
+  CALL(fchmodat2);
+  CALL(pkey_alloc);
+  CALL(get_mempolicy);
+  CALL(set_mempolicy);
+  CALL(mbind);
+  CALL(sched_getattr);
+  CALL(io_uring_setup);
+  CALL(io_setup);
+  CALL(splice);
+  CALL(open, ".", O_TMPFILE | O_RDWR, 0600);
+  CALL(fallocate, create_file("a", "x"), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, 1);
+}
+
+// On Linux, the results depend on the user's privileges and limits.
+PROBE(tuning) {
+  int priority = 0;
+  CALL(sched_setscheduler, 0, 0, &priority);
+  CALL(sched_setparam, 0, &priority);
+  CALL(setpriority, 0, 0, 5);
+  CALL(ioprio_set, 1);
+  CALL(mlock, &priority, sizeof priority);
+  CALL(mlock2, &priority, sizeof priority);
+  CALL(munlock, &priority, sizeof priority);
+  CALL(mlockall, MCL_CURRENT);
+  CALL(munlockall);
+}
+
+PROBE(daemon) {
+  if (fork() != 0) return;
+  setsid();
+  signal(SIGTERM, SIG_IGN);
+  signal(SIGHUP, SIG_IGN);
+  if (fork() == 0) sleep(600);
+  _exit(0);
+}
+
+PROBE(durability) {
+  const char *names[] = {"fsync", "o_dsync", "msync", "unsynced", "stored"};
+  if (access("fsync", F_OK) == 0) {
+    for (int i = 0; i < 5; i++) show_file(names[i]);
+    return;
+  }
+  int fds[5];
+  for (int i = 0; i < 5; i++) fds[i] = create_file(names[i], "0");
+  syscall(SYS_sync);
+  pwrite(fds[0], "1", 1, 0);
+  fsync(fds[0]);
+  write(open(names[1], O_WRONLY | O_DSYNC), "1", 1);
+  char *synced = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fds[2], 0);
+  char *stored = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fds[4], 0);
+  *synced = '1';
+  msync(synced, 1, MS_SYNC);
+  pwrite(fds[3], "1", 1, 0);
+  *stored = '1';
+}
+
+PROBE(disk_errors) {
+  int fd = create_file("a", "01");
+  sleep(2);
+  CALL(pwrite64, fd, "x", 1, 1);
+  CALL(ftruncate, fd, 1);
+  CALL(mkdir, "a", 0755);
+  CALL(creat, "missing/b", 0644);
+  CALL(fsync, fd);
+  CALL(write, fd, "x", 1);
+  CALL(ftruncate, fd, 9);
+  CALL(fallocate, fd, 0, 0, 9);
+  CALL(creat, "b", 0644);
+  CALL(mkdir, "b", 0755);
+  CALL(link, "a", "b");
+  CALL(symlink, "a", "b");
+}
