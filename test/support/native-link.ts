@@ -7,6 +7,16 @@ export function probeNativeLink(): string | undefined {
   if (process.platform !== 'linux' || process.arch !== 'x64' || !isRecent) return 'needs Linux 5.12 on x86-64';
   return (
     probeProgram('a C compiler', '.', 'cc', '--version') ??
-    probeProgram('user namespaces', '.', 'unshare', '--map-root-user', '--net', '--pid', '--fork', '--mount-proc', 'true')
+    probeProgram(
+      'user namespaces',
+      '.',
+      'unshare',
+      '--map-root-user',
+      '--net',
+      '--pid',
+      '--fork',
+      '--mount-proc',
+      'true',
+    )
   );
 }

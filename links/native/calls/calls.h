@@ -8,6 +8,9 @@ typedef enum {
   PARKED,  // The handler is called again when the thread wakes.
 } Outcome;
 
+// The kernel turns this result into EINTR, or repeats the call if the signal's handler has SA_RESTART.
+enum { ERESTARTSYS = 512 };
+
 typedef Outcome Handler(Thread *thread, const long *args);
 
 // A test of an argument's lower 32 bits, which the filter can make without stopping the thread.
@@ -31,6 +34,7 @@ int install_filter(void);
 
 // serving.c
 const char *name_of_call(long number);
+// After RUN, the thread must run before any other does.
 Outcome serve_call(Thread *thread);
 // Sets the result, which is a negative errno for an error.
 Outcome finish(Thread *thread, long result);
@@ -76,11 +80,12 @@ Handler use_futex;
 void recheck_shared_futexes(void);
 
 // signals.c
-#define SIGNAL_BIT(signal) (1UL << ((signal) - 1))
+#define SIGNAL_BIT(signal) (1UL << ((signal)-1))
 uint64_t swap_signal_mask(const Thread *thread, uint64_t mask);
 // Whether a signal ends the thread's wait. `mask` is as in Wait.
 bool is_signaled(Thread *thread, long mask);
-// Whether a signal is pending for one of the process's signalfds. The link cannot poll those, because they show the caller's signals.
+// Whether a signal is pending for one of the process's signalfds. The link cannot poll those, because they show the caller's
+// signals.
 bool has_signalfd_input(Thread *thread);
 bool is_ready_signalfd(Thread *thread, int fd);
 // These must follow whatever sends a signal. A `tid` of 0 stands for the whole process.

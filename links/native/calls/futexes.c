@@ -71,7 +71,8 @@ static Outcome park_on_futex(Thread *thread, const long *args, uint32_t bits) {
     if (operation == FUTEX_WAIT) set_timeout(thread, time);
     else set_deadline(thread, is_wall ? CLOCK_REALTIME : CLOCK_MONOTONIC, time);
   }
-  thread->progress.futex = args[0];
+  // A waiter may have been moved to another futex.
+  if (thread->progress.futex == 0) thread->progress.futex = args[0];
   thread->progress.futex_bits = bits;
   thread->progress.is_futex_shared = is_shared_futex(thread);
   return park(thread, (Wait){WAITING, .on_timeout = -ETIMEDOUT});
@@ -87,12 +88,20 @@ static Outcome wait_on_futex(Thread *thread, const long *args, uint32_t bits) {
   return park_on_futex(thread, args, bits);
 }
 
-// futex(2) allows spurious wake-ups, so waiters wake instead of moving to the second futex.
 static Outcome requeue_futex(Thread *thread, const long *args, bool compares) {
   uint32_t value;
   if (!READ(thread, args[0], value)) return finish(thread, -EFAULT);
   if (compares && value != (uint32_t)args[5]) return finish(thread, -EAGAIN);
-  return finish(thread, wake_futex(thread, (long)(int)args[2] + (int)args[3], FUTEX_BITSET_MATCH_ANY));
+  if ((int)args[2] < 0 || (int)args[3] < 0) return finish(thread, -EINVAL);
+  long count = wake_futex(thread, (int)args[2], FUTEX_BITSET_MATCH_ANY);
+  for (int moved = 0; moved < (int)args[3]; moved++, count++) {
+    Thread *waiter = choose_waiter(thread, args[0], FUTEX_BITSET_MATCH_ANY);
+    if (!waiter) break;
+    // The second futex may have no address in another process, and futex(2) allows spurious wake-ups.
+    if (is_shared_futex(thread) || args[4] == args[0]) wake_waiter(waiter);
+    else waiter->progress.futex = args[4];
+  }
+  return finish(thread, count);
 }
 
 // A priority futex holds its owner's ID. Priorities have no effect here, so it is an ordinary lock.

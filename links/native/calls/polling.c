@@ -1,4 +1,6 @@
 // poll, select and epoll. The link polls its own copies of the descriptors.
+#include <sys/epoll.h>
+
 #include "calls/calls.h"
 
 // Sets the timeout from a timespec or timeval, which may be NULL. Returns false if it is invalid.
@@ -100,6 +102,8 @@ Outcome wait_in_epoll(Thread *thread, const long *args) {
   int epoll = borrow_descriptor(thread, args[0]);
   watch(thread, epoll, POLLIN);
   if (epoll < 0 || (int)args[2] <= 0 || is_ready(epoll, POLLIN)) return RUN;
+  // Nothing is ready, so this only checks the descriptor's type.
+  if (!thread->progress.has_waited && epoll_wait(epoll, &(struct epoll_event){0}, 1, 0) < 0 && errno == EINVAL) return RUN;
   long mask = thread->call.number == SYS_epoll_wait ? 0 : args[4];
   return park(thread, (Wait){POLLING, .never_restarts = true, .mask = mask});
 }

@@ -39,7 +39,9 @@ Outcome serve_call(Thread *thread) {
   unwatch_all(thread);
   thread->progress.is_open = false;
   thread->progress.futex = 0;
-  return outcome;
+  // An interrupted thread must take its signal at once, or the same signal would interrupt others too.
+  long result = (long)thread->registers.rax;
+  return result == -EINTR || result == -ERESTARTSYS ? RUN : outcome;
 }
 
 Outcome finish(Thread *thread, long result) {

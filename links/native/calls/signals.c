@@ -60,7 +60,9 @@ static void notify_thread(Thread *thread) {
 }
 
 void notify_all_of_signal(void) {
-  FOR_EACH_THREAD(thread) { notify_thread(thread); }
+  FOR_EACH_THREAD(thread) {
+    notify_thread(thread);
+  }
 }
 
 void notify_of_signal(int pid, int tid) {

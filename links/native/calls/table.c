@@ -16,7 +16,6 @@
 const CallEntry call_table[CALL_COUNT] = {
     // Memory
     KERNEL(brk),
-    KERNEL(mprotect),
     KERNEL(munmap),
     KERNEL(mremap),
     KERNEL(madvise),
@@ -27,6 +26,7 @@ const CallEntry call_table[CALL_COUNT] = {
     KERNEL(shmdt),
     KERNEL(shmctl),
     HANDLE(mmap, map_file, .only_if = {{HAS_ANY_BIT, 3, MAP_SHARED}, {HAS_ANY_BIT, 2, PROT_EXEC}}),
+    HANDLE(mprotect, make_writable, .only_if = {{HAS_ANY_BIT, 2, PROT_WRITE}}),
     HANDLE(msync, sync_mapping),
     HANDLE(mincore, get_resident_pages),
 
@@ -77,7 +77,8 @@ const CallEntry call_table[CALL_COUNT] = {
     HANDLE(set_tid_address, set_tid_address),
     HANDLE(wait4, wait_for_child),
     HANDLE(waitid, wait_for_child),
-    HANDLE(prctl, control_process, .only_if = {{IS_EQUAL, 0, PR_SET_TSC}, {IS_EQUAL, 0, PR_SET_SECCOMP}, {IS_EQUAL, 0, PR_GET_AUXV}}),
+    HANDLE(prctl, control_process,
+           .only_if = {{IS_EQUAL, 0, PR_SET_TSC}, {IS_EQUAL, 0, PR_SET_SECCOMP}, {IS_EQUAL, 0, PR_GET_AUXV}}),
     HANDLE(futex, use_futex),
     HANDLE(sched_yield, yield_call),
 
@@ -187,9 +188,6 @@ const CallEntry call_table[CALL_COUNT] = {
     KERNEL(fchown),
     KERNEL(lchown),
     KERNEL(fchownat),
-    KERNEL(utime),
-    KERNEL(utimes),
-    KERNEL(utimensat),
     KERNEL(getxattr),
     KERNEL(lgetxattr),
     KERNEL(fgetxattr),
@@ -217,6 +215,9 @@ const CallEntry call_table[CALL_COUNT] = {
     HANDLE(lstat, get_status),
     HANDLE(fstat, get_status),
     HANDLE(newfstatat, get_status),
+    HANDLE(utime, set_file_times),
+    HANDLE(utimes, set_file_times),
+    HANDLE(utimensat, set_file_times),
     HANDLE(statfs, get_file_system_status),
     HANDLE(fstatfs, get_file_system_status),
     HANDLE(getdents64, list_folder),

@@ -4,9 +4,6 @@
 
 #include "calls/calls.h"
 
-// The kernel turns this result into EINTR, or repeats the call if the signal's handler has SA_RESTART.
-enum { ERESTARTSYS = 512 };
-
 void set_timeout(Thread *thread, long timeout) {
   if (!thread->progress.has_waited && timeout >= 0) thread->progress.deadline = shared->now + timeout;
 }

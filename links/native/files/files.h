@@ -58,7 +58,7 @@ Handler make_folder, remove_name, rename_file, link_file, make_symlink;
 
 // status.c
 void start_file_times(void);
-Handler get_status, get_file_system_status;
+Handler get_status, set_file_times, get_file_system_status;
 
 // listing.c
 Handler list_folder;
@@ -112,7 +112,7 @@ void report_stores(Inode *inode, long start, long end);
 void report_all_stores(void);
 // Notes that a system call has changed a range of a file.
 void forget_pages(Inode *inode, long start, long end);
-Handler map_file, sync_mapping;
+Handler map_file, make_writable, sync_mapping;
 
 // locks.c
 Handler lock_file, lock_range;

@@ -8,9 +8,7 @@ static Outcome try_lock(Thread *thread, long operation) {
   return park(thread, (Wait){.state = RETRYING});
 }
 
-Outcome lock_file(Thread *thread, const long *args) {
-  return args[1] & LOCK_NB ? RUN : try_lock(thread, args[1] | LOCK_NB);
-}
+Outcome lock_file(Thread *thread, const long *args) { return args[1] & LOCK_NB ? RUN : try_lock(thread, args[1] | LOCK_NB); }
 
 Outcome lock_range(Thread *thread, const long *args) {
   return try_lock(thread, (int)args[1] == F_SETLKW ? F_SETLK : F_OFD_SETLK);

@@ -14,6 +14,8 @@ typedef struct MappedFile {
 } MappedFile;
 
 static MappedFile *mapped_files;
+// Whether a stored file was mapped without write access. Its pages are hashed only once `mprotect` grants that.
+static bool has_read_only_mapping;
 
 static uint64_t *hash_of_page(MappedFile *file, long page) {
   if (page >= file->page_count) {
@@ -77,10 +79,26 @@ Outcome map_file(Thread *thread, const long *args) {
   }
   struct stat status;
   Inode *inode = identify(fd, &status);
-  // If mprotect makes a readable mapping writable, the simulator finds the difference and refuses the program.
-  bool may_store = args[2] & PROT_WRITE || (int)args[2] == PROT_NONE;
-  if (inode && inode->kind == STORED && S_ISREG(status.st_mode) && may_store && !inode->mapping) track_stores(inode, fd);
+  if (!inode || inode->kind != STORED || !S_ISREG(status.st_mode) || inode->mapping) return RUN;
+  if (args[2] & PROT_WRITE) track_stores(inode, fd);
+  else if ((fcntl(fd, F_GETFL) & O_ACCMODE) == O_RDWR) has_read_only_mapping = true;
   return RUN;
+}
+
+static void track_region(Thread *thread, const Region *region) {
+  const long *args = thread->call.args;
+  if (!region->is_shared || region->end <= args[0] || region->start - args[0] >= args[1]) return;
+  Inode *inode = inode_at(region->device, region->inode);
+  if (inode->kind != STORED || inode->mapping) return;
+  SCOPED_FD fd = open(region->path, O_PATH);
+  // A file that has been removed cannot be read after a restart.
+  if (fd >= 0) track_stores(inode, fd);
+}
+
+Outcome make_writable(Thread *thread, const long *args) {
+  if (!has_read_only_mapping) return RUN;
+  if (perform(thread) == 0) for_each_region(thread, track_region);
+  return DONE;
 }
 
 static void sync_region(Thread *thread, const Region *region) {

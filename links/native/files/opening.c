@@ -3,8 +3,8 @@
 
 // What is the same in every run, under /proc/self and under /proc.
 static const char *const STEADY_PROCESS_FILES[] = {"/fd", "/maps", "/exe", "/cwd", "/cmdline", "/comm", "/environ"};
-static const char *const STEADY_KERNEL_FILES[] = {"/sys/net", "/sys/vm/overcommit_memory", "/sys/kernel/hostname",
-                                                  "/sys/kernel/osrelease", "/net/if_inet6", "/version"};
+static const char *const STEADY_KERNEL_FILES[] = {
+    "/sys/net", "/sys/vm/overcommit_memory", "/sys/kernel/hostname", "/sys/kernel/osrelease", "/net/if_inet6", "/version"};
 
 // Skips a component that names a process or thread. Returns NULL if there is none.
 static const char *skip_process(const char *path) {

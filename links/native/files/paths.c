@@ -23,11 +23,22 @@ static bool join_path(char path[PATH_MAX], const char *folder, const char *name)
   return true;
 }
 
+// In the link, /proc/self and /dev/fd would lead to the link's own descriptors.
+static bool replace_self(const Thread *thread, char path[PATH_MAX]) {
+  char folder[32];
+  const char *rest = path_within(path, "/proc/self");
+  if (!rest) rest = path_within(path, "/proc/thread-self");
+  if (path_within(path, "/dev/fd")) rest = path_within(path, "/dev");
+  if (!rest || *rest == '\0') return true;
+  snprintf(folder, sizeof folder, "/proc/%d", thread->tid);
+  return join_path(path, folder, rest + 1);
+}
+
 bool read_path(const Thread *thread, long folder, long address, char path[PATH_MAX]) {
   char link[64];
   char base[PATH_MAX];
   if (!read_string(thread, address, path)) return false;
-  if (path[0] == '/') return true;
+  if (path[0] == '/') return replace_self(thread, path);
   if ((int)folder == AT_FDCWD) snprintf(link, sizeof link, "/proc/%d/cwd", thread->tid);
   else snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, (int)folder);
   return read_link(link, base) && base[0] == '/' && join_path(path, base, path);

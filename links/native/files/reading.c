@@ -31,6 +31,18 @@ static Outcome read_stream(Thread *thread, int fd, Socket *socket, const Transfe
   return finish_transfer(thread, transfer, *total);
 }
 
+// Lets the kernel read from a descriptor that is not a network socket, once that will not block.
+static Outcome read_in_thread(Thread *thread, int fd, const struct stat *status, const Transfer *transfer) {
+  if (!may_block(fd, transfer)) return RUN;
+  // These would go on waiting in the kernel after the first bytes.
+  bool awaits_batch = thread->call.number == SYS_recvmmsg && (int)thread->call.args[2] > 1 && !(transfer->flags & MSG_WAITFORONE);
+  if (awaits_batch || (transfer->flags & MSG_WAITALL && is_stream(fd))) refuse_variant(thread, transfer->flags);
+  if (is_ready(fd, POLLIN) || is_ready_signalfd(thread, fd)) return RUN;
+  // An eventfd or signalfd has no file type, and rejects a short buffer at once.
+  bool is_too_short = (status->st_mode & S_IFMT) == 0 && transfer->size < (long)sizeof(uint64_t);
+  return is_too_short || (fcntl(fd, F_GETFL) & O_ACCMODE) == O_WRONLY ? RUN : park_on_descriptor(thread, fd, POLLIN);
+}
+
 Outcome read_descriptor(Thread *thread, const long *args) {
   SCOPED_FD fd = borrow_descriptor(thread, args[0]);
   struct stat status;
@@ -47,6 +59,5 @@ Outcome read_descriptor(Thread *thread, const long *args) {
   if (socket && socket->type == SOCK_DGRAM) return receive_datagram(thread, fd, socket, &transfer);
   if (socket || (transfer.flags & MSG_WAITALL && !transfer.has_control && is_stream(fd)))
     return read_stream(thread, fd, socket, &transfer);
-  if (!may_block(fd, &transfer) || is_ready(fd, POLLIN) || is_ready_signalfd(thread, fd)) return RUN;
-  return (fcntl(fd, F_GETFL) & O_ACCMODE) == O_WRONLY ? RUN : park_on_descriptor(thread, fd, POLLIN);
+  return read_in_thread(thread, fd, &status, &transfer);
 }

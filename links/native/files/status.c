@@ -55,6 +55,29 @@ Outcome get_status(Thread *thread, const long *args) {
   return DONE;
 }
 
+// Returns the file of a successful call such as utimensat, or -1.
+static int open_touched_file(const Thread *thread, const long *args, bool has_folder) {
+  char path[PATH_MAX];
+  if (has_folder && args[1] == 0) return borrow_descriptor(thread, args[0]);
+  if (!read_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path)) return -1;
+  return open(path, O_RDONLY | O_NONBLOCK | (has_folder && args[3] & AT_SYMLINK_NOFOLLOW ? O_NOFOLLOW : 0));
+}
+
+// The kernel takes "now" from the real clock. Lock files and heartbeats are renewed in that way.
+Outcome set_file_times(Thread *thread, const long *args) {
+  bool has_folder = thread->call.number == SYS_utimensat;
+  long address = args[1 + has_folder];
+  struct timespec times[2];
+  bool sets_now = address == 0 || (has_folder && READ(thread, address, times) && times[1].tv_nsec == UTIME_NOW);
+  if (!sets_now) return RUN;
+  if (perform(thread) < 0) return DONE;
+  struct stat status;
+  SCOPED_FD fd = open_touched_file(thread, args, has_folder);
+  Inode *inode = identify(fd, &status);
+  if (inode) mark_changed(inode, fd);
+  return DONE;
+}
+
 Outcome get_file_system_status(Thread *thread, const long *args) {
   struct statfs status;
   if (perform(thread) < 0 || !READ(thread, args[1], status) || status.f_type == PROC_SUPER_MAGIC) return DONE;

@@ -98,6 +98,4 @@ Outcome finish_transfer(Thread *thread, const Transfer *transfer, long size) {
   return finish(thread, 1);
 }
 
-bool may_block(int fd, const Transfer *transfer) {
-  return !(transfer->flags & (MSG_DONTWAIT | MSG_ERRQUEUE)) && is_blocking(fd);
-}
+bool may_block(int fd, const Transfer *transfer) { return !(transfer->flags & (MSG_DONTWAIT | MSG_ERRQUEUE)) && is_blocking(fd); }

@@ -94,8 +94,9 @@ Outcome copy_from_file(Thread *thread, const long *args) {
   if (!S_ISREG(source.st_mode) || (!is_sendfile && !S_ISREG(target.st_mode))) return finish(thread, -EINVAL);
   long from_offset = lseek(from, 0, SEEK_CUR);
   long to_offset = -1;
-  READ(thread, from_offset_at, from_offset);
-  READ(thread, to_offset_at, to_offset);
+  if (from_offset_at != 0 && !READ(thread, from_offset_at, from_offset)) return finish(thread, -EFAULT);
+  if (to_offset_at != 0 && !READ(thread, to_offset_at, to_offset)) return finish(thread, -EFAULT);
+  if (to_offset_at != 0 && to_offset < 0) return finish(thread, -EINVAL);
   long size = pread(from, transfer_buffer(), MIN((size_t)args[is_sendfile ? 3 : 4], MAX_PIECE), from_offset);
   if (size <= 0) return finish_like(thread, size);
   if (inode->kind == OUTPUT || S_ISREG(target.st_mode)) {

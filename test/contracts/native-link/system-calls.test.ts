@@ -57,12 +57,18 @@ function simulate(probe: string, seed = 1, plan: (host: Simulator) => void = () 
   } finally {
     host.close();
   }
-  return (host.output.at(-1)?.text ?? '').replace(/^\[t=[\d.]+\] /gm, '').trimEnd().split('\n');
+  return (host.output.at(-1)?.text ?? '')
+    .replace(/^\[t=[\d.]+\] /gm, '')
+    .trimEnd()
+    .split('\n');
 }
 
 const resultsOf = (lines: readonly string[]) => lines.map((line) => line.replace(/.*[:=] /, ''));
 
-for (const probe of findInSources(SOURCES.filter((name) => name !== 'simulated.c'), /(?<=^PROBE\()\w+/gm)) {
+for (const probe of findInSources(
+  SOURCES.filter((name) => name !== 'simulated.c'),
+  /(?<=^PROBE\()\w+/gm,
+)) {
   testNative(`the link agrees with the kernel: ${probe}`, async () => {
     const expected = runOnKernel(probe);
     expect(expected.at(-1)).toBe('done');
@@ -80,6 +86,7 @@ test('every call that the link handles has a probe', () => {
 for (const [probe, message] of Object.entries({
   unknown_call: 'the system call 1000',
   write_flags: 'pwritev2',
+  full_batch: 'recvmmsg',
   stopping: 'stops a process',
   exchanging: 'renameat2',
 })) {
@@ -111,7 +118,9 @@ testNative('a power loss keeps what was synced, and may keep the rest', async ()
 });
 
 testNative('a full and failing disk gives ENOSPC and EIO', async () => {
-  const lines = simulate('disk_errors', 1, (host) => host.schedule(1e9, () => host.setDisk!('n1', { full: true, fail: 1 })));
+  const lines = simulate('disk_errors', 1, (host) =>
+    host.schedule(1e9, () => host.setDisk!('n1', { full: true, fail: 1 })),
+  );
   expect(resultsOf(lines)).toEqual([
     ...['1', '0', 'File exists', 'No such file or directory', 'Input/output error'],
     ...Array(7).fill('No space left on device'),

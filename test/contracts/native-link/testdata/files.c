@@ -207,6 +207,15 @@ PROBE(file_times) {
   CALL(utimensat, AT_FDCWD, "missing", NULL);
 }
 
+PROBE(touching) {
+  struct stat before, after;
+  fstat(create_file("a", ""), &before);
+  usleep(50000);
+  CALL(utimensat, AT_FDCWD, "a", NULL);
+  stat("a", &after);
+  SHOW(memcmp(&before.st_mtim, &after.st_mtim, sizeof after.st_mtim) != 0);
+}
+
 PROBE(listing) {
   char bytes[64];
   for (int i = 0; i < 20; i++) close(create_file((char[]){(char)('a' + i * 7 % 20), 0}, ""));

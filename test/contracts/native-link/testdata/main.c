@@ -7,7 +7,7 @@ static struct {
 } probes[256];
 static int probe_count;
 
-volatile sig_atomic_t signal_count;
+_Thread_local volatile sig_atomic_t signal_count;
 
 void add_probe(const char *name, void (*run)(void)) {
   probes[probe_count].name = name;

@@ -19,8 +19,8 @@
 #include <unistd.h>
 
 // Defines what `probes NAME` runs in the data folder.
-#define PROBE(name) \
-  static void probe_##name(void); \
+#define PROBE(name)                                                                             \
+  static void probe_##name(void);                                                               \
   __attribute__((constructor)) static void add_##name(void) { add_probe(#name, probe_##name); } \
   static void probe_##name(void)
 
@@ -33,13 +33,13 @@
 #define SHOW_TEXT(text) fprintf(stderr, "%s = \"%s\"\n", #text, text)
 
 // Runs statements in a child process, after the parent has had time to block.
-#define LATER(...) \
-  do { \
+#define LATER(...)     \
+  do {                 \
     if (fork() == 0) { \
-      usleep(5000); \
-      __VA_ARGS__; \
-      _exit(0); \
-    } \
+      usleep(5000);    \
+      __VA_ARGS__;     \
+      _exit(0);        \
+    }                  \
   } while (0)
 
 #define BAD_FD 999
@@ -49,7 +49,7 @@
 #define MINUTE (&(struct timespec){60, 0})
 #define BAD_TIME (&(struct timespec){0, 2000000000})
 
-extern volatile sig_atomic_t signal_count;
+extern _Thread_local volatile sig_atomic_t signal_count;
 
 void add_probe(const char *name, void (*run)(void));
 long print_result(const char *call, long result, int shows_value);

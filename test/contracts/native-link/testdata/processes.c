@@ -1,4 +1,5 @@
 #include "probe.h"
+#include <poll.h>
 #include <pthread.h>
 #include <sched.h>
 #include <spawn.h>
@@ -99,6 +100,9 @@ PROBE(sending_signals) {
 
 static void *read_byte(void *fd) {
   char byte;
+  int interruptions = 0;
+  while (poll(&(struct pollfd){*(int *)fd, POLLIN, 0}, 1, -1) < 0) interruptions++;
+  if (interruptions > signal_count) SHOW(interruptions - signal_count);
   SHOW(read(*(int *)fd, &byte, 1) == 1 ? 0 : errno);
   return NULL;
 }

@@ -1,7 +1,14 @@
 // These probes run only under the link. Their tests state the results.
 #include "probe.h"
+#include <sys/socket.h>
 
 PROBE(unknown_call) { syscall(1000); }
+
+PROBE(full_batch) {
+  int ends[2];
+  socketpair(AF_UNIX, SOCK_DGRAM, 0, ends);
+  recvmmsg(ends[0], (struct mmsghdr[2]){0}, 2, 0, NULL);
+}
 
 PROBE(stopping) { raise(SIGSTOP); }
 
