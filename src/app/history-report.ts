@@ -96,9 +96,11 @@ export function buildHistoryReport(
     system: header.system,
     nodes: header.nodes,
     seed: header.seed,
-    where: { sim: 'in simulation', nats: isAllStdio(header) ? 'over stdio' : 'on NATS', import: IMPORTED_WHERE }[
-      header.host
-    ],
+    where: {
+      sim: header.native ? 'in native simulation' : 'in simulation',
+      nats: isAllStdio(header) ? 'over stdio' : 'on NATS',
+      import: IMPORTED_WHERE,
+    }[header.host],
     history: file,
     expected: 'pass',
     asExpected: verdict === 'pass' && unmet.length === 0,

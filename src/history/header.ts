@@ -66,6 +66,8 @@ export interface Header {
   workloadRevision?: number;
   /** The scenario's `limits.patience`, in ns. */
   patience?: number;
+  /** Set if the native simulator ran nodes. */
+  native?: NativeIdentity;
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }
@@ -389,4 +391,11 @@ export interface DeliverySpec {
    * If absent, every send is a separate message.
    */
   id?: string[];
+}
+
+/** A seed repeats in the native simulator only with the same CPU model and executables. */
+export interface NativeIdentity {
+  cpu: string;
+  /** Their SHA-256 digests. */
+  executables: string[];
 }

@@ -41,6 +41,7 @@ export const SLOW_TESTS = [
   'test/contracts/history/log-saboteurs',
   'test/contracts/library-environment',
   'test/contracts/member-lifecycle',
+  'test/contracts/native-simulator/*',
   'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
   'test/contracts/snapshot-bank/outputs',
   'tools/build/{mutants,tarball}',

@@ -12,6 +12,7 @@ import { describeEarlyStop, formatDivergence } from '../explore/early-stop.js';
 import { tallyReport } from '../explore/tally-report.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
 import type { FinishedRun } from '../run/execute-runs.js';
+import { withReportedSimulator } from '../run/native-fallback.js';
 import type { PlannedRun } from '../run/plan-runs.js';
 
 /** Applies `explore`'s rules for repeating runs and for stopping early to the runs of `conform`. */
@@ -42,7 +43,8 @@ export function createSimulationGuard(
 
   function checkDeterminism(run: FinishedRun): FinishedRun {
     const { index, report } = run;
-    const { scenario, hostChoice } = planned[index]!;
+    const { hostChoice } = planned[index]!;
+    const scenario = withReportedSimulator(planned[index]!.scenario, report);
     if (hostChoice.kind !== 'sim' || !hasUserPrograms(scenario) || report.history === undefined) return run;
     const history = readFileSync(report.history);
     const tally = tallyReport(report);
@@ -88,7 +90,7 @@ export function createSimulationGuard(
       }
       const details =
         stop.reason === 'nondeterministic'
-          ? formatDivergence(planned[index]!.scenario, stop.divergence)
+          ? formatDivergence(withReportedSimulator(planned[index]!.scenario, report), stop.divergence)
           : splitMessageLines(stop.message).map(escapeTerminal);
       return [`Fix next: ${details[0]}`, ...details.slice(1), rerunCommandOf(report)].join('\n');
     },

@@ -24,6 +24,7 @@ import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from '../explo
 import type { RunRequest } from '../options/run-request.js';
 import { ensureFileWritable } from '../reports/output-paths.js';
 import { executeRuns, type FinishedRun, type RunExecutor } from '../run/execute-runs.js';
+import { probeLanguageLinks, withNativeFallback, withReportedSimulator } from '../run/native-fallback.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns, planSeeds } from '../run/plan-runs.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
@@ -96,9 +97,13 @@ export async function testConformance(
 ): Promise<ConformanceOutcome> {
   const system = resolveSystemArgument(nameOrPath);
   // An inherited scenario names the built-in system, so the command that repeats it must name the file.
-  const request =
+  const named =
     system.inheritsScenariosOf === undefined ? given : { ...given, flags: { ...given.flags, system: nameOrPath } };
-  const suite = planSuite(system, request, context);
+  const { request, suite } = await withNativeFallback(named, context, (chosen) => {
+    const planned = planSuite(system, chosen, context);
+    if (planned.plan.host === 'sim') probeLanguageLinks(planned.selected[0]!.scenario);
+    return { request: chosen, suite: planned };
+  });
   const { selected, baseline } = suite;
   const { results, codes, guard } = await runSuite(suite, request, context, hooks);
   const { runs, summary } = results;
@@ -240,7 +245,9 @@ function chooseFailureToShrink(
     const rule = chooseRuleToShrink(scenario, unexcused);
     if (rule === undefined) continue;
     const alike = failures.filter((run) => run.number === number && listFindingIds(run.report.checks).includes(rule));
-    const seeded = alike.slice(0, MAX_SHRINK_ATTEMPTS).map((run) => withSeed(scenario, run.report.seed));
+    const seeded = alike
+      .slice(0, MAX_SHRINK_ATTEMPTS)
+      .map((run) => withSeed(withReportedSimulator(scenario, run.report), run.report.seed));
     return { rule, seeded };
   }
   return undefined;

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { Divergence } from '../../engine/explore/determinism.js';
 import type { SearchStop } from '../../engine/explore/try-seeds.js';
 import { userCommandsOf } from '../../engine/explore/user-programs.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { escapeTerminal } from '../../report/escape.js';
 
@@ -56,6 +57,11 @@ const USUAL_CAUSES = {
     'time or random numbers from a native add-on, or WeakRef and FinalizationRegistry',
     OUTSIDE_STATE,
   ],
+  native: [
+    OUTSIDE_STATE,
+    'rdrand or cpuid in code that is generated or unpacked at run time',
+    'another limit in docs/native.md, or a bug in Touchstone. This is no evidence against your system',
+  ],
   other: [
     'a real clock, a process ID, or random numbers that do not come from the link',
     'iterating over a hash map in random order (as in Go and Rust), or using threads or goroutines',
@@ -66,6 +72,7 @@ const USUAL_CAUSES = {
 
 /** Guesses from the command of `node`, or else from any command of the scenario. */
 function guessLanguage(scenario: Scenario, node: string | undefined): keyof typeof USUAL_CAUSES {
+  if (hasNativeNodes(scenario)) return 'native';
   const [ownCommand] = userCommandsOf({ nodes: scenario.nodes.filter(({ id }) => id === node) });
   const words = (ownCommand ?? userCommandsOf(scenario).at(-1))?.map((word) => basename(word));
   if (words === undefined) return 'built-in';

@@ -3,6 +3,7 @@ import type { Exploration } from '../../engine/explore/exploration.js';
 import { type ExplorationOutcome, evaluateExploration } from '../../engine/explore/outcome.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import type { ExplorationShard } from '../../engine/explore/seed-range.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { EXIT } from '../exit-code.js';
 import { describeEarlyStop } from './early-stop.js';
 
@@ -27,7 +28,8 @@ export function concludeExploration(
     stop === undefined
       ? `not all seeds ran, because ${listReasons(notRun)}`
       : `stopped early, because ${describeEarlyStop(stop)}`;
-  if (stop?.reason === 'nondeterministic') return { kind: 'not as expected', because };
+  // The native simulator answers for the determinism of any program.
+  if (stop?.reason === 'nondeterministic' && !hasNativeNodes(scenario)) return { kind: 'not as expected', because };
   if (outcome.kind === 'not as expected' || (outcome.kind === 'broken' && stop === undefined))
     return { ...outcome, because: `${outcome.because}; ${because}` };
   return { kind: stop === undefined ? 'undecided' : 'broken', because };

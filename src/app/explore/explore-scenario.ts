@@ -9,8 +9,11 @@ import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import { ownCheckersOf } from '../../engine/run/open-system.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
+import { whyNativeLinkUnavailable } from '../../runtime/hosts/sim/lockstep/native/build.js';
+import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { type AppContext, withMinorProgress } from '../context.js';
 import { EXIT } from '../exit-code.js';
@@ -18,6 +21,7 @@ import { asPathArgument } from '../options/command-line.js';
 import { flagOfOption, SETUP_OPTIONS } from '../options/option-table.js';
 import type { RunRequest } from '../options/run-request.js';
 import { ensureDirectoryWritable, writeOutputFile } from '../reports/output-paths.js';
+import { probeLanguageLinks, withNativeFallback } from '../run/native-fallback.js';
 import { type PlannedRun, planRuns } from '../run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../run/run-one.js';
 import { formatScenarioFor, saveScenarioDocument } from '../scenario-files.js';
@@ -63,12 +67,19 @@ export async function exploreScenario(
         `${nameOf(flagOfOption(misplaced))} applies only to generated scenarios, but ${given.file} is a scenario. Edit it, or explore a system.`,
     );
   const completed = request.saveFailures === undefined ? request : { ...request, shrink: request.shrink ?? true };
-  return explorePlanned(planExploration(given, completed, context), completed, context, hooks);
+  function explore(chosen: RunRequest): Promise<ExploredScenario> {
+    const planned = planExploration(given, chosen, context);
+    // All shards, and the command that merges them, must choose the same simulator.
+    if (hooks.search !== undefined && planned.hostChoice.kind === 'sim') probeLanguageLinks(planned.scenario);
+    return explorePlanned(planned, chosen, context, hooks);
+  }
+  return withNativeFallback(completed, context, explore, given);
 }
 
 /**
  * Explores a scenario or a generator whose programs and host have been chosen. The search of a system passes
- * `planSingleNode`, and its failures are then rerun to find what they need.
+ * `planSingleNode`, and its failures are then rerun to find what they need. Throws LinkLimitError if the search must
+ * start again in the native simulator.
  */
 export async function explorePlanned(
   planned: PlannedSearch,
@@ -92,6 +103,11 @@ export async function explorePlanned(
   // The file is written first, so that it survives a second interrupt or a CI timeout during the steps below.
   let error = await catchWriteError(async () => shard?.write());
   const { stop } = exploration;
+  if (stop?.reason === 'not-simulable' && stop.linkLimit !== undefined && isAutomaticSimulator(scenario)) {
+    const obstacle = shard === undefined ? whyNativeLinkUnavailable() : 'Or pass --simulator native to every shard.';
+    if (obstacle === undefined) throw new LinkLimitError(stop.message, stop.linkLimit);
+    stop.message += `\n${obstacle}`;
+  }
   const outcome = concludeExploration(scenario, exploration, shard);
   const hasRemoteHistories = saveRemoteHistories !== undefined;
   const report: ExploreReport = {

@@ -7,7 +7,8 @@ import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
-import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
+import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import { hasLeaderHook } from '../../runtime/outside/members/adapter-process.js';
 import type { SearchSetup, System } from '../../systems/api/system.js';
@@ -16,6 +17,8 @@ import { EXIT } from '../exit-code.js';
 import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
+import { withNativeFallback } from '../run/native-fallback.js';
+import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { saveScenarioDocument } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
@@ -33,6 +36,16 @@ export async function exploreSystem(
   hooks: ExploreHooks = {},
 ): Promise<ExploredScenario> {
   const system = resolveSystemArgument(nameOrPath);
+  return withNativeFallback(given, context, (request) => exploreGenerated(system, nameOrPath, request, context, hooks));
+}
+
+async function exploreGenerated(
+  system: System,
+  nameOrPath: string,
+  given: RunRequest,
+  context: AppContext,
+  hooks: ExploreHooks,
+): Promise<ExploredScenario> {
   const { repeatsRuns } = searchHostOf(system);
   if (repeatsRuns) ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
@@ -44,7 +57,7 @@ export async function exploreSystem(
   const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
   if (!repeatsRuns) return exploreUnmeasured({ ...given, ...defaults });
-  const { pilot, hostChoice, request, stop } = chooseTransport(unplanned, { ...given, ...defaults }, context);
+  const { pilot, hostChoice, request, stop } = await chooseTransport(unplanned, { ...given, ...defaults }, context);
 
   async function exploreUnmeasured(completed: RunRequest): Promise<ExploredScenario> {
     const planned = planExploration(unplanned, completed, context);
@@ -94,17 +107,38 @@ export async function exploreSystem(
 }
 
 /** Runs the pilot. A program that cannot start on NATS may be written for stdio, so that is tried unless the user has chosen. */
-function chooseTransport(unplanned: Scenario, request: RunRequest, context: AppContext): PilotRun {
-  const first = runPilot(unplanned, request, context);
+async function chooseTransport(unplanned: Scenario, request: RunRequest, context: AppContext): Promise<PilotRun> {
   const isChosen = request.node === undefined || request.transport !== undefined;
-  if (first.hasStarted || isChosen || first.pilot.nodes.some(({ run }) => usesStdio(run))) return first;
+  if (isChosen || createScenarioOverride(request)(unplanned).nodes.some(({ run }) => usesStdio(run)))
+    return runPilot(unplanned, request, context);
+  try {
+    const first = runPilot(unplanned, request, context);
+    return first.hasStarted ? first : ((await tryStdio(unplanned, request, context)) ?? first);
+  } catch (error) {
+    const second = error instanceof NotSimulableError && (await tryStdio(unplanned, request, context));
+    if (!second) throw error;
+    return second;
+  }
+}
+
+/** Returns the pilot run on stdio, unless the node does not start there. */
+async function tryStdio(unplanned: Scenario, request: RunRequest, context: AppContext): Promise<PilotRun | undefined> {
   const transport = 'stdio';
-  const second = runPilot(unplanned, { ...request, transport, flags: { ...request.flags, transport } }, context);
-  if (!second.hasStarted) return first;
-  context.onNotice(
-    'Note: the node starts only on stdio, so the search uses that. Other commands need --transport stdio.',
-  );
-  return second;
+  const notices: string[] = [];
+  const deferring = { ...context, onNotice: (notice: string) => void notices.push(notice) };
+  const onStdio: RunRequest = { ...request, transport, flags: { ...request.flags, transport } };
+  try {
+    const run = await withNativeFallback(onStdio, deferring, (chosen) => runPilot(unplanned, chosen, deferring));
+    if (!run.hasStarted) return undefined;
+    notices.push(
+      'Note: the node starts only on stdio, so the search uses that. Other commands need --transport stdio.',
+    );
+    for (const notice of notices) context.onNotice(notice);
+    return run;
+  } catch (error) {
+    if (error instanceof NotSimulableError) return undefined;
+    throw error;
+  }
 }
 
 interface PilotRun {
@@ -119,6 +153,8 @@ interface PilotRun {
 function runPilot(unplanned: Scenario, request: RunRequest, context: AppContext): PilotRun {
   const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
   const { stop, tally } = trySeeds(() => pilot, pilot.seed, 1, undefined, undefined, { failFast: true });
+  if (stop?.reason === 'not-simulable' && stop.linkLimit !== undefined && isAutomaticSimulator(pilot))
+    throw new LinkLimitError(stop.message, stop.linkLimit);
   return { pilot, hostChoice, request, stop, hasStarted: tally.covered.operations > 0 };
 }
 

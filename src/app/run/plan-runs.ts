@@ -11,7 +11,7 @@ import { UsageError } from '../usage-error.js';
 import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
 import { ensureProgramsRunnable } from './node-programs.js';
 import { createScenarioOverride, type RunOverrides } from './scenario-overrides.js';
-import { prepareUserPrograms } from './simulated-programs.js';
+import { createProgramPreparer } from './simulated-programs.js';
 
 /** A scenario and the host chosen for it. */
 export interface PlannedRun {
@@ -54,7 +54,8 @@ export function planRuns(
     externalNodesOf(first.hostChoice),
   );
   (mayWriteNothing ? ensureDirectoryWritable : createOutputDirectory)(request.out);
-  prepareUserPrograms([first, ...others], onNotice);
+  const prepare = createProgramPreparer(onNotice);
+  for (const run of [first, ...others]) run.scenario = prepare(run.scenario, run.hostChoice);
   return [first, ...others];
 }
 

@@ -6,8 +6,9 @@ import { parseRecordedScenario } from '../../engine/run/open-scenario.js';
 import { isSystemCommand } from '../../engine/run/open-system.js';
 import { withClientCommand, withNodeCommand } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { Header } from '../../history/header.js';
 import type { History } from '../../history/history.js';
-import { quoteShellWord } from '../../report/escape.js';
+import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
@@ -78,7 +79,8 @@ export async function replayWithPrograms(
   // In real time, a bug that does not show may just have been lucky.
   const isInconclusive = comparison === undefined && before.length > 0 && !isRecurring;
   const code = worstExitCode([exitCodeOf(report), isInconclusive ? EXIT.undecided : EXIT.asExpected]);
-  const conclusion = [...describeSchedule(comparison), ...describeViolations(before, report, comparison)];
+  const changes = comparison && history ? describeNativeChanges(recorded.history.header, history.header) : [];
+  const conclusion = [...describeSchedule(comparison), ...changes, ...describeViolations(before, report, comparison)];
   return {
     report,
     history,
@@ -152,6 +154,22 @@ function describeSchedule(comparison: ReplayResult | undefined): string[] {
   ];
 }
 
+function describeNativeChanges({ native: before }: Header, { native: after }: Header): string[] {
+  if (!before && !after) return [];
+  if (!before || !after)
+    return [`Only the ${before ? 'recorded run' : 'replay'} used the native simulator, so the schedules differ.`];
+  const changes = [];
+  if (JSON.stringify(before.executables) !== JSON.stringify(after.executables))
+    changes.push('The executable differs from the recorded one, so the schedule may differ.');
+  if (before.cpu !== after.cpu)
+    changes.push(
+      escapeTerminal(
+        `The run was recorded on the CPU ${JSON.stringify(before.cpu)}, and this is "${after.cpu}", so the schedule may differ.`,
+      ),
+    );
+  return changes;
+}
+
 function describeViolations(before: readonly string[], report: Report, comparison: ReplayResult | undefined): string[] {
   const after = listFindingIds(report.checks);
   const difference = comparison?.difference;
@@ -159,7 +177,8 @@ function describeViolations(before: readonly string[], report: Report, compariso
   const added = after.filter((rule) => !before.includes(rule));
   const newViolations =
     added.length === 0 ? [] : [`The replay violates ${added.join(', ')}, which the recorded run did not.`];
-  const ifUnchanged = difference === undefined ? [] : ['If you did not change the program, it is not deterministic.'];
+  const ifUnchanged =
+    difference === undefined || report.isNative ? [] : ['If you did not change the program, it is not deterministic.'];
   if (before.length === 0) return [...newViolations, ...ifUnchanged];
   if (remaining.length > 0) {
     const what = comparison !== undefined && difference === undefined ? 'reproduced' : 'still there';

@@ -1,11 +1,15 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
+import { repeatRun } from '../../engine/explore/determinism.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import type { RunProgress } from '../../engine/run/runner/progress.js';
+import { withSimulator } from '../../engine/scenario/overrides.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
@@ -16,8 +20,10 @@ import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
+import { describeNativeFallback, ensureNativeFallback } from './native-fallback.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
+import { createProgramPreparer } from './simulated-programs.js';
 
 /** Lets a command add to the progress line and the report of a run in this process. */
 export interface RunHooks {
@@ -55,7 +61,7 @@ export async function runAndReport(
   try {
     return await context.interruptible(async (signal) => {
       const startedAt = performance.now();
-      const recorded = hooks.recorded?.();
+      let recorded: RecordedSimulation | undefined;
       const options: ScenarioRunOptions = {
         host: hostChoice,
         out: request.out,
@@ -66,14 +72,18 @@ export async function runAndReport(
           context.onJoin(event);
         },
         signal,
-        recorded,
       };
-      let result = await runScenario(scenario, options);
+      let result = await runInSuitableSimulator(scenario, options, () => (recorded = hooks.recorded?.()), context);
       if (scenario.kept !== undefined) {
         const { runNearbySchedules } = await import('./run-nearby.js');
         // The runs of a command share the cores.
-        result = await runNearbySchedules(result, options, Math.ceil(availableParallelism() / (request.jobs ?? 1)));
+        result = await runNearbySchedules(
+          result,
+          { ...options, recorded },
+          Math.ceil(availableParallelism() / (request.jobs ?? 1)),
+        );
       }
+      if (!signal.aborted) result = confirmNativeFailure(result);
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
       const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
       return { report, result, interrupted: signal.aborted };
@@ -84,6 +94,34 @@ export async function runAndReport(
   } finally {
     progress.clear();
   }
+}
+
+/** If a language's link refuses a program, here or on a worker, repeats the run here in the native simulator. */
+async function runInSuitableSimulator(
+  scenario: Scenario,
+  options: ScenarioRunOptions,
+  takeRecorded: () => RecordedSimulation | undefined,
+  { onNotice }: AppContext,
+): Promise<RunResult> {
+  try {
+    return await runScenario(scenario, { ...options, recorded: takeRecorded() });
+  } catch (error) {
+    ensureNativeFallback(error, scenario);
+    onNotice(describeNativeFallback(error));
+    return runScenario(createProgramPreparer(onNotice)(withSimulator(scenario, 'native'), options.host), options);
+  }
+}
+
+/** Withdraws the verdict of a failing native run that does not repeat, because something has escaped the simulator. */
+function confirmNativeFailure(result: RunResult): RunResult {
+  const { scenario, host, history, verdict, unmet } = result;
+  const hasFailed = verdict.verdict === 'fail' || unmet.length > 0;
+  if (!hasFailed || host !== 'sim' || !hasNativeNodes(scenario) || history === undefined) return result;
+  const divergence = repeatRun(scenario, readFileSync(history));
+  if (divergence === undefined) return result;
+  const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/native.md)`;
+  const unknown = { verdict: 'unknown' as const, because, notExercised: [], remarks: [], onTrust: [] };
+  return { ...result, checks: [], unmet: [], verdict: unknown, asExpected: false, broken: because };
 }
 
 /** Builds the report of a run that took `seconds`, and writes verdict.json to the run's directory. */
@@ -102,6 +140,7 @@ export function reportRun(
     seconds,
     showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, request)],
     hasUserPrograms: hasUserPrograms(scenario),
+    ...(result.host === 'sim' && hasNativeNodes(scenario) && { isNative: true }),
   };
   const report = hooks.amendReport?.(fullReport, result) ?? fullReport;
   if (result.history !== undefined) {

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { scenarioProcesses } from '../../engine/run/header.js';
 import { runsNatively } from '../../engine/run/native-nodes.js';
+import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
+import { findNativeLink } from '../../runtime/hosts/sim/lockstep/native/build.js';
 import { prepareNativeProgram } from '../../runtime/hosts/sim/lockstep/native/program.js';
 import { ensureLanguageSupported } from '../../runtime/hosts/sim/lockstep/unsupported-languages.js';
 import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
@@ -11,32 +13,51 @@ import type { Transport } from '../../runtime/node-api/transport.js';
 import type { AppContext } from '../context.js';
 import { UsageError } from '../usage-error.js';
 import type { HostChoice } from './host-choice.js';
+import { ensureNativeFallback } from './native-fallback.js';
 
 /**
- * Prepares the user's programs for their hosts, before any run or worker starts: builds Go programs, and refuses those
- * that cannot run there. Throws NotSimulableError or UsageError.
+ * Returns a function that prepares the user's programs for their host, before any run or worker starts. It builds Go and Rust
+ * programs, and returns the scenario, with the native simulator if a program has no link. Throws NotSimulableError or UsageError.
  */
-export function prepareUserPrograms(
-  runs: readonly { scenario: Scenario; hostChoice: HostChoice }[],
+export function createProgramPreparer(
   onNotice: AppContext['onNotice'],
-): void {
+): (scenario: Scenario, host: HostChoice) => Scenario {
   const prepared = new Set<string>();
-  for (const { scenario, hostChoice } of runs) {
+  /** A failing build is slow, so it is not repeated for each scenario. */
+  const unlinked = new Set<string>();
+
+  return function prepare(scenario, host): Scenario {
     for (const { run } of scenarioProcesses(scenario)) {
       if (!('command' in run)) continue;
       const { command, transport = 'nats' } = run;
-      const key = JSON.stringify([hostChoice.kind, command, transport]);
-      if (prepared.has(key)) continue;
+      const key = JSON.stringify([host.kind, scenario.simulator, command, transport]);
+      try {
+        if (!prepared.has(key)) {
+          if (host.kind !== 'sim') rejectModule(command);
+          else if (runsNatively(scenario, run)) prepareForNativeLink(command);
+          else prepareForSimulator(command, transport, onNotice);
+        }
+      } catch (error) {
+        ensureNativeFallback(error, scenario);
+        unlinked.add(key);
+      }
       prepared.add(key);
-      if (hostChoice.kind === 'sim' && runsNatively(scenario, run)) prepareNativeProgram(command);
-      else if (hostChoice.kind === 'sim') prepareForSimulator(command, transport, onNotice);
-      else if (isWasmFile(command[0]!))
-        throw new UsageError(
-          (nameOf) =>
-            `${command[0]} is a WebAssembly module, which runs only in the simulator. Pass ${nameOf('--sim')}.`,
-        );
+      if (unlinked.has(key)) return prepare(withSimulator(scenario, 'native'), host);
     }
-  }
+    return scenario;
+  };
+}
+
+function rejectModule([program]: readonly string[]): void {
+  if (isWasmFile(program!))
+    throw new UsageError(
+      (nameOf) => `${program} is a WebAssembly module, which runs only in the simulator. Pass ${nameOf('--sim')}.`,
+    );
+}
+
+function prepareForNativeLink(command: readonly string[]): void {
+  findNativeLink();
+  prepareNativeProgram(command);
 }
 
 function prepareForSimulator(command: readonly string[], transport: Transport, onNotice: AppContext['onNotice']): void {

@@ -34,7 +34,9 @@ const MAX_REPEATED_FAILURES = 10;
  * ones, which shows a dependence on memory addresses or process IDs.
  */
 export function repeatThoroughly(scenario: Scenario, history: Uint8Array): Divergence | undefined {
-  return repeat(scenario, history) ?? (hasUserPrograms(scenario) ? repeatInNewProcesses(scenario, history) : undefined);
+  return (
+    repeatRun(scenario, history) ?? (hasUserPrograms(scenario) ? repeatInNewProcesses(scenario, history) : undefined)
+  );
 }
 
 /**
@@ -52,15 +54,15 @@ export function repeatIfDue(
   if (isHostingEnabled() && position % HOSTED_RUNS_PER_PROCESS === 0) discardPooledProcesses();
   const interval = isHostingEnabled() ? HOSTED_SAMPLE_INTERVAL : SAMPLE_INTERVAL;
   const isDue = occurrences < MAX_REPEATED_FAILURES || position % interval === interval - 1;
-  return isDue ? repeat(scenario, history()) : undefined;
+  return isDue ? repeatRun(scenario, history()) : undefined;
 }
 
 function repeatInNewProcesses(scenario: Scenario, history: Uint8Array): Divergence | undefined {
   discardPooledProcesses();
-  return repeat(scenario, history);
+  return repeatRun(scenario, history);
 }
 
-function repeat(scenario: Scenario, history: Uint8Array): Divergence | undefined {
+export function repeatRun(scenario: Scenario, history: Uint8Array): Divergence | undefined {
   const sink = memorySink();
   simulate(scenario, sink);
   const divergence = firstDivergence(history, sink.bytes());
@@ -85,20 +87,22 @@ export function firstDivergence(first: Uint8Array, second: Uint8Array): Omit<Div
 
 /** Returns a digest that is the same for two histories exactly if they have no divergence. */
 export function digestRun(history: Uint8Array): string {
-  return createHash('sha256').update(splitLines(history).map(withoutCrashOutput).join('\n')).digest('hex');
+  return createHash('sha256').update(splitLines(history).map(withoutMachineDetails).join('\n')).digest('hex');
 }
 
 /**
  * What a crashed program printed does not count, because a stack trace holds the program's path, which may differ on a
  * worker, and the link's own calls, which differ under hosting. The digests in checkpoints then differ too.
+ * Nor does the header's description of a native run's machine count.
  */
-function withoutCrashOutput(line: string): string {
+function withoutMachineDetails(line: string): string {
+  if (line.startsWith('{"touchstone":')) return line.replace(/,"native":\{"cpu":[^}]*\}/, '');
   if (line.startsWith('{"checkpoint":')) return line.replace(/"(sha256|crc32)":"\w+"/g, '');
   return line.replace(/^(\{"i":\d+,"t":\d+,"v":"run","k":"(?:exit|crash)",.*?"why":"[^":]*): (?:[^"\\]|\\.)*/, '$1');
 }
 
 function isSameLine(first: string, second: string | undefined): boolean {
-  return first === second || (second !== undefined && withoutCrashOutput(first) === withoutCrashOutput(second));
+  return first === second || (second !== undefined && withoutMachineDetails(first) === withoutMachineDetails(second));
 }
 
 function splitLines(bytes: Uint8Array): string[] {

@@ -1,6 +1,6 @@
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
-import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
 import { checkInSimulation, runInSimulation } from '../run/simulate.js';
@@ -16,7 +16,8 @@ import { hasUserPrograms } from './user-programs.js';
 /** A result after which more seeds would only waste time or mislead. */
 export type EarlyStop = { seed: number } & (
   | { reason: 'hang'; message: string }
-  | { reason: 'not-simulable'; message: string; runsInRealTime?: boolean }
+  // `linkLimit` is the reason of a LinkLimitError.
+  | { reason: 'not-simulable'; message: string; runsInRealTime?: boolean; linkLimit?: string }
   | { reason: 'nondeterministic'; divergence: Divergence }
 );
 
@@ -173,6 +174,7 @@ export function findEarlyStop(
       seed,
       reason: 'not-simulable',
       message: error.message,
+      ...(error instanceof LinkLimitError && { linkLimit: error.reason }),
       ...(!error.runsInRealTime && { runsInRealTime: false }),
     };
   return result?.hung ? { seed, reason: 'hang', message: result.broken! } : undefined;

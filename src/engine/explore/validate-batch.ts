@@ -44,6 +44,7 @@ const STOP = {
     closedRecord({ seed: COUNT, reason: { const: 'failure' } }),
     closedRecord({ seed: COUNT, reason: { enum: ['hang', 'not-simulable'] }, message: TEXT }),
     closedRecord({ seed: COUNT, reason: { const: 'not-simulable' }, message: TEXT, runsInRealTime: { const: false } }),
+    closedRecord({ seed: COUNT, reason: { const: 'not-simulable' }, message: TEXT, linkLimit: TEXT }),
     closedRecord({ seed: COUNT, reason: { const: 'nondeterministic' }, divergence: DIVERGENCE }),
   ],
 };

@@ -15,7 +15,7 @@ import { recordSystem } from './recorded-system.js';
 export function createRunHeader(
   scenario: Scenario,
   system: System,
-  where: Pick<Header, 'run' | 'host' | 'identities'>,
+  where: Pick<Header, 'run' | 'host' | 'identities' | 'native'>,
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
   const groups = system.groups?.(scenario.config, nodes);
@@ -43,6 +43,7 @@ export function createRunHeader(
     scenario: scenario.live === undefined ? recordedScenarioSource(scenario) : null,
     workloadRevision: scenario.workloadRevision ?? WORKLOAD_REVISION,
     ...(scenario.limits.patience !== undefined && { patience: scenario.limits.patience }),
+    ...(where.native && { native: where.native }),
     identities: where.identities,
   };
 }

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { customAlphabet } from 'nanoid';
 import type { Header } from '../../history/header.js';
@@ -6,7 +6,7 @@ import { readHistoryFile } from '../../history/io/read.js';
 import { fileSink } from '../../history/io/recorder/sinks.js';
 import type { ExternalNodes, JoinEvent } from '../../runtime/hosts/process/join/external-nodes.js';
 import { createProcessHost } from '../../runtime/hosts/process/process-host.js';
-import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
@@ -15,6 +15,7 @@ import { withErrorPath } from '../../support/error-path.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
+import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, needsBroker, scenarioProcesses } from './header.js';
@@ -125,6 +126,9 @@ export async function runScenario(
     hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
     return result;
   } catch (error) {
+    // The native simulator repeats such a run under the same name. A live run cannot be repeated.
+    if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.live === undefined)
+      rmSync(folder, { recursive: true, force: true });
     if (!(error instanceof RunNotStartedError)) throw error;
     const verdict = { verdict: 'unknown' as const, because: error.message, notExercised: [], remarks: [], onTrust: [] };
     return { ...base, stepRows: [], checks: [], unmet: [], verdict, asExpected: false, broken: error.message };

@@ -6,6 +6,7 @@ import { createMemoryRecorder, type MemoryRecorder } from '../../history/io/reco
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import type { HistorySink } from '../../history/recorder.js';
 import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime/hosts/sim/lockstep/environment.js';
+import { identifyNativeRun } from '../../runtime/hosts/sim/lockstep/native/identity.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
@@ -115,10 +116,12 @@ export function startSimulation(
   const unsupported = findUnsupportedFault('sim', scenario);
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
   const programs = simulatedPrograms(scenario, system);
+  const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
     host: 'sim',
     identities: 'enforced',
+    ...(nativeCommands.length > 0 && { native: identifyNativeRun(nativeCommands) }),
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
   const simulator = createSimulator(

@@ -2,3 +2,7 @@
 export const SIMULATOR_CHOICES = ['auto', 'portable', 'native'] as const;
 
 export type SimulatorChoice = (typeof SIMULATOR_CHOICES)[number];
+
+export function isAutomaticSimulator({ simulator = 'auto' }: { simulator?: SimulatorChoice | undefined }): boolean {
+  return simulator === 'auto';
+}

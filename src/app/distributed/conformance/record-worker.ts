@@ -2,7 +2,7 @@ import { serveTasks } from '../../../engine/explore/worker-pool.js';
 import { fromPortableScenario, type PortableScenario } from '../../../engine/run/open-system.js';
 import { simulate } from '../../../engine/run/simulate.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
-import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
+import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { Requirements } from '../../options/run-request.js';
 import { userErrorMessage } from '../../user-errors.js';
 import { fileSystemErrorMessage } from '../../write-errors.js';
@@ -38,6 +38,8 @@ function record({ scenario: portable, requirements }: RecordTask): RunRecording 
     const message = userErrorMessage(error);
     // A full disk is this machine's problem, so the queue should try the run again, as it does after a crash.
     if (message === undefined || fileSystemErrorMessage(error) !== undefined) throw error;
+    if (error instanceof LinkLimitError)
+      return { failure: { kind: 'not-simulable', message, linkLimit: error.reason } };
     return { failure: { kind: error instanceof NotSimulableError ? 'not-simulable' : 'usage', message } };
   }
 }

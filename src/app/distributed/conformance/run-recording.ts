@@ -12,6 +12,8 @@ import { PASSED_RUN_SCHEMA, type PassedRun } from './passed-run.js';
 /** Why a simulation threw. The coordinator reports it as if it had happened there. */
 export interface SimulationFailure {
   kind: 'not-simulable' | 'usage';
+  /** The reason of a LinkLimitError. */
+  linkLimit?: string;
   message: string;
 }
 
@@ -56,7 +58,7 @@ const TEXT = { type: 'string' };
 const COUNT = { type: 'integer', minimum: 0 };
 
 const FAILURE_SCHEMA = closedRecord({
-  failure: closedRecord({ kind: { enum: ['not-simulable', 'usage'] }, message: TEXT }),
+  failure: closedRecord({ kind: { enum: ['not-simulable', 'usage'] }, message: TEXT }, { linkLimit: TEXT }),
 });
 
 function summarySchema(scenario: Scenario) {

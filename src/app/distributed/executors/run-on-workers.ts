@@ -2,7 +2,7 @@ import { runFirstSeed } from '../../../engine/explore/try-seeds.js';
 import { userCommandsOf } from '../../../engine/explore/user-programs.js';
 import type { RecordedSimulation } from '../../../engine/run/run.js';
 import { deriveReportOutcome } from '../../../report/outcome.js';
-import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
+import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { MachineCheck } from '../../conform/simulation-guard.js';
 import type { ConformHooks } from '../../conform/test-conformance.js';
 import { type AppContext, withMinorProgress, withSignal } from '../../context.js';
@@ -142,6 +142,7 @@ async function collectRuns(job: QueuedJob, sink: RunSink, context: AppContext): 
 /** Throws the error that the simulation threw on the worker, if any. */
 function unwrapRecording(recording: RunRecording): RecordedSimulation {
   if (!('failure' in recording)) return { ...recording, checked: recording.passed?.checked };
-  const { kind, message } = recording.failure;
+  const { kind, message, linkLimit } = recording.failure;
+  if (linkLimit !== undefined) throw new LinkLimitError(message, linkLimit);
   throw kind === 'not-simulable' ? new NotSimulableError(message) : new UsageError(message);
 }

@@ -5,6 +5,7 @@ import { parseScenario } from '../../../engine/scenario/parse.js';
 import type { NodeRun, PlannedNode, Scenario } from '../../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../../engine/scenario/scenario-error.js';
 import { escapeTerminal } from '../../../report/escape.js';
+import { prepareNativeProgram } from '../../../runtime/hosts/sim/lockstep/native/program.js';
 import { rebuildGoModule } from '../../../runtime/hosts/sim/lockstep/wasi/go-modules.js';
 import type { Transport } from '../../../runtime/node-api/transport.js';
 import { VERSION } from '../../../support/package-root.js';
@@ -153,7 +154,7 @@ function parseJobScenario({ scenario: { document } }: JobDescription, system: Sy
 }
 
 function chooseNodePrograms(
-  { nodes, definition }: Scenario,
+  { nodes, definition, simulator }: Scenario,
   job: JobDescription,
   programs: OwnPrograms,
 ): PlannedNode[] {
@@ -164,7 +165,10 @@ function chooseNodePrograms(
   const runs = new Map<string, NodeRun>();
   for (const program of job.programs) {
     const { transport } = program;
-    const run = { command: chooseCommand('node', program, own, programs), ...(transport && { transport }) };
+    const run = {
+      command: chooseCommand('node', program, own, programs, simulator === 'native'),
+      ...(transport && { transport }),
+    };
     for (const id of program.nodes) runs.set(id, run);
   }
   return nodes.map(({ id, run }): PlannedNode => {
@@ -183,11 +187,13 @@ function chooseCommand(
   wanted: ProgramDigest & { transport?: Transport | undefined },
   commands: readonly string[][],
   { digests }: OwnPrograms,
+  isNative = false,
 ): string[] {
   const candidates = commands.map((command) => {
-    const key = JSON.stringify(command);
+    const key = JSON.stringify([command, isNative]);
     if (!digests.has(key)) {
-      if (wanted.transport === 'stdio') rebuildGoModule(command, 'stdio');
+      if (wanted.transport === 'stdio' && isNative) prepareNativeProgram(command);
+      else if (wanted.transport === 'stdio') rebuildGoModule(command, 'stdio');
       digests.set(key, digestProgram(command));
     }
     return { command, digest: digests.get(key)! };

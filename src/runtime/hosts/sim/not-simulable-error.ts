@@ -12,3 +12,14 @@ export class NotSimulableError extends UserError {
     super(message);
   }
 }
+
+/** A stdio program has no link, or exceeds what its language's link can do. The native simulator may be able to run it. */
+export class LinkLimitError extends NotSimulableError {
+  constructor(
+    message: string,
+    /** A clause, such as "it starts a thread at node.py:4". */
+    readonly reason: string,
+  ) {
+    super(message);
+  }
+}

@@ -32,6 +32,7 @@ import { refuseNatively } from './native/refusals.js';
 import { acquireProcess, releaseProcess } from './pool.js';
 import {
   refuseBusyGoroutine,
+  refuseInLanguageLink,
   refuseProgram,
   refuseUnlinkedProgram,
   refuseUnsupported,
@@ -269,7 +270,11 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     // The node would otherwise be accused of not replying.
     if (stdout !== undefined && !hasPublished && /^\s*\{.*"in_reply_to"/m.test(text))
       context.fail(
-        refuseProgram(command, 'it writes to stdout in a way that the simulator cannot intercept', NATIVE_OUTPUT),
+        refuseInLanguageLink(
+          command,
+          'it writes to stdout in a way that the simulator cannot intercept',
+          NATIVE_OUTPUT,
+        ),
       );
   }
 
@@ -287,7 +292,9 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     const path = findUnreportedChange(link.dataFolder, disk.listing());
     if (path === undefined) return;
     const why = `${node} changed ${JSON.stringify(path)} in its data folder in a way that the simulator cannot intercept`;
-    context.fail(refuseProgram(command, why, 'Native libraries, such as database engines, and memory maps do that.'));
+    context.fail(
+      refuseInLanguageLink(command, why, 'Native libraries, such as database engines, and memory maps do that.'),
+    );
   }
 
   function fail(error: unknown): void {

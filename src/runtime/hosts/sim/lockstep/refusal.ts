@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Transport } from '../../../node-api/transport.js';
 import { isWasmFile } from '../../process/executable-check.js';
 import { NATS_HINT, NATS_SERVICE_HINT, STDIO_HINT } from '../../stdio/transport-hints.js';
-import { NotSimulableError } from '../not-simulable-error.js';
+import { LinkLimitError, NotSimulableError } from '../not-simulable-error.js';
 import type { ProcessEnd } from './monitor.js';
 
 /** A node's or client's program, as the user has given it. */
@@ -22,6 +22,13 @@ export function refuseProgram(link: UserProgram, why: string, ...details: string
   return new NotSimulableError(lines.join('\n'));
 }
 
+/** Like `refuseProgram`, for a limit that the native simulator does not have. */
+export function refuseInLanguageLink(link: UserProgram, why: string, ...details: string[]): NotSimulableError {
+  const refusal = refuseProgram(link, why, ...details);
+  if (link.transport !== 'stdio' || isWasmFile(link.command[0]!) || 'native' in link) return refusal;
+  return new LinkLimitError(refusal.message, why.trim().split(/\.\s|[.:]?$/m)[0]!);
+}
+
 function formatRefusal({ command }: UserProgram, why: string): string {
   return `"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`;
 }
@@ -33,12 +40,8 @@ export function refuseUnsupported(link: UserProgram, text: string, wanted: reado
       `${formatRefusal(link, text)}\nA node cannot do that on a broker either. ${NATS_SERVICE_HINT}.`,
       false,
     );
-  return refuseProgram(
-    link,
-    text,
-    ...(wanted.includes('nats') && link.transport === 'stdio' ? [`${NATS_HINT}.`] : []),
-    ...(wanted.includes('stdin') ? adviseOnStdin(link) : []),
-  );
+  if (wanted.includes('nats') && link.transport === 'stdio') return refuseProgram(link, text, `${NATS_HINT}.`);
+  return refuseInLanguageLink(link, text, ...(wanted.includes('stdin') ? adviseOnStdin(link) : []));
 }
 
 /** Explains that a process ended, or was killed, before any link had announced itself. */
@@ -47,12 +50,13 @@ export function refuseUnlinkedProgram(link: UserProgram, end: ProcessEnd, output
   const ending = `${what} without connecting to the simulator`;
   const output = outputTail === '' ? [] : ['Its last output:', outputTail.replace(/^/gm, '  ')];
   if (INTERPRETER.test(basename(link.command[0]!)))
-    return refuseProgram(link, `it ${ending}`, ...output, adviseOnLink(link.command));
+    return refuseInLanguageLink(link, `it ${ending}`, ...output, adviseOnLink(link.command));
   // What such a program prints is usually a complaint about its missing input, which must not look like the cause.
-  return refuseProgram(
+  return refuseInLanguageLink(
     link,
-    'it has no link to the simulator. Only Python and Node.js programs, "go run" commands and WebAssembly modules run there unchanged',
+    'it has no link to the simulator. Only Python and Node.js programs, "go run" commands and WebAssembly modules have one',
     adviseOnLink(link.command),
+    adviseOnNativeSimulator(link),
     `A program without a link gets no messages and an empty stdin, so it may fail although it is correct. This one ${ending}.`,
     ...output,
   );
@@ -64,7 +68,7 @@ export function refuseUnlinkedProgram(link: UserProgram, end: ProcessEnd, output
  */
 export function refuseWrapper(link: UserProgram): NotSimulableError | undefined {
   if (INTERPRETER.test(basename(link.command[0]!))) return undefined;
-  return refuseProgram(
+  return refuseInLanguageLink(
     link,
     'the first program that connected to the simulator exited with code 0 and published nothing',
     "If the command runs a build step or another script before the node, run that separately and give the node's own command.",
@@ -76,11 +80,15 @@ export function refuseWrapper(link: UserProgram): NotSimulableError | undefined 
 export function refuseBusyGoroutine(link: UserProgram, hang: string, stack: string): NotSimulableError {
   const functions = Array.from(stack.matchAll(/^ +at \$?(\S+) \(wasm:/gm), ([, name]) => name!);
   const name = functions.find((candidate) => !/^(runtime|internal|wasm_|_rt0)/.test(candidate));
-  return refuseProgram(
+  return refuseInLanguageLink(
     link,
     `a goroutine ${hang}${name === undefined ? '' : ` in ${name}`} without ever waiting, and the simulator cannot preempt it`,
     'Look for an endless loop. If the loop is meant to wait, make it wait for a channel, or call time.Sleep in it.',
   );
+}
+
+export function adviseOnNativeSimulator(link: UserProgram): string {
+  return ['The native simulator needs no link, and runs any Linux program on stdio.', ...adviseOnStdin(link)].join(' ');
 }
 
 function adviseOnStdin({ transport }: UserProgram): string[] {
@@ -94,6 +102,6 @@ function adviseOnLink([program, ...args]: readonly string[]): string {
   if (isolating) return `Remove ${isolating}, which keeps Python from loading the simulator's link through PYTHONPATH.`;
   return (
     'Python and Node.js programs load a link to the simulator through PYTHONPATH and NODE_OPTIONS, so a wrapper must keep ' +
-    'those variables. A program in another language needs its own link: see specs/lockstep.md.'
+    'those variables. To write a link for another language, see specs/lockstep.md.'
   );
 }

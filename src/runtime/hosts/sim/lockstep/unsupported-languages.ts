@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { locateExecutable, readFileStart } from '../../process/executable-check.js';
-import { refuseProgram, type UserProgram } from './refusal.js';
+import { adviseOnNativeSimulator, refuseInLanguageLink, type UserProgram } from './refusal.js';
 
 /**
  * Refuses programs that certainly have no link, before they start. Started without one, a program would run in real time,
@@ -64,24 +64,38 @@ function ensureBinarySupported(link: UserProgram, path: string): void {
   const binary = readFileSync(path);
   if (binary.includes(LINK_MARKER)) return;
   if (/\/target\/(.+\/)?(debug|release)\//.test(path) && binary.includes('/rustc/')) throw refuseLanguage(link, 'Rust');
-  if (!binary.includes('\xff Go buildinf:', 0, 'latin1')) return;
+  if (!binary.includes('\xff Go buildinf:', 0, 'latin1')) {
+    if (link.transport === 'stdio' && isSelfContained(binary)) throw refuseLanguage(link, 'compiled programs');
+    return;
+  }
   // The build information has the import path of the main package, unless the program was built from a list of files.
   const [, name = '.'] = /\xe6path\t(?!command-line-arguments)(\S+)\n/.exec(binary.toString('latin1')) ?? [];
-  throw refuseProgram(
+  throw refuseInLanguageLink(
     link,
-    'it is a native Go binary, whose clocks and goroutines the simulator cannot control',
-    `Touchstone must build it from source. In its module, pass --node '${['go run', name, ...link.command.slice(1)].join(' ')}'` +
+    'it is a native Go binary, whose clocks and goroutines the portable simulator cannot control',
+    adviseOnNativeSimulator(link),
+    `Otherwise Touchstone must build it from source. In its module, pass --node '${['go run', name, ...link.command.slice(1)].join(' ')}'` +
       `${link.transport === 'stdio' ? '' : ' --transport stdio'}, or the folder of its package to "maelstrom test --bin".`,
   );
 }
 
+/** Whether a binary uses only the standard libraries, and none of their functions that load or start other code. */
+function isSelfContained(binary: Buffer): boolean {
+  const text = binary.toString('latin1');
+  const libraries = Array.from(text.matchAll(/[\0/]lib([\w+.-]{1,60})\.so[.\d]*(?=\0)/g), ([, name]) => name!);
+  const areStandard =
+    libraries.includes('c') && libraries.every((name) => /^(c|m|rt|pthread|gcc_s|stdc\+\+)$/.test(name));
+  return areStandard && !/(exec[lv]p?e?|posix_spawnp?|system|popen|dlopen)\0/.test(text);
+}
+
 function refuseLanguage(link: UserProgram, language: string): Error {
-  return refuseProgram(
+  return refuseInLanguageLink(
     link,
     `it has no link to the simulator, and Touchstone has none for ${language}`,
     'Python, Node.js and Go programs run there unchanged, and so does a single-threaded WebAssembly module (FILE.wasm)' +
       `${language === 'Rust' ? ', such as from "cargo build --target wasm32-wasip1"' : ''}.`,
-    'Any other program needs its own link: see specs/lockstep.md. If this one has a link, put "env" before its command.',
+    adviseOnNativeSimulator(link),
+    'If this program has its own link (specs/lockstep.md), put "env" before its command.',
   );
 }
 

@@ -21,6 +21,16 @@ export function findNativeLink(): string {
   return resolve(folder, 'native-link');
 }
 
+/** Returns the reason and the remedy if the link cannot be built here. Only a run shows whether the system permits it. */
+export function whyNativeLinkUnavailable(): string | undefined {
+  try {
+    return void findNativeLink();
+  } catch (error) {
+    if (error instanceof NotSimulableError) return error.message;
+    throw error;
+  }
+}
+
 /** Returns the name that the compiler's headers have for the number of a system call, or else the number. */
 export function nameSystemCall(number: string): string {
   const [compiler, ...flags] = compilerCommand();

@@ -3,6 +3,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { locateExecutable, readFileStart } from '../../../process/executable-check.js';
 import { NotSimulableError } from '../../not-simulable-error.js';
 import { type GoRunCommand, parseGoRunCommand } from '../wasi/go-command.js';
+import { forgetGoModule } from '../wasi/go-modules.js';
 import { findCachedFolder } from './cache.js';
 
 /** What the native link starts for a command. Build tools and version managers have already run, outside the simulator. */
@@ -25,6 +26,7 @@ export function findNativeProgram(command: readonly string[]): NativeProgram {
 /** Builds the program of `go run` or `cargo run` from its current sources, or locates another. Throws NotSimulableError. */
 export function prepareNativeProgram(command: readonly string[]): NativeProgram {
   const go = parseGoRunCommand(command);
+  if (go) forgetGoModule(command);
   const program = go
     ? buildWithGo(command, go)
     : isCargoRun(command)
@@ -34,7 +36,7 @@ export function prepareNativeProgram(command: readonly string[]): NativeProgram 
   return program;
 }
 
-export function isCargoRun([program, ...args]: readonly string[]): boolean {
+function isCargoRun([program, ...args]: readonly string[]): boolean {
   return basename(program!) === 'cargo' && args.find((word) => !/^[-+]/.test(word)) === 'run';
 }
 

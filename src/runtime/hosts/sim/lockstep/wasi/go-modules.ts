@@ -5,7 +5,7 @@ import { PACKAGE_ROOT } from '../../../../../support/package-root.js';
 import type { Transport } from '../../../../node-api/transport.js';
 import { NotSimulableError } from '../../not-simulable-error.js';
 import { createScratchFolder } from '../data-folder.js';
-import { refuseProgram } from '../refusal.js';
+import { refuseInLanguageLink, refuseProgram } from '../refusal.js';
 import { type GoRunCommand, parseGoRunCommand } from './go-command.js';
 
 /** The argument of links/wasi/go/builder.ts. */
@@ -70,11 +70,16 @@ export function rebuildGoModule(command: readonly string[], transport: Transport
   if (result.kind === 'failed') {
     // The terminal would show a tab as an escape.
     const [why, ...details] = result.why.replaceAll('\t', '    ').split('\n');
-    if (!result.failsNatively) throw refuseProgram({ command, transport }, why!, ...details);
+    if (!result.failsNatively) throw refuseInLanguageLink({ command, transport }, why!, ...details);
     throw new NotSimulableError([`"${command.join(' ')}" does not compile:`, ...details].join('\n'));
   }
   process.env[BUILDS_VARIABLE] = JSON.stringify({ ...readBuilds(), [keyOf(command)]: result });
   return result.kind === 'module' ? result : undefined;
+}
+
+/** Makes `latestGoModule` return nothing for a command that no longer runs as a module. */
+export function forgetGoModule(command: readonly string[]): void {
+  process.env[BUILDS_VARIABLE] = JSON.stringify({ ...readBuilds(), [keyOf(command)]: undefined });
 }
 
 export function refuseNats(command: readonly string[]): NotSimulableError {
