@@ -66,8 +66,8 @@ export interface Header {
   workloadRevision?: number;
   /** The scenario's `limits.patience`, in ns. */
   patience?: number;
-  /** Set if the native simulator ran nodes. */
-  native?: NativeIdentity;
+  /** Set if the native simulator ran nodes: the CPU model, and the executables' SHA-256 digests. */
+  native?: { cpu: string; executables: string[] };
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }
@@ -391,11 +391,4 @@ export interface DeliverySpec {
    * If absent, every send is a separate message.
    */
   id?: string[];
-}
-
-/** A seed repeats in the native simulator only with the same CPU model and executables. */
-export interface NativeIdentity {
-  cpu: string;
-  /** Their SHA-256 digests. */
-  executables: string[];
 }

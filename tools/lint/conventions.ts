@@ -140,6 +140,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   esbuild: ['src/support/typescript/compiler-main.ts', 'tools'],
   'get-tsconfig': ['src/support/typescript/project.ts'],
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
+  'iced-x86': ['src/runtime/hosts/sim/lockstep/native/code/instructions.ts'],
   jiti: ['src/support/typescript/user-modules.ts'],
   'js-yaml': ['src/engine/scenario'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],

@@ -4,7 +4,7 @@ import { refuseUnlinkedProgram, refuseUnsupported } from './refusal.js';
 test.each([
   ['python3 -uI node.py', 'Remove -uI, which keeps Python from loading'],
   ['python3 node.py -I', 'a wrapper must keep those variables'],
-  ['./node', 'needs its own link: see specs/lockstep.md'],
+  ['./node', 'for another language, see specs/lockstep.md'],
 ])('says why "%s" may have no link, quotes it, and recommends a broker', (command, advice) => {
   const link = createLinkCommandFactory()(command.split(' '));
   const { message } = refuseUnlinkedProgram(link, { code: 1, signal: null }, 'invalid URL');

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { cpus } from 'node:os';
-import type { NativeIdentity } from '../../../../../history/header.js';
+import type { Header } from '../../../../../history/header.js';
 import { identifyFile } from './code/code-sites.js';
 import { findNativeProgram } from './program.js';
 
@@ -9,7 +9,7 @@ const digests = new Map<string, string>();
 let cpu: string | undefined;
 
 /** Returns what a native run of these commands depends on, besides its seed. */
-export function identifyNativeRun(commands: readonly (readonly string[])[]): NativeIdentity {
+export function identifyNativeRun(commands: readonly (readonly string[])[]): Header['native'] {
   cpu ??= cpus()[0]?.model.trim() ?? 'unknown';
   const paths = new Set(commands.map((command) => findNativeProgram(command).argv[0]!));
   return { cpu, executables: [...paths].flatMap((path) => digestExecutable(path) ?? []) };

@@ -1,0 +1,57 @@
+// A g-counter for one node, with a thread per request. Its argument selects a mistake.
+#include <fcntl.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static long total;
+static const char *mistake;
+
+static int makes(const char *name) { return strcmp(mistake, name) == 0; }
+
+static const char *field(const char *line, const char *key) { return strstr(line, key) + strlen(key); }
+
+static long add(long delta) {
+  pthread_mutex_lock(&mutex);
+  long sum = total + delta;
+  if (makes("race") && delta != 0) {
+    pthread_mutex_unlock(&mutex);
+    pthread_mutex_lock(&mutex);
+  }
+  total = sum;
+  pthread_mutex_unlock(&mutex);
+  return sum;
+}
+
+static void *handle(void *line) {
+  char type[32], client[32], value[32] = "";
+  sscanf(field(line, "\"type\":\""), "%31[^\"]", type);
+  sscanf(field(line, "\"src\":\""), "%31[^\"]", client);
+  if (strcmp(type, "add") == 0) add(atol(field(line, "\"delta\":")));
+  if (strcmp(type, "read") == 0) sprintf(value, ",\"value\":%ld", add(0));
+  printf("{\"src\":\"n0\",\"dest\":\"%s\",\"body\":{\"type\":\"%s_ok\",\"in_reply_to\":%ld%s}}\n", client, type,
+         atol(field(line, "\"msg_id\":")), value);
+  fflush(stdout);
+  free(line);
+  return NULL;
+}
+
+int main(int count, char **arguments) {
+  mistake = count > 1 ? arguments[1] : "";
+  fputs("started\n", stderr);
+  if (makes("unsupported")) syscall(SYS_sysfs, 3);
+  if (makes("absent")) return syscall(SYS_io_uring_setup, 0, NULL) < 0;
+  if (makes("volatile")) fsync(creat("/run/tmp/state", 0600));
+  while (makes("endless")) total++;
+  // The host's files are not simulated, and a run's folder gains a log when the run ends.
+  if (makes("unrepeatable")) total = access(arguments[2], F_OK) == 0 ? 1000 : 2000;
+  for (char line[4096]; fgets(line, sizeof line, stdin);) {
+    pthread_t thread;
+    pthread_create(&thread, NULL, handle, strdup(line));
+    pthread_detach(thread);
+  }
+}
