@@ -42,6 +42,7 @@ export async function exploreOnBrokers(
   const quiet = withSignal(createSilentContext(context), signal);
   let isStopped = false;
   const observerFrom = (start: number): RunObserver => ({
+    wantsMore: collector.wantsMore,
     // Without a history, no node ran. The broker is unreachable, or the output cannot be written.
     shouldStop({ report }) {
       isStopped ||= report.history === undefined || !collector.wantsMore();
@@ -70,7 +71,7 @@ export async function exploreOnBrokers(
       else rmSync(dirname(report.history), { recursive: true, force: true });
     },
   });
-  for (let done = 0; done < seeds && !isStopped && !signal.aborted; done += BATCH_SIZE) {
+  for (let done = 0; done < seeds && !isStopped && collector.wantsMore() && !signal.aborted; done += BATCH_SIZE) {
     const runs = Array.from({ length: Math.min(BATCH_SIZE, seeds - done) }, (_, n) => ({
       scenario: scenarioOfSeed(planned.scenario, firstSeed + done + n),
       hostChoice: planned.hostChoice,

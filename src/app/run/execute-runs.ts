@@ -35,6 +35,8 @@ export interface FinishedRun {
 }
 
 export interface RunObserver {
+  /** Called after each `onRun`. If it returns false, no more runs start. */
+  wantsMore?(): boolean;
   /** Called first when a run ends. The other callbacks receive the run that it returns. */
   review?(run: FinishedRun): FinishedRun;
   /** Receives the runs in the planned order. A run that ends early waits until all earlier ones have ended. */
@@ -97,6 +99,7 @@ export function executeRuns(
   function deliver(run: FinishedRun): void {
     buffered.delete(run.index);
     observer.onRun(run);
+    if (observer.wantsMore?.() === false) isStopped = true;
   }
 
   return context.interruptible(async (signal) => {
