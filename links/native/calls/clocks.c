@@ -7,8 +7,8 @@
 
 // Longer times are cut to about 127 years, so that sums of them do not overflow.
 #define MAX_SECONDS 4000000000L
-// A sleep may always last longer. Go's monitor thread would otherwise wake every 20 µs.
 #define SHORTEST_SLEEP (100 * MICROSECOND)
+#define LONGEST_NAP (5 * MILLISECOND)
 #define CLOCK_TICK (10 * MILLISECOND)
 
 long read_time(const Thread *thread, long address, long unit) {
@@ -51,6 +51,13 @@ Outcome get_usage(Thread *thread, const long *args) {
   return who < RUSAGE_CHILDREN || who > RUSAGE_THREAD ? finish(thread, -EINVAL) : FINISH_WITH(thread, args[1], usage);
 }
 
+// A sleep may always last longer. A thread that does nothing but take very short naps is polling, as Go's monitor thread
+// does every 20 µs, and would cause most of all stops.
+static long next_nap(Thread *thread) {
+  thread->nap = MIN(MAX(SHORTEST_SLEEP, 8 * thread->nap), LONGEST_NAP);
+  return thread->nap;
+}
+
 Outcome sleep_thread(Thread *thread, const long *args) {
   bool has_clock = thread->call.number == SYS_clock_nanosleep;
   int clock = has_clock ? (int)args[0] : CLOCK_MONOTONIC;
@@ -60,7 +67,7 @@ Outcome sleep_thread(Thread *thread, const long *args) {
     long time = is_valid_clock(clock) ? read_time(thread, times[0], 1) : -EINVAL;
     if (time < 0) return finish(thread, time);
     if (is_absolute) set_deadline(thread, clock, time);
-    else set_timeout(thread, MAX(time, SHORTEST_SLEEP));
+    else set_timeout(thread, time < SHORTEST_SLEEP ? next_nap(thread) : time);
   }
   long rest = thread->progress.deadline - shared->now;
   if (rest <= 0) return finish(thread, 0);

@@ -5,7 +5,7 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 
-#include "machine/machine.h"
+#include "threads/threads.h"
 
 // The program has this user and group on every machine. Many servers refuse to run as root.
 enum { NOBODY = 65534 };
@@ -51,6 +51,7 @@ int main(void) {
     return 2;
   }
   open_frames(input, output);
+  open_trace();
   int vdso = open_vdso();
   raise_descriptor_limit();
   block_signals();

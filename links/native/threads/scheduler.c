@@ -14,6 +14,9 @@ static FILE *trace;
 
 void start_scheduler(void) {
   switch_odds = 2L << choose(5);
+}
+
+void open_trace(void) {
   const char *path = getenv("TOUCHSTONE_NATIVE_TRACE");
   trace = path ? fopen(path, "ae") : NULL;
   if (trace) setlinebuf(trace);
@@ -43,6 +46,7 @@ static void enter_call(Thread *thread) {
   thread->call = (Syscall){r->orig_rax, {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}};
   thread->progress = (CallProgress){.is_open = true, .deadline = NEVER};
   if (thread->call.number != SYS_sched_yield) thread->yields = 0;
+  if (thread->call.number != SYS_nanosleep && thread->call.number != SYS_clock_nanosleep) thread->nap = 0;
   stall_at_call(thread);
 }
 

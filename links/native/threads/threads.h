@@ -69,6 +69,7 @@ typedef struct Thread {
   int signal_to_deliver;
   bool may_have_signal;  // If false, none is pending, which saves a look at /proc.
   int yields;            // Since its last other call.
+  long nap;  // The length of its last short sleep, if it has made no other call since.
   bool was_spinning;
   int pending_syncs;
   int vfork_parent;
@@ -120,6 +121,8 @@ void for_each_region(Thread *thread, void visit(Thread *thread, const Region *re
 
 // scheduler.c
 void start_scheduler(void);
+// Must precede the mount namespace, whose mounts could otherwise not become read-only.
+void open_trace(void);
 // Runs one thread for a while. Returns false if all are waiting.
 bool run_some_thread(void);
 long earliest_wake_time(void);
