@@ -66,14 +66,15 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
 });
 
 (MISSING_NATS_SERVER === undefined || process.env.CI ? test : test.skip)(
-  'the nats-service template passes its test, and a search finds its bug',
+  'the nats-service template passes its test, and fails with its bug',
   async () => {
     const project = join(top, 'service');
     await shell(`npx touchstone init --template nats-service ${project}`);
     expect(await shell('npm install && npx tsc --noEmit && npm test', project)).toMatchObject({ code: 0 });
     await shell("perl -pi -e 's/CHECK = false/CHECK = true/' src/service.ts", project);
-    const search = await shell('npx touchstone explore system.yaml --first-seed 1 --seeds 1', project);
-    expect(search).toMatchObject({ code: 1, out: expect.stringContaining('set/lost') });
+    writeFileSync(join(project, 'race.yaml'), '{system: ./system.yaml, workload: {clients: 8, operations: 400}}');
+    const result = await shell('npx touchstone run race.yaml', project);
+    expect(result).toMatchObject({ code: 1, out: expect.stringContaining('set/lost') });
   },
 );
 
