@@ -158,7 +158,11 @@ function onRunEvent({ history, violation, isProgram }: State, row: number, kind:
   function onExit(who: string): void {
     const end = summarizeExit(why);
     const summary = endSentence(`${who} exited unexpectedly${end === '' ? '' : ` (${end})`}`);
-    violation('died', summary, step(`${who} exits without being stopped by the harness`, row));
+    // A NATS client throws when the broker denies it a subject, and its last output rarely says so.
+    const isOwn = (other: number) => other < row && history.process[other] === history.process[row];
+    const denial = rowsOfKind(history, 'run', 'misbehaved').find(isOwn);
+    const cause = denial === undefined ? '' : ` Before that, it ${endSentence(truncateNodeText(history.why(denial)))}`;
+    violation('died', summary + cause, step(`${who} exits without being stopped by the harness`, row));
   }
 }
 
