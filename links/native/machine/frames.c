@@ -5,6 +5,7 @@
 
 static FILE *from_simulator;
 static FILE *to_simulator;
+long last_frame_at;
 
 void open_frames(const char *input_path, const char *output_path) {
   static char buffer[1 << 16];
@@ -41,6 +42,7 @@ void send_frame(const char *format, ...) {
   vfprintf(to_simulator, format, arguments);
   va_end(arguments);
   fputs(" 0\n", to_simulator);
+  last_frame_at = shared->now;
 }
 
 void send_payload(const void *payload, long size, const char *format, ...) {
@@ -50,6 +52,7 @@ void send_payload(const void *payload, long size, const char *format, ...) {
   va_end(arguments);
   fprintf(to_simulator, " %ld\n", size);
   fwrite(payload, 1, size, to_simulator);
+  if (shared) last_frame_at = shared->now;
 }
 
 const Frame *await_answer(void) {

@@ -9,9 +9,9 @@ bool is_healed;
 bool is_disk_full;
 
 // A step includes the timers that are due this soon, which saves a step for each short sleep.
-#define RUN_AHEAD (200 * MICROSECOND)
+#define RUN_AHEAD (1200 * MICROSECOND)
 // A machine that is still busy after this time lets the others catch up.
-#define LONGEST_STEP MILLISECOND
+#define LONGEST_STEP (2 * MILLISECOND)
 
 // The link and the program take turns thousands of times a second.
 static void make_switches_cheap(void) {
@@ -72,12 +72,13 @@ static void apply_input(const Frame *frame) {
 static void settle(void) {
   refill_stdin();
   pump_streams();
-  wake_retrying_threads();
+  recheck_waiting_threads();
 }
 
 // Returns the time at which the machine must run again.
 static long run_step(long started_at) {
   bool is_settled = false;
+  recheck_waiting_threads();
   while (exit_code < 0) {
     long next_timer = fire_timers();
     if (shared->now > started_at + LONGEST_STEP) {
@@ -93,6 +94,7 @@ static long run_step(long started_at) {
       long next = MIN(next_timer, earliest_wake_time());
       if (next > started_at + RUN_AHEAD) return next;
       shared->now = next;
+      is_settled = false;
     }
   }
   return NEVER;
@@ -103,6 +105,7 @@ static void report_exit(void) {
   kill_all_processes();
   pump_streams();
   report_all_stores();
+  send_frame("done %ld", shared->now);
   send_frame("exit %d", exit_code);
   flush_frames();
 }
@@ -121,8 +124,10 @@ bool serve_incarnation(int vdso) {
       report_all_stores();
     } else {
       if (equals(word, "start")) boot(&frame, vdso);
+      last_frame_at = 0;
       apply_input(&frame);
       next = run_step(parse_number(frame.words[1]));
+      if (last_frame_at != 0) send_frame("done %ld", last_frame_at);
     }
     if (exit_code >= 0) {
       report_exit();

@@ -43,6 +43,8 @@ void open_frames(const char *input_path, const char *output_path);
 bool receive_frame(Frame *frame);
 void send_frame(const char *format, ...) FORMATS(1);
 void send_payload(const void *payload, long size, const char *format, ...) FORMATS(3);
+// The machine's time at the last frame.
+extern long last_frame_at;
 void flush_frames(void);
 // Waits for the answer to a question. It stays valid until the next one.
 const Frame *await_answer(void);

@@ -10,11 +10,11 @@ static long switch_odds;
 static int urgent_tid;
 // Whether the program's own code has run since threads last retried their calls.
 static bool has_run_code;
+// Most turns only sleep or pass on a futex, after which the descriptors need not be polled.
+static bool needs_poll;
 static FILE *trace;
 
-void start_scheduler(void) {
-  switch_odds = 2L << choose(5);
-}
+void start_scheduler(void) { switch_odds = 2L << choose(5); }
 
 void open_trace(void) {
   const char *path = getenv("TOUCHSTONE_NATIVE_TRACE");
@@ -34,7 +34,8 @@ void yield_thread(Thread *thread) {
 
 void run_next(Thread *thread) { urgent_tid = thread->tid; }
 
-void wake_retrying_threads(void) {
+void recheck_waiting_threads(void) {
+  needs_poll = true;
   FOR_EACH_THREAD(thread) {
     if (thread->state == RETRYING && has_run_code) thread->state = READY;
   }
@@ -94,12 +95,15 @@ static void run_code(Thread *thread) {
   }
 }
 
-static bool keeps_turn(const Thread *thread) {
-  return thread->state == READY && urgent_tid == 0 && choose(switch_odds) != 0;
+static bool keeps_turn(const Thread *thread) { return thread->state == READY && urgent_tid == 0 && choose(switch_odds) != 0; }
+
+static bool is_pure_wait(long call) {
+  return call == SYS_futex || call == SYS_nanosleep || call == SYS_epoll_wait || call == SYS_epoll_pwait;
 }
 
 static void take_turn(Thread *thread) {
   do {
+    needs_poll |= !is_pure_wait(thread->call.number);
     // A call that was found not to block must run before anything else does.
     if (thread->progress.is_open && serve_call(thread) != RUN && !keeps_turn(thread)) return;
     run_code(thread);
@@ -110,7 +114,8 @@ static Thread *choose_thread(void) {
   Thread *urgent = urgent_tid == 0 ? NULL : find_thread(urgent_tid);
   urgent_tid = 0;
   if (urgent && urgent->state == READY) return urgent;
-  wake_polling_threads();
+  if (needs_poll) wake_polling_threads();
+  needs_poll = false;
   Thread *chosen = NULL;
   long ready_count = 0;
   FOR_EACH_THREAD(thread) {
@@ -130,6 +135,8 @@ bool run_some_thread(void) {
 
 long earliest_wake_time(void) {
   long earliest = NEVER;
-  FOR_EACH_THREAD(thread) { earliest = MIN(earliest, thread->wake_at); }
+  FOR_EACH_THREAD(thread) {
+    earliest = MIN(earliest, thread->wake_at);
+  }
   return earliest;
 }

@@ -9,23 +9,26 @@ void arm_call_stalls(void) {
       if (equals(name_of_call(number), settings.stalled_calls.items[i])) is_call_armed[number] = true;
 }
 
-static bool apply_stall_answer(Thread *thread) {
+static bool ask_for_stall(Thread *thread, const char *kind, const char *name) {
+  long previous = last_frame_at;
+  send_frame("ask %s %s %ld", kind, name, shared->now);
   const char *answer = await_answer()->payload;
   long length = parse_number(answer);
   if (length > 0) hold(thread, shared->now + length);
+  else last_frame_at = previous;
   return !equals(answer, "-");
 }
 
 bool stall_at_site(Thread *thread, unsigned site) {
   if (is_healed) return false;
   if (!threads->next) return true;
-  send_frame("ask site %u %ld", site, shared->now);
-  return apply_stall_answer(thread);
+  char name[16];
+  snprintf(name, sizeof name, "%u", site);
+  return ask_for_stall(thread, "site", name);
 }
 
 void stall_at_call(Thread *thread) {
   unsigned long number = thread->call.number;
   if (is_healed || !threads->next || number >= CALL_COUNT || !is_call_armed[number]) return;
-  send_frame("ask call %s %ld", name_of_call(thread->call.number), shared->now);
-  is_call_armed[number] = apply_stall_answer(thread);
+  is_call_armed[number] = ask_for_stall(thread, "call", name_of_call(thread->call.number));
 }

@@ -41,9 +41,9 @@ typedef enum {
 
 // The progress of a system call. A call that has to wait is served again whenever its thread wakes.
 typedef struct {
-  bool is_open;       // The thread is stopped in the call, which has no result yet.
+  bool is_open;  // The thread is stopped in the call, which has no result yet.
   bool has_waited;
-  bool is_at_exit;    // The kernel has run the call.
+  bool is_at_exit;  // The kernel has run the call.
   long deadline;
   bool follows_wall;  // The deadline is a time of day, and moves if the clock is set.
   long transferred;
@@ -69,7 +69,7 @@ typedef struct Thread {
   int signal_to_deliver;
   bool may_have_signal;  // If false, none is pending, which saves a look at /proc.
   int yields;            // Since its last other call.
-  long nap;  // The length of its last short sleep, if it has made no other call since.
+  long nap;              // The length of its last short sleep, if it has made no other call since.
   bool was_spinning;
   int pending_syncs;
   int vfork_parent;
@@ -130,7 +130,8 @@ void run_next(Thread *thread);
 void hold(Thread *thread, long until);
 // Lets other threads run, and time pass: the more of it, the more often the thread has just yielded.
 void yield_thread(Thread *thread);
-void wake_retrying_threads(void);
+// Makes the threads that wait for descriptors or locks look again.
+void recheck_waiting_threads(void);
 
 // exec.c
 void prepare_image(Thread *thread);

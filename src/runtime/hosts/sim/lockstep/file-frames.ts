@@ -10,10 +10,10 @@ export interface FileFrames {
   /** Whether the program can change a file through memory, which its link reports late. */
   isMapped(): boolean;
   /**
-   * Cuts the current step short. With a mapping, it still applies the step's remaining changes, and those of a later
-   * `applyStep`: they include stores from before the cut, which cannot be told from the later ones.
+   * Cuts the current step short. With a mapping, it still applies the step's remaining changes, and those in `held`
+   * and in a later `applyStep`: they include stores from before the cut, which cannot be told from the later ones.
    */
-  end(): void;
+  end(held: readonly Frame[]): void;
 }
 
 /** `beginSync` is called when a sync is requested, and returns what to call when it has finished. */
@@ -73,8 +73,8 @@ export function createFileFrames(
       }
     },
     isMapped: () => isMapped,
-    end() {
-      const remaining = isMapped ? step.slice(next) : [];
+    end(held) {
+      const remaining = isMapped ? [...step.slice(next), ...held] : [];
       hasEnded = true;
       step = [];
       for (const frame of remaining) apply(frame);

@@ -49,6 +49,7 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['nospace', [0, 0]],
   ['sync', [2, 2]],
   ['stall', [2, 2]],
+  ['done', [1, 1]],
   ['idle', [1, 1]],
   ['block', [1, 1]],
   ['exit', [1, 1]],

@@ -25,6 +25,7 @@ import {
 } from './frames.js';
 import { startHostedLink } from './hosted/hosted-link.js';
 import type { InputWords } from './hosted/link-api.js';
+import { createLateEffects } from './late-effects.js';
 import type { LinkProcess } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
 import { createNativeMachine } from './native/machine.js';
@@ -56,6 +57,7 @@ const MAX_POLL_DELAY = 1_000_000;
 export function startLockstepNode(command: LinkCommand, context: IncarnationContext, bootDelay: number): SimulatedCode {
   const { node, clock, disk } = context;
   const files = createFileFrames(command, context, beginSync);
+  const lateEffects = createLateEffects(context);
   const log = createStampedLog();
   const inbox: { delivery: number; payload: Uint8Array | Envelope }[] = [];
   const native = createNativeMachine(command, context);
@@ -63,6 +65,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   /** Deliveries wait unless the state is `idle`. In `stepping`, the data folder may be ahead of the simulated disk. */
   let state: 'booting' | 'stepping' | 'idle' | 'blocked' = 'booting';
   let hasEnded = false;
+  let isApplying = false;
   let deliveries = 0;
   let hasPublished = false;
   let alarm: { time: number; timer: Timer } | undefined;
@@ -125,6 +128,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   }
 
   function step(words: InputWords, payload?: Uint8Array): void {
+    // The program has exited in a step whose effects are still held.
+    if (state === 'stepping' && !isRunning) return;
     state = 'stepping';
     const input = canFillDisk ? withDiskState(words, disk.faults) : words;
     const result = link.step(canStall && context.isHealed() ? [...input, 'healed'] : input, payload, native?.answer);
@@ -133,10 +138,17 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (result.last?.words[0] === 'unsupported') throw refusalOf(result.last);
     if (result.last === undefined && result.end.hang !== undefined) return reportHang(words, result.frames, result.end);
     if (result.last === undefined && native) throw native.refuseEnd(result.end, outputTail());
-    files.applyStep(result.frames, apply);
-    if (hasEnded) return;
-    if (result.last === undefined) exit(result.end);
-    else finishStep(result.last);
+    const [cause, goesOn] = [handling, isRunning];
+    lateEffects.add(result.frames, () => {
+      handling = cause;
+      isApplying = true;
+      files.applyStep(result.frames, apply);
+      isApplying = false;
+      if (hasEnded || goesOn) return;
+      if (result.last === undefined) exit(result.end);
+      else finishStep(result.last);
+    });
+    if (goesOn && !hasEnded) finishStep(result.last!);
   }
 
   function apply(frame: Frame): void {
@@ -206,7 +218,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (state !== 'idle' || inbox.length === 0) return;
     const { delivery, payload } = inbox.shift()!;
     // By now the program has handled `init` and opened its files. A crash may leave no later chance to compare them.
-    if (++deliveries === 2) {
+    if (++deliveries === 2 && !isFolderAhead()) {
       flushMappings();
       if (hasEnded) return;
       verifyDataFolder();
@@ -287,6 +299,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   const hideDataFolder = (text: string) => text.replaceAll(link.dataFolder, '$TOUCHSTONE_DATA_DIR');
   const decode = ({ payload }: Frame) => hideDataFolder(payload.toString());
 
+  const isFolderAhead = () => isApplying || lateEffects.listFrames().length > 0;
+
   /** A program that writes files without its link would lose them at every restart, and be accused of losing data. */
   function verifyDataFolder(): void {
     const path = findUnreportedChange(link.dataFolder, disk.listing());
@@ -304,7 +318,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
 
   function endFiles(): void {
     try {
-      files.end();
+      files.end(lateEffects.listFrames());
       flushMappings();
     } catch (error) {
       link.terminate();
@@ -339,7 +353,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       if (state !== 'booting') collectDirectOutput();
       const output = log.text();
       if (output !== '') context.saveOutput(output);
-      if (link.isUsable() && !link.isAhead() && (state === 'idle' || state === 'blocked')) verifyDataFolder();
+      if (link.isUsable() && !link.isAhead() && !isFolderAhead() && (state === 'idle' || state === 'blocked'))
+        verifyDataFolder();
       if (link.isUsable() && state !== 'booting') saveFileAttributes(link.dataFolder, disk);
       releaseProcess(link);
     },
