@@ -188,9 +188,7 @@ static int on_utimens(const char *path, const struct timespec times[2], struct f
 static int on_rename(const char *from, const char *to, unsigned flags) {
   return result_of(renameat2(root, relative(from), root, relative(to), flags));
 }
-static int on_link(const char *from, const char *to) {
-  return result_of(linkat(root, relative(from), root, relative(to), 0));
-}
+static int on_link(const char *from, const char *to) { return result_of(linkat(root, relative(from), root, relative(to), 0)); }
 static int on_mknod(const char *path, mode_t mode, dev_t device) {
   return result_of(mknodat(root, relative(path), mode, device));
 }
@@ -209,13 +207,32 @@ static void *on_init(struct fuse_conn_info *connection, struct fuse_config *conf
 }
 
 static const struct fuse_operations OPERATIONS = {
-    .init = on_init,       .getattr = on_getattr,     .readlink = on_readlink, .mknod = on_mknod,
-    .mkdir = on_mkdir,     .unlink = on_unlink,       .rmdir = on_rmdir,       .symlink = on_symlink,
-    .rename = on_rename,   .link = on_link,           .chmod = on_chmod,       .chown = on_chown,
-    .open = on_open,       .create = on_create,       .read = on_read,         .write = on_write,
-    .fsync = on_fsync,     .truncate = on_truncate,   .release = on_release,   .statfs = on_statfs,
-    .opendir = on_open,    .readdir = on_readdir,     .utimens = on_utimens,   .fallocate = on_fallocate,
-    .releasedir = on_release, .setxattr = on_setxattr,
+    .init = on_init,
+    .getattr = on_getattr,
+    .readlink = on_readlink,
+    .mknod = on_mknod,
+    .mkdir = on_mkdir,
+    .unlink = on_unlink,
+    .rmdir = on_rmdir,
+    .symlink = on_symlink,
+    .rename = on_rename,
+    .link = on_link,
+    .chmod = on_chmod,
+    .chown = on_chown,
+    .open = on_open,
+    .create = on_create,
+    .read = on_read,
+    .write = on_write,
+    .fsync = on_fsync,
+    .truncate = on_truncate,
+    .release = on_release,
+    .statfs = on_statfs,
+    .opendir = on_open,
+    .readdir = on_readdir,
+    .utimens = on_utimens,
+    .fallocate = on_fallocate,
+    .releasedir = on_release,
+    .setxattr = on_setxattr,
 };
 
 static void confirm(void) {

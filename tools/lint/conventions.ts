@@ -157,6 +157,8 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 /** The only entries allowed at the top level of the repository. */
 export const TOP_LEVEL = [
   '.ci',
+  '.clang-format',
+  '.clang-tidy',
   '.gitignore',
   'CONTRIBUTING.md',
   'LICENSE',

@@ -53,7 +53,7 @@ void wake_polling_threads(void) {
   int count = 0;
   FOR_EACH_THREAD(thread) {
     if (thread->state != POLLING || thread->watched_count == 0) continue;
-    if (count + thread->watched_count > capacity) {
+    if (!all || count + thread->watched_count > capacity) {
       capacity = 2 * (count + thread->watched_count);
       all = resize(all, capacity * sizeof *all);
     }

@@ -10,9 +10,7 @@ typedef union {
   struct sockaddr_in6 v6;
 } RawAddress;
 
-static Address from_ipv4(in_addr_t host, int port) {
-  return (Address){{.s6_addr32 = {0, 0, htonl(0xffff), host}}, port};
-}
+static Address from_ipv4(in_addr_t host, int port) { return (Address){{.s6_addr32 = {0, 0, htonl(0xffff), host}}, port}; }
 
 static in_addr_t ipv4_of(Address address) { return address.host.s6_addr32[3]; }
 
@@ -71,7 +69,8 @@ bool write_address(const Thread *thread, const Socket *socket, const Address *ad
   return READ(thread, length_at, room) && write_memory(thread, at, &raw, MIN(room, length)) && WRITE(thread, length_at, length);
 }
 
-void write_message_header(const Thread *thread, const Transfer *transfer, const Socket *socket, const Address *sender, int flags) {
+void write_message_header(const Thread *thread, const Transfer *transfer, const Socket *socket, const Address *sender,
+                          int flags) {
   socklen_t no_address = 0;
   size_t no_control = 0;
   if (transfer->address != 0 && sender) write_address(thread, socket, sender, transfer->address, transfer->address_length_at);

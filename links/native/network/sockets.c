@@ -87,7 +87,8 @@ Outcome bind_socket(Thread *thread, const long *args) {
   Address address;
   long error = read_address(thread, socket, args[1], args[2], &address);
   if (error < 0) return finish(thread, error);
-  if (!is_wildcard(address) && !is_loopback(address) && !is_same_host(address, own_address)) return finish(thread, -EADDRNOTAVAIL);
+  if (!is_wildcard(address) && !is_loopback(address) && !is_same_host(address, own_address))
+    return finish(thread, -EADDRNOTAVAIL);
   return finish(thread, socket->local.port != 0 ? -EINVAL : claim_port(socket, fd, address));
 }
 

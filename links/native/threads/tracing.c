@@ -108,7 +108,9 @@ void reap_killed_processes(void) {
 }
 
 void kill_all_processes(void) {
-  FOR_EACH_THREAD(thread) { kill(thread->tid, SIGKILL); }
+  FOR_EACH_THREAD(thread) {
+    kill(thread->tid, SIGKILL);
+  }
   while (threads) collect_event();
 }
 
@@ -139,8 +141,8 @@ static Thread *await_first_stop(int tid, Process *process) {
 }
 
 void seize_process(int pid) {
-  long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
-                 PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL;
+  long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC |
+                 PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL;
   require(ptrace(PTRACE_SEIZE, pid, 0, options), "ptrace", "ptrace");
   MUST(ptrace(PTRACE_INTERRUPT, pid, 0, 0));
   Thread *thread = await_first_stop(pid, create_process(pid, (Image){0}));
