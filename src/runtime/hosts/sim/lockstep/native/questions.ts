@@ -3,6 +3,7 @@ import type { LinkStalls } from '../../../../node-api/stalls.js';
 import { type Frame, integerArgument, malformedFrame } from '../frames.js';
 import type { Answerer } from '../link-process.js';
 import { findCodeSites } from './code/code-sites.js';
+import { createGilHandovers, findGilRole, type GilRole } from './gil-handovers.js';
 
 /** Answers the questions of one incarnation. See "Questions" in links/native/README.md. */
 export interface QuestionHandler {
@@ -27,7 +28,7 @@ const STALL_CALLS = [
 ];
 const RECORD_BYTES = 12;
 /** Each question costs two context switches. A site may ask this often, and once more per QUESTION_INTERVAL ns. */
-const QUESTION_BURST = 500;
+const QUESTION_BURST = 2000;
 const QUESTION_INTERVAL = 1e6;
 
 const NO_STALL = { payload: Buffer.from('0') };
@@ -39,13 +40,22 @@ export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: 
   const numbered: StallSite[] = [];
   /** A site may have several instructions. All must stop counting together, or a listed pass would be another one. */
   const hotSites = new Set<StallSite>();
+  const handovers = createGilHandovers(seed, plan);
+  const gilRoles = new Map<StallSite, GilRole>();
+  /** Handovers replace the other stalls, which would add to their share of the time. */
+  const isArmed = (site: StallSite) => (gilRoles.size > 0 ? gilRoles.has(site) : site.canStall());
   let firstAskedAt: number | undefined;
 
   function listInstructions(path: string): Buffer {
+    const instructions = findCodeSites(path);
+    for (const { place, callee } of handovers === undefined ? [] : instructions) {
+      const role = callee && findGilRole(path, callee);
+      if (role) gilRoles.set(findSite(place!.at, place!.isLibrary), role);
+    }
     const records: Buffer[] = [];
-    for (const { offset, kind, length, place } of findCodeSites(path)) {
+    for (const { offset, kind, length, place } of instructions) {
       const site = place && findSite(place.at, place.isLibrary);
-      if (site?.canStall() === false) continue;
+      if (site !== undefined && !isArmed(site)) continue;
       const record = Buffer.alloc(RECORD_BYTES);
       record.writeUInt32LE(offset, 0);
       record.writeUInt32LE(site === undefined ? 0 : numbered.push(site) - 1, 4);
@@ -59,8 +69,9 @@ export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: 
     firstAskedAt ??= time;
     if (plan.listed === undefined && site.passes > QUESTION_BURST + (time - firstAskedAt) / QUESTION_INTERVAL)
       hotSites.add(site);
-    if (isHealed() || hotSites.has(site) || !site.canStall()) return NEVER_AGAIN;
-    const length = site.pass(time);
+    if (isHealed() || hotSites.has(site) || !isArmed(site)) return NEVER_AGAIN;
+    const [usualLength, role] = [site.pass(time), gilRoles.get(site)];
+    const length = role === undefined ? usualLength : handovers!(role, time);
     if (length === 0) return NO_STALL;
     const frame: Frame = { words: ['stall', String(site.passes), String(length)], payload: Buffer.from(site.at) };
     return { payload: Buffer.from(String(length)), frame };

@@ -15,12 +15,14 @@ export interface CodeSite {
   offset: number;
   kind: number;
   length: number;
+  /** The lock function that it calls. */
+  callee?: string | undefined;
   /** Set if a thread can stall here. */
   place?: StallPlace | undefined;
 }
 
 /** Increase this whenever the files of this folder would find other sites or names. */
-const ANALYSIS_VERSION = 1;
+const ANALYSIS_VERSION = 2;
 
 const loaded = new Map<string, CodeSite[]>();
 
@@ -79,5 +81,5 @@ export function analyzeCode(path: string): CodeSite[] {
   const places = new Map(
     nameStallPlaces(path, stalls, hasDebugInfo).map((place, index) => [stalls[index]!.offset, place]),
   );
-  return sites.map(({ offset, kind, length }) => ({ offset, kind, length, place: places.get(offset) }));
+  return sites.map(({ offset, kind, length, callee }) => ({ offset, kind, length, callee, place: places.get(offset) }));
 }

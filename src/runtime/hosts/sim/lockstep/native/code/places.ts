@@ -37,7 +37,7 @@ export function nameStallPlaces(
     ...instructions.map(({ owner }) => owner.name),
     ...stacks.flat().map((entry) => entry.function),
   ]);
-  return instructions.map(({ address, owner, callee }, index) => {
+  return instructions.map(({ address, owner }, index) => {
     const stack = stacks[index] ?? [];
     const own = stack.find(
       (entry) => !LIBRARY_SOURCE.test(entry.line) && !LIBRARY_FUNCTION.test(readable(entry.function)),
@@ -45,8 +45,7 @@ export function nameStallPlaces(
     const name = readable(owner.name);
     const looksOwn =
       stack.length === 0 && !isLockFunction(owner.name) && (!LIBRARY_FUNCTION.test(name) || CLOSURE_CALLER.test(name));
-    // CPython releases all of a program's locks with one call of sem_post.
-    const isLibrary = callee !== 'sem_post' && (isSystemFile || (own === undefined && !looksOwn));
+    const isLibrary = isSystemFile || (own === undefined && !looksOwn);
     if (own !== undefined) return { at: `${basename(own.line)} in ${shorten(readable(own.function))}`, isLibrary };
     const [base, offset] = name === '' ? [basename(path), address] : [shorten(name), address - owner.address];
     return { at: `${base}+0x${offset.toString(16)}`, isLibrary };
