@@ -42,9 +42,10 @@ const STOP = {
   discriminator: { propertyName: 'reason' },
   oneOf: [
     closedRecord({ seed: COUNT, reason: { const: 'failure' } }),
-    closedRecord({ seed: COUNT, reason: { enum: ['hang', 'not-simulable'] }, message: TEXT }),
-    closedRecord({ seed: COUNT, reason: { const: 'not-simulable' }, message: TEXT, runsInRealTime: { const: false } }),
-    closedRecord({ seed: COUNT, reason: { const: 'not-simulable' }, message: TEXT, linkLimit: TEXT }),
+    closedRecord(
+      { seed: COUNT, reason: { enum: ['hang', 'not-simulable'] }, message: TEXT },
+      { runsInRealTime: { const: false }, linkLimit: TEXT },
+    ),
     closedRecord({ seed: COUNT, reason: { const: 'nondeterministic' }, divergence: DIVERGENCE }),
   ],
 };
