@@ -93,7 +93,11 @@ export function omittedFaultsOf({ definition, generator }: ScenarioSource): Faul
 }
 
 export function formatOmittedFaults(source: ScenarioSource): string[] {
-  const kinds = omittedFaultsOf(source);
+  const { profile, faults } = source.generator ?? {};
+  // --with-faults would refuse a kind that the host cannot inject.
+  const kinds = omittedFaultsOf(source).filter(
+    (kind) => faults?.[kind] === false || profile?.faultKinds?.includes(kind) !== false,
+  );
   if (kinds.length === 0) return [];
   const labels = kinds.map((kind) => FAULT_KIND_LABELS[kind]).join(', ');
   return [
