@@ -32,6 +32,15 @@ export function createEventFiles(prefix: string, owner: number | undefined, secr
   };
 }
 
+/** Events without line breaks must reach the reader too, or a failed assertion would go unnoticed. */
+function areWholeObjects(text: string): boolean {
+  try {
+    return JSON.parse(`[${text.replace(/\}\s*\{/g, '},{')}]`).length > 0;
+  } catch {
+    return false;
+  }
+}
+
 function followLines(path: string): () => Iterable<string> {
   const decoder = new StringDecoder();
   let [position, unfinished] = [0, ''];
@@ -40,8 +49,9 @@ function followLines(path: string): () => Iterable<string> {
       const chunk = readFileRange(path, position, CHUNK_BYTES);
       position += chunk.length;
       const lines = (unfinished + decoder.write(chunk)).split('\n');
+      const last = lines.at(-1)!;
       // An endless line is passed on in parts, which the reader rejects.
-      unfinished = lines.at(-1)!.length > MAX_MEMBER_EVENT_LENGTH ? '' : lines.pop()!;
+      unfinished = last.length > MAX_MEMBER_EVENT_LENGTH || areWholeObjects(last) ? '' : lines.pop()!;
       yield* lines;
       if (chunk.length < CHUNK_BYTES) return;
     }
