@@ -65,10 +65,14 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     return false;
   }
 
+  function hasStoppedMessage(instance: FaultInstance): boolean {
+    const isOwn = (row: number) => history.why(row) === instance.kind;
+    return occurs('relay', 'drop', instance, isOwn) || occurs('relay', 'hold', instance, isOwn);
+  }
+
   function hasAffectedMessage(instance: FaultInstance): boolean {
     const { kind, begin, end, entry } = instance;
-    const isOwn = (row: number) => history.why(row) === kind;
-    if (occurs('relay', 'drop', instance, isOwn) || occurs('relay', 'hold', instance, isOwn)) return true;
+    if (hasStoppedMessage(instance)) return true;
     if (kind === 'loss') return false;
     // A message in flight when a partition begins is held without a `hold` event, and is delivered after the end.
     if (kind === 'partition')
@@ -84,7 +88,9 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
   return (instance) => {
     const { kind, options, begin, end, hasMissed } = instance;
     if (begin === end) return true;
-    if (history.header.spec.members !== undefined && MEMBER_FAULTS.includes(kind)) return hasMissed !== true;
+    // Clients are cut off in the relay, so the members' network does not count their packets.
+    if (history.header.spec.members !== undefined && MEMBER_FAULTS.includes(kind))
+      return hasMissed !== true || (kind === 'partition' && hasStoppedMessage(instance));
     switch (FAULT_TARGETS[kind]) {
       case 'message':
         return hasAffectedMessage(instance);
