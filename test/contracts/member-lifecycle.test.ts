@@ -7,9 +7,8 @@ import { runCli } from '../support/cli/run-cli.js';
 const SERVER = `${process.execPath} ${join(PACKAGE_ROOT, 'test/contracts/testdata/members/server.mjs')} {host} {port.client}`;
 const CRASH = [{ at: '0ms', for: '10ms', crash: 'all' }];
 
-let folder: string;
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'member-lifecycle-'))));
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+const parent = mkdtempSync(join(tmpdir(), 'member-lifecycle-'));
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 interface Setup {
   mode?: string;
@@ -23,6 +22,7 @@ interface Setup {
 
 /** The adapter's `open` does not connect, so only a request shows whether a server works. */
 async function run({ mode = '', invoke = '', hooks = '', members, system, scenario }: Setup): Promise<string> {
+  const folder = mkdtempSync(join(parent, 'project-'));
   const files = {
     'adapter.mjs': `const ask = async ({ host, ports }, request) =>
       (await fetch('http://' + host + ':' + ports.client, { headers: { connection: 'close', request: JSON.stringify(request) } })).json();
@@ -46,13 +46,13 @@ async function run({ mode = '', invoke = '', hooks = '', members, system, scenar
   return (out + err).replace(/\s+/g, ' ');
 }
 
-test.each(['slow', 'loading'])('the workload waits for the first answer of a %s server', async (mode) => {
+test.concurrent.each(['slow', 'loading'])('the workload waits for the first answer of a %s server', async (mode) => {
   const output = await run({ mode });
   expect(output).toMatch(/^PASS.* on real servers.* 20 operations: 20 completed /);
   expect(output).not.toContain('messages per operation');
 });
 
-test.each([
+test.concurrent.each([
   ['member.insert(request)', 'member.insert is not a function'],
   ['request.body.element', 'no add has worked: Cannot read properties of undefined'],
 ])('an adapter with %s makes the run broken', async (code, text) => {
@@ -61,7 +61,7 @@ test.each([
   );
 });
 
-test.each([
+test.concurrent.each([
   ['14', /^PASS.* indeterminate/],
   ["'failed'", /^FAIL set/],
 ])('a write that took effect may end with the error %s only if that is indefinite', async (error, verdict) => {
@@ -69,44 +69,54 @@ test.each([
   expect(await run({ invoke })).toMatch(verdict);
 });
 
-test.each(['stuck-after-restart', 'mute-after-restart'])('a server that is %s violates progress', async (mode) => {
-  const output = await run({ mode, members: { timeout: '3s' }, scenario: { faults: CRASH, limits: {} } });
-  expect(output).toMatch(/^FAIL .*progress\/unrecovered/);
-});
+test.concurrent.each(['stuck-after-restart', 'mute-after-restart'])(
+  'a server that is %s violates progress',
+  async (mode) => {
+    const output = await run({ mode, members: { timeout: '10s' }, scenario: { faults: CRASH, limits: {} } });
+    expect(output).toMatch(/^FAIL .*progress\/unrecovered/);
+  },
+);
 
 describe('a bank that has only balance', () => {
   const withoutRead = { extends: 'bank', operations: { read: { weight: 0 } } };
 
-  test.each(['return { error: 10 }', "throw new Error('no such call')"])('passes if read does: %s', async (code) => {
-    const scenario = { workload: { operations: 20, mix: { transfer: 1, balance: 1 } } };
-    const output = await run({ invoke: `if (request.type === 'read') ${code}`, system: { extends: 'bank' }, scenario });
-    expect(output).toMatch(/^PASS.* 5 of 5 accounts read at the end/);
-  });
+  test.concurrent.each(['return { error: 10 }', "throw new Error('no such call')"])(
+    'passes if read does: %s',
+    async (code) => {
+      const scenario = { workload: { operations: 20, mix: { transfer: 1, balance: 1 } } };
+      const output = await run({
+        invoke: `if (request.type === 'read') ${code}`,
+        system: { extends: 'bank' },
+        scenario,
+      });
+      expect(output).toMatch(/^PASS.* 5 of 5 accounts read at the end/);
+    },
+  );
 
-  test('is never sent a read that has the weight 0', async () => {
+  test.concurrent('is never sent a read that has the weight 0', async () => {
     expect(await run({ invoke: "if (request.type === 'read') undefinedName", system: withoutRead })).toMatch(/^PASS/);
   });
 
-  test('fails if a transfer in doubt loses money', async () => {
+  test.concurrent('fails if a transfer in doubt loses money', async () => {
     expect(await run({ mode: 'half-transfer', system: withoutRead })).toMatch(/^FAIL .*money-conservation\/read-total/);
   });
 });
 
-test.each([
+test.concurrent.each([
   [2, 'g2', 'n1'],
   [{ east: ['n1'], west: ['n0'] }, 'west', 'n0'],
 ])('with the shards %j, the leader of %s is %s', async (shards, shard, leader) => {
   const output = await run({
     invoke: 'member = cluster.members[0]',
     hooks: 'leader: (cluster, shard) => shard.members[0]',
-    members: { count: 2, shards, install: `echo {shard} {each shard:{name}} > {folder}/{name}` },
+    members: { count: 2, shards, install: `echo {shard} {each shard:{name}} > {folder}/../${shard}-{name}` },
     scenario: { faults: [{ at: '0ms', for: '10ms', pause: `leader of ${shard}` }] },
   });
   expect(readFileSync(/history (\S+\.jsonl)/.exec(output)![1]!, 'utf8')).toContain(`"options":{"nodes":["${leader}"]}`);
-  expect(readFileSync(join(folder, leader), 'utf8')).toBe(`${shard} ${leader}\n`);
+  expect(readFileSync(join(parent, `${shard}-${leader}`), 'utf8')).toBe(`${shard} ${leader}\n`);
 });
 
-test.each<[Setup, string]>([
+test.concurrent.each<[Setup, string]>([
   [{ members: { count: 3, shards: 2 } }, 'cannot be split into 2 equal shards'],
   [{ members: { shards: { a: ['n0'], b: ['n0'] } } }, 'n0 is listed twice'],
   [{ members: { shards: { a: ['n7'] } } }, '"n7"'],
@@ -117,14 +127,14 @@ test.each<[Setup, string]>([
   expect(await run(setup)).toContain(message);
 });
 
-test('members start and restart in their order', async () => {
+test.concurrent('members start and restart in their order', async () => {
   const members = { groups: { broker: { ports: ['client'], command: `${SERVER} slow` } }, startOrder: ['broker'] };
   const scenario = { faults: CRASH, workload: { clients: 2, operations: 20, calm: 'all' } };
   const output = await run({ mode: 'needs {first broker:{address.client}}', members, scenario });
   expect(output).toMatch(/ pass protocol .* pass progress /);
 });
 
-test('a report names the member that the adapter asked', async () => {
+test.concurrent('a report names the member that the adapter asked', async () => {
   const invoke = 'route.asks((member = cluster.members[1]))';
   const output = await run({ mode: 'forgetful', invoke, members: { count: 2 } });
   expect(output).toMatch(/^FAIL set\/lost: \S+ final read at n1 /);

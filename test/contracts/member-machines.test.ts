@@ -12,7 +12,7 @@ import { type ClusterProject, runClusterProject } from '../support/run/cluster-p
 
 const NO_PROXIES = { proxies: {} } as OutsidePlan;
 const lacksPython = whyNotRunnable('python3') !== undefined && !process.env.CI;
-const testUnless = (problem?: string) => (lacksPython || problem ? test.skip : test);
+const testUnless = (problem?: string) => (lacksPython || problem ? test.skip : test.concurrent);
 const [anywhere, withNamespaces, withDisk] = [
   testUnless(),
   testUnless(whyNoNamespaces(NO_PROXIES)),
@@ -47,6 +47,18 @@ withNamespaces('a partition hits only if it drops a packet', async () => {
   const steps = ['n1', 'idle1'].flatMap((isolate, i) => around({ partition: { isolate } }, add(3 + i)));
   const { output } = await run({ count: 2, command: server(gossip), groups }, steps);
   expect(output).toMatch(/^PASS.*step 5 \(partition\) of the scenario dropped no packet.*1 of 2 faults hit/);
+});
+
+withNamespaces('a partition that cuts off only a client hits', async () => {
+  const steps = [
+    add(1),
+    { fault: { partition: [['n0'], ['c1']], drop: true }, as: 'cut' },
+    add(2),
+    { heal: 'cut' },
+    READ,
+  ];
+  const { output } = await run({}, [], { scenario: { steps, limits: { timeout: '8s', quiet: '50ms' } } });
+  expect(output).toContain('1 of 1 fault hit');
 });
 
 const UNLINKED =
@@ -104,7 +116,7 @@ anywhere('a failure keeps the logs and the data, without the password', async ()
 });
 
 withNamespaces('a server on localhost is told where it listens', async () => {
-  const { output } = await run({ command: server('', '127.0.0.1 5001'), timeout: '4s' });
+  const { output } = await run({ command: server('', '127.0.0.1 5001'), timeout: '10s' });
   expect(output).toMatch(/^BROKEN.*n0 listens on 127\.0\.0\.1:5001, but not on .*network: shared.*client: 5001/);
 });
 

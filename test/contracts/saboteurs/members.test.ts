@@ -22,12 +22,12 @@ async function runMember(workload: string, behavior: string): Promise<string> {
   return output;
 }
 
-test.each(['g-set', 'lin-kv'])('a correct member passes %s', async (workload) => {
+test.concurrent.each(['g-set', 'lin-kv'])('a correct member passes %s', async (workload) => {
   expect(await runMember(workload, '')).toMatch(/^PASS/);
 });
 
 // Real runs are slow, so each saboteur gets one workload that forbids it.
-test.each(Object.keys(SABOTEURS))('a member that %s does not pass', async (behavior) => {
+test.concurrent.each(Object.keys(SABOTEURS))('a member that %s does not pass', async (behavior) => {
   const workload = 'g-set' in LEGAL[behavior as keyof typeof SABOTEURS] ? 'lin-kv' : 'g-set';
   expect(await runMember(workload, behavior)).toMatch(/^(FAIL|UNKNOWN)/);
 });
