@@ -30,7 +30,8 @@ const CASES = [
 ];
 
 /**
- * Compares unchanged Go programs in the simulator with Node.js nodes. The unit is runs per CPU second, counting all
+ * Compares unchanged Go programs under WASI with Node.js nodes and with the native link.
+ * The unit is runs per CPU second, counting all
  * processes. Warm-up runs are excluded, and with them the build and the start of pooled processes.
  */
 export async function benchSimulatingGo({ only = [] }: { only?: readonly string[] }): Promise<void> {
@@ -39,14 +40,20 @@ export async function benchSimulatingGo({ only = [] }: { only?: readonly string[
   for (const { name, scenario, command, baseline, runs } of CASES) {
     if (only.length > 0 && !only.includes(name)) continue;
     const file = join(PACKAGE_ROOT, 'scenarios', `${scenario}.yaml`);
-    const measure = (command: string[]) =>
-      measureProgramRuns({ file, command, transport: 'stdio', host: 'sim', runs }, SIMULATION_V8_FLAGS);
+    const measure = (command: string[], simulator?: 'native') =>
+      measureProgramRuns({ file, command, transport: 'stdio', host: 'sim', simulator, runs }, SIMULATION_V8_FLAGS);
     const go = await measure(command);
     const node = await measure([process.execPath, join(PACKAGE_ROOT, baseline)]);
     console.log(
       `  ${scenario}, ${name}: ${go.runsPerCpuSecond.toFixed(2)} runs per CPU second ` +
         `(${Math.round(100 * go.ownShare)}% in Touchstone), ${node.runsPerCpuSecond.toFixed(1)} with ${baseline}: ` +
         `${(go.runsPerCpuSecond / node.runsPerCpuSecond).toFixed(2)} times as many`,
+    );
+    if (process.arch !== 'x64') continue;
+    const native = await measure(command, 'native');
+    console.log(
+      `    under the native link: ${native.runsPerCpuSecond.toFixed(2)} (${Math.round(100 * native.ownShare)}% in Touchstone), ` +
+        `${(native.runsPerCpuSecond / go.runsPerCpuSecond).toFixed(2)} times as many as under WASI`,
     );
   }
 }

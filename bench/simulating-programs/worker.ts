@@ -13,6 +13,7 @@ export interface ProgramRunsRequest {
   command: string[];
   transport?: Transport;
   host: 'sim' | 'nats';
+  simulator?: 'native' | undefined;
   runs: number;
 }
 
@@ -34,11 +35,16 @@ process.on('message', async (request: ProgramRunsRequest) => {
 });
 
 async function runSeeds(
-  { file, command, transport, host }: ProgramRunsRequest,
+  { file, command, transport, host, simulator }: ProgramRunsRequest,
   first: number,
   count: number,
 ): Promise<void> {
-  const base = withNodeCommand(openScenario(file), command, undefined, transport);
+  const base = withNodeCommand(
+    { ...openScenario(file), ...(simulator && { simulator }) },
+    command,
+    undefined,
+    transport,
+  );
   for (let seed = first; seed < first + count; seed++) {
     const scenario = withSeed(base, seed);
     const { broken } =

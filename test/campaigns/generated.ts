@@ -29,7 +29,9 @@ export const generatedCampaign: Campaign = {
     ...INDEPENDENT_NODES.keys(),
   ],
   async runRange(name, first, count) {
-    const source = getOrCreate(sources, name, () => createSource(name));
+    const source = getOrCreate(sources, name, () =>
+      createGeneratedSource(INDEPENDENT_NODES.get(name) ?? { system: name }),
+    );
     const scenarioOf = (seed: number) => scenarioOfSeed(source, seed);
     return tallyOfBatch(trySeeds(scenarioOf, first, count, undefined, undefined, searchPolicyOf(source)));
   },
@@ -39,11 +41,14 @@ export const generatedCampaign: Campaign = {
   },
 };
 
-function createSource(name: string): ScenarioSource {
-  const node = INDEPENDENT_NODES.get(name);
-  const system = resolveSystemArgument(node?.system ?? name);
+/** Returns the generated scenarios of a system, for its own nodes or for a stdio node. */
+export function createGeneratedSource(
+  node: { system: string; command?: string[] },
+  simulator?: 'native',
+): ScenarioSource {
+  const system = resolveSystemArgument(node.system);
   const setups = searchSetupsOf(system);
-  const reference = createPilotScenario(system, setups[0]!);
-  const pilot = node ? withNodeCommand(reference, node.command, undefined, 'stdio') : reference;
+  const reference = { ...createPilotScenario(system, setups[0]!), ...(simulator && { simulator }) };
+  const pilot = node.command ? withNodeCommand(reference, node.command, undefined, 'stdio') : reference;
   return { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
 }

@@ -15,6 +15,7 @@ import { malformedNodesCampaign } from './malformed-nodes.js';
 import { migrationCampaign } from './migration.js';
 import { mutantSearchCampaign } from './mutant-search.js';
 import { mutantsCampaign } from './mutants.js';
+import { nativeNodesCampaign } from './native-nodes.js';
 import { openBanksCampaign } from './open-banks.js';
 import { outputsCampaign } from './outputs.js';
 import { plantedBugsCampaign, simulatedPlantedBugsCampaign } from './planted-bugs/campaign.js';
@@ -45,6 +46,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   migration: migrationCampaign,
   'mutant-search': mutantSearchCampaign,
   mutants: mutantsCampaign,
+  'native-nodes': nativeNodesCampaign,
   'open-banks': openBanksCampaign,
   outputs: outputsCampaign,
   'print-formats': printFormatsCampaign,

@@ -54,6 +54,7 @@ Outcome read_descriptor(Thread *thread, const long *args) {
     fill_randomly(transfer_buffer(), transfer.size);
     return finish(thread, scatter_bytes(thread, &transfer, transfer.size) ? transfer.size : -EFAULT);
   }
+  if (transfer.offset >= 0) return RUN;
   Socket *socket = S_ISSOCK(status.st_mode) ? inode_at(status.st_dev, status.st_ino)->socket : NULL;
   if (socket && transfer.flags & MSG_ERRQUEUE) return finish(thread, -EAGAIN);
   if (socket && socket->type == SOCK_DGRAM) return receive_datagram(thread, fd, socket, &transfer);

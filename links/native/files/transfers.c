@@ -40,7 +40,9 @@ static bool decode_arguments(const Thread *thread, Transfer *transfer) {
   switch (thread->call.number) {
     case SYS_readv:
     case SYS_writev: return decode_vector(thread, transfer, args[1], args[2]);
+    case SYS_pread64:
     case SYS_pwrite64: transfer->offset = args[3]; return args[3] >= 0 && decode_buffer(transfer, args);
+    case SYS_preadv:
     case SYS_pwritev: transfer->offset = args[3]; return args[3] >= 0 && decode_vector(thread, transfer, args[1], args[2]);
     case SYS_preadv2:
     case SYS_pwritev2:

@@ -66,7 +66,7 @@ export async function findFirstCandidate(
       tester,
       faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
     )) ??
-    (await findShortRace({ ...whole, operations }, tester)) ??
+    (await findShortRace({ ...whole, operations }, log, tester)) ??
     (await searchWithStepFaults()) ??
     (await tester.search({ ...whole, operations: before, faults }, 0)) ??
     (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0)) ??

@@ -28,13 +28,40 @@ export function readStallSetting(scenario: Scenario, history: History): Pick<Shr
  */
 export async function findShortRace(
   candidate: ShrinkCandidate,
+  history: History,
   tester: CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
   if (candidate.stalls !== 'random') return undefined;
   const operations = candidate.operations
     .slice(0, RACING_OPERATIONS)
     .map((operation, index) => ({ ...operation, client: `c${index + 1}`, after: 0 }));
-  return tester.search({ ...candidate, operations, faults: [] }, RACE_SEEDS);
+  const spread = { ...candidate, operations, faults: [] };
+  // Threads race only within a node, and only if their requests arrive together.
+  const focused = { ...spread, network: {}, operations: operations.map((one) => ({ ...one, at: operations[0].at })) };
+  return (
+    (await findStallingLine(focused, readStallEvents(history), tester, 0)) ??
+    (await tester.search(focused, RACE_SEEDS)) ??
+    tester.search(spread, RACE_SEEDS)
+  );
+}
+
+/** Tries a stall at every pass through a single line, for each line among `stalls`. */
+async function findStallingLine(
+  candidate: ShrinkCandidate,
+  stalls: readonly StallEvent[],
+  tester: CandidateTester,
+  seeds: number,
+): Promise<ShrinkCandidate | undefined> {
+  const longest = new Map(stalls.toSorted((a, b) => a.length - b.length).map(({ at, length }) => [at, length]));
+  // A line of the user's own explains more than an address, or a line of a library, whose path has a version.
+  const isOwn = (at: string) => Number(/:\d/.test(at) && !at.includes('@'));
+  const trials = [...longest]
+    .sort(([a, x], [b, y]) => isOwn(b) - isOwn(a) || y - x)
+    .slice(0, MAX_TRIED_LINES)
+    .map(([at, length]) => ({ ...candidate, stalls: [{ at, for: formatScenarioDuration(length) }] }));
+  let found: ShrinkCandidate | undefined;
+  for (const [index, trial] of trials.entries()) found ??= await tester.search(trial, seeds, trials.slice(index + 1));
+  return found;
 }
 
 /**
@@ -48,13 +75,8 @@ export async function reduceStalls(
 ): Promise<ShrinkCandidate | undefined> {
   if (candidate.stalls === undefined || candidate.stalls === 'off') return undefined;
   const stalls = candidate.stalls === 'random' ? await observeStalls(candidate, tester) : [];
-  const longest = new Map(stalls.toSorted((a, b) => a.length - b.length).map(({ at, length }) => [at, length]));
-  // A line of the user's own explains more than one of a library, whose path has a version.
-  const lines = [...longest].sort(([a, x], [b, y]) => Number(a.includes('@')) - Number(b.includes('@')) || y - x);
-  let found = await tester.search({ ...candidate, stalls: 'off' }, seeds);
-  for (const [at, length] of lines.slice(0, MAX_TRIED_LINES))
-    found ??= await tester.search({ ...candidate, stalls: [{ at, for: formatScenarioDuration(length) }] }, seeds / 4);
-  return found;
+  const withoutStalls = await tester.search({ ...candidate, stalls: 'off' }, seeds);
+  return withoutStalls ?? findStallingLine(candidate, stalls, tester, seeds / 4);
 }
 
 /** Lists the stalls of the failing run one by one, removes those that it does not need, and simplifies the others. */

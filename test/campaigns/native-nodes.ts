@@ -1,0 +1,30 @@
+import { repeatRun } from '../../src/engine/explore/determinism.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
+import { tallyRun } from '../../src/engine/explore/tally.js';
+import { searchPolicyOf } from '../../src/engine/explore/try-seeds.js';
+import { checkInSimulation } from '../../src/engine/run/simulate.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { NATIVE_COUNTERS } from '../support/native-counters.js';
+import type { Campaign } from './campaign.js';
+import { createGeneratedSource, generatedCampaign } from './generated.js';
+
+const REPEAT_INTERVAL = 4;
+const sources = new Map<string, ScenarioSource>();
+
+export const nativeNodesCampaign: Campaign = {
+  description: 'threaded nodes pass generated scenarios under the native link, and their runs repeat exactly',
+  seeds: 200,
+  isSampled: true,
+  sampleSize: 1,
+  cases: () => Object.keys(NATIVE_COUNTERS),
+  runSeed: (name) => (seed) => {
+    const { system, build } = NATIVE_COUNTERS[name];
+    const source = getOrCreate(sources, name, () => createGeneratedSource({ system, command: build() }, 'native'));
+    const scenario = scenarioOfSeed(source, seed);
+    const result = checkInSimulation(scenario);
+    const divergence = seed % REPEAT_INTERVAL === 1 && repeatRun(scenario, result.serialize());
+    if (divergence) throw new Error(`${name} did not repeat its run: ${JSON.stringify(divergence)}`);
+    return tallyRun(result, searchPolicyOf(source));
+  },
+  findProblems: generatedCampaign.findProblems,
+};
