@@ -50,6 +50,7 @@ export const EVENT_KINDS = {
     'unrecovered',
     'crash',
     'stall',
+    'traffic',
     'stop',
     'settled',
     'unsettled',

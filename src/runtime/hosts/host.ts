@@ -1,6 +1,8 @@
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import type { RecordedStall } from '../../history/stall-events.js';
+import type { RouteTraffic } from '../../history/traffic-events.js';
 import type { OrderClaims } from '../network/publication.js';
+import type { RoutePorts } from '../network/streams/routes.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
@@ -65,6 +67,10 @@ export interface HostListener {
   diskCalled?(node: string, call: DiskCall): void;
   /** A goroutine of a simulated node has begun to stall. */
   stalled?(node: string, incarnation: number, stall: RecordedStall): void;
+  /** A simulated machine is sending a packet to another. */
+  packetSent?: RoutePorts['decide'];
+  /** Reports what simulated machines have sent over TCP and UDP since the last call. */
+  traffic?(routes: RouteTraffic[]): void;
   /** The harness itself failed, so the run cannot produce a verdict. */
   broken(problem: string): void;
 }

@@ -1,7 +1,7 @@
 import type { ScopedRole } from '../../history/groups.js';
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
-import type { FaultTargets, NodeAction, PlannedFault } from '../faults/fault.js';
+import type { FaultTargets, MessageInfo, NodeAction, PlannedFault } from '../faults/fault.js';
 import type { MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
@@ -9,11 +9,13 @@ import type { BaselineNetwork } from './channel-conditions.js';
 import { type ConditionWatcher, createConditionWatcher } from './conditions.js';
 import { createFaultInjector, type FaultInjector } from './fault-injector.js';
 import { createPublicationIntake } from './intake.js';
+import type { MessageOutcome } from './message-outcome.js';
 import type { OrderClaims } from './publication.js';
 import { createReceivers, type ReceiverOptions, type Receivers } from './receivers.js';
 import { createRoleTracker } from './roles.js';
 import { createPacketRouter } from './router.js';
 import { startService } from './services/service-host.js';
+import { createPacketFaults } from './streams/packet-faults.js';
 
 export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'services'> {
   seed: number;
@@ -60,6 +62,8 @@ export interface Relay
   publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
   /** Records a local event, which may trigger faults. */
   report(node: string, incarnation: number, payload: Uint8Array | LazyJson, order: OrderClaims): void;
+  /** Returns what happens to a TCP or UDP packet between two simulated machines. It may trigger faults. */
+  decidePacket(packet: MessageInfo): MessageOutcome | undefined;
   /** Schedules the timed faults. Their start times are relative to this call. */
   startFaults(): void;
   /** Ends all faults and prevents new ones. */
@@ -165,6 +169,7 @@ export function createRelay(options: RelayOptions): Relay {
       roles.afterEvent(node, kind);
       watcher.onReport(node, kind);
     },
+    decidePacket: createPacketFaults(targetNodes, options, injector),
     startFaults: injector.start,
     heal: injector.heal,
     step: injector.step,

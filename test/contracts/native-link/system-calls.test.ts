@@ -89,6 +89,8 @@ for (const [probe, message] of Object.entries({
   full_batch: 'recvmmsg',
   stopping: 'stops a process',
   exchanging: 'renameat2',
+  other_machine: 'port 5432 of 192.0.2.1',
+  host_service: 'port 5432 of 127.0.0.1',
 })) {
   testNative(`refuses a program even if it ignores the result: ${probe}`, async () => {
     expect(() => simulate(probe)).toThrow(message);

@@ -86,6 +86,8 @@ export function createHostListener(
     stalled(node, incarnation, stall) {
       current().run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
     },
+    packetSent: (packet) => current().components.relay.decidePacket(packet),
+    traffic: (routes) => void current().run.record({ v: 'run', k: 'traffic', body: JSON.stringify({ routes }) }),
     diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
   };
 }

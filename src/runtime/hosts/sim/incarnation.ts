@@ -1,6 +1,7 @@
 import type { LazyJson } from '../../../history/json/lazy-json.js';
 import type { RecordedStall } from '../../../history/stall-events.js';
 import type { OrderClaims } from '../../network/publication.js';
+import type { StreamNetwork } from '../../network/streams/stream-network.js';
 import type { Envelope } from '../../node-api/envelope.js';
 import type { Timer } from '../../node-api/program.js';
 import type { LinkStalls } from '../../node-api/stalls.js';
@@ -31,6 +32,7 @@ export interface IncarnationContext {
   seed: number;
   clock: SimulatedClock;
   disk: SimulatedDisk;
+  network: StreamNetwork;
   stalls: LinkStalls;
   /** Returns whether the run's faults have ended. */
   isHealed(): boolean;

@@ -1,4 +1,5 @@
 import { SystemFileError } from '../../clients/system-file-error.js';
+import { createStreamNetwork, type NetworkLayout, type StreamNetwork } from '../../network/streams/stream-network.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import { integerIn, type KeyedRandom, keyedRandom } from '../../node-api/random.js';
 import type { LinkStalls } from '../../node-api/stalls.js';
@@ -17,6 +18,8 @@ export interface SimulatorOptions {
   programs: Readonly<Record<string, NodeProgram<never> | LinkCommand>>;
   /** Maximum time that a delivered message waits in a node's inbox before it is consumed, in ns. */
   inbox: number;
+  /** The addresses of the machines. By default each can only connect to itself. */
+  layout?: NetworkLayout;
   /** Where goroutines stall. By default they do not. */
   stalls?: LinkStalls;
   /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
@@ -32,6 +35,7 @@ export interface SimulatorOptions {
 
 export interface Simulator extends Host {
   kind: 'sim';
+  readonly network: StreamNetwork;
   /** Advances virtual time until `done()` returns true or no actions are left. Throws NotSimulableError. */
   run(done: () => boolean): void;
   /** Ends the remaining incarnations without notifying the listener, so that their processes can be reused. */
@@ -71,6 +75,15 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   let isClosed = false;
   /** Thrown by `run` rather than where it occurs, because that may be inside a call from the listener. */
   let failure: { error: unknown } | undefined;
+
+  const network = createStreamNetwork({
+    seed,
+    now: queue.now,
+    schedule: queue.schedule,
+    layout: options.layout ?? { addresses: {} },
+    decide: (packet) => (isClosed ? undefined : listener.packetSent?.(packet)),
+    onTraffic: (routes) => isClosed || listener.traffic?.(routes),
+  });
 
   function machineOf(node: string): Machine {
     let machine = machines.get(node);
@@ -120,6 +133,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       seed,
       clock,
       disk,
+      network,
       stalls,
       isHealed: () => isHealed,
       stalled: (stall) => listener.stalled?.(node, incarnation, stall),
@@ -166,10 +180,11 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   }
 
   /** Ends an incarnation. Returns false if it has already ended. */
-  function remove(node: string, instance: SimulatedNode): boolean {
+  function remove(node: string, instance: SimulatedNode, losesPower = false): boolean {
     if (running.get(node) !== instance) return false;
     running.delete(node);
     instance.code.end?.();
+    network.detach(node, losesPower);
     return true;
   }
 
@@ -188,7 +203,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
 
   /** Ends an incarnation without warning. */
   function crash(node: string, instance: SimulatedNode): void {
-    if (!remove(node, instance)) return;
+    if (!remove(node, instance, options.powerLoss !== false)) return;
     machineOf(node).disk.crash(options.powerLoss);
     const status = { code: null, signal: 'SIGKILL', planned: true };
     queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
@@ -204,6 +219,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
 
   return {
     kind: 'sim',
+    network,
     now: queue.now,
     schedule: queue.schedule,
     start,
@@ -221,6 +237,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       const instance = running.get(node);
       if (instance?.incarnation !== incarnation) return;
       instance.paused = paused;
+      network.pause(node, paused);
       if (!paused) for (const action of instance.deferred.splice(0)) instance.runCallback(action);
     },
     explainMissingReply: (node) => machineOf(node).latestCode?.explainMissingReply?.(),

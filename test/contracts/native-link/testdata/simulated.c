@@ -1,5 +1,6 @@
 // These probes run only under the link. Their tests state the results.
 #include "probe.h"
+#include <arpa/inet.h>
 #include <sys/socket.h>
 
 PROBE(unknown_call) { syscall(1000); }
@@ -101,3 +102,12 @@ PROBE(disk_errors) {
   CALL(link, "a", "b");
   CALL(symlink, "a", "b");
 }
+
+static void connect_to(const char *host) {
+  struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(5432), .sin_addr = {inet_addr(host)}};
+  CALL(connect, socket(AF_INET, SOCK_STREAM, 0), &address, sizeof address);
+}
+
+PROBE(other_machine) { connect_to("192.0.2.1"); }
+
+PROBE(host_service) { connect_to("127.0.0.1"); }

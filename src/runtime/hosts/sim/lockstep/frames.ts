@@ -58,6 +58,15 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['ask', [1, 3]],
   ['volatile', [0, 0]],
   ['absent', [1, 1]],
+  ['listen', [3, 3]],
+  ['connect', [5, 5]],
+  ['accepted', [1, 1]],
+  ['data', [1, 1]],
+  ['fin', [1, 1]],
+  ['credit', [2, 2]],
+  ['reset', [1, 1]],
+  ['timeouts', [5, 5]],
+  ['datagram', [4, 4]],
 ]);
 
 /** Returns the words of a frame that begins a step at a virtual time: `word`, the two clocks, and `rest`. */

@@ -104,10 +104,17 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     const env = incarnationVariables(command.transport, node, link.dataFolder);
     const stalls = canStall ? selectIncarnationStalls(context.stalls, node, context.incarnation) : undefined;
     const settings = { seed, env, stalls, ...(clock.isLegacy && { frozenClocks: true }) };
+    native?.sockets.attach(receivePacket);
     step(
       stepWords('start', clock, context.now()),
       native?.boot(seed, stalls!) ?? Buffer.from(JSON.stringify(settings)),
     );
+  }
+
+  function receivePacket(words: InputWords, payload?: Uint8Array): void {
+    minTimerDelay = MIN_TIMER_DELAY;
+    handling = undefined;
+    step(words, payload);
   }
 
   function awaitLink(): void {
@@ -160,6 +167,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     else if (words[0] === 'stdout') readStdout(payload);
     else if (words[0] === 'stall') reportStall(frame);
     else if (words[0] === 'volatile' || words[0] === 'absent') native?.note(frame);
+    else native?.sockets.apply(frame);
   }
 
   function reportStall(frame: Frame): void {
@@ -257,6 +265,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (text !== '') log.append(`${text.trimEnd()}\n`, context.now());
     hasFailed = code !== 0;
     const stderrTail = log.tail();
+    native?.sockets.refuseMissingService();
     if (hasFailed) native?.reviewFailure(stderrTail);
     context.exit({ code, signal, planned: false, ...(stderrTail !== '' && { stderrTail }) });
   }
@@ -350,6 +359,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       hasEnded = true;
       alarm?.timer.cancel();
       endFiles();
+      if (context.isHealed()) native?.sockets.refuseMissingService();
       if (state !== 'booting') collectDirectOutput();
       const output = log.text();
       if (output !== '') context.saveOutput(output);

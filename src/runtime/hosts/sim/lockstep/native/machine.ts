@@ -8,12 +8,14 @@ import type { ProcessEnd } from '../monitor.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
 import { refuseNatively } from './refusals.js';
 import { encodeSettings } from './settings.js';
+import { createMachineSockets, type MachineSockets } from './sockets.js';
 
 /** What the native link adds to the lockstep protocol, for one incarnation. See links/native/README.md. */
 export interface NativeMachine {
   /** Returns the payload of `start`. Throws NotSimulableError. */
   boot(seed: number, stalls: LinkStalls): Buffer;
   answer: Answerer;
+  sockets: MachineSockets;
   /** Handles `volatile` and `absent`. */
   note(frame: Frame): void;
   /** Throws NotSimulableError if the simulator may have caused the program's failing exit. */
@@ -41,8 +43,10 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
       if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
       questions = createQuestionHandler(seed, stalls, context.isHealed);
       const { stallCalls } = questions;
-      return encodeSettings({ seed, node: context.node, program: native.program, environment, stallCalls });
+      const { addresses } = context.network.layout;
+      return encodeSettings({ seed, node: context.node, program: native.program, environment, stallCalls, addresses });
     },
+    sockets: createMachineSockets(command, context),
     answer: (question) => questions.answer(question),
     note({ words: [word, name], payload }) {
       if (word === 'volatile') volatileFiles.set(context.disk, payload.toString());

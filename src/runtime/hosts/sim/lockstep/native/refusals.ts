@@ -25,6 +25,10 @@ const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]
   variant: (call) => [`it makes a system call with an argument that the native simulator does not support: ${call}`],
   'read-only': (path) => [`it writes to ${path}, which is outside the simulated machine`, FILE_REMEDY],
   'outside-socket': (path) => [`it connects to ${path}, which is outside the simulated machine`],
+  'outside-address': (address) => [
+    `it connects or sends to ${address}, which is outside the simulated machine`,
+    'To simulate servers that connect to each other, list them under "members" in a system file (docs/clusters.md).',
+  ],
   'stop-signal': () => ['it stops a process with a signal, which the native simulator does not support'],
   '32-bit': () => ['it makes 32-bit system calls', 'Build it for x86-64.'],
   threads: (limit) => [`it has more than ${limit} threads at once`],

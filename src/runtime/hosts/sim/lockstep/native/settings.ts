@@ -11,6 +11,8 @@ export interface MachineSettings {
   /** The user's environment. */
   environment: Record<string, string>;
   stallCalls: readonly string[];
+  /** See NetworkLayout. */
+  addresses: Readonly<Record<string, string>>;
 }
 
 const CORES = 2;
@@ -29,15 +31,17 @@ const UNSTABLE_VARIABLES = [
 /** Returns the payload of `start`. */
 export function encodeSettings(settings: MachineSettings): Buffer {
   const { seed, node, program, stallCalls } = settings;
+  const addresses = { [node]: '127.0.0.1', ...settings.addresses };
   const records = [
     `seed=${seed}`,
     `cores=${CORES}`,
     `hostname=${node}`,
+    `address=${addresses[node]}`,
     `cwd=${program.cwd}`,
     ...program.argv.map((argument) => `arg=${argument}`),
     ...listVariables(settings).map((variable) => `env=${variable}`),
     ...listPrivateFolders(program.cwd).map((folder) => `private=${folder}`),
-    ...Object.entries(listFixedFiles(node)).map(([path, lines]) => `file=${path}\n${lines.join('\n')}\n`),
+    ...Object.entries(listFixedFiles(addresses)).map(([path, lines]) => `file=${path}\n${lines.join('\n')}\n`),
     ...stallCalls.map((name) => `stall=${name}`),
   ];
   return Buffer.from(`${records.join('\0')}\0`);
@@ -69,7 +73,7 @@ function listPrivateFolders(cwd: string): string[] {
 }
 
 /** Returns the lines of the files from which runtimes size their heaps and pools. See proc(5). */
-function listFixedFiles(node: string): Record<string, string[]> {
+function listFixedFiles(addresses: MachineSettings['addresses']): Record<string, string[]> {
   const cores = Array.from({ length: CORES }, (_, core) => core);
   const allCores = [`0-${CORES - 1}`];
   const pages = RESIDENT_KIB / PAGE_KIB;
@@ -111,7 +115,11 @@ function listFixedFiles(node: string): Record<string, string[]> {
     '/sys/devices/system/cpu/online': allCores,
     '/sys/devices/system/cpu/possible': allCores,
     '/sys/devices/system/cpu/present': allCores,
-    '/etc/hosts': [`127.0.0.1 localhost ${node}`, '::1 localhost'],
+    '/etc/hosts': [
+      '127.0.0.1 localhost',
+      '::1 localhost',
+      ...Object.entries(addresses).map(([name, host]) => `${host} ${name}`),
+    ],
     '/etc/resolv.conf': [],
     '/etc/nsswitch.conf': ['passwd: files', 'group: files', 'hosts: files'],
   };

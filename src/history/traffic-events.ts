@@ -1,0 +1,13 @@
+/** What one simulated machine has sent to another. A `traffic` event has one in `routes` for each such pair. */
+export interface RouteTraffic {
+  from: string;
+  to: string;
+  bytes: number;
+  /** The CRC-32 of those bytes. */
+  crc: number;
+  connects?: number;
+  resets?: number;
+}
+
+/** A `traffic` event covers this many ns before it. */
+export const TRAFFIC_PERIOD = 1e9;

@@ -1,0 +1,56 @@
+import { isLocalhost, type SocketAddress, type SocketOutput } from '../../../../network/streams/packets.js';
+import type { IncarnationContext } from '../../incarnation.js';
+import type { LinkCommand } from '../environment.js';
+import { type Frame, stepWords } from '../frames.js';
+import type { InputWords } from '../hosted/link-api.js';
+import { refuseNatively } from './refusals.js';
+import { formatSocketFrame, parseSocketFrame } from './socket-frames.js';
+
+/** Connects one incarnation under the native link to the simulated network. The simulator detaches it. */
+export interface MachineSockets {
+  attach(step: (words: InputWords, payload?: Uint8Array) => void): void;
+  /** Ignores a frame that is not about the network. Throws NotSimulableError. */
+  apply(frame: Frame): void;
+  /** Refuses a node that has connected to a port of localhost on which it has never listened. */
+  refuseMissingService(): void;
+}
+
+/** A program may try its own port for this many ns before another of its threads or processes listens there. */
+const LISTEN_TIMEOUT = 5e9;
+
+export function createMachineSockets(command: LinkCommand, context: IncarnationContext): MachineSockets {
+  const { node, network } = context;
+  const isIsolated = !Object.hasOwn(network.layout.addresses, node);
+  const triedPorts = new Map<number, SocketAddress>();
+  const refuse = ({ host, port }: SocketAddress) =>
+    refuseNatively(command, 'outside-address', `port ${port} of ${host}`);
+
+  /** Outside the simulator the node might reach that address, so a failure here would not be its fault. */
+  function checkIsolation(output: SocketOutput): void {
+    if ('to' in output && !isLocalhost(output.to)) throw refuse(output.to);
+    if (output.kind === 'listen') triedPorts.delete(output.at.port);
+    if (output.kind !== 'connect') return;
+    const { to } = output;
+    if (triedPorts.has(to.port) || network.listListeners(node, 'tcp').some(({ port }) => port === to.port)) return;
+    triedPorts.set(to.port, to);
+    context.after(LISTEN_TIMEOUT, () => triedPorts.has(to.port) && context.fail(refuse(to)));
+  }
+
+  return {
+    attach(step) {
+      network.attach(node, (input) => {
+        const { word, rest, payload } = formatSocketFrame(input);
+        context.runCallback(() => step(stepWords(word, context.clock, context.now(), ...rest), payload));
+      });
+    },
+    apply(frame) {
+      const output = parseSocketFrame(frame);
+      if (output === undefined || !context.allowCall()) return;
+      if (isIsolated) checkIsolation(output);
+      network.send(node, output);
+    },
+    refuseMissingService() {
+      for (const address of triedPorts.values()) context.fail(refuse(address));
+    },
+  };
+}

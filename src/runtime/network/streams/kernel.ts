@@ -1,0 +1,39 @@
+import type { SocketAddress, SocketInput, SocketProtocol, TcpSegment, TcpTimeouts } from './packets.js';
+
+/** What the network knows about one machine. It outlasts the machine's programs. */
+export interface MachineKernel {
+  readonly name: string;
+  /** Passes input to the running program, if there is one. */
+  receive: ((input: SocketInput) => void) | undefined;
+  isPaused: boolean;
+  hasPower: boolean;
+  /** Counts power losses. Nothing that was sent before one is sent again after it. */
+  powerLosses: number;
+  /** The hosts at which the running program has listened, by port. */
+  listening: Record<SocketProtocol, Map<number, SocketAddress>>;
+  /** The open ends of connections, by their ID. */
+  readonly ends: Map<number, ConnectionEnd>;
+  nextIncomingId: number;
+}
+
+export interface ConnectionEnd {
+  send(segment: TcpSegment): void;
+  configure(timeouts: TcpTimeouts): void;
+  /** Closes the end of a program that has ended. The peer is told, unless the machine has lost power. */
+  abandon(): void;
+  /** Called after a change of partitions or power. */
+  onNetworkChange(): void;
+}
+
+export function createMachineKernel(name: string): MachineKernel {
+  return {
+    name,
+    receive: undefined,
+    isPaused: false,
+    hasPower: true,
+    powerLosses: 0,
+    listening: { tcp: new Map(), udp: new Map() },
+    ends: new Map(),
+    nextIncomingId: 1,
+  };
+}

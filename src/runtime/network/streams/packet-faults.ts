@@ -1,0 +1,23 @@
+import type { MessageInfo } from '../../faults/fault.js';
+import { type BaselineNetwork, type ChannelConditions, createChannelConditions } from '../channel-conditions.js';
+import type { FaultInjector } from '../fault-injector.js';
+import { combineDecisions, type MessageOutcome } from '../message-outcome.js';
+
+/** Applies a scenario's `network` and its message faults to the packets between members. */
+export function createPacketFaults(
+  members: readonly string[],
+  { network, seed }: { network: BaselineNetwork; seed: number },
+  injector: FaultInjector,
+): (packet: MessageInfo) => MessageOutcome | undefined {
+  const conditions = new Map<string, ChannelConditions | undefined>();
+  return (packet) => {
+    const { from, to, nth } = packet;
+    if (!members.includes(from) || !members.includes(to)) return undefined;
+    const key = `${from}->${to}`;
+    if (!conditions.has(key)) conditions.set(key, createChannelConditions(network, seed, from, to));
+    // A partition acts through StreamNetwork.cut.
+    const outcome = combineDecisions(injector.onSend(packet).filter(({ why }) => why !== 'partition'));
+    conditions.get(key)?.(outcome, nth);
+    return outcome;
+  };
+}

@@ -1,0 +1,43 @@
+/** What a machine's kernel exchanges with the network. See "Network frames" in links/native/README.md. */
+
+export interface SocketAddress {
+  host: string;
+  port: number;
+}
+
+export type SocketProtocol = 'tcp' | 'udp';
+
+export interface AddressPair {
+  from: SocketAddress;
+  to: SocketAddress;
+}
+
+/** What travels on a connection, in order. */
+export type TcpSegment =
+  | ({ kind: 'connect' } & AddressPair)
+  | { kind: 'accepted' | 'fin' }
+  | { kind: 'data'; bytes: Uint8Array }
+  | { kind: 'credit'; size: number }
+  | { kind: 'reset'; reason?: 'timeout' | 'unreachable' };
+
+export type UdpDatagram = { kind: 'datagram'; bytes: Uint8Array } & AddressPair;
+
+/** Keepalive, which is off if `idle` is 0, and TCP_USER_TIMEOUT. Times are in ns. */
+export interface TcpTimeouts {
+  idle: number;
+  interval: number;
+  count: number;
+  user: number;
+}
+
+/** An `id` names the machine's own end of a connection. It is even if the machine connected, and otherwise odd. */
+export type SocketInput = (TcpSegment & { id: number }) | UdpDatagram;
+
+export type SocketOutput =
+  | SocketInput
+  | { kind: 'listen'; protocol: SocketProtocol; at: SocketAddress }
+  | { kind: 'timeouts'; id: number; timeouts: TcpTimeouts };
+
+export function isLocalhost({ host }: SocketAddress): boolean {
+  return host === '::1' || host.startsWith('127.');
+}

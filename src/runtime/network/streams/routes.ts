@@ -1,0 +1,53 @@
+import type { MessageInfo } from '../../faults/fault.js';
+import type { Timer } from '../../node-api/program.js';
+import { integerIn, keyedRandom } from '../../node-api/random.js';
+import type { MessageOutcome } from '../message-outcome.js';
+import type { SocketProtocol } from './packets.js';
+
+export interface RoutePorts {
+  seed: number;
+  now(): number;
+  schedule(time: number, action: () => void): Timer;
+  /** Returns what faults other than partitions do to a packet between two machines. Its type is its protocol. */
+  decide?(packet: MessageInfo): MessageOutcome | undefined;
+}
+
+/** One direction between two machines, or the way from a machine to itself. */
+export interface MachineRoute {
+  readonly from: string;
+  readonly to: string;
+  isCut: boolean;
+  /** How many packets a partition has stopped. */
+  hits: number;
+  /** Returns a random number that depends only on the time, so that what is sent together arrives together. */
+  random(): number;
+  /** Returns when a packet that is sent now arrives: once for TCP, and any number of times for UDP. */
+  planArrivals(protocol: SocketProtocol): number[];
+}
+
+/** Linux waits at least this many ns before it sends a segment again. */
+export const RETRANSMISSION_TIME = 200e6;
+const LOOPBACK_LATENCY = 20e3;
+const MIN_LATENCY = 100e3;
+const MAX_LATENCY = 400e3;
+
+export function createMachineRoute(from: string, to: string, ports: RoutePorts): MachineRoute {
+  const sample = keyedRandom(ports.seed, 'route', `${from}->${to}`);
+  const random = () => sample(ports.now());
+  let count = 0;
+  return {
+    from,
+    to,
+    isCut: false,
+    hits: 0,
+    random,
+    planArrivals(protocol) {
+      if (from === to) return [ports.now() + LOOPBACK_LATENCY];
+      const outcome = ports.decide?.({ from, to, type: protocol, nth: ++count });
+      const { delay = 0, copies = 0, copyDelay = 0, dropped } = outcome ?? {};
+      const due = ports.now() + integerIn(random(), MIN_LATENCY, MAX_LATENCY) + delay;
+      if (protocol === 'tcp') return [dropped ? due + RETRANSMISSION_TIME : due];
+      return dropped ? [] : [due, ...Array<number>(copies).fill(due + copyDelay)];
+    },
+  };
+}

@@ -1,0 +1,84 @@
+import type { Timer } from '../../node-api/program.js';
+import { integerIn } from '../../node-api/random.js';
+import type { TcpSegment } from './packets.js';
+import { type MachineRoute, RETRANSMISSION_TIME, type RoutePorts } from './routes.js';
+
+/** The segments in flight in one direction of a connection. They are never lost, repeated or reordered. */
+export interface SegmentQueue {
+  push(segment: TcpSegment): void;
+  /** Forgets what has not arrived, because its sender has given up or lost power. */
+  clear(): void;
+}
+
+export interface SegmentQueuePorts extends Pick<RoutePorts, 'now' | 'schedule'> {
+  route: MachineRoute;
+  canArrive(): boolean;
+  /** Calls `retry` after the next change of partitions or power. */
+  awaitChange(retry: () => void): void;
+  arrive(segment: TcpSegment): void;
+}
+
+/** This share of the data between machines arrives in two parts, SPLIT_GAP ns apart. */
+const SPLIT_SHARE = 1 / 32;
+const SPLIT_GAP = 50e3;
+
+export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
+  const { route, now } = ports;
+  const queue: { segment: TcpSegment; due: number }[] = [];
+  let timer: Timer | undefined;
+  let isHeld = false;
+
+  function scheduleHead(earliest = now()): void {
+    if (queue.length > 0) timer ??= ports.schedule(Math.max(queue[0]!.due, earliest), deliverHead);
+  }
+
+  function deliverHead(): void {
+    timer = undefined;
+    if (!ports.canArrive()) {
+      hold();
+      return;
+    }
+    const segment = queue[0]!.segment.kind === 'data' ? takeDueData() : queue.shift()!.segment;
+    scheduleHead();
+    ports.arrive(segment);
+  }
+
+  function hold(): void {
+    if (route.isCut) route.hits++;
+    isHeld = true;
+    const since = now();
+    ports.awaitChange(() => {
+      isHeld = false;
+      scheduleHead(now() + RETRANSMISSION_TIME - ((now() - since) % RETRANSMISSION_TIME));
+    });
+  }
+
+  /** Joins the data that is due, because each arrival costs a step of the receiver. */
+  function takeDueData(): TcpSegment {
+    const parts: Uint8Array[] = [];
+    for (const { segment, due } of queue) {
+      if (segment.kind !== 'data' || due > now()) break;
+      parts.push(segment.bytes);
+    }
+    queue.splice(0, parts.length);
+    const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+    const sample = route.random() / SPLIT_SHARE;
+    if (sample >= 1 || bytes.length < 2 || route.from === route.to) return { kind: 'data', bytes };
+    const size = integerIn(sample, 1, bytes.length - 1);
+    queue.unshift({ segment: { kind: 'data', bytes: bytes.subarray(size) }, due: now() + SPLIT_GAP });
+    return { kind: 'data', bytes: bytes.subarray(0, size) };
+  }
+
+  return {
+    push(segment) {
+      queue.push({ segment, due: route.planArrivals('tcp')[0]! });
+      if (!isHeld) scheduleHead();
+      else if (route.isCut) route.hits++;
+    },
+    clear() {
+      queue.length = 0;
+      timer?.cancel();
+      timer = undefined;
+    },
+  };
+}

@@ -1,0 +1,190 @@
+import fc from 'fast-check';
+import type { RouteTraffic } from '../../../history/traffic-events.js';
+import { createEventQueue } from '../../hosts/sim/event-queue.js';
+import { combineDecisions } from '../message-outcome.js';
+import type { SocketInput, TcpTimeouts } from './packets.js';
+import { createStreamNetwork, type StreamNetworkOptions } from './stream-network.js';
+
+const addresses = { a: '10.0.0.1', b: '10.0.0.2' };
+const from = { host: addresses.a, port: 40000 };
+const to = { host: addresses.b, port: 80 };
+const KEEPALIVE = { idle: 10e9, interval: 2e9, count: 3, user: 0 };
+
+/** Machine `a` is the client. Machine `b` accepts connections to the port of `to`. */
+function setUp(options: Partial<StreamNetworkOptions> = {}) {
+  const { now, schedule, step } = createEventQueue();
+  const traffic: RouteTraffic[] = [];
+  const onTraffic = (routes: RouteTraffic[]) => traffic.push(...routes);
+  const network = createStreamNetwork({ seed: 1, now, schedule, layout: { addresses }, onTraffic, ...options });
+  const inputs = { a: [] as SocketInput[], b: [] as SocketInput[] };
+  function start(machine: 'a' | 'b'): void {
+    network.attach(machine, (input) => {
+      inputs[machine].push(input);
+      if (input.kind === 'connect')
+        network.send(machine, { kind: input.to.port === to.port ? 'accepted' : 'reset', id: input.id });
+    });
+  }
+  function wait(seconds: number): void {
+    let isOver = false;
+    schedule(now() + seconds * 1e9, () => (isOver = true));
+    while (!isOver) step();
+  }
+  start('a');
+  start('b');
+  network.send('b', { kind: 'listen', protocol: 'tcp', at: to });
+  return {
+    network,
+    traffic,
+    start,
+    wait,
+    connect: (address = to) => network.send('a', { kind: 'connect', id: 2, from, to: address }),
+    write: (text: string) => network.send('a', { kind: 'data', id: 2, bytes: Buffer.from(text) }),
+    configure: (timeouts: TcpTimeouts) => network.send('a', { kind: 'timeouts', id: 2, timeouts }),
+    take(machine: 'a' | 'b', seconds = 1): string[] {
+      wait(seconds);
+      return inputs[machine].splice(0).map(describeInput);
+    },
+  };
+}
+
+function describeInput(input: SocketInput): string {
+  if ('bytes' in input) return input.bytes.toString();
+  return (input.kind === 'reset' && input.reason) || input.kind;
+}
+
+function setUpConnected(options?: Partial<StreamNetworkOptions>) {
+  const world = setUp(options);
+  world.connect();
+  expect([world.take('a'), world.take('b', 0)]).toEqual([['accepted'], ['connect']]);
+  return world;
+}
+
+test('a stream is ordered and lossless under any partitions, delays and losses', () => {
+  const steps = fc.array(fc.record({ text: fc.string({ minLength: 1 }), isCut: fc.boolean(), ms: fc.nat(300) }));
+  fc.assert(
+    fc.property(fc.nat(), steps, (seed, steps) => {
+      const { network, write, wait, take } = setUpConnected({
+        seed,
+        decide: ({ nth }) =>
+          combineDecisions([
+            { why: 'test', delay: ((seed * nth) % 97) * 1e6, copies: 1, ...(nth % 3 === 0 && { drop: true }) },
+          ]),
+      });
+      for (const { text, isCut, ms } of steps) {
+        write(text);
+        network.cut(isCut ? [['a', 'b']] : []);
+        wait(ms / 1000);
+      }
+      network.send('a', { kind: 'fin', id: 2 });
+      network.cut([]);
+      expect(take('b').join('')).toBe(`${steps.map(({ text }) => text).join('')}fin`);
+    }),
+  );
+});
+
+test('joins data that is sent together, and sometimes splits it', () => {
+  const { write, take } = setUpConnected();
+  const arrivals = Array.from({ length: 300 }, () => {
+    write('ab');
+    write('c');
+    return take('b').join('|');
+  });
+  expect(arrivals.filter((text) => text === 'abc').length).toBeGreaterThan(270);
+  expect(arrivals).toContain('a|bc');
+});
+
+test('a one-way partition holds data and drops datagrams in its direction, and counts both', () => {
+  const { network, write, take } = setUpConnected();
+  network.cut([['a', 'b']]);
+  write('x');
+  network.send('a', { kind: 'datagram', from, to, bytes: Buffer.from('lost') });
+  network.send('b', { kind: 'datagram', from: to, to: from, bytes: Buffer.from('back') });
+  expect([take('a'), take('b'), network.countHits([['a', 'b']])]).toEqual([['back'], [], 2]);
+  network.cut([]);
+  expect([take('b'), take('a', 2000)]).toEqual([['x'], []]);
+});
+
+test.each([
+  [{ ...to, port: 81 }, 'reset'],
+  [{ ...to, host: '10.0.0.3' }, 'unreachable'],
+])('a connection to %j fails with %s', (address, result) => {
+  const { connect, take } = setUp();
+  connect(address);
+  expect(take('a')).toEqual([result]);
+});
+
+test.each(['127.0.0.1', '::1'])('%s leads to another machine only if it is shared', (host) => {
+  for (const sharesLocalhost of [false, true]) {
+    const { connect, take } = setUp({ layout: { addresses, sharesLocalhost } });
+    connect({ ...to, host });
+    expect(take('b')).toEqual(sharesLocalhost ? ['connect'] : []);
+  }
+});
+
+test.each([
+  ['a', 'b'],
+  ['b', 'a'],
+])('connecting times out if %s cannot reach %s', (one, other) => {
+  const { network, connect, take } = setUp();
+  connect();
+  network.cut([[one, other]]);
+  expect([take('a', 126), take('a', 2)]).toEqual([[], ['timeout']]);
+});
+
+test('unacknowledged data ends the connection after the user timeout, and is not sent again', () => {
+  const { network, configure, write, take } = setUpConnected();
+  configure({ ...KEEPALIVE, user: 5e9 });
+  network.cut([['a', 'b']]);
+  write('x');
+  expect([take('a', 4), take('a', 2)]).toEqual([[], ['timeout']]);
+  network.cut([]);
+  expect(take('b')).toEqual([]);
+});
+
+test('keepalive tolerates a pause, and detects a machine without power', () => {
+  const { network, configure, take } = setUpConnected();
+  configure(KEEPALIVE);
+  network.pause('b', true);
+  expect(take('a', 100)).toEqual([]);
+  network.detach('b', true);
+  expect([take('a', 14), take('a', 2)]).toEqual([[], ['timeout']]);
+});
+
+test('a crash closes connections after their data, and refuses new ones', () => {
+  const { network, write, take } = setUpConnected();
+  write('x');
+  network.detach('a', false);
+  expect(take('b').join()).toMatch(/^x,(fin|reset)$/);
+  network.send('b', { kind: 'connect', id: 2, from: to, to: from });
+  expect(take('b')).toEqual(['reset']);
+});
+
+test.each(['data', 'keepalive'])('a connection is half open after a power loss, until %s reveals it', (what) => {
+  const { network, start, write, configure, take } = setUpConnected();
+  network.send('b', { kind: 'data', id: 1, bytes: Buffer.from('lost') });
+  network.detach('b', true);
+  start('b');
+  expect(take('a', 2000)).toEqual([]);
+  if (what === 'data') write('x');
+  else configure(KEEPALIVE);
+  expect([take('a'), take('b')]).toEqual([['reset'], []]);
+});
+
+test("a paused machine's kernel accepts a connection, once", () => {
+  const { network, connect, take } = setUp();
+  network.attach('b', () => {});
+  network.pause('b', true);
+  connect();
+  expect(take('a')).toEqual(['accepted']);
+  network.pause('b', false);
+  network.send('b', { kind: 'accepted', id: 1 });
+  expect(take('a')).toEqual([]);
+});
+
+test('reports the size and checksum of the traffic', () => {
+  const { write, wait, traffic } = setUpConnected();
+  write('1234');
+  write('56789');
+  wait(5);
+  expect(traffic.at(-1)).toEqual({ from: 'a', to: 'b', bytes: 9, crc: 0xcbf43926 });
+});

@@ -1,0 +1,148 @@
+/**
+ * TCP and UDP between simulated machines.
+ *
+ * A connection is ordered and lossless. A partition holds its data until it heals or an end times out, and drops
+ * datagrams. The kernel of a paused or crashed program still answers. A machine without power is silent, and afterward
+ * resets the connections that it has forgotten.
+ */
+
+import type { RouteTraffic } from '../../../history/traffic-events.js';
+import type { MemberChannel } from '../../node-api/members.js';
+import { type ConnectionPorts, createTcpConnection } from './connection.js';
+import { createMachineKernel, type MachineKernel } from './kernel.js';
+import {
+  isLocalhost,
+  type SocketAddress,
+  type SocketInput,
+  type SocketOutput,
+  type SocketProtocol,
+  type UdpDatagram,
+} from './packets.js';
+import { createMachineRoute, type MachineRoute, type RoutePorts } from './routes.js';
+import { createTrafficMeter } from './traffic-meter.js';
+
+export interface NetworkLayout {
+  /** The IPv4 address of each machine that may use the network. Any other machine may only connect to itself. */
+  addresses: Readonly<Record<string, string>>;
+  /** Whether a port of `localhost` leads to whichever machine listens on it. */
+  sharesLocalhost?: boolean;
+}
+
+export interface StreamNetworkOptions extends RoutePorts {
+  layout: NetworkLayout;
+  onTraffic(routes: RouteTraffic[]): void;
+}
+
+export interface StreamNetwork {
+  readonly layout: NetworkLayout;
+  /** Connects a program that has started. `receive` is never called during a call to the network. */
+  attach(machine: string, receive: (input: SocketInput) => void): void;
+  send(machine: string, output: SocketOutput): void;
+  /** A paused machine is still passed its input, and must queue it. */
+  pause(machine: string, isPaused: boolean): void;
+  /** Disconnects a program that has ended. After a power loss, the machine is silent until the next `attach`. */
+  detach(machine: string, losesPower: boolean): void;
+  /** Cuts exactly these channels, and restores all others. */
+  cut(channels: readonly MemberChannel[]): void;
+  /** Returns how many packets have been stopped on these channels since the start of the run. */
+  countHits(channels: readonly MemberChannel[]): number;
+  /** Returns where the machine's running program has listened. */
+  listListeners(machine: string, protocol: SocketProtocol): SocketAddress[];
+}
+
+/** After this many ns, a router has reported that nobody has the address. */
+const UNREACHABLE_DELAY = 1e6;
+
+export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwork {
+  const { layout, now, schedule } = options;
+  const owners = new Map(Object.entries(layout.addresses).map(([machine, host]) => [host, machine]));
+  const kernels = new Map<string, MachineKernel>();
+  const routes = new Map<string, MachineRoute>();
+  const retries: (() => void)[] = [];
+  const meter = createTrafficMeter(options, options.onTraffic);
+  const ports: ConnectionPorts = { now, schedule, routeOf, meter, awaitChange: (retry) => retries.push(retry) };
+
+  function kernelOf(machine: string): MachineKernel {
+    if (!kernels.has(machine)) kernels.set(machine, createMachineKernel(machine));
+    return kernels.get(machine)!;
+  }
+
+  function routeOf(from: string, to: string): MachineRoute {
+    const key = `${from}->${to}`;
+    if (!routes.has(key)) routes.set(key, createMachineRoute(from, to, options));
+    return routes.get(key)!;
+  }
+
+  function findReceiver(sender: MachineKernel, protocol: SocketProtocol, to: SocketAddress): MachineKernel | undefined {
+    if (!isLocalhost(to)) return owners.has(to.host) ? kernelOf(owners.get(to.host)!) : undefined;
+    if (!layout.sharesLocalhost) return sender;
+    return [sender, ...kernels.values()].find(({ listening }) => listening[protocol].has(to.port)) ?? sender;
+  }
+
+  function connect(client: MachineKernel, { id, ...segment }: Extract<SocketOutput, { kind: 'connect' }>): void {
+    const server = findReceiver(client, 'tcp', segment.to);
+    const { receive } = client;
+    if (server !== undefined) createTcpConnection(client, id, server, ports).send(segment);
+    else
+      schedule(now() + UNREACHABLE_DELAY, () => {
+        if (client.receive === receive) receive?.({ kind: 'reset', id, reason: 'unreachable' });
+      });
+  }
+
+  function sendDatagram(sender: MachineKernel, datagram: UdpDatagram): void {
+    const receiver = findReceiver(sender, 'udp', datagram.to);
+    if (receiver === undefined) return;
+    const route = routeOf(sender.name, receiver.name);
+    meter.count(route, datagram);
+    for (const due of route.planArrivals('udp'))
+      schedule(due, () => {
+        if (route.isCut) route.hits++;
+        else receiver.receive?.(datagram);
+      });
+  }
+
+  function announceChange(): void {
+    for (const { ends } of kernels.values()) for (const end of ends.values()) end.onNetworkChange();
+    for (const retry of retries.splice(0)) retry();
+  }
+
+  return {
+    layout,
+    attach(machine, receive) {
+      const kernel = kernelOf(machine);
+      kernel.receive = receive;
+      kernel.hasPower = true;
+      announceChange();
+    },
+    send(machine, output) {
+      const kernel = kernelOf(machine);
+      if (output.kind === 'listen') kernel.listening[output.protocol].set(output.at.port, output.at);
+      else if (output.kind === 'datagram') sendDatagram(kernel, output);
+      else if (output.kind === 'connect') connect(kernel, output);
+      else if (output.kind === 'timeouts') kernel.ends.get(output.id)?.configure(output.timeouts);
+      else {
+        const { id, ...segment } = output;
+        kernel.ends.get(id)?.send(segment);
+      }
+    },
+    pause: (machine, isPaused) => void (kernelOf(machine).isPaused = isPaused),
+    detach(machine, losesPower) {
+      const kernel = kernelOf(machine);
+      kernel.receive = undefined;
+      kernel.isPaused = false;
+      if (losesPower) {
+        kernel.hasPower = false;
+        kernel.powerLosses++;
+      }
+      for (const listeners of Object.values(kernel.listening)) listeners.clear();
+      for (const end of kernel.ends.values()) end.abandon();
+    },
+    cut(channels) {
+      for (const route of routes.values()) route.isCut = false;
+      for (const [from, to] of channels) routeOf(from, to).isCut = true;
+      announceChange();
+    },
+    countHits: (channels) => channels.reduce((sum, [from, to]) => sum + routeOf(from, to).hits, 0),
+    listListeners: (machine, protocol) => [...kernelOf(machine).listening[protocol].values()],
+  };
+}

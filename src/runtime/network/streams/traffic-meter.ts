@@ -1,0 +1,32 @@
+import { crc32 } from 'node:zlib';
+import { type RouteTraffic, TRAFFIC_PERIOD } from '../../../history/traffic-events.js';
+import type { TcpSegment, UdpDatagram } from './packets.js';
+import type { MachineRoute, RoutePorts } from './routes.js';
+
+/** Sums up what is sent, so that a history stays small, but differs if any byte does. */
+export interface TrafficMeter {
+  count(route: MachineRoute, packet: TcpSegment | UdpDatagram): void;
+}
+
+export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraffic[]) => void): TrafficMeter {
+  const totals = new Map<MachineRoute, RouteTraffic>();
+
+  function endPeriod(): void {
+    report([...totals.values()]);
+    totals.clear();
+  }
+
+  return {
+    count(route, packet) {
+      if (totals.size === 0) ports.schedule(ports.now() + TRAFFIC_PERIOD, endPeriod);
+      const total = totals.get(route) ?? { from: route.from, to: route.to, bytes: 0, crc: 0 };
+      totals.set(route, total);
+      if (packet.kind === 'connect') total.connects = (total.connects ?? 0) + 1;
+      else if (packet.kind === 'reset') total.resets = (total.resets ?? 0) + 1;
+      else if ('bytes' in packet && packet.bytes.length > 0) {
+        total.bytes += packet.bytes.length;
+        total.crc = crc32(packet.bytes, total.crc);
+      }
+    },
+  };
+}
