@@ -83,9 +83,15 @@ bool emulate_lock_site(Thread *thread, const uint8_t *code) {
     registers->rip++;
     return true;
   }
+  int32_t distance;
+  if (memcmp(code, "\x48\x8b\x05", 3) == 0) {  // mov rax, [rip+disp32]
+    memcpy(&distance, code + 3, sizeof distance);
+    if (!READ(thread, registers->rip + 7 + distance, registers->rax)) return false;
+    registers->rip += 7;
+    return true;
+  }
   bool is_indirect = memcmp(code, "\xff\x15", 2) == 0;
   if (!is_indirect && code[0] != CALL_OPCODE && code[0] != JUMP_OPCODE) return false;
-  int32_t distance;
   memcpy(&distance, code + 1 + is_indirect, sizeof distance);
   long next = (long)registers->rip + 5 + is_indirect;
   long target = next + distance;

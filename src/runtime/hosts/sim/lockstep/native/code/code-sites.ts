@@ -6,7 +6,7 @@ import { findCachedFolder } from '../cache.js';
 import { readElfSections } from './elf.js';
 import { listElfFunctions } from './functions.js';
 import { findInstructions, INSTRUCTION_KINDS } from './instructions.js';
-import { findLockTargets, isRuntimeCode } from './locks.js';
+import { findLockTargets, isLockFunction, isRuntimeCode } from './locks.js';
 import { nameStallPlaces, type StallPlace } from './places.js';
 
 /** An instruction that the link can replace. */
@@ -22,7 +22,7 @@ export interface CodeSite {
 }
 
 /** Increase this whenever the files of this folder would find other sites or names. */
-const ANALYSIS_VERSION = 2;
+const ANALYSIS_VERSION = 4;
 
 const loaded = new Map<string, CodeSite[]>();
 
@@ -54,6 +54,11 @@ function analyzeOrRefuse(path: string): CodeSite[] {
   }
 }
 
+/** The calls of a lock function are sites, and say more than a place inside it. */
+function canStallIn(path: string, functionName: string): boolean {
+  return !isRuntimeCode(basename(path), functionName) && !isLockFunction(functionName);
+}
+
 /** Returns the sites of an executable or a shared library, sorted by offset. */
 export function analyzeCode(path: string): CodeSite[] {
   const sections = readElfSections(readFileSync(path));
@@ -67,7 +72,7 @@ export function analyzeCode(path: string): CodeSite[] {
     if (section === undefined) return [];
     const start = owner.address - section.address;
     return findInstructions(section.bytes.subarray(start, start + owner.size), owner.address, locks)
-      .filter(({ kind }) => kind !== INSTRUCTION_KINDS.stall || !isRuntimeCode(basename(path), owner.name))
+      .filter(({ kind }) => kind !== INSTRUCTION_KINDS.stall || canStallIn(path, owner.name))
       .map((instruction) => ({
         ...instruction,
         owner,

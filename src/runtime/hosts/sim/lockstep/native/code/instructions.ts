@@ -73,11 +73,16 @@ function classify({ mnemonic }: Iced.Instruction, firstByte: number): number | u
   }
 }
 
-/** Returns the lock function that a `call rel32`, `jmp rel32` or `call [rip+disp32]` at this position would reach. */
+/**
+ * Returns the lock function that a `call rel32`, `jmp rel32` or `call [rip+disp32]` at this position would reach. Unoptimized
+ * Rust first loads the function's address with `mov rax, [rip+disp32]`, which counts as the call.
+ */
 function calleeAt(code: Buffer, at: number, address: number, locks: LockTargets): string | undefined {
-  const isDirect = code[at] === CALL || code[at] === JUMP;
-  if (!isDirect && !(code[at] === 0xff && code[at + 1] === 0x15)) return undefined;
-  const end = at + (isDirect ? 5 : 6);
+  let end: number;
+  if (code[at] === CALL || code[at] === JUMP) end = at + 5;
+  else if (code[at] === 0xff && code[at + 1] === 0x15) end = at + 6;
+  else if (code[at] === 0x48 && code[at + 1] === 0x8b && code[at + 2] === 0x05) end = at + 7;
+  else return undefined;
   return end > code.length ? undefined : locks.get(address + end + code.readInt32LE(end - 4));
 }
 
@@ -90,7 +95,7 @@ function isWorthDecoding(code: Buffer, address: number, locks: LockTargets): boo
     if (code[at] === ESCAPE) {
       const isRdtscp = code[at + 1] === 0x01 && code[at + 2] === 0xf9;
       if (isRdtscp || OPCODES.has(code[at + 1]!)) return true;
-    } else if (code[at]! >= CALL && calleeAt(code, at, address, locks) !== undefined) return true;
+    } else if (calleeAt(code, at, address, locks) !== undefined) return true;
   }
   return false;
 }

@@ -6,6 +6,8 @@ const LOCK_FUNCTIONS = [
   /^_ZNSt(3__1)?\d+(lock_guard|unique_lock|scoped_lock|shared_lock)I.*E([CD][12]|4lock|6unlock)[EB]/,
   /^_ZNSt\w*mutex\d+(try_|un)?lock/,
   /^_(ZN|R).*(Mutex|RwLock).*\d(try_)?(lock|unlock|read|write)(17h|[BC]|$)/,
+  // An unoptimized build calls even these.
+  /^_ZL\d+__gthread_\w*mutex_\w*lock|^_ZN4core4sync6atomic/,
   /^sync\.\(\*(RW)?Mutex\)\.(Try)?R?(Lock|Unlock)$/,
 ];
 

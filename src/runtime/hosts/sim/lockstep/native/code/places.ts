@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { basename } from 'node:path';
 import type { ElfFunction } from './elf.js';
 import type { FoundInstruction } from './instructions.js';
-import { isLockFunction } from './locks.js';
 
 /** Where a stall happens, as a report and a scenario name it. It has no folder, which would differ between machines. */
 export interface StallPlace {
@@ -43,8 +42,7 @@ export function nameStallPlaces(
       (entry) => !LIBRARY_SOURCE.test(entry.line) && !LIBRARY_FUNCTION.test(readable(entry.function)),
     );
     const name = readable(owner.name);
-    const looksOwn =
-      stack.length === 0 && !isLockFunction(owner.name) && (!LIBRARY_FUNCTION.test(name) || CLOSURE_CALLER.test(name));
+    const looksOwn = stack.length === 0 && (!LIBRARY_FUNCTION.test(name) || CLOSURE_CALLER.test(name));
     const isLibrary = isSystemFile || (own === undefined && !looksOwn);
     if (own !== undefined) return { at: `${basename(own.line)} in ${shorten(readable(own.function))}`, isLibrary };
     const [base, offset] = name === '' ? [basename(path), address] : [shorten(name), address - owner.address];
