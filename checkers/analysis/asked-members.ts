@@ -3,7 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { nodeAt } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 
-/** In a cluster: the member that served each operation, by its invoke event. An adapter may ask another one than its own. */
+/** In a cluster: the member that served each operation, by its invoke event and by the sends of its request and reply. An adapter may ask another one than its own. */
 export const askedMembersOf = oncePerHistory((history): ReadonlyMap<number, string> => {
   const asked = new Map<number, string>();
   if (history.header.spec.members === undefined) return asked;
@@ -16,7 +16,8 @@ export const askedMembersOf = oncePerHistory((history): ReadonlyMap<number, stri
     const [requesting, answered] = [invokeOfClient.get(process[row]), invokeOfRequest.get(ref[row])];
     if (requesting !== undefined) invokeOfRequest.set(row, requesting);
     else if (answered !== undefined)
-      asked.set(answered, String(history.body(row)[ASKED_MEMBER] ?? nodeAt(history, row)));
+      for (const event of [answered, ref[row], row])
+        asked.set(event, String(history.body(row)[ASKED_MEMBER] ?? nodeAt(history, row)));
   }
   return asked;
 });

@@ -73,14 +73,13 @@ const INVARIANT_FIELDS: Readonly<Record<InvariantKind, readonly string[]>> = {
 /** Returns a warning for each undeclared kind of event that resembles an invariant in both its spelling and its fields. */
 export function warnMisspelledInvariants(history: History): string[] {
   const { spec } = history.header;
-  const ofMembers = new Map(memberEventsOf(history).flatMap(({ body }) => (body ? [[body.kind as string, body]] : [])));
-  const kinds = [...history.kinds.flatMap(({ v, k }) => (v === 'node' ? k : [])), ...ofMembers.keys()];
+  const kinds = history.kinds.flatMap(({ v, k }) => (v === 'node' ? k : []));
   return kinds.flatMap((k) => {
     if (Object.hasOwn(spec.events, k) || isInvariantKind(spec, k)) return [];
     const meant = INVARIANT_KINDS.find((kind) => k.toLowerCase().startsWith(kind) || didYouMean(k, [kind]) === kind);
     if (meant === undefined) return [];
     const [first] = rowsOfKind(history, 'node', k);
-    const example = first === undefined ? (ofMembers.get(k) ?? {}) : history.body(first);
+    const example = first === undefined ? {} : history.body(first);
     if (!INVARIANT_FIELDS[meant].every((field) => field in example)) return [];
     return `nodes reported events of the kind ${formatReported(k)}, which are not checked as invariants. Did you mean "${meant}"?`;
   });

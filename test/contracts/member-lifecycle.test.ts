@@ -47,13 +47,14 @@ async function run({ mode = '', invoke = '', hooks = '', members, system, scenar
 }
 
 test.concurrent.each(['slow', 'loading'])('the workload waits for the first answer of a %s server', async (mode) => {
-  const output = await run({ mode });
+  const output = await run({ mode, invoke: 'if (member.ports.tls) return' });
   expect(output).toMatch(/^PASS.* on real servers.* 20 operations: 20 completed /);
   expect(output).not.toContain('messages per operation');
 });
 
 test.concurrent.each([
   ['member.insert(request)', 'member.insert is not a function'],
+  ["await fetch('http://' + member.host + ':' + member.ports.http)", 'it reads ports.http, .* ports: client'],
   ['request.body.element', 'no add has worked: Cannot read properties of undefined'],
 ])('an adapter with %s makes the run broken', async (code, text) => {
   expect(await run({ invoke: `if (request.type === 'add') ${code}` })).toMatch(
@@ -76,6 +77,13 @@ test.concurrent.each(['stuck-after-restart', 'mute-after-restart'])(
     expect(output).toMatch(/^FAIL .*progress\/unrecovered/);
   },
 );
+
+test.concurrent('a restarted member must listen again, although the adapter never asks it', async () => {
+  const members = { count: 2, timeout: '10s', startOrder: ['n1'] };
+  const scenario = { faults: [{ at: '0ms', for: '10ms', crash: 'n1' }] };
+  const output = await run({ mode: 'stuck-after-restart', invoke: 'member = cluster.members[0]', members, scenario });
+  expect(output).toMatch(/^FAIL progress\/unrecovered: n1 did not recover/);
+});
 
 describe('a bank that has only balance', () => {
   const withoutRead = { extends: 'bank', operations: { read: { weight: 0 } } };
@@ -138,4 +146,5 @@ test.concurrent('a report names the member that the adapter asked', async () => 
   const invoke = 'route.asks((member = cluster.members[1]))';
   const output = await run({ mode: 'forgetful', invoke, members: { count: 2 } });
   expect(output).toMatch(/^FAIL set\/lost: \S+ final read at n1 /);
+  expect(output).not.toMatch(/→ n0|n0 →|asked_member/);
 });

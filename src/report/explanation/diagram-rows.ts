@@ -1,3 +1,4 @@
+import { askedMembersOf } from '../../../checkers/analysis/asked-members.js';
 import type { History } from '../../history/history.js';
 import { findDelay } from './delays.js';
 import type { Focus } from './event-label.js';
@@ -64,8 +65,10 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
   for (const [first, sends] of broadcasts) {
     const line = lines.get(first)!;
     for (const send of sends) {
-      const { to, arrivals, lost, held } = findSendOutcome(history, send);
-      const from = participantAt(history, send) ?? '?';
+      const { to: receiver, arrivals, lost, held } = findSendOutcome(history, send);
+      const asked = askedMembersOf(history).get(send);
+      const nameEnd = (name: string) => (asked !== undefined && history.header.nodes.includes(name) ? asked : name);
+      const [from, to] = [nameEnd(participantAt(history, send) ?? '?'), nameEnd(receiver)];
       const arrivesAt = arrivals.length === 0 ? -1 : findConsumption(history, arrivals[0]!);
       const crossed = shown.filter(({ at }) => at > first && at < arrivesAt);
       const isAfterLast = arrivals[0]! > last;

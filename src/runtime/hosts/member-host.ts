@@ -30,6 +30,8 @@ export interface MemberHost {
   pollAdapters?(): string[];
   /** Yields what the members have added to the files of MEMBER_EVENT_VARIABLES since the last call. */
   pollEvents(): Iterable<MemberLine>;
+  /** Returns the members that listen on one of their TCP ports, as far as that can be seen without connecting. */
+  listListening(): string[];
   /** Returns the files that each member executed at `finishStartup`. */
   executables(): Record<string, string[]>;
   /** Returns sentences about why the members may not serve requests, such as the end of a log. */

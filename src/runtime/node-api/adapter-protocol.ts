@@ -19,6 +19,8 @@ export const ADAPTER_LOAD_TIMEOUT = 30e9;
 export interface AdapterReply {
   value?: unknown;
   error?: string;
+  /** The member that the error concerns, if it concerns only one. */
+  member?: string;
   /** Set if a probe has failed although a member could be reached. */
   isReachable?: boolean;
 }

@@ -1,4 +1,4 @@
-import type { EventLine } from '../../../history/event.js';
+import { type EventLine, INVARIANT_KINDS } from '../../../history/event.js';
 import type { MemberLine } from '../../../runtime/hosts/member-host.js';
 import { scanPayload } from '../../../runtime/network/payload.js';
 import { MAX_MEMBER_EVENT_LENGTH } from '../../../runtime/node-api/members.js';
@@ -7,6 +7,8 @@ import { translateAntithesisLine } from './antithesis.js';
 
 export interface MemberEventPorts {
   record(event: EventLine): void;
+  /** The kinds of event that the system declares. */
+  ownKinds?: readonly string[];
   onRoleChange(member: string, isLeader: boolean): void;
 }
 
@@ -20,6 +22,7 @@ const MAX_QUOTED_LENGTH = 80;
  */
 export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterable<MemberLine>) => void {
   let [lineCount, totalLength] = [0, 0];
+  const kinds = new Set([...INVARIANT_KINDS, 'lead', 'resign', ...(ports.ownKinds ?? [])]);
   const isFull = () => lineCount > MAX_LINES || totalLength > MAX_TOTAL_LENGTH;
 
   function recordProblem({ member, life }: MemberLine, why: string): void {
@@ -37,6 +40,11 @@ export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterab
     for (const event of events) {
       const { kind } = JSON.parse(event);
       if (kind === 'lead' || kind === 'resign') ports.onRoleChange(member, kind === 'lead');
+      else if (!kinds.has(kind))
+        recordProblem(
+          line,
+          `reported the unknown kind "${truncateText(kind, MAX_QUOTED_LENGTH)}" instead of one of ${[...kinds].join(', ')}`,
+        );
       // The text is embedded as it is, so that large integers stay exact.
       else
         ports.record({ v: 'run', k: 'member-event', body: `{"member":"${member}","life":${life},"event":${event}}` });

@@ -30,8 +30,8 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   reviewAdapter(): void;
 }
 
-/** One attempt at a condition. `remaining` is the time left of `members.timeout`, in ns. */
-type Condition = (remaining: number, then: (reply: AdapterReply) => void) => void;
+/** One attempt at a condition. `remaining` is the time left of `members.timeout`, in ns. `observed` is a failure that the host has seen. */
+type Condition = (remaining: number, then: (reply: AdapterReply & { observed?: string }) => void) => void;
 
 const RETRY_INTERVAL = 100e6;
 const EVENT_INTERVAL = 50e6;
@@ -57,6 +57,8 @@ export function createMemberSupervisor(
   let probeRequest = chooseProbeRequest(run);
   let hasStarted = false;
   let hasExit = false;
+  /** The most members that were seen to listen at once. */
+  let listeners: string[] = [];
 
   const isOver = () => !isPhaseBefore(run.phase(), 'stopping');
   const after = (delay: number, action: () => void) =>
@@ -78,6 +80,7 @@ export function createMemberSupervisor(
 
   const readEvents = createMemberEventReader({
     record: run.record,
+    ownKinds: Object.keys(run.header.spec.events),
     onRoleChange(member, isLeader) {
       if (!hooks.leader) for (const leader of leaders) leader.claim(member, isLeader);
     },
@@ -126,6 +129,14 @@ export function createMemberSupervisor(
     else then({ error: `to connect to ${awaited.join(', ')}, which must listen first (members.startOrder)` });
   };
 
+  // The numbers are compared, because a standby may take the place of the only member that listened.
+  const listenAgain: Condition = (_remaining, then) => {
+    const current = host.listListening();
+    if (current.length >= listeners.length) return then({});
+    const member = listeners.find((one) => !current.includes(one))!;
+    then({ member, observed: 'It no longer listens on any of its ports' });
+  };
+
   const answers: Condition = (remaining, then) => {
     if (probeRequest === undefined) return then({});
     adapter.call({ hook: 'probe', request: probeRequest }, run.scenario.limits.timeout + LAST_CALL, (reply) => {
@@ -140,18 +151,22 @@ export function createMemberSupervisor(
   function waitFor(
     [condition, ...rest]: readonly Condition[],
     isPointless: () => boolean,
-    then: (problem?: string) => void,
+    then: (problem?: string, member?: string) => void,
   ): void {
     if (condition === undefined) return then();
     const deadline = now() - lagTime() + timeout;
     const attempt = (): void => {
       if (isPointless()) return then();
       const remaining = deadline - (now() - lagTime());
-      condition(remaining, ({ error }) => {
+      condition(remaining, ({ error, observed, member }) => {
         if (isOver()) return;
-        if (error === undefined) waitFor(rest, isPointless, then);
+        if ((error ?? observed) === undefined) waitFor(rest, isPointless, then);
         else if (remaining > 0 || isPointless()) after(RETRY_INTERVAL, attempt);
-        else then(`within ${timeout / 1e9} s (members.timeout). The adapter last failed ${error}`);
+        else
+          then(
+            `within ${timeout / 1e9} s (members.timeout). ${observed ?? `The adapter last failed ${error}`}`,
+            member,
+          );
       });
     };
     attempt();
@@ -201,9 +216,10 @@ export function createMemberSupervisor(
     const faultsBefore = faultCount;
     // The wait begins anew after a later fault, and an exit is a violation already.
     const isPointless = () => active.size > 0 || faultCount > faultsBefore || hasExit;
-    waitFor([areAllStarted, isRecovered, ...(hooks.recovered ? [] : [answers])], isPointless, (problem) => {
+    const conditions = [areAllStarted, listenAgain, isRecovered, ...(hooks.recovered ? [] : [answers])];
+    waitFor(conditions, isPointless, (problem, member = 'the cluster') => {
       if (problem === undefined) return then();
-      const why = `the cluster did not recover from a fault ${problem}`;
+      const why = `${member} did not recover from a fault ${problem}`;
       const isChecked = run.header.checks.some(({ name }) => name === 'progress');
       if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
       run.record({ v: 'run', k: 'unrecovered', why });
@@ -253,6 +269,8 @@ export function createMemberSupervisor(
     },
     begin(fault, onBegun) {
       const finishMeasuring = host.measure?.(fault);
+      const listening = host.listListening();
+      if (listening.length >= listeners.length) listeners = listening;
       faultCount++;
       active.add(fault);
       changeFaults(fault, onBegun);

@@ -40,9 +40,20 @@ export async function callAdapterHook(
       await adapter.prepare?.(cluster);
       return {};
     case 'recovered':
-      if (adapter.recovered !== undefined) await adapter.recovered(cluster);
-      else for (const member of cluster.members) closeQuietly(await adapter.open(member, cluster, NO_ROUTE));
+      if (adapter.recovered === undefined) return openEach();
+      await adapter.recovered(cluster);
       return {};
+  }
+
+  async function openEach(): Promise<AdapterReply> {
+    for (const member of cluster.members)
+      try {
+        closeQuietly(await adapter.open(member, cluster, NO_ROUTE));
+      } catch (error) {
+        if (isAdapterMistake(error)) throw error;
+        return { error: `in "open": ${describeAdapterError(error, options.secrets)}`, member: member.name };
+      }
+    return {};
   }
 
   function closeQuietly(connection: unknown): void {

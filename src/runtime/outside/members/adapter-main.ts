@@ -10,6 +10,7 @@ import type { Message } from '../../node-api/message.js';
 import { listMemberSecrets } from '../variables.js';
 import { type Adapter, createRequestHandler, describeAdapterError, isAdapterMistake } from './adapter.js';
 import { callAdapterHook } from './adapter-hooks.js';
+import { createPortNameWatch } from './port-names.js';
 
 /**
  * Runs the user's adapter in a process of its own, so that a driver cannot harm the run. It serves the clients' messages
@@ -38,7 +39,8 @@ globalThis.console = new Console(process.stderr);
 process.on('uncaughtException', (error) => console.error('uncaught:', error));
 
 const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
-const { cluster } = settings;
+const portNames = createPortNameWatch();
+const cluster = portNames.watch(settings.cluster);
 const options = {
   ...settings,
   timeoutMs: settings.requestTimeoutMs,
@@ -49,6 +51,11 @@ const options = {
 function notify(notice: AdapterNotice): void {
   if (process.argv[2] === 'cluster') send(notice);
   else appendFileSync(settings.noticesFile, `${JSON.stringify(notice)}\n`);
+}
+
+function reviewError(error: string): void {
+  const text = portNames.findMistake(error);
+  if (text !== undefined) notify({ adapter: 'mistake', text });
 }
 
 async function loadAdapter(path: string): Promise<Adapter> {
@@ -74,6 +81,7 @@ async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...re
   const member = cluster.members.find(({ name }) => name === dest)!;
   const handle = getOrCreate(handlers, dest, () => createRequestHandler(adapter, { ...options, member }));
   const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
+  if (reply?.type === 'error' && 'text' in reply) reviewError(String(reply.text));
   if (reply !== undefined) send({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
 }
 
@@ -81,14 +89,13 @@ async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterRe
   const { hook } = call;
   try {
     // A function may reorder the lists that it is given.
-    return await callAdapterHook(adapter, call, { ...options, cluster: structuredClone(cluster) });
+    return await callAdapterHook(adapter, call, { ...options, cluster: portNames.watch(structuredClone(cluster)) });
   } catch (error) {
     // The caller only repeats the call, so the log is where a mistake in the function shows.
     if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
     const text = describeAdapterError(error, options.secrets);
     if (isAdapterMistake(error)) notify({ adapter: 'mistake', text });
-    // The default of `recovered` only opens connections.
-    return { error: `in "${hook === 'recovered' && adapter.recovered === undefined ? 'open' : hook}": ${text}` };
+    return { error: `in "${hook}": ${text}` };
   }
 }
 
@@ -101,6 +108,10 @@ async function serve(input: Message | (AdapterCall & { id: number })): Promise<v
     (adapter) => serveCall(adapter, input),
     (error) => ({ error: describeAdapterError(error, options.secrets) }),
   );
+  if (reply.error !== undefined && portNames.describe() !== undefined) {
+    reviewError(reply.error);
+    reply.error += `. Also, ${portNames.describe()}`;
+  }
   send({ adapter: 'reply', id: input.id, ...reply });
 }
 

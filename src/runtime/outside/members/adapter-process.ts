@@ -64,7 +64,10 @@ export function openNoticesFile(path: string): () => string[] {
 export async function hasLeaderHook(adapter: string): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-adapter-'));
   const TOUCHSTONE_CLUSTER = join(folder, 'adapter.json');
-  writeFileSync(TOUCHSTONE_CLUSTER, JSON.stringify({ adapter, cluster: { password: randomUUID() } }));
+  writeFileSync(
+    TOUCHSTONE_CLUSTER,
+    JSON.stringify({ adapter, cluster: { members: [], groups: {}, password: randomUUID() } }),
+  );
   let onReply: (reply: AdapterReply) => void;
   const reply = new Promise<AdapterReply>((resolve) => (onReply = resolve));
   const onLine = (line: string) => {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { connect, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Member } from '../../node-api/members.js';
+import type { Cluster, Member } from '../../node-api/members.js';
 
 export interface ListeningSocket {
   host: string;
@@ -32,21 +32,30 @@ function parseHost(hex: string): string {
   return new SocketAddress({ address, family: 'ipv6' }).address.replace(/^::ffff:/, '');
 }
 
+export function hasOwnPort({ ports }: Member, sockets: readonly ListeningSocket[]): boolean {
+  return sockets.some(({ port }) => Object.values(ports).includes(port));
+}
+
 const MAX_LISTED_SOCKETS = 6;
 
-/** Explains that a member listens elsewhere than its clients expect, if it does. */
+/** Explains that a member listens elsewhere than its clients expect, if it does. `sockets` are all of its network namespace. */
 export function explainWrongAddress(
-  { name, host, ports }: Pick<Member, 'name' | 'host' | 'ports'>,
+  { member: { name, host, ports }, cluster }: { member: Member; cluster: Cluster },
   sockets: readonly ListeningSocket[],
 ): string | undefined {
   const isReachable = (socket: ListeningSocket) => [host, '0.0.0.0', '::'].includes(socket.host);
-  const expected = Object.values(ports);
+  const sharing = [cluster.members, ...Object.values(cluster.groups)].flat().filter((other) => other.host === host);
+  const expected = sharing.flatMap((other) => Object.values(other.ports));
   const missing = Object.entries(ports).find(
     ([, port]) => !sockets.some((one) => one.port === port && isReachable(one)),
   );
   const strays = sockets.filter((socket) => !isReachable(socket) || !expected.includes(socket.port));
   if (missing === undefined || strays.length === 0) return undefined;
   const [portName, port] = missing;
+  if (sharing.length > 1) {
+    const numbers = [...new Set(strays.map((one) => one.port))].sort((a, b) => a - b).join(', ');
+    return `Nothing listens on ${host}:${port}, the port "${portName}" of ${name}. The members listen on ${numbers}. Pass each its {listen.${portName}}, or declare one fixed port for each member, in their order: "ports: {${portName}: [...]}".`;
+  }
   const addresses = strays.map((one) => `${one.host.includes(':') ? `[${one.host}]` : one.host}:${one.port}`);
   const nearest = strays.find((one) => one.port === port) ?? strays[0]!;
   const sentences = [

@@ -10,7 +10,7 @@ import type { MemberGroupSection } from '../../node-api/members.js';
 import { quoteForSh } from '../cleanup-script.js';
 import { withDeadline } from './adapter.js';
 import { createEventFiles, type EventFiles } from './event-files.js';
-import { explainWrongAddress, findSurvivingPort, listListeningSockets } from './listening-ports.js';
+import { explainWrongAddress, findSurvivingPort, hasOwnPort, listListeningSockets } from './listening-ports.js';
 import { quoteLatestLogFile } from './member-files.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 
@@ -27,6 +27,7 @@ export interface MemberServer {
   tail(): string;
   /** Explains that the server listens elsewhere than its clients expect, if that can be seen. */
   explainAddress(): string | undefined;
+  isListening(): boolean;
   /** Returns the files that the server's processes execute now. */
   listExecutables(): Promise<string[]>;
   hasProcess(): boolean;
@@ -134,8 +135,9 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     tail,
     explainAddress: () =>
       isIsolated && current?.pid !== undefined
-        ? explainWrongAddress(scope.member, listListeningSockets(current.pid))
+        ? explainWrongAddress(scope, listListeningSockets(current.pid))
         : undefined,
+    isListening: () => current?.pid !== undefined && hasOwnPort(scope.member, listListeningSockets(current.pid)),
     listExecutables: async () => current?.listExecutables() ?? [],
     hasProcess: () => current !== undefined,
     *readEvents() {

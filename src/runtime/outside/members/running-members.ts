@@ -124,6 +124,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       *pollEvents() {
         for (const server of machines.servers) yield* server.readEvents();
       },
+      listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
       executables: () => executables,
       sendToAdapter: (line) => adapter.send(line),
       pollAdapters: machines.readAdapterNotices,
