@@ -83,6 +83,7 @@ export async function exploreSeeds(
     'shrinkTimeout',
     'saveFailures',
     'generate',
+    'sim',
     ...SETUP_OPTIONS,
   ] as const;
   return await performCall(

@@ -61,6 +61,8 @@ export interface RunOptions extends CommonOptions {
 
 /** The options of `explore`. They correspond to the flags of `touchstone explore`. Without `nats`, it simulates. */
 export interface ExploreScenarioOptions extends CommonOptions {
+  /** Simulates the servers of a system with `members`, which otherwise run in real time. */
+  sim?: boolean;
   /** The number of seeds. The default is 1000, or 50 with `nats`. */
   seeds?: number;
   /** The first of the consecutive seeds. The default is random. */

@@ -46,6 +46,7 @@ export const EVENT_KINDS = {
     'exit',
     'member-ready',
     'member-event',
+    'member-stall',
     'member-exit',
     'unrecovered',
     'crash',

@@ -15,15 +15,15 @@ export interface RecordedStall {
 export type StallEvent = RecordedStall & { node: string; life: number };
 
 export function readStallEvents(history: History): StallEvent[] {
-  const kind = history.kindOf('run', 'stall');
+  const [ofNode, ofMember] = [history.kindOf('run', 'stall'), history.kindOf('run', 'member-stall')];
   const stalls: StallEvent[] = [];
-  for (let row = 0; kind >= 0 && row < history.length; row++) {
-    const process = history.kind[row] === kind ? history.processes[history.process[row]!] : undefined;
-    if (process === undefined) continue;
-    const { at, nth, length, thread } = history.body(row);
+  for (let row = 0; Math.max(ofNode, ofMember) >= 0 && row < history.length; row++) {
+    const process = history.kind[row] === ofNode ? history.processes[history.process[row]!] : undefined;
+    if (process === undefined && history.kind[row] !== ofMember) continue;
+    const { member, life, at, nth, length, thread } = history.body(row);
     stalls.push({
-      node: process.participant,
-      life: process.life,
+      node: process?.participant ?? String(member),
+      life: process?.life ?? Number(life),
       at: String(at),
       nth: Number(nth),
       length: Number(length),

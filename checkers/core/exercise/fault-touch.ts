@@ -44,10 +44,10 @@ export const FAULT_TARGETS: Readonly<Record<string, FaultTarget>> = {
 };
 
 /** The faults that act on the servers of a cluster, whose messages a history does not have. */
-const MEMBER_FAULTS = ['partition', 'crash', 'pause', 'power-loss'];
+const MEMBER_FAULTS = ['partition', 'crash', 'pause', 'power-loss', 'skew'];
 
 /** The disk event by which each disk fault shows. */
-const DISK_EVENTS: Readonly<Record<string, string>> = {
+export const DISK_FAULT_EVENTS: Readonly<Record<string, string>> = {
   'torn-write': 'torn',
   'bit-flip': 'flipped',
   'failed-sync': 'failed',
@@ -89,7 +89,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     const { kind, options, begin, end, hasMissed } = instance;
     if (begin === end) return true;
     // Clients are cut off in the relay, so the members' network does not count their packets.
-    if (history.header.spec.members !== undefined && MEMBER_FAULTS.includes(kind))
+    if (history.header.spec.members !== undefined && (MEMBER_FAULTS.includes(kind) || kind in DISK_FAULT_EVENTS))
       return hasMissed !== true || (kind === 'partition' && hasStoppedMessage(instance));
     switch (FAULT_TARGETS[kind]) {
       case 'message':
@@ -97,7 +97,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
       case 'process':
         return !areNodesAdapters(history);
       case 'disk':
-        return occurs('disk', DISK_EVENTS[kind], instance, (row) =>
+        return occurs('disk', DISK_FAULT_EVENTS[kind], instance, (row) =>
           [options.nodes].flat().includes(nodeAt(history, row)),
         );
       default:

@@ -302,8 +302,10 @@ export function rerunSeedCommand(report: ExploreReport, seed: number): string {
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
   const { scenario, hostChoice, flags, program } = report;
-  const needsBroker = hostChoice.kind === 'nats' && scenario.outside?.members === undefined;
+  const hasMembers = scenario.outside?.members !== undefined;
+  const needsBroker = hostChoice.kind === 'nats' && !hasMembers;
   const host = needsBroker ? ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'] : [];
+  if (hasMembers && hostChoice.kind === 'sim') host.push('--sim');
   const seeds = ['--first-seed', String(first), '--seeds', String(count)];
   const search =
     scenario.generator === undefined

@@ -156,7 +156,7 @@ export async function explorePlanned(
     });
   if (stop?.reason === 'not-simulable')
     error ??= new UsageError((nameOf) =>
-      stop.runsInRealTime === false
+      stop.runsInRealTime === false || scenario.outside?.members !== undefined
         ? stop.message
         : `${stop.message}\nAn exploration runs in real time only with ${nameOf('--nats')}.`,
     );
@@ -165,7 +165,7 @@ export async function explorePlanned(
 
 /** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
 export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
-  const { repeatsRuns } = searchHostOf(scenario.definition);
+  const { repeatsRuns } = searchHostOf(scenario.definition, request.sim === true || scenario.host === 'sim');
   if (request.saveFailures !== undefined) {
     if (!repeatsRuns || request.nats !== undefined)
       throw new UsageError(
@@ -177,9 +177,9 @@ export function planExploration(scenario: Scenario, request: RunRequest, context
   if (!repeatsRuns && request.shrink === true)
     throw new UsageError(
       (nameOf) =>
-        `a run of real servers cannot be repeated exactly, so it cannot be shrunk. Remove ${nameOf('--shrink')}.`,
+        `a run of real servers cannot be repeated exactly, so it cannot be shrunk. Remove ${nameOf('--shrink')}, or add ${nameOf('--sim')}.`,
     );
-  const sim = request.nats === undefined && repeatsRuns;
+  const sim = request.sim === true || (request.nats === undefined && repeatsRuns);
   if (sim && scenario.host === 'nats')
     throw new UsageError(
       (nameOf) =>

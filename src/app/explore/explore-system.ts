@@ -46,17 +46,17 @@ async function exploreGenerated(
   context: AppContext,
   hooks: ExploreHooks,
 ): Promise<ExploredScenario> {
-  const { repeatsRuns } = searchHostOf(system);
+  const { repeatsRuns, isMeasured } = searchHostOf(system, given.sim === true);
   if (repeatsRuns) ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
   const faults = parseFaultChoice(given);
   const isAlone = setups.every(({ nodes }) => nodes === 1) && !system.spec.members?.others.length;
   if (isAlone) refuseFaultKinds(faults, ['partition'], 'there is only one node');
   const createPilot = (setup: SearchSetup) =>
-    withMutant({ ...createPilotScenario(system, setup, faults), file: nameOrPath }, given.mutant);
+    withMutant({ ...createPilotScenario(system, setup, faults, repeatsRuns), file: nameOrPath }, given.mutant);
   const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
-  if (!repeatsRuns) return exploreUnmeasured({ ...given, ...defaults });
+  if (!isMeasured) return exploreUnmeasured({ ...given, ...defaults });
   const { pilot, hostChoice, request, stop } = await chooseTransport(unplanned, { ...given, ...defaults }, context);
 
   async function exploreUnmeasured(completed: RunRequest): Promise<ExploredScenario> {
@@ -69,7 +69,7 @@ async function exploreGenerated(
     const hasLeader = await hasLeaderHook(system.cluster!.adapter).catch((error: Error) => {
       throw new UsageError(`${error.message}.`);
     });
-    const generator = { setups, profile: assumeRealTimeProfile(hasLeader, kinds), faults };
+    const generator = { setups, profile: assumeRealTimeProfile(hasLeader, kinds, repeatsRuns), faults };
     return explorePlanned({ ...planned, scenario: { ...planned.scenario, generator } }, completed, context, hooks);
   }
 

@@ -67,14 +67,18 @@ export function refuseFaultKinds(choice: FaultChoice, kinds: readonly FaultKind[
 
 /** Returns the kinds that the host can inject on this machine. It notes the others, because a pass says nothing about them. */
 export function listInjectableFaults(
-  { definition, outside }: Scenario,
+  { definition, outside, host }: Scenario,
   choice: FaultChoice,
   onNotice: (text: string) => void,
 ): FaultKind[] {
-  const { faults } = searchHostOf(definition);
+  const { faults } = searchHostOf(definition, host === 'sim');
   if (faults === undefined) return FAULT_KINDS;
   const foreign = FAULT_KINDS.filter((kind) => !(kind in faults));
-  refuseFaultKinds(choice, foreign, `a search of real servers has only ${Object.keys(faults).join(', ')}`);
+  refuseFaultKinds(
+    choice,
+    foreign,
+    `a search of ${host === 'sim' ? 'simulated' : 'real'} servers has only ${Object.keys(faults).join(', ')}`,
+  );
   return FAULT_KINDS.filter((kind) => {
     if (foreign.includes(kind) || choice[kind] === false) return false;
     const why = faults[kind]!(outside!);
@@ -86,9 +90,9 @@ export function listInjectableFaults(
 }
 
 /** Returns the kinds of fault that a search leaves out. */
-export function omittedFaultsOf({ definition, generator }: ScenarioSource): FaultKind[] {
+export function omittedFaultsOf({ definition, generator, host }: ScenarioSource): FaultKind[] {
   if (generator === undefined) return [];
-  const { faults } = searchHostOf(definition);
+  const { faults } = searchHostOf(definition, host === 'sim');
   return listOmittedFaults(definition, generator).filter((kind) => faults === undefined || kind in faults);
 }
 

@@ -52,11 +52,12 @@ export function nodeLogsOfRun(
   history: History,
 ): NodeLog[] {
   if (output === undefined) return readNodeLogs(path, history);
-  return output.flatMap(({ node, incarnation, text }) => {
+  return output.flatMap(({ node, incarnation, text, file }): NodeLog[] => {
     const process = history.processes.findIndex(
       ({ participant, life }) => participant === node && life === incarnation,
     );
     const read = () => parseSimulatedLog(Buffer.from(text));
+    if (file !== undefined) return [{ file, process, member: node, read }];
     return process < 0 ? [] : [{ file: `${node}.${incarnation}.log`, process, read }];
   });
 }

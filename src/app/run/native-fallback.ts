@@ -1,4 +1,4 @@
-import { canRunNatively } from '../../engine/run/native-nodes.js';
+import { canRunNatively, hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { recordInSimulation } from '../../engine/run/simulate.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -48,7 +48,12 @@ const MAX_PROBE_EVENTS = 2000;
 
 /** Runs the start of a scenario, so that most refusals come before the work is divided. Throws LinkLimitError. */
 export function probeLanguageLinks(scenario: Scenario): void {
-  if (!isAutomaticSimulator(scenario) || !scenario.nodes.some(({ run }) => canRunNatively(run))) return;
+  if (
+    hasNativeNodes(scenario) ||
+    !isAutomaticSimulator(scenario) ||
+    !scenario.nodes.some(({ run }) => canRunNatively(run))
+  )
+    return;
   try {
     recordInSimulation(scenario, MAX_PROBE_EVENTS, { skipsSettling: true });
   } catch (error) {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { compareEvents, type ReplayResult } from '../../engine/explore/replay/replay.js';
+import { whyConfigUntrusted } from '../../engine/run/members/foreign-config.js';
 import { parseRecordedScenario } from '../../engine/run/open-scenario.js';
 import { isSystemCommand } from '../../engine/run/open-system.js';
 import { withClientCommand, withNodeCommand } from '../../engine/scenario/overrides.js';
@@ -10,6 +11,7 @@ import type { Header } from '../../history/header.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
+import { hasOnlyMembers } from '../../runtime/faults/outside-plan.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
@@ -95,8 +97,12 @@ export function describeMissingPrograms(
   { history, file, system }: RecordedRun,
   request: RunOverrides,
 ): string | undefined {
-  const { nodes, definition, outside } = parseRecordedScenario(history, file, system);
-  if (outside !== undefined)
+  const scenario = parseRecordedScenario(history, file, system);
+  const { nodes, definition, outside } = scenario;
+  const untrusted = whyConfigUntrusted(scenario);
+  if (untrusted !== undefined)
+    return `replay never runs a command from a history: ${untrusted}. Run the scenario file again.`;
+  if (outside !== undefined && !(hasOnlyMembers(outside) && history.header.host === 'sim'))
     return 'replay never runs a command from a history. To test the outside system again, run the scenario file.';
   const [command] = nodes.flatMap(({ run }) =>
     'command' in run && !isSystemCommand(definition, run) ? [run.command.map(quoteShellWord).join(' ')] : [],

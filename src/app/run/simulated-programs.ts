@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { scenarioProcesses } from '../../engine/run/header.js';
 import { runsNatively } from '../../engine/run/native-nodes.js';
+import { isSystemCommand } from '../../engine/run/open-system.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
@@ -27,6 +28,7 @@ export function createProgramPreparer(
   const unlinked = new Set<string>();
 
   return function prepare(scenario, host): Scenario {
+    if (host.kind === 'sim' && scenario.outside?.members !== undefined) prepareForMembers(scenario);
     for (const { run } of scenarioProcesses(scenario)) {
       if (!('command' in run)) continue;
       const { command, transport = 'nats' } = run;
@@ -46,6 +48,20 @@ export function createProgramPreparer(
     }
     return scenario;
   };
+}
+
+function prepareForMembers({ simulator, nodes, definition }: Scenario): void {
+  if (simulator === 'portable')
+    throw new UsageError(
+      (nameOf) =>
+        `only the native simulator can run members. Remove ${nameOf('--simulator')}, or "simulator" in the scenario.`,
+    );
+  if (!nodes.every(({ run }) => isSystemCommand(definition, run)))
+    throw new UsageError(
+      (nameOf) =>
+        `simulated members are reached only through their adapter. Remove ${nameOf('--node')}, or "nodes.run" in the scenario.`,
+    );
+  findNativeLink();
 }
 
 function rejectModule([program]: readonly string[]): void {

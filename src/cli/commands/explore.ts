@@ -79,6 +79,7 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     'rules',
     'shrinkTimeout',
     'saveFailures',
+    declareOption('sim', 'simulate the servers of a system with members, so that failures repeat and shrink'),
     declareOption(
       'nats',
       'run a scenario in real time, for nodes that cannot be simulated: embedded (the default), server or a URL',
@@ -102,6 +103,7 @@ Examples:
   touchstone explore ./lock.yaml --save-failures failures
   touchstone explore ./lock.yaml --seeds 200 --no-fail-fast --verbose --junit search.xml
   touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
+  touchstone explore ./etcd/system.yaml --sim --for 10m
   touchstone explore mutex-ledger --mutant stale-replies
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
   touchstone explore my-scenario.yaml --seeds 100000 --first-seed 1 --jobs 8

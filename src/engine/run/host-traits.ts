@@ -4,20 +4,34 @@ import type { System } from '../../systems/api/system.js';
 
 /** What a search needs to know about the host of its runs. */
 export interface HostTraits {
-  /** Whether a seed repeats its run exactly. Only then can a failure be shrunk, and the nodes be measured. */
+  /** Whether a seed repeats its run exactly. Only then can a failure be shrunk. */
   repeatsRuns: boolean;
+  /** Whether pilot runs can measure the system, which takes its messages and timers. */
+  isMeasured: boolean;
   /** The kinds of fault that the host has, each with a test for why this machine cannot inject it. The default is all. */
   faults?: Readonly<Record<string, (plan: OutsidePlan) => string | undefined>>;
 }
 
-const SIMULATOR: HostTraits = { repeatsRuns: true };
+const SIMULATOR: HostTraits = { repeatsRuns: true, isMeasured: true };
 
 const REAL_SERVERS: HostTraits = {
   repeatsRuns: false,
+  isMeasured: false,
   faults: { pause: () => undefined, partition: whyNoPartitions, crash: () => undefined, 'power-loss': whyNoLossyDisk },
 };
 
-/** Returns the traits of the host on which a system is explored, unless the user names a broker. */
-export function searchHostOf({ cluster }: System): HostTraits {
-  return cluster === undefined ? SIMULATOR : REAL_SERVERS;
+const SIMULATED_SERVERS: HostTraits = {
+  repeatsRuns: true,
+  isMeasured: false,
+  faults: Object.fromEntries(
+    [...Object.keys(REAL_SERVERS.faults!), 'delay', 'skew', 'torn-write', 'failed-sync', 'slow-sync', 'disk-full'].map(
+      (kind) => [kind, () => undefined],
+    ),
+  ),
+};
+
+/** Returns the traits of the host on which a system is explored, unless the user names a broker. Members are simulated only on request. */
+export function searchHostOf({ cluster }: System, wantsSimulation: boolean): HostTraits {
+  if (cluster === undefined) return SIMULATOR;
+  return wantsSimulation ? SIMULATED_SERVERS : REAL_SERVERS;
 }

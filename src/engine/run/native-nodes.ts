@@ -10,6 +10,7 @@ export function runsNatively({ simulator }: Pick<Scenario, 'simulator'>, run: No
   return simulator === 'native' && canRunNatively(run);
 }
 
-export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes'>): boolean {
-  return scenario.nodes.some(({ run }) => runsNatively(scenario, run));
+/** Returns whether a simulation of the scenario needs the native link. Members always do. */
+export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 'outside'>): boolean {
+  return scenario.outside?.members !== undefined || scenario.nodes.some(({ run }) => runsNatively(scenario, run));
 }

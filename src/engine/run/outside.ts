@@ -52,15 +52,22 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 /** The adapter gives up before the client does, because only the adapter knows whether the request was sent. */
 const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
 
-function findMemberNeeds(
-  { faults, live, limits, definition }: Scenario,
-  plan: OutsidePlan,
-): Omit<MemberNeeds, 'afterVerdict'> {
+function findMemberNeeds(scenario: Scenario, plan: OutsidePlan): Omit<MemberNeeds, 'afterVerdict'> {
+  const { faults, live } = scenario;
   return {
     hasNamespaces: whyNoNamespaces(plan) === undefined,
     // The faults of a live run are not known yet.
     hasLossyDisks:
       live === undefined ? faults.some((one) => injectsFault(one, 'power-loss')) : whyNoLossyDisk(plan) === undefined,
+    ...findAdapterNeeds(scenario),
+  };
+}
+
+export function findAdapterNeeds({
+  limits,
+  definition,
+}: Scenario): Pick<MemberNeeds, 'ownCodes' | 'requestTimeoutMs' | 'replyFields'> {
+  return {
     ownCodes: Object.values(definition.spec.errorResults ?? {}).flatMap((byCode) => Object.keys(byCode).map(Number)),
     requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
     replyFields: Object.fromEntries(

@@ -318,5 +318,6 @@ function slugify(name: string): string {
 
 /** Saves the output of simulated programs in a run's folder, as `<node>.<incarnation>.log`. */
 function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
-  for (const { node, incarnation, text } of output) writeFileSync(join(folder, `${node}.${incarnation}.log`), text);
+  for (const { node, incarnation, text, file = `${node}.${incarnation}.log` } of output)
+    writeFileSync(join(folder, file), text);
 }

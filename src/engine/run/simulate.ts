@@ -10,6 +10,8 @@ import { identifyNativeRun } from '../../runtime/hosts/sim/lockstep/native/ident
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
+import { createClusterSimulator } from '../../runtime/outside/members/simulated/cluster-simulator.js';
+import { listMemberPrograms } from '../../runtime/outside/members/simulated/programs.js';
 import type { System } from '../../systems/api/system.js';
 import { faultModelOf } from '../scenario/conditions.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
@@ -17,6 +19,7 @@ import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioProcesses } from './header.js';
 import { runsNatively } from './native-nodes.js';
+import { findAdapterNeeds } from './outside.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
@@ -117,6 +120,8 @@ export function startSimulation(
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
   const programs = simulatedPrograms(scenario, system);
   const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));
+  const plan = scenario.outside?.members;
+  if (plan) nativeCommands.push([process.execPath], ...listMemberPrograms(plan).map((path) => [path]));
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
     host: 'sim',
@@ -124,18 +129,18 @@ export function startSimulation(
     ...(nativeCommands.length > 0 && { native: identifyNativeRun(nativeCommands) }),
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
-  const simulator = createSimulator(
-    {
-      seed: scenario.seed,
-      programs,
-      inbox: scenario.network.inbox,
-      stalls: planStalls(scenario),
-      onTimer,
-      powerLoss: faultModelOf(scenario).powerLoss ?? true,
-      hasLegacyClocks: predatesRevision(scenario, 3),
-    },
-    runner.listener,
-  );
+  const options: SimulatorOptions = {
+    seed: scenario.seed,
+    programs,
+    inbox: scenario.network.inbox,
+    stalls: planStalls(scenario),
+    onTimer,
+    powerLoss: faultModelOf(scenario).powerLoss ?? true,
+    hasLegacyClocks: predatesRevision(scenario, 3),
+  };
+  const simulator = plan
+    ? createClusterSimulator({ plan, config: scenario.config, ...findAdapterNeeds(scenario) }, options, runner.listener)
+    : createSimulator(options, runner.listener);
   runner.start(simulator);
   return {
     header,
@@ -166,7 +171,7 @@ export function startSimulation(
 function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions['programs'] {
   const toLinkCommand = createLinkCommandFactory();
   return Object.fromEntries(
-    scenarioProcesses(scenario).map(({ id, run }) => {
+    scenarioProcesses(scenario.outside?.members ? { ...scenario, nodes: [] } : scenario).map(({ id, run }) => {
       if (!('command' in run)) return [id, builtInProgram(system, id, run)];
       return [
         id,

@@ -1,4 +1,5 @@
 import type { UnsupportedHosts } from '../../runtime/faults/fault.js';
+import { hasOnlyMembers } from '../../runtime/faults/outside-plan.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import { findUnsupportedMemberFault } from '../../runtime/outside/members/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -8,11 +9,12 @@ export function findUnsupportedFault(
   host: keyof UnsupportedHosts,
   { faults, outside, stalls = [] }: Pick<Scenario, 'faults' | 'outside' | 'stalls'>,
 ): string | undefined {
-  if (outside?.isRecorded)
+  const simulatesMembers = host === 'sim' && outside !== undefined && hasOnlyMembers(outside);
+  if (outside?.isRecorded && !simulatesMembers)
     return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
-  if (outside?.members !== undefined && host === 'sim')
-    return 'the members of a cluster are real servers, which cannot be simulated. Run the scenario without --sim.';
-  if (outside !== undefined && host === 'sim')
+  if (outside?.members !== undefined && host === 'sim' && !simulatesMembers)
+    return 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
+  if (outside !== undefined && host === 'sim' && !simulatesMembers)
     return 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.';
   if (stalls.length > 0 && host === 'nats') return `only the simulator can stall goroutines. ${REMEDY.nats}.`;
   for (const { number, fault, options, trigger } of faults) {
@@ -22,9 +24,9 @@ export function findUnsupportedFault(
         ? 'only a simulated disk can trigger a fault'
         : FAULTS[fault]!.unsupported?.(options)[host];
     if (why === undefined) continue;
-    return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
+    return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined || hasOnlyMembers(outside) ? REMEDY[host] : 'Remove it'}.`;
   }
-  return outside?.members && findUnsupportedMemberFault(outside, faults);
+  return simulatesMembers ? undefined : outside?.members && findUnsupportedMemberFault(outside, faults);
 }
 
 /** Like findUnsupportedFault, for the host and the broker that the user chose. */

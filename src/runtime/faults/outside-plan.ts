@@ -49,3 +49,10 @@ export type EndOutsideFault = (onEnded: (hits?: number) => void) => void;
 export function outsideTargetsOf(plan: OutsidePlan | undefined, hasMembers: boolean): FaultTargets['outside'] {
   return plan && { faults: Object.keys(plan.faults), proxies: Object.keys(plan.proxies), hasMembers };
 }
+
+/** Returns whether a plan has members, and nothing that runs beside them in real time. */
+export function hasOnlyMembers({ members, setup, teardown, environment, proxies, faults }: OutsidePlan): boolean {
+  return (
+    members !== undefined && !setup && !teardown && Object.keys({ ...environment, ...proxies, ...faults }).length === 0
+  );
+}

@@ -101,6 +101,8 @@ function assembleScenario(job: JobDescription, programs: OwnPrograms): Scenario 
     source: job.scenario.document,
     seed: parsed.seed,
     definition,
+    // The document has no such key, so this comes only from the worker's own system.
+    ...(parsed.outside && { outside: parsed.outside }),
     nodes: chooseNodePrograms(parsed, job, programs),
     ...(job.client && { client: { command: chooseCommand('client', job.client, clientCommands, programs) } }),
   };

@@ -1,4 +1,5 @@
 import type { ScenarioSource } from '../../../engine/explore/scenario-source.js';
+import { whyConfigUntrusted } from '../../../engine/run/members/foreign-config.js';
 import { findUnsupportedFault } from '../../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../../engine/scenario/scenario.js';
 import { VERSION } from '../../../support/package-root.js';
@@ -46,6 +47,9 @@ function describePrograms({ nodes }: Scenario): JobDescription['programs'] {
 /** Returns the reason why every worker would refuse a scenario, or undefined if there is none. */
 export function whyNotDistributable(scenario: Scenario): string | undefined {
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
+  const untrusted = whyConfigUntrusted(scenario);
+  if (untrusted !== undefined)
+    return `${untrusted}. A worker does not accept that from a queue, so set it in the system file.`;
   return findUnsupportedFault('sim', scenario) ?? whyDocumentRefused(scenario.source as object);
 }
 

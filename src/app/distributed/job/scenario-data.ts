@@ -12,6 +12,7 @@ const FIELD_ORIGINS = {
   system: 'job',
   host: 'job',
   simulator: 'job',
+  // A member's templates may read it. See whyConfigUntrusted.
   config: 'job',
   workload: 'job',
   steps: 'job',
@@ -34,7 +35,7 @@ const FIELD_ORIGINS = {
   definition: 'worker',
   nodes: 'worker',
   client: 'worker',
-  outside: 'never',
+  outside: 'worker',
   live: 'never',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
 

@@ -27,7 +27,10 @@ export interface ScenarioSpace {
 
 /** Generates the scenario of a seed. */
 export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
-  const share = hasStallableNodes(space.pilot) ? CONTENTION_SHARES.goroutines : CONTENTION_SHARES.otherwise;
+  const share =
+    hasStallableNodes(space.pilot) && !space.profile.isRealTime
+      ? CONTENTION_SHARES.goroutines
+      : CONTENTION_SHARES.otherwise;
   return createDraws(seed, 'contention').chance(share)
     ? generateContention(space, seed)
     : generateStorm(space, seed, { mayHavePrelude: !space.profile.isRealTime });

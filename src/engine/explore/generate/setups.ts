@@ -28,13 +28,14 @@ export function createPilotScenario(
   system: System,
   { nodes, config, mix }: SearchSetup,
   faults: FaultChoice = {},
+  wantsSimulation = false,
 ): Scenario {
   const { toleratesErrors } = traitsOf(system.spec);
   const { patience = PILOT_PATIENCE } = system.limits ?? {};
   const document = {
     scenario: `generated scenarios for ${system.name}`,
     system: systemLocator(system),
-    ...(searchHostOf(system).repeatsRuns && { host: 'sim' }),
+    ...(searchHostOf(system, wantsSimulation).repeatsRuns && { host: 'sim' }),
     nodes: { count: nodes },
     ...(config && { config }),
     workload: {
@@ -60,7 +61,7 @@ export function deriveScenario(pilot: Scenario, count: number, { scenario, seed,
     system,
     seed,
     revision: WORKLOAD_REVISION,
-    ...(searchHostOf(pilot.definition).repeatsRuns && { host: 'sim' }),
+    ...(pilot.host === 'sim' && { host: 'sim' }),
     nodes: { ...nodes, count },
     simulator: pilot.simulator,
     tolerates: pilot.tolerates,

@@ -37,12 +37,9 @@ test('keeps large integers exact', () => {
   expect(read('{"kind":"agree","key":1,"value":9007199254740993}')[0]!.body).toContain('9007199254740993');
 });
 
-test.each(['null', '[1]', '{"kind":', '{}', '{"antithesis_assert":1}'])(
-  'records that %s cannot be read',
-  (line) => {
-    expect(read(line)).toMatchObject([{ why: expect.stringContaining(line) }]);
-  },
-);
+test.each(['null', '[1]', '{"kind":', '{}', '{"antithesis_assert":1}'])('records that %s cannot be read', (line) => {
+  expect(read(line)).toMatchObject([{ why: expect.stringContaining(line) }]);
+});
 
 test('records that an unknown kind cannot be read', () => {
   expect(read('{"kind":"asert"}')[0]!.why).toContain('unknown kind "asert"');

@@ -84,7 +84,15 @@ export function createHostListener(
       current().run.record({ v: 'disk', k, node, life: incarnation, body: createLazyJson(fields) });
     },
     stalled(node, incarnation, stall) {
-      current().run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
+      const { run, components } = current();
+      // The history has no incarnations of members.
+      if (components.members?.has(node))
+        run.record({
+          v: 'run',
+          k: 'member-stall',
+          body: JSON.stringify({ member: node, life: incarnation, ...stall }),
+        });
+      else run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
     },
     packetSent: (packet) => current().components.relay.decidePacket(packet),
     traffic: (routes) => void current().run.record({ v: 'run', k: 'traffic', body: JSON.stringify({ routes }) }),
@@ -134,7 +142,8 @@ export function applyFaultAction(
   permanent: boolean,
 ): void {
   // The node of the same name is the member's adapter, which keeps running.
-  if ('node' in action && members?.has(action.node)) return members.apply(action);
+  const isOnMachine = action.do === 'clock' || action.do === 'disk';
+  if ('node' in action && !isOnMachine && members?.has(action.node)) return members.apply(action);
   const client = 'node' in action ? clients.sessions.get(action.node) : undefined;
   if (client === undefined) supervisor.applyFault(action, immediately);
   else if (action.do === 'kill') client.crash(permanent);

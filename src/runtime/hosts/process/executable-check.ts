@@ -20,9 +20,9 @@ export function isWasmFile(program: string): boolean {
 }
 
 /** Returns the absolute path of the file that the OS would execute for a program, if there is one. */
-export function locateExecutable(program: string): string | undefined {
+export function locateExecutable(program: string, environment: NodeJS.ProcessEnv = process.env): string | undefined {
   const isPath = program.includes('/') || isWasmFile(program);
-  const paths = isPath ? [program] : searchPathFolders(process.env).map((folder) => join(folder, program));
+  const paths = isPath ? [program] : searchPathFolders(environment).map((folder) => join(folder, program));
   return paths.map((path) => resolve(path)).find((path) => whyNotRunnable(path) === undefined);
 }
 

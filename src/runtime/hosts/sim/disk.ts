@@ -29,6 +29,12 @@ export interface SimulatedDisk {
    * the unsynced directory changes. Otherwise they all do.
    */
   crash(isPowerLoss?: boolean): void;
+  /** Ends an incarnation, and leaves its unsynced changes in the cache, where a later power loss finds them. */
+  detach(): void;
+  /** Makes all changes so far durable. */
+  writeBack(): void;
+  /** Undoes every unsynced write of a detached disk, but keeps all directory changes. */
+  dropUnsyncedWrites(): void;
   /** Simulates a process exit. The machine keeps running, so all unsynced changes eventually reach the disk. */
   close(): void;
 }
@@ -286,6 +292,12 @@ export function createSimulatedDisk(
       } else writeBack();
       flipBits(allFiles());
       detach();
+    },
+    detach,
+    writeBack,
+    dropUnsyncedWrites() {
+      tree.markSynced(Number.POSITIVE_INFINITY);
+      for (const { contents } of allFiles()) contents.rollBack(0, 0);
     },
     close() {
       writeBack();

@@ -18,6 +18,10 @@ export interface SimulatedCode {
   consume(delivery: number, payload: Uint8Array | Envelope): void;
   /** See Host.explainMissingReply. It may be called after `end`. */
   explainMissingReply?(): string | undefined;
+  /** Returns the last lines that the code has printed. */
+  outputTail?(): string;
+  /** Passes the code's stores through memory maps to the disk. */
+  flushMappings?(): void;
   /** Handles an error that was thrown by `consume` or by a callback. */
   handleError(error: unknown): void;
   /** Releases the incarnation's resources. Called once, however it ends, and before a crash damages the disk. */

@@ -36,6 +36,9 @@ export interface SimulatorOptions {
 export interface Simulator extends Host {
   kind: 'sim';
   readonly network: StreamNetwork;
+  machineOf(node: string): Readonly<Machine>;
+  /** Ends a machine's program, if it has one, without notifying the listener. The caller decides what the disk loses. */
+  halt(node: string, losesPower: boolean): void;
   /** Advances virtual time until `done()` returns true or no actions are left. Throws NotSimulableError. */
   run(done: () => boolean): void;
   /** Ends the remaining incarnations without notifying the listener, so that their processes can be reused. */
@@ -51,6 +54,8 @@ export interface NodeOutput {
   node: string;
   incarnation: number;
   text: string;
+  /** Set for a log of a cluster's member, which covers all its incarnations. It is relative to the run's folder. */
+  file?: string;
 }
 
 /** After `kill soon`, a node makes at most this many more context calls and runs for at most this many more ns. */
@@ -223,6 +228,13 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     now: queue.now,
     schedule: queue.schedule,
     start,
+    machineOf,
+    halt(node, losesPower) {
+      const instance = running.get(node);
+      if (instance !== undefined) remove(node, instance, losesPower);
+      else network.detach(node, losesPower);
+      machineOf(node).disk.detach();
+    },
     end(node, incarnation, how) {
       const instance = running.get(node);
       if (instance?.incarnation !== incarnation) return;

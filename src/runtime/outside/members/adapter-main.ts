@@ -27,7 +27,7 @@ export interface AdapterSettings {
   replyFields: Record<string, string[]>;
   ownCodes: number[];
   /** Gets the notices of the processes that are nodes. */
-  noticesFile: string;
+  noticesFile?: string;
 }
 
 const writeLine = process.stdout.write.bind(process.stdout);
@@ -50,7 +50,7 @@ const options = {
 
 function notify(notice: AdapterNotice): void {
   if (process.argv[2] === 'cluster') send(notice);
-  else appendFileSync(settings.noticesFile, `${JSON.stringify(notice)}\n`);
+  else appendFileSync(settings.noticesFile!, `${JSON.stringify(notice)}\n`);
 }
 
 function reviewError(error: string): void {

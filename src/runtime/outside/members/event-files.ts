@@ -41,18 +41,27 @@ function areWholeObjects(text: string): boolean {
   }
 }
 
-function followLines(path: string): () => Iterable<string> {
+/** Returns a function that takes the next bytes of an event file, and returns the lines that they complete. */
+export function createEventSplitter(): (chunk: Buffer) => string[] {
   const decoder = new StringDecoder();
-  let [position, unfinished] = [0, ''];
+  let unfinished = '';
+  return (chunk) => {
+    const lines = (unfinished + decoder.write(chunk)).split('\n');
+    const last = lines.at(-1)!;
+    // An endless line is passed on in parts, which the reader rejects.
+    unfinished = last.length > MAX_MEMBER_EVENT_LENGTH || areWholeObjects(last) ? '' : lines.pop()!;
+    return lines;
+  };
+}
+
+function followLines(path: string): () => Iterable<string> {
+  const split = createEventSplitter();
+  let position = 0;
   return function* () {
     for (;;) {
       const chunk = readFileRange(path, position, CHUNK_BYTES);
       position += chunk.length;
-      const lines = (unfinished + decoder.write(chunk)).split('\n');
-      const last = lines.at(-1)!;
-      // An endless line is passed on in parts, which the reader rejects.
-      unfinished = last.length > MAX_MEMBER_EVENT_LENGTH || areWholeObjects(last) ? '' : lines.pop()!;
-      yield* lines;
+      yield* split(chunk);
       if (chunk.length < CHUNK_BYTES) return;
     }
   };

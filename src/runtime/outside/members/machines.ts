@@ -7,10 +7,11 @@ import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import { requestMemberPorts } from '../../node-api/member-ports.js';
-import { type Cluster, nameGroupMembers, withShards } from '../../node-api/members.js';
+import type { Cluster } from '../../node-api/members.js';
 import { listMemberSecrets } from '../variables.js';
 import type { AdapterSettings } from './adapter-main.js';
 import { openNoticesFile } from './adapter-process.js';
+import { assembleCluster, NO_PROXY, planMembers } from './cluster-layout.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
 import { keepMemberFiles } from './member-files.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
@@ -51,9 +52,6 @@ export interface MachineOptions {
   defer(cleanup: () => unknown): void;
 }
 
-/** A proxy of the user's network cannot reach the members. */
-const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
-
 export async function createMemberMachines(plan: MembersPlan, options: MachineOptions): Promise<MemberMachines> {
   const { hasNamespaces, hasLossyDisks, requestTimeoutMs, replyFields, config, defer } = options;
   const { members: section, adapter } = plan;
@@ -68,12 +66,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   const owner = section.nonRoot === true && !hasNamespaces && process.getuid?.() === 0 ? UNPRIVILEGED_ID : undefined;
   if (owner !== undefined) chmodSync(folder, 0o711);
 
-  const planned = [
-    ...plan.nodes.map((name, index) => ({ name, index, group: section, groupName: undefined })),
-    ...Object.entries(section.groups ?? {}).flatMap(([groupName, group]) =>
-      nameGroupMembers(groupName, group).map((name, index) => ({ name, index, group, groupName })),
-    ),
-  ];
+  const planned = planMembers(plan);
   const requests = planned.map(({ group, index }) => requestMemberPorts(group, index));
   const network = await (hasNamespaces
     ? openNamespaceNetwork(requests, folder, section.network === 'shared')
@@ -83,13 +76,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     const { host, ports } = network.places[i]!;
     return { name, index, host, ports, dir: join(folder, name) };
   });
-  const membersOf = (groupName?: string) => members.filter((_, i) => planned[i]!.groupName === groupName);
-  const cluster: Cluster = {
-    ...withShards(membersOf(), section),
-    groups: Object.fromEntries(Object.keys(section.groups ?? {}).map((name) => [name, membersOf(name)])),
-    config,
-    password: randomBytes(16).toString('hex'),
-  };
+  const cluster = assembleCluster(plan, members, config, randomBytes(16).toString('hex'));
   const settingsFile = join(folder, 'adapter.json');
   const noticesFile = join(folder, 'adapter-notices.jsonl');
   const settings: AdapterSettings = {

@@ -7,8 +7,8 @@ import type { MemberLine } from '../../hosts/member-host.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { expandMemberTemplate, type TemplateScope } from '../../node-api/member-template.js';
 import type { MemberGroupSection } from '../../node-api/members.js';
-import { quoteForSh } from '../cleanup-script.js';
 import { withDeadline } from './adapter.js';
+import { expandMemberCommand } from './cluster-layout.js';
 import { createEventFiles, type EventFiles } from './event-files.js';
 import { explainWrongAddress, findSurvivingPort, hasOwnPort, listListeningSockets } from './listening-ports.js';
 import { quoteLatestLogFile } from './member-files.js';
@@ -54,7 +54,7 @@ export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 
 const FOREGROUND_ADVICE =
   'The command must stay in the foreground. Turn off any option that makes it a daemon. That daemon may still be running.';
 const NOT_FOUND = 127;
-const KILL_MARKER = '[touchstone killed this member]';
+export const KILL_MARKER = '[touchstone killed this member]';
 
 export function createMemberServer(options: MemberServerOptions): MemberServer {
   const { group, scope, logFolder, secrets, now, owner, onExit } = options;
@@ -73,10 +73,9 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   const isIsolated = options.prefix.length > 0;
 
   function run(template: string, stdin: MemberProcessOptions['stdin'], variables = {}): MemberProcess {
-    const command = expandMemberTemplate(template, { ...scope, quote: quoteForSh });
     const environment = { ...options.environment, ...variables };
     startedMs = Date.now();
-    return startMemberProcess(replaceShell(joinLines(command)), {
+    return startMemberProcess(expandMemberCommand(template, scope), {
       ...options,
       dir,
       output,
@@ -203,16 +202,15 @@ export function adviseOnEarlyExit(why: string): string {
   return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';
 }
 
-/**
- * Lets a single program take the place of its shell. A server that is killed together with its parent stays a zombie until
- * init reaps it, and PostgreSQL does not restart while the process in its lock file exists.
- */
-function replaceShell(command: string): string {
-  const isSingleProgram = /^(?!exec\s|\.\s|\w+=)[^;&|(\n]+$/.test(command.trim());
-  return isSingleProgram ? `exec ${command.trim()}` : command;
-}
+const QUOTED_LINES = 5;
 
-/** YAML's `>` keeps the line break before an indented line, but a line that begins with an option continues the command. */
-function joinLines(command: string): string {
-  return command.replace(/(?<!\\)\n(?=[ \t]*-)/g, ' ');
+/** See MemberHost.explainNoService. */
+export function explainSilentServers(
+  servers: readonly Pick<MemberServer, 'name' | 'tail' | 'explainAddress'>[],
+): string {
+  const wrongAddress = servers.map((server) => server.explainAddress()).find(Boolean);
+  const [{ name, tail }] = servers;
+  const end = tail().trimEnd().split('\n').slice(-QUOTED_LINES).join('\n');
+  const log = end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;
+  return wrongAddress === undefined ? log : `${wrongAddress}\n${log}`;
 }

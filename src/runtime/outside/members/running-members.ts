@@ -6,7 +6,7 @@ import type { MemberFault } from '../../node-api/members.js';
 import { type AdapterProcess, startAdapterProcess } from './adapter-process.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
-import { adviseOnEarlyExit } from './member-server.js';
+import { adviseOnEarlyExit, explainSilentServers } from './member-server.js';
 import { findMissingServer } from './requirements.js';
 
 /** The servers of a system with `members` as real processes, during one run. */
@@ -27,7 +27,6 @@ export interface RunningMembersOptions extends Omit<MachineOptions, 'now' | 'onE
   onServing(): Promise<void>;
 }
 
-const LOG_LINES = 5;
 const NETWORK = 'the network';
 
 export function createRunningMembers(plan: MembersPlan, options: RunningMembersOptions): RunningMembers {
@@ -128,13 +127,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       executables: () => executables,
       sendToAdapter: (line) => adapter.send(line),
       pollAdapters: machines.readAdapterNotices,
-      explainNoService() {
-        const wrongAddress = machines.servers.map((server) => server.explainAddress()).find(Boolean);
-        const [{ name, tail }] = machines.servers;
-        const end = tail().trimEnd().split('\n').slice(-LOG_LINES).join('\n');
-        const log = end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;
-        return wrongAddress === undefined ? log : `${wrongAddress}\n${log}`;
-      },
+      explainNoService: () => explainSilentServers(machines.servers),
       explainEarlyExit: adviseOnEarlyExit,
     }),
     forAdapters: () => machines.forAdapters,

@@ -7,7 +7,7 @@ import type { Transport } from '../../../node-api/transport.js';
 import { inheritedEnvironment } from '../../process/node-process.js';
 import { stdioVariables } from '../../stdio/environment.js';
 import { findNativeLink } from './native/build.js';
-import { findNativeProgram, type NativeProgram } from './native/program.js';
+import { findNativeProgram, type NativeProgram, type NativeServer } from './native/program.js';
 import { findTypeScriptLaunch, type TypeScriptLaunch } from './typescript-launch.js';
 import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
 
@@ -24,6 +24,8 @@ export interface LinkCommand {
   typescript?: TypeScriptLaunch;
   /** Set if the native link runs the program. Its `command` and `variables` start the link. */
   native?: { command: string[]; variables: Record<string, string>; program: NativeProgram };
+  /** Set if the program is no node. Deliveries reach its stdin as they are. */
+  server?: NativeServer;
   /** Identifies all of the above. A process can be reused only for the same key. */
   key: string;
 }
@@ -53,10 +55,10 @@ export function createLinkCommandFactory(): (command: readonly string[], transpo
 }
 
 /** Prepares a stdio program for the native link. One process of that link can serve any program. Throws NotSimulableError. */
-export function createNativeLinkCommand(command: readonly string[]): LinkCommand {
+export function createNativeLinkCommand(command: readonly string[], program = findNativeProgram(command)): LinkCommand {
   const trace = process.env.TOUCHSTONE_NATIVE_TRACE;
   const variables: Record<string, string> = trace ? { TOUCHSTONE_NATIVE_TRACE: trace } : {};
-  const native = { command: [findNativeLink()], variables, program: findNativeProgram(command) };
+  const native = { command: [findNativeLink()], variables, program };
   const key = JSON.stringify([native.command, variables]);
   return { command, transport: 'stdio', cwd: process.cwd(), environment: readUserEnvironment(), native, key };
 }

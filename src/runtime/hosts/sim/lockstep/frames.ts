@@ -1,5 +1,6 @@
 /** The framing of the lockstep protocol (specs/lockstep.md): a line `word argument ... LENGTH`, then LENGTH bytes. */
 
+import type { OrderClaims } from '../../../network/publication.js';
 import type { DiskFaults } from '../../../node-api/machine-faults.js';
 import type { SimulatedClock } from '../clock.js';
 import type { InputWords } from './hosted/link-api.js';
@@ -57,6 +58,7 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   // Only the native link sends these.
   ['ask', [1, 3]],
   ['volatile', [0, 0]],
+  ['output', [1, 1]],
   ['absent', [1, 1]],
   ['listen', [3, 3]],
   ['connect', [5, 5]],
@@ -188,4 +190,15 @@ export function pathArgument({ words }: Frame, index: number): string {
   if (path !== '.' && path.split('/').some((name) => /^\.{0,2}$|\0/.test(name)))
     throw new LinkError(`sent the path ${JSON.stringify(path)}, which is not a normalized path in the data folder`);
   return path;
+}
+
+/** An invalid value yields NaN, which the relay reports as it does an invalid header. */
+export function parseOrderClaims(seq: string, seen: string): OrderClaims {
+  return { seq: parseClaim(seq), seen: parseClaim(seen) };
+}
+
+function parseClaim(text: string): number | undefined {
+  if (text === '-') return undefined;
+  const value = parseDecimal(text);
+  return value < 2 ** 31 ? value : Number.NaN;
 }

@@ -1,5 +1,4 @@
 import { HANDLING_TIMER } from '../../../../history/event.js';
-import type { OrderClaims } from '../../../network/publication.js';
 import { type Envelope, payloadBytes } from '../../../node-api/envelope.js';
 import type { Timer } from '../../../node-api/program.js';
 import { integerIn, keyedRandom } from '../../../node-api/random.js';
@@ -18,7 +17,7 @@ import {
   integerArgument,
   LinkError,
   malformedFrame,
-  parseDecimal,
+  parseOrderClaims,
   stepWords,
   syncedWords,
   withDiskState,
@@ -56,6 +55,7 @@ const MAX_POLL_DELAY = 1_000_000;
  */
 export function startLockstepNode(command: LinkCommand, context: IncarnationContext, bootDelay: number): SimulatedCode {
   const { node, clock, disk } = context;
+  const { server } = command;
   const files = createFileFrames(command, context, beginSync);
   const lateEffects = createLateEffects(context);
   const log = createStampedLog();
@@ -81,7 +81,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   let handling: number | undefined;
   /** When each stalled goroutine resumes, in virtual time. */
   let stallEnds: number[] = [];
-  const stdout = command.transport === 'stdio' ? createStdoutReader(node, { onLine: publish, onFlood }) : undefined;
+  const stdout =
+    command.transport === 'stdio' && !server ? createStdoutReader(node, { onLine: publish, onFlood }) : undefined;
 
   function publish({ to, payload, order }: OutputLine): void {
     // A program may queue its messages, so its own account of what it has read is better.
@@ -161,10 +162,11 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   function apply(frame: Frame): void {
     const { words, payload } = frame;
     hasPublished ||= words[0] === 'send' || words[0] === 'event' || words[0] === 'stdout';
-    if (words[0] === 'send') publish({ to: words[1]!, payload, order: parseOrder(words[2]!, words[3]!) });
-    else if (words[0] === 'event') publish({ to: undefined, payload, order: parseOrder(words[1]!, words[2]!) });
+    if (words[0] === 'send') publish({ to: words[1]!, payload, order: parseOrderClaims(words[2]!, words[3]!) });
+    else if (words[0] === 'event') publish({ to: undefined, payload, order: parseOrderClaims(words[1]!, words[2]!) });
     else if (words[0] === 'log') log.append(decode(frame), context.now());
     else if (words[0] === 'stdout') readStdout(payload);
+    else if (words[0] === 'output') server?.onOutput?.(integerArgument(frame, 1), payload);
     else if (words[0] === 'stall') reportStall(frame);
     else if (words[0] === 'volatile' || words[0] === 'absent') native?.note(frame);
     else native?.sockets.apply(frame);
@@ -177,6 +179,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   }
 
   function readStdout(bytes: Buffer): void {
+    if (server) return server.onStdout ? server.onStdout(bytes) : log.append(bytes.toString(), context.now());
     if (stdout === undefined) throw new LinkError('sent "stdout", although the transport is not stdio');
     stdout.read(bytes);
   }
@@ -351,6 +354,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       // A program that is still running in the simulator has subscribed, or waits for something else.
       return hasPublished || !hasEnded ? undefined : hintAtStdio(hasFailed, log.tail());
     },
+    outputTail: log.tail,
+    flushMappings: () => isFolderAhead() || flushMappings(),
     handleError(error) {
       if (!hasEnded) link.terminate();
       fail(error);
@@ -379,14 +384,3 @@ const INPUT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   wake: 'while handling a timer',
   synced: 'after a sync',
 };
-
-/** An invalid value yields NaN, which the relay reports as it does an invalid header. */
-function parseOrder(seq: string, seen: string): OrderClaims {
-  return { seq: parseClaim(seq), seen: parseClaim(seen) };
-}
-
-function parseClaim(text: string): number | undefined {
-  if (text === '-') return undefined;
-  const value = parseDecimal(text);
-  return value < 2 ** 31 ? value : Number.NaN;
-}

@@ -58,7 +58,9 @@ function readSources(): string[][] {
 }
 
 function compilerCommand(): string[] {
-  return (process.env.CC?.trim() || (['cc', 'gcc', 'clang'].find(locateExecutable) ?? 'cc')).split(/\s+/);
+  return (process.env.CC?.trim() || (['cc', 'gcc', 'clang'].find((name) => locateExecutable(name)) ?? 'cc')).split(
+    /\s+/,
+  );
 }
 
 function compile(folder: string): void {

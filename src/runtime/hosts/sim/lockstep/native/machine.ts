@@ -33,7 +33,7 @@ const ROUTINE_PROBES = new Set(['rseq', 'clone3', 'statx']);
 const volatileFiles = new WeakMap<SimulatedDisk, string>();
 
 export function createNativeMachine(command: LinkCommand, context: IncarnationContext): NativeMachine | undefined {
-  const { native, environment } = command;
+  const { native, environment, server } = command;
   if (native === undefined) return undefined;
   let questions: QuestionHandler;
   let absent: { name: string; time: number } | undefined;
@@ -41,13 +41,28 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
     boot(seed, stalls) {
       const lost = volatileFiles.get(context.disk);
       if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
-      questions = createQuestionHandler(seed, stalls, context.isHealed);
+      questions = createQuestionHandler(
+        seed,
+        server && !server.canStall ? { ...stalls, listed: [] } : stalls,
+        context.isHealed,
+      );
       const { stallCalls } = questions;
       const { addresses } = context.network.layout;
-      return encodeSettings({ seed, node: context.node, program: native.program, environment, stallCalls, addresses });
+      return encodeSettings({
+        server,
+        seed,
+        node: context.node,
+        program: native.program,
+        environment,
+        stallCalls,
+        addresses,
+      });
     },
     sockets: createMachineSockets(command, context),
-    answer: (question) => questions.answer(question),
+    answer(question) {
+      if (question.words[1] === 'code') server?.onCode?.(question.payload.toString());
+      return questions.answer(question);
+    },
     note({ words: [word, name], payload }) {
       if (word === 'volatile') volatileFiles.set(context.disk, payload.toString());
       else if (!ROUTINE_PROBES.has(name!)) absent = { name: name!, time: context.now() };

@@ -13,6 +13,20 @@ export interface NativeProgram {
   variables: Record<string, string>;
 }
 
+/** A member of a cluster, or its adapter. */
+export interface NativeServer {
+  /** Further files that the program can read, by path. */
+  files?: Record<string, string>;
+  /** The paths of files under /run whose contents go to `onOutput`. */
+  outputs?: readonly string[];
+  onOutput?(index: number, bytes: Buffer): void;
+  /** By default, stdout is a part of the log. */
+  onStdout?(bytes: Buffer): void;
+  /** Receives the path of each program and library that is loaded. */
+  onCode?(path: string): void;
+  canStall?: boolean;
+}
+
 /** Worker processes inherit this variable, so they build nothing. */
 const PROGRAMS_VARIABLE = 'TOUCHSTONE_NATIVE_PROGRAMS';
 const BUILD_TIMEOUT_MS = 20 * 60_000;
@@ -100,7 +114,7 @@ function locateProgram([program, ...args]: readonly string[]): NativeProgram {
 }
 
 /** Returns the program behind a version manager's shim, which would start dozens of processes in every incarnation. */
-function resolveShim(path: string): string | undefined {
+export function resolveShim(path: string): string | undefined {
   const [, root, name, program] = SHIM.exec(path) ?? [];
   const manager = root && (locateExecutable(join(root, 'bin', name!)) ?? locateExecutable(name!));
   if (!manager) return undefined;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { stdioVariables } from '../../../stdio/environment.js';
 import { EPOCH_SECONDS } from '../frames.js';
-import type { NativeProgram } from './program.js';
+import type { NativeProgram, NativeServer } from './program.js';
 
 /** What a program sees of its machine. See "Settings" in links/native/README.md. */
 export interface MachineSettings {
@@ -11,11 +11,15 @@ export interface MachineSettings {
   /** The user's environment. */
   environment: Record<string, string>;
   stallCalls: readonly string[];
+  server?: NativeServer | undefined;
   /** See NetworkLayout. */
   addresses: Readonly<Record<string, string>>;
 }
 
-const CORES = 2;
+export const NATIVE_DATA_FOLDER = '/run/data';
+
+/** On one core, a runtime starts fewer threads and never spins, which makes a large server much cheaper. */
+const CORES = { node: 2, server: 1 };
 const MEMORY_KIB = 4 * 2 ** 20;
 const RESIDENT_KIB = 64 * 2 ** 10;
 const PAGE_KIB = 4;
@@ -30,32 +34,34 @@ const UNSTABLE_VARIABLES = [
 
 /** Returns the payload of `start`. */
 export function encodeSettings(settings: MachineSettings): Buffer {
-  const { seed, node, program, stallCalls } = settings;
+  const { seed, node, program, stallCalls, server } = settings;
+  const cores = server ? CORES.server : CORES.node;
   const addresses = { [node]: '127.0.0.1', ...settings.addresses };
   const records = [
     `seed=${seed}`,
-    `cores=${CORES}`,
+    `cores=${cores}`,
     `hostname=${node}`,
     `address=${addresses[node]}`,
     `cwd=${program.cwd}`,
     ...program.argv.map((argument) => `arg=${argument}`),
     ...listVariables(settings).map((variable) => `env=${variable}`),
     ...listPrivateFolders(program.cwd).map((folder) => `private=${folder}`),
-    ...Object.entries(listFixedFiles(addresses)).map(([path, lines]) => `file=${path}\n${lines.join('\n')}\n`),
+    ...Object.entries(listFixedFiles(addresses, cores)).map(([path, lines]) => `file=${path}\n${lines.join('\n')}\n`),
+    ...Object.entries(server?.files ?? {}).map(([path, text]) => `file=${path}\n${text}`),
+    ...(server?.outputs ?? []).map((path) => `output=${path}`),
     ...stallCalls.map((name) => `stall=${name}`),
   ];
   return Buffer.from(`${records.join('\0')}\0`);
 }
 
-function listVariables({ node, program, environment }: MachineSettings): string[] {
+function listVariables({ node, program, environment, server }: MachineSettings): string[] {
   const stable = Object.entries(environment).filter(
     ([name]) => !UNSTABLE_VARIABLES.some((pattern) => pattern.test(name)),
   );
   const variables = {
     ...Object.fromEntries(stable),
     ...program.variables,
-    ...stdioVariables('/run/data'),
-    TOUCHSTONE_NODE: node,
+    ...(!server && { ...stdioVariables(NATIVE_DATA_FOLDER), TOUCHSTONE_NODE: node }),
     PWD: program.cwd,
     TMPDIR: '/run/tmp',
     TZ: 'UTC',
@@ -73,9 +79,9 @@ function listPrivateFolders(cwd: string): string[] {
 }
 
 /** Returns the lines of the files from which runtimes size their heaps and pools. See proc(5). */
-function listFixedFiles(addresses: MachineSettings['addresses']): Record<string, string[]> {
-  const cores = Array.from({ length: CORES }, (_, core) => core);
-  const allCores = [`0-${CORES - 1}`];
+function listFixedFiles(addresses: MachineSettings['addresses'], coreCount: number): Record<string, string[]> {
+  const cores = Array.from({ length: coreCount }, (_, core) => core);
+  const allCores = [`0-${coreCount - 1}`];
   const pages = RESIDENT_KIB / PAGE_KIB;
   const sizes = (names: string[], kib: number) => names.map((name) => `${name}:\t${kib} kB`);
   return {
@@ -84,9 +90,9 @@ function listFixedFiles(addresses: MachineSettings['addresses']): Record<string,
       'model name\t: Simulated CPU',
       'cpu MHz\t\t: 1000.000',
       'physical id\t: 0',
-      `siblings\t: ${CORES}`,
+      `siblings\t: ${coreCount}`,
       `core id\t\t: ${core}`,
-      `cpu cores\t: ${CORES}`,
+      `cpu cores\t: ${coreCount}`,
       'flags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 lm',
       '',
     ]),

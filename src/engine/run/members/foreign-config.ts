@@ -1,0 +1,22 @@
+import type { Scenario } from '../../scenario/scenario.js';
+
+/**
+ * Returns why a scenario from a history or a queue must not start its members, as a clause. Its text would become a part of
+ * their commands or files, and only the user's own system file may decide those.
+ */
+export function whyConfigUntrusted({ definition, config, nodes }: Scenario): string | undefined {
+  if (definition.cluster === undefined) return undefined;
+  const templates = JSON.stringify(definition.cluster.members);
+  const defaults = definition.configure(
+    {},
+    nodes.map(({ id }) => id),
+  );
+  const [key] =
+    Object.entries(config).find(
+      ([name, value]) =>
+        templates.includes(`{config.${name}}`) &&
+        !['number', 'boolean'].includes(typeof value) &&
+        JSON.stringify(value) !== JSON.stringify(defaults[name]),
+    ) ?? [];
+  return key && `the scenario changes config.${key}, which becomes a part of the members' commands or files`;
+}

@@ -1,0 +1,117 @@
+import { realpathSync } from 'node:fs';
+import type { ExitStatus } from '../../../hosts/host.js';
+import type { MemberLine } from '../../../hosts/member-host.js';
+import type { LinkCommand } from '../../../hosts/sim/lockstep/environment.js';
+import { createStampedLog } from '../../../hosts/sim/lockstep/stamped-log.js';
+import type { NodeOutput, Simulator } from '../../../hosts/sim/simulator.js';
+import { MEMBER_EVENT_VARIABLES } from '../../../node-api/members.js';
+import type { Timer } from '../../../node-api/program.js';
+import { createEventSplitter } from '../event-files.js';
+import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
+import { KILL_MARKER, type MemberServer } from '../member-server.js';
+import { formatMemberExit, installMember } from './install.js';
+import { createMemberProgram, type MemberSetup } from './programs.js';
+
+/** One member on a simulated machine, over the whole run. */
+export interface SimulatedMember
+  extends Pick<MemberServer, 'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess'> {
+  program: LinkCommand;
+  install(timeout: number): string | undefined;
+  start(): void;
+  end(losesPower: boolean): void;
+  pause(paused: boolean): void;
+  exited(status: ExitStatus): void;
+  /** Makes its writes so far durable, and resets `diskEvents`. */
+  finishStartup(): void;
+  /** How often each kind of disk event has occurred, and the bytes that were `written`. A history would grow too large with the events. */
+  diskEvents: Map<string, number>;
+  listExecutables(): string[];
+  /** Returns what its finished incarnations have printed. */
+  readLog(): NodeOutput;
+}
+
+export interface SimulatedMemberPorts {
+  /** The simulator is created later, because it needs the programs. */
+  simulator(): Simulator;
+  canStall: boolean;
+  onEvent(line: MemberLine): void;
+  onExit(why: string): void;
+}
+
+/** A server that exits after a disk error has done nothing wrong. As under a service manager, it restarts after this many ns. */
+const RESTART_DELAY = 500e6;
+const LIBRARY_PATH = /\.so(\.|$)/;
+
+export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMemberPorts): SimulatedMember {
+  const { simulator, canStall } = ports;
+  const { name } = setup.scope.member;
+  const machine = () => simulator().machineOf(name);
+  const listSockets = () => simulator().network.listListeners(name, 'tcp');
+  const diskEvents = new Map<string, number>();
+  const executables = new Set<string>();
+  const killTimes = new Map<number, number>();
+  let incarnation = 0;
+  let isRunning = false;
+  let isPaused = false;
+  let restart: Timer | undefined;
+  let splitters: ReturnType<typeof createEventSplitter>[];
+
+  function start(): void {
+    isRunning = true;
+    splitters = MEMBER_EVENT_VARIABLES.map(createEventSplitter);
+    simulator().start(name, ++incarnation);
+    if (isPaused) simulator().pause(name, incarnation, true);
+  }
+
+  return {
+    name,
+    diskEvents,
+    start,
+    program: createMemberProgram(setup.group.command, setup, {
+      canStall,
+      onCode: (path) => LIBRARY_PATH.test(path) || executables.add(path),
+      onOutput(index, bytes) {
+        for (const text of splitters[index]!(bytes)) ports.onEvent({ member: name, life: incarnation, text });
+      },
+    }),
+    install: (timeout) => installMember(setup, machine().disk, timeout),
+    end(losesPower) {
+      if (isRunning) killTimes.set(incarnation, simulator().now());
+      [isRunning, isPaused] = [false, false];
+      restart?.cancel();
+      simulator().halt(name, losesPower);
+      const { disk } = machine();
+      if (losesPower && disk.faults.tear === 1) return disk.crash();
+      if (losesPower) disk.dropUnsyncedWrites();
+      if (disk.faults.flip) disk.crash(false);
+    },
+    pause(paused) {
+      isPaused = paused;
+      simulator().pause(name, incarnation, paused);
+    },
+    exited(status) {
+      isRunning = false;
+      if (status.afterDiskError) restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
+      else ports.onExit(formatMemberExit(status));
+    },
+    finishStartup() {
+      machine().latestCode?.flushMappings?.();
+      machine().disk.writeBack();
+      diskEvents.clear();
+    },
+    hasProcess: () => isRunning,
+    isListening: () => hasOwnPort(setup.scope.member, listSockets()),
+    explainAddress: () => explainWrongAddress(setup.scope, listSockets()),
+    tail: () => machine().latestCode?.outputTail?.() ?? '',
+    listExecutables: () => [...executables].filter((path) => path !== realpathSync('/bin/sh')),
+    readLog() {
+      const log = createStampedLog();
+      for (const { node, incarnation, text } of simulator().output) {
+        if (node !== name) continue;
+        log.append(`${text.trimEnd()}\n`, undefined);
+        if (killTimes.has(incarnation)) log.append(`${KILL_MARKER}\n`, killTimes.get(incarnation));
+      }
+      return { node: name, incarnation: 1, file: `${name}.member.log`, text: log.text() };
+    },
+  };
+}

@@ -1,0 +1,81 @@
+import { delimiter, dirname } from 'node:path';
+import { getOrCreate } from '../../../../support/collections.js';
+import { compiledEntry } from '../../../../support/package-root.js';
+import type { MembersPlan } from '../../../faults/outside-plan.js';
+import { locateExecutable } from '../../../hosts/process/executable-check.js';
+import { createNativeLinkCommand, type LinkCommand } from '../../../hosts/sim/lockstep/environment.js';
+import { type NativeServer, resolveShim } from '../../../hosts/sim/lockstep/native/program.js';
+import { NATIVE_DATA_FOLDER } from '../../../hosts/sim/lockstep/native/settings.js';
+import type { TemplateScope } from '../../../node-api/member-template.js';
+import { MEMBER_EVENT_VARIABLES, type MemberGroupSection } from '../../../node-api/members.js';
+import type { AdapterSettings } from '../adapter-main.js';
+import { expandMemberCommand, NO_PROXY, planMembers } from '../cluster-layout.js';
+import { memberSearchPath } from '../requirements.js';
+
+/** What the native link starts for the members of a cluster and for their adapter. */
+
+export interface MemberSetup {
+  plan: MembersPlan;
+  group: MemberGroupSection;
+  scope: TemplateScope;
+}
+
+const EVENT_FILES = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `/run/events.${i}.jsonl`]));
+const SETTINGS_FILE = '/run/adapter.json';
+
+/** Threads run one at a time, so V8's helpers would only add switches. */
+const ADAPTER_FLAGS = ['--single-threaded', '--v8-pool-size=1'];
+
+/** Asking a version manager is slow. */
+const shimTargets = new Map<string, string | undefined>();
+
+export function createMemberProgram(template: string, { plan, scope }: MemberSetup, server: NativeServer): LinkCommand {
+  const command = expandMemberCommand(template, scope);
+  const searchPath = memberSearchPath(plan);
+  const found = locateExecutable(firstWordOf(command), { PATH: searchPath });
+  const managed = found && getOrCreate(shimTargets, found, () => resolveShim(found));
+  const PATH = managed ? `${dirname(managed)}${delimiter}${searchPath}` : searchPath;
+  const program = {
+    argv: ['/bin/sh', '-c', command],
+    cwd: NATIVE_DATA_FOLDER,
+    variables: { ...NO_PROXY, ...EVENT_FILES, PATH },
+  };
+  return {
+    ...createNativeLinkCommand([firstWordOf(command), `(member ${scope.member.name})`], program),
+    server: { ...server, outputs: Object.values(EVENT_FILES) },
+  };
+}
+
+export function createAdapterProgram(
+  plan: MembersPlan,
+  settings: AdapterSettings,
+  onStdout: (bytes: Buffer) => void,
+): LinkCommand {
+  const program = {
+    argv: [process.execPath, ...ADAPTER_FLAGS, compiledEntry('src/runtime/outside/members/adapter-main.ts'), 'cluster'],
+    cwd: plan.folder,
+    variables: {
+      ...NO_PROXY,
+      PATH: memberSearchPath(plan),
+      TOUCHSTONE_CLUSTER: SETTINGS_FILE,
+      UV_THREADPOOL_SIZE: '1',
+    },
+  };
+  return {
+    ...createNativeLinkCommand([plan.adapter], program),
+    server: { files: { [SETTINGS_FILE]: JSON.stringify(settings) }, onStdout },
+  };
+}
+
+/** Returns the paths of the programs that the members are known to run before they start. */
+export function listMemberPrograms(plan: MembersPlan): string[] {
+  const PATH = memberSearchPath(plan);
+  const names = planMembers(plan).map(({ group }) => firstWordOf(group.command).replace('{folder}', plan.folder));
+  return [...new Set([...names, ...Object.keys(plan.members.requires ?? {})])].flatMap(
+    (name) => locateExecutable(name, { PATH }) ?? [],
+  );
+}
+
+function firstWordOf(command: string): string {
+  return /^\s*(?:(?:exec|\w+=\S*)\s+)*(\S*)/.exec(command)![1]!;
+}
