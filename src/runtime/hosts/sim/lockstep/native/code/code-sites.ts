@@ -7,7 +7,7 @@ import { readElfSections } from './elf.js';
 import { listElfFunctions } from './functions.js';
 import { findInstructions, INSTRUCTION_KINDS } from './instructions.js';
 import { findLockTargets, isLockFunction, isRuntimeCode } from './locks.js';
-import { nameStallPlaces, type StallPlace } from './places.js';
+import { nameStallPlaces, SOURCE_LINE_TOOLS, type StallPlace } from './places.js';
 
 /** An instruction that the link can replace. */
 export interface CodeSite {
@@ -32,7 +32,7 @@ export function findCodeSites(path: string): readonly CodeSite[] {
   if (!stats?.isFile()) return [];
   const identity = identifyFile(path, stats);
   if (!loaded.has(identity)) {
-    const key = [ANALYSIS_VERSION, identity, locateExecutable('addr2line')];
+    const key = [ANALYSIS_VERSION, identity, SOURCE_LINE_TOOLS.map((tool) => locateExecutable(tool))];
     const folder = findCachedFolder('code', key, (partial) =>
       writeFileSync(join(partial, 'sites.json'), JSON.stringify(analyzeOrRefuse(path))),
     );

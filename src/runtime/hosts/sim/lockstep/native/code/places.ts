@@ -50,10 +50,22 @@ export function nameStallPlaces(
   });
 }
 
+/** Each is asked about the instructions that have no line yet. GNU addr2line 2.40 finds none in the code of Go 1.26. */
+export const SOURCE_LINE_TOOLS = ['addr2line', 'llvm-addr2line'];
+
 /** Returns the lines of each instruction, from the innermost inlined function outwards. */
 function readInlineStacks(path: string, instructions: readonly FoundInstruction[]): SourceLine[][] {
+  const stacks = new Map<FoundInstruction, SourceLine[]>();
+  for (const tool of SOURCE_LINE_TOOLS) {
+    const missing = instructions.filter((instruction) => !stacks.get(instruction)?.length);
+    for (const [index, stack] of readStacksWith(tool, path, missing).entries()) stacks.set(missing[index]!, stack);
+  }
+  return instructions.map((instruction) => stacks.get(instruction) ?? []);
+}
+
+function readStacksWith(tool: string, path: string, instructions: readonly FoundInstruction[]): SourceLine[][] {
   const addresses = instructions.map(({ address }) => `0x${address.toString(16)}`);
-  const output = filterLines('addr2line', ['-a', '-f', '-i', '-e', path], addresses) ?? '';
+  const output = filterLines(tool, ['-a', '-f', '-i', '-e', path], addresses) ?? '';
   return output
     .split(/^0x[0-9a-f]+\n/m)
     .slice(1)
