@@ -66,7 +66,7 @@ export interface Header {
   workloadRevision?: number;
   /** The scenario's `limits.patience`, in ns. */
   patience?: number;
-  /** Set if the native simulator ran nodes: the CPU model, and the executables' SHA-256 digests. */
+  /** Set if the native simulator ran nodes: the CPU model, and the SHA-256 digests of executables, scripts and jars. */
   native?: { cpu: string; executables: string[] };
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';

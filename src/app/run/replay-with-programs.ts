@@ -166,7 +166,7 @@ function describeNativeChanges({ native: before }: Header, { native: after }: He
     return [`Only the ${before ? 'recorded run' : 'replay'} used the native simulator, so the schedules differ.`];
   const changes = [];
   if (JSON.stringify(before.executables) !== JSON.stringify(after.executables))
-    changes.push('The executable differs from the recorded one, so the schedule may differ.');
+    changes.push('The program differs from the recorded one, so the schedule may differ.');
   if (before.cpu !== after.cpu)
     changes.push(
       escapeTerminal(

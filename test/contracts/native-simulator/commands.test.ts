@@ -85,7 +85,7 @@ testNatively('replay says that the executable has changed', async () => {
     code: 0,
     text: expect.not.stringContaining('differ'),
   });
-  expect(await touchstone(compile('counter.c', '-O1'), 'replay', history)).toEqual(ending(0, 'The executable differs'));
+  expect(await touchstone(compile('counter.c', '-O1'), 'replay', history)).toEqual(ending(0, 'The program differs'));
 });
 
 testNatively('a failure that does not repeat is no violation', async () => {
