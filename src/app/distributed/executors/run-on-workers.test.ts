@@ -125,8 +125,9 @@ testOnServer('--fail-fast stops at the same run', async () => {
 const withNode = (name: string) => ['--node', `node ${here}/${name}`, '--transport', 'stdio'];
 
 testOnServer('a node that cannot be simulated is reported as it is locally', async () => {
-  const remote = await conform('--workers', (await startCluster()).url, ...withNode('socket.mjs'));
-  expect(remote).toEqual(await conform('--jobs', '1', ...withNode('socket.mjs')));
+  const flags = [...withNode('socket.mjs'), '--simulator', 'portable'];
+  const remote = await conform('--workers', (await startCluster()).url, ...flags);
+  expect(remote).toEqual(await conform('--jobs', '1', ...flags));
   expect([remote.code, remote.text]).toEqual([2, expect.stringContaining('cannot be simulated')]);
 });
 

@@ -67,6 +67,11 @@ describe('an admitted job', () => {
     expect(Buffer.from(runInSimulation(admitted).bytes!).toString()).toBe(Buffer.from(local.bytes!).toString());
   });
 
+  test.each(['auto', 'portable', 'native'] as const)('keeps --simulator %s', (simulator) => {
+    const node = echoNode(install('maelstrom'));
+    expect(admit(publishWith(ECHO, { node, simulator }), { node: [node] }).simulator).toBe(simulator);
+  });
+
   test('keeps --mix, --client and the requirements', () => {
     const [here, there] = [install('maelstrom'), install('maelstrom')];
     const override = createScenarioOverride({ node: echoNode(here), mix: true, client: `node ${here}/txn.mjs` });

@@ -30,7 +30,7 @@ const BUILD_FILES = [
   'dist/src/engine/explore/worker.js',
   'dist/src/runtime/hosts/sim/lockstep/monitor-worker.js',
   'dist/links/**/*.mjs',
-  'links/native/**/*.{c,h}',
+  'links/native/**/*.{c,h,ld,sh}',
   'links/python/**/*.py',
   'specs/*/spec.json',
 ];

@@ -72,5 +72,7 @@ export function locatedPartsOf({ steps = [], finally: states = [], targets = [] 
 /** Returns a digest of what a scenario does, whatever its seed is and wherever its files and programs are. */
 export function digestScenario(scenario: Scenario): string {
   const nodes = scenario.nodes.map(({ id, run }) => [id, 'command' in run ? 'command' : run]);
-  return sha256Of(fingerprintOf([scenarioDataOf(scenario), nodes]));
+  // An override appends a field that a worker's parser puts elsewhere.
+  const fields = Object.entries(scenarioDataOf(scenario)).sort(([a], [b]) => (a < b ? -1 : 1));
+  return sha256Of(fingerprintOf([fields, nodes]));
 }
