@@ -14,6 +14,7 @@ export function runToJson(report: Report): Record<string, unknown> {
     history: report.history ?? null,
     scenario: report.scenario ?? null,
     seed: report.seed,
+    ...(report.isNative && { simulator: 'native' }),
     expected: report.expected,
     outcome: deriveReportOutcome(report).kind,
     verdict: report.verdict,

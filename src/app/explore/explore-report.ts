@@ -7,6 +7,7 @@ import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../en
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
@@ -209,6 +210,7 @@ export function explorationToJson(report: ExploreReport): object {
     file: scenario.file,
     ...(scenario.generator && { generated: true, system: scenario.system, omitted: omittedFaultsOf(scenario) }),
     host: hostChoice.kind,
+    ...(hostChoice.kind === 'sim' && hasNativeNodes(scenario) && { simulator: 'native' }),
     firstSeed,
     seeds,
     ...(shard && { shard: { index: shard.index, count: shard.count, file: shard.file } }),

@@ -77,6 +77,13 @@ testNatively('a search starts again natively', async () => {
   expect(await touchstone(threadedAt(20), ...search)).toEqual(ending(0, 'in native simulation'));
 });
 
+testNatively('--json names the simulator', async () => {
+  const common = [writeScenario(), '--node', compile('counter.c'), '--out', out, '--json'];
+  const run = await runCli(['run', ...common, '--sim']);
+  const search = await runCli(['explore', ...common, '--seeds', '1', '--jobs', '1']);
+  expect([JSON.parse(run.out).runs[0].simulator, JSON.parse(search.out).simulator]).toEqual(['native', 'native']);
+});
+
 testNatively('replay says that the executable has changed', async () => {
   const program = compile('counter.c');
   expect(await touchstone(program, 'run', writeScenario(), '--sim')).toEqual(ending(0, 'in native simulation'));
