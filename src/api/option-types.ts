@@ -11,7 +11,7 @@ export interface UserProgramOptions {
   node?: string;
   /** How `node` exchanges messages. With `stdio`, it reads and writes JSON lines and needs no NATS client. */
   transport?: 'nats' | 'stdio';
-  /** What simulates stdio nodes. The default, `auto`, uses their language's link if it can run them, and else `native`. */
+  /** What simulates your nodes. The default, `auto`, uses their language's link if it can run them, and else `native`. */
   simulator?: 'auto' | 'portable' | 'native';
   /** Run `node` as the first node only, and keep the scenario's other nodes. */
   mix?: boolean;

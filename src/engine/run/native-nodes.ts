@@ -1,9 +1,8 @@
 import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
-import { usesStdio } from '../../runtime/node-api/transport.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 
 export function canRunNatively(run: NodeRun): boolean {
-  return 'command' in run && usesStdio(run) && !isWasmFile(run.command[0]!);
+  return 'command' in run && !isWasmFile(run.command[0]!);
 }
 
 export function runsNatively({ simulator }: Pick<Scenario, 'simulator'>, run: NodeRun): boolean {

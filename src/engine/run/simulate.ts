@@ -175,7 +175,9 @@ function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions
       if (!('command' in run)) return [id, builtInProgram(system, id, run)];
       return [
         id,
-        runsNatively(scenario, run) ? createNativeLinkCommand(run.command) : toLinkCommand(run.command, run.transport),
+        runsNatively(scenario, run)
+          ? { ...createNativeLinkCommand(run.command), transport: run.transport ?? 'nats' }
+          : toLinkCommand(run.command, run.transport),
       ];
     }),
   );

@@ -73,7 +73,7 @@ testWithPython('a node that cannot be simulated ends explore and conform once', 
     ['explore', SCENARIO],
     ['conform', 'mutex-ledger', '--sim'],
   ]) {
-    const { code, out, err } = await touchstone(...command, '--node', node, '--jobs', '2');
+    const { code, out, err } = await touchstone(...command, '--node', node, '--jobs', '2', '--simulator', 'portable');
     expect([code, `${out}${err}`.match(/thread\.py:7/g)]).toEqual([2, ['thread.py:7']]);
   }
 });

@@ -114,3 +114,14 @@ for (const [mistake, why] of [
     });
     expect(await touchstone(`${compile('counter.c')} ${mistake}`, 'run', scenario, '--sim')).toEqual(ending(2, why));
   });
+
+testNatively('a node uses its real NATS client, and its run repeats', async () => {
+  const node = `node ${join(PACKAGE_ROOT, 'examples/mutex-ledger/javascript/node.mjs')}`;
+  const faults = [{ at: '0ms', for: '200ms', partition: { isolate: 'n1' } }];
+  const scenario = writeScenario({ system: 'mutex-ledger', nodes: { count: 2 }, simulator: 'native', seed: 1, faults });
+  for (const _ of [1, 2])
+    expect(await touchstone(node, 'run', scenario, '--sim')).toEqual(ending(0, 'in native simulation'));
+  const histories = globSync('*/history.jsonl', { cwd: out, absolute: true }).map((path) => readFileSync(path, 'utf8'));
+  expect(histories[0]).toContain('"k":"hold"');
+  expect(histories[1]).toBe(histories[0]);
+});

@@ -62,6 +62,8 @@ test('a program without a link is refused with exit code 2', async () => {
     '--sim',
     '--node',
     'false',
+    '--simulator',
+    'portable',
     '--out',
     folder,
   ]);

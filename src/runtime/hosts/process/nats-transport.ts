@@ -2,7 +2,7 @@ import { parseIncarnationUser } from '../../nats/broker.js';
 import { connectNats, type NatsClient, type NatsMessage } from '../../nats/client.js';
 import { type NodeSubject, nodeSubjectPatterns, parseNodeSubject } from '../../nats/subjects.js';
 import type { HostListener } from '../host.js';
-import { NATS_SERVICE_HINT } from '../stdio/transport-hints.js';
+import { describeClientError } from '../stdio/transport-hints.js';
 import { BATCH_DEST, EVENT_DEST, parseBatch } from './batch.js';
 import type { IncarnationHandle } from './incarnation-handle.js';
 import { type AdmissionOptions, admitMachines } from './join/admission.js';
@@ -51,13 +51,11 @@ export async function openNatsTransport(
     await client.close();
     throw error;
   });
-  broker.onClientError(({ kind, user, subject, detail }) => {
-    const owner = parseIncarnationUser(user);
+  broker.onClientError((error) => {
+    const owner = parseIncarnationUser(error.user);
     // A node on an unreachable machine looks like a slow consumer.
     if (owner === undefined || machines.get(owner.node)?.isOverdue()) return;
-    // Request/reply and JetStream begin with such a subscription too.
-    const isService = kind === 'subscribe-refused' && subject?.startsWith('ts.') === false;
-    listener.misbehaved?.(owner.node, owner.life, isService ? `${detail}. ${NATS_SERVICE_HINT}` : detail);
+    listener.misbehaved?.(owner.node, owner.life, describeClientError(error));
   });
   subscribeToNodes(client, run, (source, message) => {
     const connection = connections.get(source.node)?.[source.life];

@@ -17,8 +17,11 @@ export function orderHeaders(seq: number, seen: number | undefined): EncodedHead
 
 /** Parses `Ts-Seq` and `Ts-Seen`. An invalid header yields NaN, and a missing one is omitted. */
 export function readOrderHeaders(message: NatsMessage): OrderClaims {
+  return parseOrderHeaders(headerText(message));
+}
+
+export function parseOrderHeaders(text: string): OrderClaims {
   const order: OrderClaims = {};
-  const text = headerText(message);
   const seq = parseNumberHeader(SEQ, text);
   if (seq !== undefined) order.seq = seq;
   const seen = parseNumberHeader(SEEN, text);

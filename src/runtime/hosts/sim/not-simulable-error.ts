@@ -13,7 +13,7 @@ export class NotSimulableError extends UserError {
   }
 }
 
-/** A stdio program has no link, or exceeds what its language's link can do. The native simulator may be able to run it. */
+/** A program has no link, or exceeds what its language's link can do. The native simulator may be able to run it. */
 export class LinkLimitError extends NotSimulableError {
   constructor(
     message: string,

@@ -1,5 +1,7 @@
 /** Hints for a node that has not replied to `init`, perhaps because it was started with the wrong transport. */
 
+import type { BrokerClientError } from '../../nats/client-error.js';
+
 export const NATS_HINT = 'It was started with the stdio transport, but seems to use NATS. If so, pass --transport nats';
 
 export const NATS_SERVICE_HINT =
@@ -7,6 +9,13 @@ export const NATS_SERVICE_HINT =
 
 export const STDIO_HINT =
   'If it reads stdin and writes stdout, pass --transport stdio, or set "transport: stdio" beside its command';
+
+/** Completes a sentence whose subject is the node. */
+export function describeClientError({ kind, subject, detail }: BrokerClientError): string {
+  // Request/reply and JetStream begin with such a subscription too.
+  const isService = kind === 'subscribe-refused' && subject?.startsWith('ts.') === false;
+  return isService ? `${detail}. ${NATS_SERVICE_HINT}` : detail;
+}
 
 /** Returns a hint for a node on NATS that has never used it. A stdio node finds its stdin empty, which is rarely an error. */
 export function hintAtStdio(hasFailed: boolean, stderrTail: string): string | undefined {

@@ -3,6 +3,7 @@ import { createServer } from 'node:net';
 import type { BrokerClientError } from '../client-error.js';
 import type { BrokerUser, EmbeddedBrokerOptions } from './options.js';
 import { createBrokerRouter } from './router.js';
+import { formatServerInfo } from './server-info.js';
 import { openBrokerSession } from './session.js';
 
 /** The embedded broker, as seen from the thread that runs it. */
@@ -16,36 +17,24 @@ export interface ListeningBroker {
   close(): Promise<void>;
 }
 
-/**
- * Clients infer the supported features from the version. This broker offers core NATS with headers, like nats-server
- * 2.9.
- */
-const ADVERTISED_VERSION = '2.9.10';
-
 /** Starts the broker on a TCP socket. Rejects if the address is unavailable. */
 export function listenAsBroker(
   options: EmbeddedBrokerOptions,
   report: (clientError: BrokerClientError) => void,
 ): Promise<ListeningBroker> {
-  const router = createBrokerRouter(options, report);
+  const router = createBrokerRouter(options, report, {
+    soon: setImmediate,
+    timeout(ms, action) {
+      const timer = setTimeout(action, ms).unref();
+      return () => clearTimeout(timer);
+    },
+  });
   const serverId = randomUUID();
   let clients = 0;
-  const server = createServer({ allowHalfOpen: true }, (socket) => {
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     const { port } = server.address() as { port: number };
-    const info = {
-      server_id: serverId,
-      server_name: 'touchstone-embedded',
-      version: ADVERTISED_VERSION,
-      proto: 1,
-      host: options.host,
-      port,
-      headers: true,
-      ...(router.users.size > 0 || options.token !== undefined ? { auth_required: true } : {}),
-      max_payload: options.maxPayload,
-      client_id: ++clients,
-      client_ip: socket.remoteAddress ?? options.host,
-    };
-    openBrokerSession(socket, router, `INFO ${JSON.stringify(info)}\r\n`);
+    const clientHost = socket.remoteAddress ?? options.host;
+    openBrokerSession(socket, router, formatServerInfo(router, { serverId, port, clientId: ++clients, clientHost }));
   });
   const pings = setInterval(() => {
     for (const session of router.sessions) session.ping();

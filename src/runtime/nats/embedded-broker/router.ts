@@ -5,15 +5,23 @@ import { NO_RESPONDERS } from './protocol.js';
 import type { BrokerSession, BrokerSubscription, PublishedMessage } from './session-interface.js';
 import { createSubjectTable } from './subject-table.js';
 
+export interface BrokerTimers {
+  /** Calls `action` once the input at hand has been handled. */
+  soon(action: () => void): void;
+  /** Returns a function that cancels the timeout. */
+  timeout(ms: number, action: () => void): () => void;
+}
+
 /** The state that all sessions share: the users, the subscriptions, and the sessions that need a flush. */
 export interface BrokerRouter {
   readonly options: EmbeddedBrokerOptions;
+  readonly timers: BrokerTimers;
   readonly users: Map<string, BrokerUser>;
   readonly sessions: Set<BrokerSession>;
   subscribe(subscription: BrokerSubscription): void;
   unsubscribe(subscription: BrokerSubscription): void;
-  /** Delivers a message to all matching subscriptions. The bytes are copied before the call returns. */
-  publish(from: BrokerSession, message: PublishedMessage): void;
+  /** Delivers a message to all matching subscriptions, and returns whether there was one. The bytes are copied before the call returns. */
+  publish(from: BrokerSession, message: PublishedMessage): boolean;
   /** Flushes this session at the end of this turn of the event loop. */
   flushSoon(session: BrokerSession): void;
   report(clientError: BrokerClientError): void;
@@ -31,6 +39,7 @@ const MAX_CACHED_ROUTES = 20_000;
 export function createBrokerRouter(
   options: EmbeddedBrokerOptions,
   report: (clientError: BrokerClientError) => void,
+  timers: BrokerTimers,
 ): BrokerRouter {
   const table = createSubjectTable<BrokerSubscription>();
   const routes = new Map<string, Route>();
@@ -72,6 +81,7 @@ export function createBrokerRouter(
 
   const router: BrokerRouter = {
     options,
+    timers,
     users: new Map(options.users.map((user) => [user.user, user])),
     sessions: new Set(),
     report,
@@ -98,9 +108,10 @@ export function createBrokerRouter(
         }
       }
       if (!delivered && message.reply !== '' && from.wantsNoResponders) sendNoResponders(from, message.reply);
+      return delivered;
     },
     flushSoon(session) {
-      if (unflushed.length === 0) setImmediate(flushAll);
+      if (unflushed.length === 0) timers.soon(flushAll);
       unflushed.push(session);
     },
   };

@@ -1,6 +1,13 @@
 import type { BrokerUser } from './options.js';
 import type { CloseReason } from './protocol.js';
 
+/** What a session needs of its connection, which is a TCP socket or a simulated one. */
+export interface BrokerSocket extends Record<'end' | 'destroy' | 'cork' | 'uncork' | 'pause' | 'resume', () => void> {
+  write(bytes: Uint8Array, onWritten?: () => void): void;
+  on(event: 'data', listener: (chunk: Buffer) => void): void;
+  on(event: 'end' | 'error' | 'close', listener: () => void): void;
+}
+
 /** One client connection, as the router and the listener see it. session.ts implements it. */
 export interface BrokerSession {
   readonly user: BrokerUser | undefined;

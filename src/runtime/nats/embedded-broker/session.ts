@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { BrokerClientError } from '../client-error.js';
 import type { BrokerUser } from './options.js';
 import { createNatsParser } from './parser.js';
@@ -19,7 +18,7 @@ import {
   TOO_MANY_SUBSCRIPTIONS,
 } from './protocol.js';
 import type { BrokerRouter } from './router.js';
-import type { BrokerSession, BrokerSubscription } from './session-interface.js';
+import type { BrokerSession, BrokerSocket, BrokerSubscription } from './session-interface.js';
 import { isLiteralSubject, isValidPattern } from './subject-table.js';
 import { createSocketWriteBuffer } from './write-buffer.js';
 
@@ -27,8 +26,8 @@ import { createSocketWriteBuffer } from './write-buffer.js';
 const HIGH_WATER = 8 * 1024 * 1024;
 const LOW_WATER = 1024 * 1024;
 
-export function openBrokerSession(socket: Socket, router: BrokerRouter, info: string): BrokerSession {
-  const { options } = router;
+export function openBrokerSession(socket: BrokerSocket, router: BrokerRouter, info: string): BrokerSession {
+  const { options, timers } = router;
   const subscriptions = new Map<string, BrokerSubscription>();
   const pausedPublishers = new Set<BrokerSession>();
   let connect: Readonly<NatsConnectOptions> = DEFAULT_CONNECT;
@@ -102,7 +101,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
         if (CLOSE_MESSAGES[reason] !== '') writeBuffer.writeText(CLOSE_MESSAGES[reason]);
         writeBuffer.finish();
         socket.end();
-        setTimeout(() => socket.destroy(), 1000).unref();
+        timers.timeout(1000, () => socket.destroy());
       }
       close();
     },
@@ -145,7 +144,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
         }
         user = known ? claimed : undefined;
       }
-      clearTimeout(loginTimer);
+      cancelLoginTimeout?.();
       parser.connectOnly = false;
       connect = given;
       if (connect.no_responders && !connect.headers) return session.end('headers-missing');
@@ -243,20 +242,19 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
 
   function close(): void {
     ended = true;
-    clearTimeout(loginTimer);
+    cancelLoginTimeout?.();
     router.sessions.delete(session);
     for (const subscription of subscriptions.values()) router.unsubscribe(subscription);
     subscriptions.clear();
     resumePublishers();
   }
 
-  let loginTimer: NodeJS.Timeout | undefined;
+  let cancelLoginTimeout: (() => void) | undefined;
   if (needsLogin()) {
     parser.connectOnly = true;
-    loginTimer = setTimeout(() => session.end('authentication-timeout'), options.authTimeout);
+    cancelLoginTimeout = timers.timeout(options.authTimeout, () => session.end('authentication-timeout'));
   }
   router.sessions.add(session);
-  socket.setNoDelay(true);
   socket.on('data', (chunk) => {
     hasReceivedData = true;
     parser.push(chunk);

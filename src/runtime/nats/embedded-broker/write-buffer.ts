@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { BrokerSocket } from './session-interface.js';
 
 /**
  * Buffers the output to one client. Everything written in one turn of the event loop goes out in a single socket write.
@@ -21,7 +21,11 @@ export interface SocketWriteBuffer {
 const BLOCK_SIZE = 64 * 1024;
 
 /** `onDirty` is called when the buffer becomes non-empty, and `onDrained` when a write completes. */
-export function createSocketWriteBuffer(socket: Socket, onDirty: () => void, onDrained: () => void): SocketWriteBuffer {
+export function createSocketWriteBuffer(
+  socket: BrokerSocket,
+  onDirty: () => void,
+  onDrained: () => void,
+): SocketWriteBuffer {
   const fullBlocks: Buffer[] = [];
   let block: Buffer = Buffer.allocUnsafe(1024);
   let used = 0;

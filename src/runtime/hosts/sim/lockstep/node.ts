@@ -61,6 +61,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   const log = createStampedLog();
   const inbox: { delivery: number; payload: Uint8Array | Envelope }[] = [];
   const native = createNativeMachine(command, context);
+  const broker = native?.sockets.broker;
   let link: LinkProcess = startHostedLink(command, context) ?? acquireProcess(command);
   /** Deliveries wait unless the state is `idle`. In `stepping`, the data folder may be ahead of the simulated disk. */
   let state: 'booting' | 'stepping' | 'idle' | 'blocked' = 'booting';
@@ -164,7 +165,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     hasPublished ||= words[0] === 'send' || words[0] === 'event' || words[0] === 'stdout';
     if (words[0] === 'send') publish({ to: words[1]!, payload, order: parseOrderClaims(words[2]!, words[3]!) });
     else if (words[0] === 'event') publish({ to: undefined, payload, order: parseOrderClaims(words[1]!, words[2]!) });
-    else if (words[0] === 'log') log.append(decode(frame), context.now());
+    else if (words[0] === 'log' || (words[0] === 'stdout' && broker)) log.append(decode(frame), context.now());
     else if (words[0] === 'stdout') readStdout(payload);
     else if (words[0] === 'output') server?.onOutput?.(integerArgument(frame, 1), payload);
     else if (words[0] === 'stall') reportStall(frame);
@@ -237,10 +238,12 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     minTimerDelay = MIN_TIMER_DELAY;
     handling = delivery;
     const bytes = payloadBytes(payload);
-    step(
-      stepWords('deliver', clock, context.now(), delivery),
-      stdout === undefined ? bytes : formatInputLine(delivery, bytes),
-    );
+    if (broker) broker.deliver(delivery, bytes);
+    else
+      step(
+        stepWords('deliver', clock, context.now(), delivery),
+        stdout === undefined ? bytes : formatInputLine(delivery, bytes),
+      );
   }
 
   /** Wakes the link when the monotonic clock reaches `time`. Replaces the previous alarm. */
@@ -351,6 +354,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     },
     explainMissingReply() {
       if (stdout !== undefined) return hintAtNats(log.tail()) ?? (hasFailed ? undefined : stdout.explainMissingReply());
+      if (broker) return broker.hasSubscribed() ? undefined : hintAtStdio(hasFailed, log.tail());
       // A program that is still running in the simulator has subscribed, or waits for something else.
       return hasPublished || !hasEnded ? undefined : hintAtStdio(hasFailed, log.tail());
     },

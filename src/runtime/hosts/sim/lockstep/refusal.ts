@@ -25,7 +25,7 @@ export function refuseProgram(link: UserProgram, why: string, ...details: string
 /** Like `refuseProgram`, for a limit that the native simulator does not have. */
 export function refuseInLanguageLink(link: UserProgram, why: string, ...details: string[]): NotSimulableError {
   const refusal = refuseProgram(link, why, ...details);
-  if (link.transport !== 'stdio' || isWasmFile(link.command[0]!) || 'native' in link) return refusal;
+  if (isWasmFile(link.command[0]!) || 'native' in link) return refusal;
   return new LinkLimitError(refusal.message, why.trim().split(/\.\s|[.:]?$/m)[0]!);
 }
 
@@ -41,7 +41,8 @@ export function refuseUnsupported(link: UserProgram, text: string, wanted: reado
       false,
     );
   if (wanted.includes('nats') && link.transport === 'stdio') return refuseProgram(link, text, `${NATS_HINT}.`);
-  return refuseInLanguageLink(link, text, ...(wanted.includes('stdin') ? adviseOnStdin(link) : []));
+  if (wanted.includes('stdin') && link.transport !== 'stdio') return refuseProgram(link, text, `${STDIO_HINT}.`);
+  return refuseInLanguageLink(link, text);
 }
 
 /** Explains that a process ended, or was killed, before any link had announced itself. */
@@ -88,7 +89,7 @@ export function refuseBusyGoroutine(link: UserProgram, hang: string, stack: stri
 }
 
 export function adviseOnNativeSimulator(link: UserProgram): string {
-  return ['The native simulator needs no link, and runs any Linux program on stdio.', ...adviseOnStdin(link)].join(' ');
+  return ['The native simulator needs no link, and runs any Linux program.', ...adviseOnStdin(link)].join(' ');
 }
 
 function adviseOnStdin({ transport }: UserProgram): string[] {

@@ -65,7 +65,7 @@ function ensureBinarySupported(link: UserProgram, path: string): void {
   if (binary.includes(LINK_MARKER)) return;
   if (/\/target\/(.+\/)?(debug|release)\//.test(path) && binary.includes('/rustc/')) throw refuseLanguage(link, 'Rust');
   if (!binary.includes('\xff Go buildinf:', 0, 'latin1')) {
-    if (link.transport === 'stdio' && isSelfContained(binary)) throw refuseLanguage(link, 'compiled programs');
+    if (isSelfContained(binary)) throw refuseLanguage(link, 'compiled programs');
     return;
   }
   // The build information has the import path of the main package, unless the program was built from a list of files.

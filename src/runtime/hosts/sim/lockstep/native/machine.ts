@@ -35,6 +35,7 @@ const volatileFiles = new WeakMap<SimulatedDisk, string>();
 export function createNativeMachine(command: LinkCommand, context: IncarnationContext): NativeMachine | undefined {
   const { native, environment, server } = command;
   if (native === undefined) return undefined;
+  const sockets = createMachineSockets(command, context);
   let questions: QuestionHandler;
   let absent: { name: string; time: number } | undefined;
   return {
@@ -56,9 +57,10 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
         environment,
         stallCalls,
         addresses,
+        natsVariables: sockets.broker?.variables,
       });
     },
-    sockets: createMachineSockets(command, context),
+    sockets,
     answer(question) {
       if (question.words[1] === 'code') server?.onCode?.(question.payload.toString());
       return questions.answer(question);

@@ -10,6 +10,8 @@ export interface MachineSettings {
   program: NativeProgram;
   /** The user's environment. */
   environment: Record<string, string>;
+  /** Present if the node uses NATS. */
+  natsVariables?: Record<string, string> | undefined;
   stallCalls: readonly string[];
   server?: NativeServer | undefined;
   /** See NetworkLayout. */
@@ -54,14 +56,17 @@ export function encodeSettings(settings: MachineSettings): Buffer {
   return Buffer.from(`${records.join('\0')}\0`);
 }
 
-function listVariables({ node, program, environment, server }: MachineSettings): string[] {
+function listVariables({ node, program, environment, server, natsVariables }: MachineSettings): string[] {
+  const ofTransport = natsVariables
+    ? { ...natsVariables, TOUCHSTONE_DATA_DIR: NATIVE_DATA_FOLDER }
+    : stdioVariables(NATIVE_DATA_FOLDER);
   const stable = Object.entries(environment).filter(
     ([name]) => !UNSTABLE_VARIABLES.some((pattern) => pattern.test(name)),
   );
   const variables = {
     ...Object.fromEntries(stable),
     ...program.variables,
-    ...(!server && { ...stdioVariables(NATIVE_DATA_FOLDER), TOUCHSTONE_NODE: node }),
+    ...(!server && { ...ofTransport, TOUCHSTONE_NODE: node }),
     PWD: program.cwd,
     TMPDIR: '/run/tmp',
     TZ: 'UTC',

@@ -1,14 +1,24 @@
-import { isLocalhost, type SocketAddress, type SocketOutput } from '../../../../network/streams/packets.js';
+import {
+  isLocalhost,
+  type SocketAddress,
+  type SocketInput,
+  type SocketOutput,
+} from '../../../../network/streams/packets.js';
 import type { IncarnationContext } from '../../incarnation.js';
 import type { LinkCommand } from '../environment.js';
 import { type Frame, stepWords } from '../frames.js';
 import type { InputWords } from '../hosted/link-api.js';
+import { createNodeBroker, type NodeBroker } from './node-broker.js';
 import { refuseNatively } from './refusals.js';
 import { formatSocketFrame, parseSocketFrame } from './socket-frames.js';
 
+type Step = (words: InputWords, payload?: Uint8Array) => void;
+
 /** Connects one incarnation under the native link to the simulated network. The simulator detaches it. */
 export interface MachineSockets {
-  attach(step: (words: InputWords, payload?: Uint8Array) => void): void;
+  /** Present if the node uses NATS. */
+  broker: NodeBroker | undefined;
+  attach(step: Step): void;
   /** Ignores a frame that is not about the network. Throws NotSimulableError. */
   apply(frame: Frame): void;
   /** Refuses a node that has connected to a port of localhost on which it has never listened. */
@@ -24,6 +34,13 @@ export function createMachineSockets(command: LinkCommand, context: IncarnationC
   const triedPorts = new Map<number, SocketAddress>();
   const refuse = ({ host, port }: SocketAddress) =>
     refuseNatively(command, 'outside-address', `port ${port} of ${host}`);
+  const broker = command.transport === 'nats' ? createNodeBroker(context, receive) : undefined;
+  let step: Step;
+
+  function receive(input: SocketInput): void {
+    const { word, rest, payload } = formatSocketFrame(input);
+    context.runCallback(() => step(stepWords(word, context.clock, context.now(), ...rest), payload));
+  }
 
   /** Outside the simulator the node might reach that address, so a failure here would not be its fault. */
   function checkIsolation(output: SocketOutput): void {
@@ -37,15 +54,14 @@ export function createMachineSockets(command: LinkCommand, context: IncarnationC
   }
 
   return {
-    attach(step) {
-      network.attach(node, (input) => {
-        const { word, rest, payload } = formatSocketFrame(input);
-        context.runCallback(() => step(stepWords(word, context.clock, context.now(), ...rest), payload));
-      });
+    broker,
+    attach(given) {
+      step = given;
+      network.attach(node, receive);
     },
     apply(frame) {
       const output = parseSocketFrame(frame);
-      if (output === undefined || !context.allowCall()) return;
+      if (output === undefined || broker?.accept(output) || !context.allowCall()) return;
       if (isIsolated) checkIsolation(output);
       network.send(node, output);
     },

@@ -5,7 +5,7 @@ import { PACKAGE_ROOT } from '../../../../../support/package-root.js';
 import type { Transport } from '../../../../node-api/transport.js';
 import { NotSimulableError } from '../../not-simulable-error.js';
 import { createScratchFolder } from '../data-folder.js';
-import { refuseInLanguageLink, refuseProgram } from '../refusal.js';
+import { refuseInLanguageLink } from '../refusal.js';
 import { type GoRunCommand, parseGoRunCommand } from './go-command.js';
 
 /** The argument of links/wasi/go/builder.ts. */
@@ -83,10 +83,10 @@ export function forgetGoModule(command: readonly string[]): void {
 }
 
 export function refuseNats(command: readonly string[]): NotSimulableError {
-  return refuseProgram(
+  return refuseInLanguageLink(
     { command, transport: 'nats' },
-    'a Go program or a WebAssembly module runs unchanged only on stdin and stdout',
-    'If it uses those, pass --transport stdio, or set "transport: stdio" beside its command. A Go program on NATS needs the link in links/go.',
+    'a Go program or a WebAssembly module runs unchanged only on stdin and stdout in the portable simulator',
+    'If it uses those, pass --transport stdio, or set "transport: stdio" beside its command. A Go program on NATS needs the link in links/go, or the native simulator.',
   );
 }
 
