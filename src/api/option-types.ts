@@ -89,7 +89,7 @@ export interface ExploreScenarioOptions extends CommonOptions {
   shrink?: boolean;
   /** With `shrink`: shrink the first failure of each of these rules, given as `checker/rule`. */
   rules?: readonly string[];
-  /** With `shrink`: how long to shrink one failure. The default is `60s`. */
+  /** With `shrink`: how long to shrink one failure. The default is `60s`, or `5m` for a cluster. */
   shrinkTimeout?: string;
   /** A folder in which to keep the shrunk failure, as a regression test for `run`. */
   saveFailures?: string;
@@ -107,7 +107,7 @@ export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 
   jobs?: number;
   /** With `sim`, the first failure is shrunk unless this is false. */
   shrink?: boolean;
-  /** How long to shrink it. The default is `60s`. */
+  /** How long to shrink it. The default is `60s`, or `5m` for a cluster. */
   shrinkTimeout?: string;
   /** A file of known failures to ignore. If it does not exist, the current failures are written to it. */
   baseline?: string;

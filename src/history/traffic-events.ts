@@ -1,3 +1,5 @@
+import type { History } from './history.js';
+
 /** What one simulated machine has sent to another. A `traffic` event has one in `routes` for each such pair. */
 export interface RouteTraffic {
   from: string;
@@ -11,3 +13,9 @@ export interface RouteTraffic {
 
 /** A `traffic` event covers this many ns before it. */
 export const TRAFFIC_PERIOD = 1e9;
+
+/** Returns the routes of a `traffic` event. A history may be malformed, so their fields are not to be trusted. */
+export function readTrafficRoutes(history: History, row: number): Partial<RouteTraffic>[] {
+  const { routes } = history.body(row);
+  return Array.isArray(routes) ? routes.map(Object) : [];
+}

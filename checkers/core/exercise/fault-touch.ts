@@ -1,5 +1,6 @@
 import type { EventSourceName } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
+import { readTrafficRoutes, TRAFFIC_PERIOD } from '../../../src/history/traffic-events.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { nodeAt } from '../../analysis/incarnations.js';
@@ -70,6 +71,23 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     return occurs('relay', 'drop', instance, isOwn) || occurs('relay', 'hold', instance, isOwn);
   }
 
+  /** Whether simulated members sent each other data in a period that overlaps the fault. */
+  function hasAffectedPacket({ begin, end, entry }: FaultInstance): boolean {
+    const { time, header } = history;
+    const only = (entry.only ?? {}) as Record<string, string | undefined>;
+    if (![undefined, 'tcp', 'udp'].includes(only.message)) return false;
+    const members = [...header.nodes, ...(header.spec.members?.others ?? [])];
+    const isTarget = (name = '', wanted = name) => name === wanted && members.includes(name);
+    return rowsOfKind(history, 'run', 'traffic').some(
+      (row) =>
+        row > begin &&
+        (row < end || time[row] - TRAFFIC_PERIOD < time[end]) &&
+        readTrafficRoutes(history, row).some(
+          ({ from, to }) => from !== to && isTarget(from, only.from) && isTarget(to, only.to),
+        ),
+    );
+  }
+
   function hasAffectedMessage(instance: FaultInstance): boolean {
     const { kind, begin, end, entry } = instance;
     if (hasStoppedMessage(instance)) return true;
@@ -93,7 +111,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
       return hasMissed !== true || (kind === 'partition' && hasStoppedMessage(instance));
     switch (FAULT_TARGETS[kind]) {
       case 'message':
-        return hasAffectedMessage(instance);
+        return hasAffectedMessage(instance) || hasAffectedPacket(instance);
       case 'process':
         return !areNodesAdapters(history);
       case 'disk':

@@ -4,12 +4,12 @@ import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scena
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { AppContext } from '../context.js';
 import { parseTimeoutFlag } from '../options/numbers.js';
-import { DEFAULT_SHRINK_TIMEOUT } from '../options/option-table.js';
+import { DEFAULT_SHRINK_TIMEOUTS } from '../options/option-table.js';
 import type { RunRequest } from '../options/run-request.js';
 import { keepFailure } from './keep-failure.js';
 
 export interface ShrinkObserver {
-  onShrinkStart?(rule: string): void;
+  onShrinkStart?(rule: string, timeout: string): void;
   onShrunk?(file: ShrunkFile): void;
 }
 
@@ -26,9 +26,10 @@ export async function shrinkFailure(
   context: AppContext,
   observer: ShrinkObserver,
 ): Promise<ShrunkFile> {
-  const { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', DEFAULT_SHRINK_TIMEOUT) } = request;
+  const defaultTimeout = DEFAULT_SHRINK_TIMEOUTS[failures[0]?.definition.cluster ? 'members' : 'nodes'];
+  const { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', defaultTimeout) } = request;
   const progress = context.openProgress({ logIntervalMs: PROGRESS_INTERVAL_MS });
-  observer.onShrinkStart?.(rule);
+  observer.onShrinkStart?.(rule, String(request.flags.shrinkTimeout ?? defaultTimeout));
   const file = await context
     .interruptible(async (signal): Promise<ShrunkFile> => {
       const file = await shrinkToFile(failures, rule, out, {

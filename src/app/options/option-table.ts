@@ -22,7 +22,8 @@ export interface OptionSpec {
   needsWholeWorkload?: boolean;
 }
 
-export const DEFAULT_SHRINK_TIMEOUT = '60s';
+/** A run of a cluster's members takes seconds, and one of nodes milliseconds. */
+export const DEFAULT_SHRINK_TIMEOUTS = { nodes: '60s', members: '5m' };
 
 /** The options of the commands that run scenarios, by their names in the library. */
 export const RUN_OPTIONS = {
@@ -153,7 +154,7 @@ export const RUN_OPTIONS = {
   },
   shrinkTimeout: {
     flag: '--shrink-timeout <duration>',
-    help: `stop shrinking a failure after this long, and write the smallest scenario so far (default: ${DEFAULT_SHRINK_TIMEOUT})`,
+    help: `stop shrinking a failure after this long, and write the smallest scenario so far (default: ${DEFAULT_SHRINK_TIMEOUTS.nodes}, or ${DEFAULT_SHRINK_TIMEOUTS.members} for a cluster)`,
     value: VALUES.timeout,
   },
   saveFailures: {

@@ -1,6 +1,5 @@
 import type { ShrinkObserver } from '../../app/explore/shrink-failures.js';
 import { formatShrunkFile } from '../../app/explore/shrink-report.js';
-import { DEFAULT_SHRINK_TIMEOUT } from '../../app/options/option-table.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
@@ -12,9 +11,8 @@ export function createShrinkPrinter(
   program: readonly string[],
   layout: TextLayout,
 ): ShrinkObserver {
-  const timeout = flags.shrinkTimeout ?? DEFAULT_SHRINK_TIMEOUT;
   return {
-    onShrinkStart: (rule) => print(`\nshrinking ${escapeTerminal(rule)} for at most ${timeout}\n`),
+    onShrinkStart: (rule, timeout) => print(`\nshrinking ${escapeTerminal(rule)} for at most ${timeout}\n`),
     onShrunk: (file) => print(formatShrunkFile(file, flags, program, layout)),
   };
 }

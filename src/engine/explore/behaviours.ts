@@ -1,4 +1,7 @@
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { History } from '../../history/history.js';
+import { readTrafficRoutes } from '../../history/traffic-events.js';
+import { groupByKey } from '../../support/collections.js';
 import { addToOrderSample, countSampledOrders, type OrderSample } from './order-sample.js';
 import type { SeedRange } from './seed-range.js';
 
@@ -17,7 +20,7 @@ export function hashBehaviours(history: History): number[] {
   const steps = processes.map(({ role, life }) =>
     role === 'node' ? [hashText(life === 1 ? 'start' : 'restart')] : undefined,
   );
-  const hashes = new Set<number>();
+  const hashes = new Set(hashTrafficPatterns(history));
   const endStep = (parts: readonly number[]) => hashes.add(parts.reduce((sum, part) => (sum + part) >>> 0, 0));
   for (let row = 0; row < history.length; row++) {
     const parts = steps[process[row]!];
@@ -32,6 +35,18 @@ export function hashBehaviours(history: History): number[] {
   }
   for (const parts of steps) if (parts !== undefined) endStep(parts);
   return [...hashes];
+}
+
+/** Servers have no message types. Their behaviour is to how many peers they sent data, connections and resets in a period. */
+function hashTrafficPatterns(history: History): number[] {
+  return [...rowsOfKind(history, 'run', 'traffic')].flatMap((row) =>
+    Array.from(groupByKey(readTrafficRoutes(history, row), ({ from }) => from).values(), (routes) => {
+      const counts = (['bytes', 'connects', 'resets'] as const).map(
+        (key) => routes.filter((route) => route[key]).length,
+      );
+      return hashText(`traffic ${counts}`);
+    }),
+  );
 }
 
 /** FNV-1a, with a final mix so that the sums of similar names differ. */

@@ -3,6 +3,7 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import { type CandidateTester, type FailingRun, FEW_SEEDS, MANY_SEEDS } from './candidate-tester.js';
 import { classifyOperations } from './classify-operations.js';
+import { cutToEvidence } from './cluster-passes.js';
 import { extractOperations, freezeRandomFaults, measureTailNs } from './freeze.js';
 import { findFailingPrefix } from './prefix-search.js';
 import { withPatienceOf } from './short-waits.js';
@@ -17,7 +18,7 @@ const FEW_FAULTS = 3;
 const STEP_FAULT_DELAYS_NS = [0, 2e6, 5e6, 20e6, 100e6];
 
 /**
- * Converts the run to a failing candidate. Tries a short prefix without faults, then the operations before the
+ * Converts the run to a failing candidate. Tries a small part of it, then the operations before the
  * violation, then all operations. Other seeds come last, because they are unlikely to fail.
  */
 export async function findFirstCandidate(
@@ -60,13 +61,18 @@ export async function findFirstCandidate(
     }
     return undefined;
   }
+  async function guessSmall(): Promise<ShrinkCandidate | undefined> {
+    if (scenario.definition.cluster !== undefined) return cutToEvidence({ ...whole, operations }, failure, tester);
+    return (
+      (await findFailingPrefix(
+        { ...whole, operations, faults: [] },
+        tester,
+        faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
+      )) ?? (await findShortRace({ ...whole, operations }, log, tester))
+    );
+  }
   return (
-    (await findFailingPrefix(
-      { ...whole, operations, faults: [] },
-      tester,
-      faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
-    )) ??
-    (await findShortRace({ ...whole, operations }, log, tester)) ??
+    (await guessSmall()) ??
     (await searchWithStepFaults()) ??
     (await tester.search({ ...whole, operations: before, faults }, 0)) ??
     (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0)) ??

@@ -30,6 +30,7 @@ import {
   type ShrinkTarget,
   withCheckerOf,
 } from './candidate-tester.js';
+import { reduceClusterFailure } from './cluster-passes.js';
 import { makeFaultsExplicit } from './explicit-faults.js';
 import { findFirstCandidate } from './first-candidate.js';
 import { extractOperations, freezeRandomFaults, selectNodeFaults } from './freeze.js';
@@ -115,6 +116,8 @@ const CHECK_TIME_SHARE = 0.04;
  *    single operations and faults, and nodes.
  * 3. Converts the network's effect on each message to a fault on that message, and removes the unnecessary ones.
  * 4. Simplifies the remaining values and names.
+ *
+ * Runs of a cluster are too slow for that, so cluster-passes.ts replaces steps 2 to 4.
  *
  * A change is kept only if the same rule is still violated. Shrinking is deterministic unless it times out. Returns
  * undefined if the scenario's seed does not violate the rule, or if the run cannot be expressed as explicit steps.
@@ -290,6 +293,7 @@ async function reduceFailure(
 ): Promise<ShrinkCandidate | undefined> {
   let small = await findFirstCandidate(failure, tester);
   if (small === undefined) return undefined;
+  if (failure.scenario.definition.cluster !== undefined) return reduceClusterFailure(small, tester);
   for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
   return cleanUp(await makeFaultsExplicit(small, createCleaner()), createCleaner());
 }

@@ -1,0 +1,42 @@
+import type { ShrinkCandidate } from './candidate.js';
+import { type FailureEvidence, listEvidenceCuts } from './evidence-cuts.js';
+import { timeFault } from './pinned-faults.js';
+
+const write = (seconds: number, key: string, isWitness = false) => ({
+  planned: { client: 'c1', at: 'n2', operation: 'write', arguments: { key }, after: seconds * 1e9 },
+  isWitness,
+});
+
+const evidence: FailureEvidence = {
+  candidate: { seed: 7 } as ShrinkCandidate,
+  operations: [write(1, 'a'), write(2, 'b'), write(11, 'a', true)],
+  faults: [
+    timeFault({ crash: ['n0'] }, 3e9, 4e9),
+    timeFault({ when: { event: 'lead' }, partition: { isolate: 'n2' } }, 10e9, 13e9),
+  ],
+  moments: [11e9],
+  endsAtClient: false,
+  leaders: [
+    { node: 'n0', since: 0 },
+    { node: 'n2', since: 4e9 },
+  ],
+};
+const cuts = [...listEvidenceCuts(evidence)];
+
+test('the first cut has only the cited operations', () => {
+  expect(cuts[0]).toMatchObject({ seed: 7, operations: [{ after: 200e6 }], faults: [], tailNs: 0 });
+});
+
+test('the nearest fault moves to the start, and onto the first leader', () => {
+  expect(cuts).toContainEqual({
+    seed: 7,
+    operations: [{ ...write(1.2, 'a').planned, at: 'n0' }],
+    faults: [{ at: '200ms', for: '3000ms', partition: { isolate: 'n0' } }],
+    tailNs: 2e9,
+  });
+});
+
+test('the last cut has all faults, and the operations on the cited key', () => {
+  const onKey = { at: 'n2', arguments: { key: 'a' } };
+  expect(cuts.at(-1)).toMatchObject({ operations: [onKey, onKey], faults: [{ at: '2200ms' }, { at: '9200ms' }] });
+});

@@ -1,0 +1,46 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import type { History } from '../../../history/history.js';
+import { FAULTS } from '../../../runtime/faults/registry.js';
+import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
+import { workloadStartTime } from './freeze.js';
+import type { TimedFault } from './timeline.js';
+
+/** The body of a fault's `begin` event. */
+interface BegunFault {
+  name: string;
+  options: { nodes?: string[]; clients?: unknown; form?: { groups?: string[][]; oneWay?: boolean } };
+  entry?: ScenarioFields;
+}
+
+/**
+ * Returns each fault that began, with its actual time and targets in place of triggers and roles. It then does the same
+ * when the faults before it are removed.
+ */
+export function pinFaults(declared: readonly ScenarioFields[], log: History): TimedFault[] {
+  const start = workloadStartTime(log);
+  const ends = rowsOfKind(log, 'fault', 'end');
+  return [...rowsOfKind(log, 'fault', 'begin')].flatMap((row) => {
+    const { name, options, entry = declared[log.seq[row]! - 1] } = log.body(row) as unknown as BegunFault;
+    if (entry === undefined || FAULTS[name]!.generator !== undefined) return [];
+    const end = ends.find((later) => later > row && log.seq[later] === log.seq[row]) ?? log.length - 1;
+    const pinned = { ...entry, [name]: pinTargets(name, entry[name], options) };
+    return [timeFault(pinned, log.time[row]! - start, log.time[end]! - start)];
+  });
+}
+
+/** Gives a fault a period, which is widened to whole milliseconds. */
+export function timeFault(entry: ScenarioFields, begin: number, end: number): TimedFault {
+  const { at: _at, for: _for, when: _when, until: _until, stream: _stream, ...rest } = entry;
+  const from = Math.max(0, Math.floor(begin / 1e6) * 1e6);
+  const to = Math.max(from + 1e6, Math.ceil(end / 1e6) * 1e6);
+  return { entry: { at: formatScenarioDuration(from), for: formatScenarioDuration(to - from), ...rest }, from, to };
+}
+
+function pinTargets(name: string, written: unknown, { nodes, clients, form }: BegunFault['options']): unknown {
+  if (name === 'skew') return { ...(written as object), node: nodes![0] };
+  if (form?.groups === undefined) return clients === undefined ? (nodes ?? written) : written;
+  if (form.oneWay) return { oneWay: form.groups };
+  const [side] = form.groups;
+  const isIsolated = clients === true || 'isolate' in (written as object);
+  return isIsolated ? { isolate: side!.length === 1 ? side![0] : side } : form.groups;
+}
