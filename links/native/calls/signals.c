@@ -2,9 +2,10 @@
 #include "calls/calls.h"
 
 #define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT))
+#define CRASH_SIGNALS (SIGNAL_BIT(SIGSEGV) | SIGNAL_BIT(SIGBUS) | SIGNAL_BIT(SIGILL) | SIGNAL_BIT(SIGFPE) | SIGNAL_BIT(SIGABRT))
 
 typedef struct {
-  uint64_t pending, blocked, ignored;
+  uint64_t pending, blocked, caught, ignored;
 } Signals;
 
 static uint64_t parse_signal_set(const char *text, const char *label) {
@@ -20,6 +21,7 @@ static Signals read_signals(Thread *thread) {
   Signals signals = {
       .pending = parse_signal_set(text, "\nSigPnd:") | parse_signal_set(text, "\nShdPnd:"),
       .blocked = parse_signal_set(text, "\nSigBlk:"),
+      .caught = parse_signal_set(text, "\nSigCgt:"),
       // The kernel queues even these for a traced thread.
       .ignored = parse_signal_set(text, "\nSigIgn:") | (IGNORED_BY_DEFAULT & ~parse_signal_set(text, "\nSigCgt:")),
   };
@@ -83,7 +85,13 @@ void deliver_signal(Thread *thread) {
     info.si_utime = info.si_stime = 0;
     ptrace(PTRACE_SETSIGINFO, thread->tid, 0, &info);
   }
-  thread->signal_to_deliver = WSTOPSIG(thread->status);
+  int signal = WSTOPSIG(thread->status);
+  if (SIGNAL_BIT(signal) & CRASH_SIGNALS) {
+    thread->may_have_signal = true;
+    // Runtimes handle these, for example to throw an exception for a null pointer.
+    if (!(read_signals(thread).caught & SIGNAL_BIT(signal))) report_stack(thread, signal);
+  }
+  thread->signal_to_deliver = signal;
 }
 
 // Returns whether a signal was sent.

@@ -47,6 +47,12 @@ const char *path_within(const char *path, const char *folder);
 // Formats a resolved path for a frame. Returns false if it is outside the data folder.
 bool format_stored_name(const char *path, char name[MAX_NAME]);
 
+// scratch.c
+// Notes that the program writes to a resolved path outside its data folder.
+void report_scratch_file(const char *path);
+// Refuses a program that looks for a file which it would still have on a real machine.
+void refuse_lost_file(const Thread *thread, long folder, long address);
+
 // opening.c
 Handler open_file;
 

@@ -82,6 +82,7 @@ Outcome rename_file(Thread *thread, const long *args) {
     refuse("read-only", "%s", from.path);
   if (!change_entry(thread, &to)) return DONE;
   mark_parent_changed(from.path);
+  report_scratch_file(to.path);
   if (from.is_stored) send_frame("rename %s %s", from.name, to.name);
   return DONE;
 }

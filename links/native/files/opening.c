@@ -55,6 +55,7 @@ static Outcome open_for_writing(Thread *thread, char path[PATH_MAX], int flags) 
   if (fd < 0) return DONE;
   struct stat status;
   Inode *inode = identify_anew(fd, &status);
+  if (is_new) report_scratch_file(path);
   if (is_new) mark_parent_changed(path);
   if (is_new || flags & O_TRUNC) mark_changed(inode, fd);
   if (inode->kind == STORED && flags & O_TRUNC) {
@@ -68,7 +69,8 @@ Outcome open_file(Thread *thread, const long *args) {
   char path[PATH_MAX];
   int path_index = thread->call.number == SYS_openat;
   int flags = thread->call.number == SYS_creat ? O_CREAT | O_WRONLY | O_TRUNC : (int)args[path_index + 1];
-  if (!read_path(thread, path_index == 0 ? AT_FDCWD : args[0], args[path_index], path)) return RUN;
+  long folder = path_index == 0 ? AT_FDCWD : args[0];
+  if (!read_path(thread, folder, args[path_index], path)) return RUN;
   int fixed = find_fixed_file(path);
   if (fixed >= 0) {
     snprintf(shared->path, sizeof shared->path, LINK_FOLDER "/file-%d", fixed);
@@ -76,6 +78,7 @@ Outcome open_file(Thread *thread, const long *args) {
     return DONE;
   }
   if (is_hidden(path)) return finish(thread, -ENOENT);
+  if ((flags & O_ACCMODE) != O_WRONLY && !(flags & (O_TRUNC | O_EXCL))) refuse_lost_file(thread, folder, args[path_index]);
   bool may_change = flags & (O_ACCMODE | O_CREAT | O_TRUNC) && !(flags & O_PATH);
   return may_change ? open_for_writing(thread, path, flags) : RUN;
 }

@@ -47,7 +47,9 @@ static void normalize_status(struct stat *status) {
 }
 
 Outcome get_status(Thread *thread, const long *args) {
-  long address = args[thread->call.number == SYS_newfstatat ? 2 : 1];
+  bool has_folder = thread->call.number == SYS_newfstatat;
+  long address = args[1 + has_folder];
+  if (thread->call.number != SYS_fstat) refuse_lost_file(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder]);
   struct stat status;
   if (perform(thread) < 0 || !READ(thread, address, status)) return DONE;
   normalize_status(&status);

@@ -63,7 +63,7 @@ typedef struct {
   uint64_t seed;
   int cores;
   const char *hostname, *address, *cwd;
-  Strings arguments, environment, private_folders, files, outputs, stalled_calls;
+  Strings arguments, environment, private_folders, files, outputs, lost_files, stalled_calls;
 } Settings;
 extern Settings settings;
 void parse_settings(const Frame *start);

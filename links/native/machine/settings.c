@@ -20,6 +20,7 @@ static void apply_setting(const char *key, char *value) {
   else if (equals(key, "private")) append_string(&settings.private_folders, value);
   else if (equals(key, "file")) append_string(&settings.files, value);
   else if (equals(key, "output")) append_string(&settings.outputs, value);
+  else if (equals(key, "lost")) append_string(&settings.lost_files, value);
   else if (equals(key, "stall")) append_string(&settings.stalled_calls, value);
   else refuse("internal", "setting %s", key);
 }

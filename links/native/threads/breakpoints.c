@@ -2,15 +2,21 @@
 #include "files/files.h"
 
 enum { INT3 = 0xcc, MAX_INSTRUCTION_LENGTH = 15 };
-enum { CPUID_SITE = 1, RDRAND_SITE, RDTSC_SITE, RDPID_SITE, LOCK_SITE };
+enum { CPUID_SITE = 1, RDRAND_SITE, RDTSC_SITE, RDPID_SITE, LOCK_SITE, PAUSE_SITE };
+// A `pause` that is passed this often without a long wait belongs to a bounded spin, and only costs time.
+enum { MAX_NEEDLESS_PAUSES = 2000 };
+
+bool has_had_threads;
 
 // A record in the answer to `ask code`.
 typedef struct {
   uint32_t offset, number;
-  uint8_t kind, length, unused[2];
+  uint8_t kind, length;
+  uint16_t needless_pauses;
 } Site;
 
 typedef struct Code {
+  char path[PATH_MAX];
   int fd;
   Site *sites;
   long site_count;
@@ -24,11 +30,10 @@ typedef struct CodeMapping {
 } CodeMapping;
 
 static Code *ask_for_code(int fd) {
-  char path[PATH_MAX];
-  read_descriptor_path(fd, path);
-  send_payload(path, (long)strlen(path), "ask code");
-  const Frame *answer = await_answer();
   Code *code = allocate(sizeof *code);
+  read_descriptor_path(fd, code->path);
+  send_payload(code->path, (long)strlen(code->path), "ask code");
+  const Frame *answer = await_answer();
   code->sites = memcpy(allocate(answer->size), answer->payload, answer->size);
   code->site_count = answer->size / (long)sizeof(Site);
   code->fd = code->site_count > 0 ? MUST(dup(fd)) : -1;
@@ -54,6 +59,7 @@ void plant_breakpoints(Thread *thread, int fd, const Region *region) {
   *mapping = (CodeMapping){image->code, code, region->start, region->end, region->offset};
   image->code = mapping;
   for (long i = 0; i < code->site_count; i++) {
+    if (code->sites[i].kind >= LOCK_SITE && !has_had_threads) continue;
     long address = region->start + code->sites[i].offset - region->offset;
     if (address >= region->start && address < region->end) replace_byte(thread, address, INT3);
   }
@@ -65,13 +71,25 @@ static int compare_sites(const void *a, const void *b) {
   return (first > second) - (first < second);
 }
 
-static const Site *find_site(const Thread *thread, long address, uint8_t original[MAX_INSTRUCTION_LENGTH]) {
+static const CodeMapping *find_mapping(const Thread *thread, long address) {
   const CodeMapping *mapping = thread->process->image.code;
   while (mapping && (address < mapping->start || address >= mapping->end)) mapping = mapping->next;
+  return mapping;
+}
+
+const char *find_code_file(const Thread *thread, long address, long *offset) {
+  const CodeMapping *mapping = find_mapping(thread, address);
+  if (!mapping) return NULL;
+  *offset = address - mapping->start + mapping->offset;
+  return mapping->code->path;
+}
+
+static Site *find_site(const Thread *thread, long address, uint8_t original[MAX_INSTRUCTION_LENGTH]) {
+  const CodeMapping *mapping = find_mapping(thread, address);
   if (!mapping) return NULL;
   const Code *code = mapping->code;
   Site key = {.offset = address - mapping->start + mapping->offset};
-  const Site *site = bsearch(&key, code->sites, code->site_count, sizeof key, compare_sites);
+  Site *site = bsearch(&key, code->sites, code->site_count, sizeof key, compare_sites);
   if (site) MUST(pread(code->fd, original, MAX_INSTRUCTION_LENGTH, site->offset));
   return site;
 }
@@ -80,7 +98,7 @@ bool handle_breakpoint(Thread *thread) {
   Registers *registers = &thread->registers;
   long address = (long)registers->rip - 1;
   uint8_t code[MAX_INSTRUCTION_LENGTH];
-  const Site *site = find_site(thread, address, code);
+  Site *site = find_site(thread, address, code);
   if (!site) return false;
   registers->rip = address;
   bool stays = true;
@@ -89,6 +107,11 @@ bool handle_breakpoint(Thread *thread) {
     case RDRAND_SITE: emulate_rdrand(registers, code, site->length); break;
     case RDPID_SITE: emulate_rdpid(registers, code, site->length); break;
     case RDTSC_SITE: stays = emulate_rdtsc(thread, code); break;
+    case PAUSE_SITE:
+      registers->rip += site->length;
+      site->needless_pauses = count_pause(thread) ? 0 : site->needless_pauses + 1;
+      stays = site->needless_pauses < MAX_NEEDLESS_PAUSES;
+      break;
     default: stays = emulate_lock_site(thread, code) && stall_at_site(thread, site->number);
   }
   if (!stays) replace_byte(thread, address, code[0]);

@@ -67,6 +67,8 @@ static void plant_in_region(Thread *thread, const Region *region) {
   if (file >= 0) plant_breakpoints(thread, file, region);
 }
 
+void plant_in_process(Thread *thread) { for_each_region(thread, plant_in_region); }
+
 void prepare_image(Thread *thread) {
   if (thread->registers.cs != CODE_SEGMENT_64) refuse("32-bit", "%s", "");
   // The registers can be changed only once `execve` has returned.
@@ -77,6 +79,6 @@ void prepare_image(Thread *thread) {
   delete_timers_of(thread->process, true);
   rewrite_auxiliary_vector(thread);
   map_vdso(thread);
-  for_each_region(thread, plant_in_region);
+  plant_in_process(thread);
   release_vfork_parent(thread);
 }

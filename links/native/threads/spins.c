@@ -2,7 +2,8 @@
 //
 // A real timer interrupts a thread that has computed for a while, and the link single-steps it. If its state repeats, it
 // would loop forever. It is then left at the least state of the cycle, which does not depend on when the timer fired. If
-// not, it goes on, and the interruption leaves no trace. A loop that counts its turns never repeats, and so hangs.
+// not, it goes on, and the interruption leaves no trace. A loop that counts its turns never repeats. It hangs, unless it
+// reads a clock or has a `pause` instruction.
 #include <sys/time.h>
 
 #include "calls/calls.h"
@@ -48,6 +49,12 @@ void start_spin_watch(void) {
   sigprocmask(SIG_UNBLOCK, &action.sa_mask, NULL);
   struct timeval interval = {0, WATCH_INTERVAL / MICROSECOND};
   setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, NULL);
+}
+
+bool count_pause(Thread *thread) {
+  if (--shared->readings_left >= 0) return false;
+  yield_thread(thread);
+  return true;
 }
 
 typedef struct {
@@ -130,6 +137,7 @@ bool run_to_stop(Thread *thread) {
     resume(thread, PTRACE_CONT);
     computing = NULL;
     result = is_interrupted(thread) ? probe_for_cycle(thread) : HAS_STOPPED;
+    if (result == COMPUTES && patience > SECOND / 4) report_stack(thread, 0);
   }
   thread->was_spinning = result == SPINS;
   return result != SPINS;

@@ -21,7 +21,6 @@ static bool ask_for_stall(Thread *thread, const char *kind, const char *name) {
 
 bool stall_at_site(Thread *thread, unsigned site) {
   if (is_healed) return false;
-  if (!threads->next) return true;
   char name[16];
   snprintf(name, sizeof name, "%u", site);
   return ask_for_stall(thread, "site", name);

@@ -135,8 +135,13 @@ void recheck_waiting_threads(void);
 
 // exec.c
 void prepare_image(Thread *thread);
+void plant_in_process(Thread *thread);
 
 // breakpoints.c
+// Until the machine has a second thread, locks get no breakpoints.
+extern bool has_had_threads;
+// Returns the path of the file that is mapped as code at an address, or NULL.
+const char *find_code_file(const Thread *thread, long address, long *offset);
 // Replaces instructions in a private mapping of the file `fd`.
 void plant_breakpoints(Thread *thread, int fd, const Region *region);
 // Returns false if the thread is not at one of the link's breakpoints.
@@ -158,5 +163,11 @@ void stall_at_call(Thread *thread);
 
 // spins.c
 void start_spin_watch(void);
+// Returns true if the thread has executed so many `pause` instructions in one turn that it now yields.
+bool count_pause(Thread *thread);
 // Runs a thread to its next stop. Returns false if it spins instead, waiting for another thread without a call.
 bool run_to_stop(Thread *thread);
+
+// stacks.c
+// Reports where a thread gets a signal that may kill it, or, with 0, where it has computed for long.
+void report_stack(const Thread *thread, int signal);

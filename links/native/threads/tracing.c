@@ -155,6 +155,11 @@ void adopt_child(Thread *parent) {
   long flags = parent->call.number == SYS_clone ? parent->call.args[0] : 0;
   Process *process = flags & CLONE_THREAD ? parent->process : create_process((int)tid, parent->process->image);
   Thread *child = await_first_stop((int)tid, process);
+  if (!has_had_threads) {
+    has_had_threads = true;
+    plant_in_process(parent);
+    if (!(flags & CLONE_VM)) plant_in_process(child);
+  }
   child->may_have_signal = parent->may_have_signal;
   if (flags & CLONE_CHILD_CLEARTID) child->tid_address = parent->call.args[3];
   if (EVENT_OF(parent->status) != PTRACE_EVENT_VFORK) return;

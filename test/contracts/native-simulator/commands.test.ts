@@ -100,10 +100,22 @@ testNatively('a failure that does not repeat is no violation', async () => {
   expect(await touchstone(node, 'run', writeScenario(), '--sim')).toEqual(ending(4, 'could not repeat this run'));
 });
 
+testNatively('a crash is reported with its signal and its line', async () => {
+  const result = await touchstone(`${compile('counter.c', '-g')} crash`, 'run', writeScenario(), '--sim');
+  expect(result.text).toMatch(/SIGSEGV at counter\.c:\d+ in main/);
+});
+
+testNatively('a spin loop may count its turns if it pauses', async () => {
+  expect(await touchstone(`${compile('counter.c')} backoff`, 'run', writeScenario(), '--sim')).toEqual(
+    ending(0, 'PASS'),
+  );
+});
+
 for (const [mistake, why] of [
   ['unsupported', 'makes the system call sysfs'],
   ['absent', 'failed soon after the system call io_uring_setup'],
   ['volatile', 'synced /run/tmp/state and was restarted'],
+  ['lost', 'looks for /tmp/touchstone-private-state after a restart'],
   ['endless', 'a loop that waits for another thread'],
 ] as const)
   testNatively(`a program is refused: ${mistake}`, async () => {

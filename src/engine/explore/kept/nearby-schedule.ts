@@ -45,6 +45,8 @@ export function createNearbySchedule({ kept: _kept, ...document }: ScenarioField
   return {
     ...document,
     ...(index % 2 === 0 && { seed: 1000 + index }),
+    // An edit may have moved the line of a listed stall.
+    ...(index % 2 === 0 && Array.isArray(document.stalls) && { stalls: 'random' }),
     ...(steps && { steps: steps.map(varyStep) }),
     ...(faults && { faults: faults.map(varyFault) }),
   };

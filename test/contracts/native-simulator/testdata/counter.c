@@ -40,12 +40,27 @@ static void *handle(void *line) {
   return NULL;
 }
 
+static void *raise_flag(void *flag) {
+  usleep(2000);
+  *(volatile int *)flag = 1;
+  return NULL;
+}
+
+static void await_other_thread(void) {
+  static volatile int flag;
+  pthread_create(&(pthread_t){0}, NULL, raise_flag, (void *)&flag);
+  for (volatile long turns = 0; !flag; turns++) __builtin_ia32_pause();
+}
+
 int main(int count, char **arguments) {
   mistake = count > 1 ? arguments[1] : "";
   fputs("started\n", stderr);
   if (makes("unsupported")) syscall(SYS_sysfs, 3);
   if (makes("absent")) return syscall(SYS_io_uring_setup, 0, NULL) < 0;
   if (makes("volatile")) fsync(creat("/run/tmp/state", 0600));
+  if (makes("lost")) open("/tmp/touchstone-private-state", O_RDWR | O_CREAT, 0600);
+  if (makes("crash")) total = *arguments[count];
+  if (makes("backoff")) await_other_thread();
   while (makes("endless")) total++;
   // The host's files are not simulated, and a run's folder gains a log when the run ends.
   if (makes("unrepeatable")) total = access(arguments[2], F_OK) == 0 ? 1000 : 2000;

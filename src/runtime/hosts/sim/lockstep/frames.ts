@@ -59,6 +59,8 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['ask', [1, 3]],
   ['volatile', [0, 0]],
   ['output', [1, 1]],
+  ['scratch', [0, 0]],
+  ['stack', [1, 1]],
   ['absent', [1, 1]],
   ['listen', [3, 3]],
   ['connect', [5, 5]],

@@ -169,8 +169,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     else if (words[0] === 'stdout') readStdout(payload);
     else if (words[0] === 'output') server?.onOutput?.(integerArgument(frame, 1), payload);
     else if (words[0] === 'stall') reportStall(frame);
-    else if (words[0] === 'volatile' || words[0] === 'absent') native?.note(frame);
-    else native?.sockets.apply(frame);
+    else if (native?.note(frame) === false) native.sockets.apply(frame);
   }
 
   function reportStall(frame: Frame): void {
@@ -219,7 +218,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
         !command.typescript &&
         refuseWrapper(command);
       if (refusal) throw refusal;
-      return exit({ code: Number(argument), signal: null }, decode(last));
+      return exit({ code: Number(argument), signal: null }, native?.describeCrash(Number(argument)) ?? decode(last));
     }
     state = word === 'idle' ? 'idle' : 'blocked';
     setAlarm(argument === '-' ? last.time : integerArgument(last, 1));
@@ -278,7 +277,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
 
   function reportHang([input]: InputWords, frames: readonly Frame[], end: ProcessEnd): void {
     const { hang } = end;
-    for (const frame of frames) if (frame.words[0] === 'log') apply(frame);
+    for (const frame of frames) if (frame.words[0] === 'log' || frame.words[0] === 'stack') apply(frame);
     const tail = outputTail();
     if (native) throw native.refuseEnd(end, tail);
     if (command.wasi?.hasGoroutines) throw refuseBusyGoroutine(command, hang!, tail);

@@ -1,3 +1,4 @@
+import { constants } from 'node:os';
 import type { LinkStalls } from '../../../../node-api/stalls.js';
 import type { SimulatedDisk } from '../../disk.js';
 import type { IncarnationContext } from '../../incarnation.js';
@@ -5,6 +6,7 @@ import type { LinkCommand } from '../environment.js';
 import type { Frame } from '../frames.js';
 import type { Answerer } from '../link-process.js';
 import type { ProcessEnd } from '../monitor.js';
+import { describeStack } from './code/stacks.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
 import { refuseNatively } from './refusals.js';
 import { encodeSettings } from './settings.js';
@@ -16,8 +18,10 @@ export interface NativeMachine {
   boot(seed: number, stalls: LinkStalls): Buffer;
   answer: Answerer;
   sockets: MachineSockets;
-  /** Handles `volatile` and `absent`. */
-  note(frame: Frame): void;
+  /** Handles `volatile`, `scratch`, `absent` and `stack`. Returns false for another frame. */
+  note(frame: Frame): boolean;
+  /** Returns a line that names the signal behind an exit code and where it occurred, or ''. */
+  describeCrash(code: number | null): string;
   /** Throws NotSimulableError if the simulator may have caused the program's failing exit. */
   reviewFailure(outputTail: string): void;
   /** Explains the end of the link itself, which is never evidence against the program. */
@@ -26,11 +30,13 @@ export interface NativeMachine {
 
 /** A program that runs this many ns after a missing call has found another way. */
 const ABSENT_CALL_WINDOW = 50e6;
-/** Runtimes try these whenever they start a thread or inspect a file, and all have a fallback. */
-const ROUTINE_PROBES = new Set(['rseq', 'clone3', 'statx']);
 
 /** A file outside the data folder that an incarnation has synced. A node keeps its disk for the whole run. */
 const volatileFiles = new WeakMap<SimulatedDisk, string>();
+/** The other files that its incarnations have written there. */
+const scratchFiles = new WeakMap<SimulatedDisk, Set<string>>();
+/** A program may look for these after a restart, but does not need them. */
+const DISPENSABLE_FILE = /\.(log|out|err|pid|lock|so|pyc)$|\/(logs?|hsperfdata_\w+|\.?cache)\//;
 
 export function createNativeMachine(command: LinkCommand, context: IncarnationContext): NativeMachine | undefined {
   const { native, environment, server } = command;
@@ -38,6 +44,10 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
   const sockets = createMachineSockets(command, context);
   let questions: QuestionHandler;
   let absent: { name: string; time: number } | undefined;
+  const scratch = scratchFiles.get(context.disk) ?? new Set();
+  scratchFiles.set(context.disk, scratch);
+  /** By signal. The stack of a long computation has 0. */
+  const stacks = new Map<number, string>();
   return {
     boot(seed, stalls) {
       const lost = volatileFiles.get(context.disk);
@@ -56,6 +66,7 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
         program: native.program,
         environment,
         stallCalls,
+        lostFiles: [...scratch].filter((path) => !DISPENSABLE_FILE.test(path)),
         addresses,
         natsVariables: sockets.broker?.variables,
       });
@@ -67,7 +78,15 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
     },
     note({ words: [word, name], payload }) {
       if (word === 'volatile') volatileFiles.set(context.disk, payload.toString());
-      else if (!ROUTINE_PROBES.has(name!)) absent = { name: name!, time: context.now() };
+      else if (word === 'stack') stacks.set(Number(name), payload.toString());
+      else if (word === 'scratch') scratch.add(payload.toString());
+      else if (word === 'absent') absent = { name: name!, time: context.now() };
+      else return false;
+      return true;
+    },
+    describeCrash(code) {
+      const [name, signal] = Object.entries(constants.signals).find(([, number]) => code === 128 + number) ?? [];
+      return signal !== undefined && stacks.has(signal) ? `Killed by ${name}${describeStack(stacks.get(signal))}` : '';
     },
     reviewFailure(outputTail) {
       if (absent !== undefined && context.now() - absent.time <= ABSENT_CALL_WINDOW)
@@ -76,6 +95,6 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
     refuseEnd: ({ hang, signal, code }, outputTail) =>
       hang === undefined
         ? refuseNatively(command, 'internal', `its link ended with ${signal ?? `code ${code}`}`, outputTail)
-        : refuseNatively(command, 'hang', hang, outputTail),
+        : refuseNatively(command, 'hang', hang + describeStack(stacks.get(0)), outputTail),
   };
 }

@@ -37,6 +37,7 @@ const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]
     'This is a bug in Touchstone, not in your system. Please report it.',
   ],
   volatile: (path) => [`it synced ${path} and was restarted, but only its data folder survives a restart`, FILE_REMEDY],
+  lost: (path) => [`it looks for ${path} after a restart, but only its data folder survives one`, FILE_REMEDY],
   absent: (name) => [`it failed soon after the system call ${name}, which the native simulator does not provide`],
   hang: (what) => [
     `it ${what} without waiting for a message, a timer or a sync`,

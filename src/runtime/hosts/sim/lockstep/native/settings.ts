@@ -13,6 +13,8 @@ export interface MachineSettings {
   /** Present if the node uses NATS. */
   natsVariables?: Record<string, string> | undefined;
   stallCalls: readonly string[];
+  /** What earlier incarnations wrote outside the data folder. */
+  lostFiles: readonly string[];
   server?: NativeServer | undefined;
   /** See NetworkLayout. */
   addresses: Readonly<Record<string, string>>;
@@ -51,6 +53,7 @@ export function encodeSettings(settings: MachineSettings): Buffer {
     ...Object.entries(listFixedFiles(addresses, cores)).map(([path, lines]) => `file=${path}\n${lines.join('\n')}\n`),
     ...Object.entries(server?.files ?? {}).map(([path, text]) => `file=${path}\n${text}`),
     ...(server?.outputs ?? []).map((path) => `output=${path}`),
+    ...settings.lostFiles.map((path) => `lost=${path}`),
     ...stallCalls.map((name) => `stall=${name}`),
   ];
   return Buffer.from(`${records.join('\0')}\0`);

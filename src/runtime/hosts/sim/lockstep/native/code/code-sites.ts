@@ -22,7 +22,7 @@ export interface CodeSite {
 }
 
 /** Increase this whenever the files of this folder would find other sites or names. */
-const ANALYSIS_VERSION = 4;
+const ANALYSIS_VERSION = 7;
 
 const loaded = new Map<string, CodeSite[]>();
 
@@ -72,7 +72,7 @@ export function analyzeCode(path: string): CodeSite[] {
     if (section === undefined) return [];
     const start = owner.address - section.address;
     return findInstructions(section.bytes.subarray(start, start + owner.size), owner.address, locks)
-      .filter(({ kind }) => kind !== INSTRUCTION_KINDS.stall || canStallIn(path, owner.name))
+      .filter(({ kind }) => kind < INSTRUCTION_KINDS.stall || canStallIn(path, owner.name))
       .map((instruction) => ({
         ...instruction,
         owner,

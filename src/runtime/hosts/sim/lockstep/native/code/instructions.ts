@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import type * as Iced from 'iced-x86';
 
 /** The kinds of links/native/README.md. */
-export const INSTRUCTION_KINDS = { cpuid: 1, random: 2, timestamp: 3, rdpid: 4, stall: 5 } as const;
+export const INSTRUCTION_KINDS = { cpuid: 1, random: 2, timestamp: 3, rdpid: 4, stall: 5, pause: 6 } as const;
 
 export interface FoundInstruction {
   address: number;
@@ -62,6 +62,8 @@ function classify({ mnemonic }: Iced.Instruction, firstByte: number): number | u
     case Mnemonic.Rdtsc:
     case Mnemonic.Rdtscp:
       return INSTRUCTION_KINDS.timestamp;
+    case Mnemonic.Pause:
+      return INSTRUCTION_KINDS.pause;
     case Mnemonic.Rdpid:
       return INSTRUCTION_KINDS.rdpid;
     case Mnemonic.Cmpxchg:
@@ -92,6 +94,8 @@ const OPCODES = new Set([0xa2, 0x31, 0xc7, 0xb0, 0xb1, 0xc0, 0xc1]);
 /** Decoding is slow, and most functions do not even contain the bytes of a wanted instruction. */
 function isWorthDecoding(code: Buffer, address: number, locks: LockTargets): boolean {
   for (let at = 0; at < code.length - 1; at++) {
+    const isPause = code[at] === 0xf3 && code[at + 1] === 0x90;
+    if (isPause) return true;
     if (code[at] === ESCAPE) {
       const isRdtscp = code[at + 1] === 0x01 && code[at + 2] === 0xf9;
       if (isRdtscp || OPCODES.has(code[at + 1]!)) return true;

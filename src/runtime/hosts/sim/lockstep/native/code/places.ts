@@ -1,12 +1,16 @@
 import { spawnSync } from 'node:child_process';
 import { basename } from 'node:path';
 import type { ElfFunction } from './elf.js';
-import type { FoundInstruction } from './instructions.js';
 
 /** Where a stall happens, as a report and a scenario name it. It has no folder, which would differ between machines. */
 export interface StallPlace {
   at: string;
   isLibrary: boolean;
+}
+
+interface CodeAddress {
+  address: number;
+  owner: ElfFunction;
 }
 
 interface SourceLine {
@@ -27,7 +31,7 @@ const MAX_FUNCTION_LENGTH = 80;
 /** Names each instruction by the program's innermost source line, or else by an offset in its function or file. */
 export function nameStallPlaces(
   path: string,
-  instructions: readonly (FoundInstruction & { owner: ElfFunction })[],
+  instructions: readonly CodeAddress[],
   hasDebugInfo: boolean,
 ): StallPlace[] {
   const isSystemFile = SYSTEM_FILE.test(path);
@@ -54,8 +58,8 @@ export function nameStallPlaces(
 export const SOURCE_LINE_TOOLS = ['addr2line', 'llvm-addr2line'];
 
 /** Returns the lines of each instruction, from the innermost inlined function outwards. */
-function readInlineStacks(path: string, instructions: readonly FoundInstruction[]): SourceLine[][] {
-  const stacks = new Map<FoundInstruction, SourceLine[]>();
+function readInlineStacks(path: string, instructions: readonly CodeAddress[]): SourceLine[][] {
+  const stacks = new Map<CodeAddress, SourceLine[]>();
   for (const tool of SOURCE_LINE_TOOLS) {
     const missing = instructions.filter((instruction) => !stacks.get(instruction)?.length);
     for (const [index, stack] of readStacksWith(tool, path, missing).entries()) stacks.set(missing[index]!, stack);
@@ -63,7 +67,7 @@ function readInlineStacks(path: string, instructions: readonly FoundInstruction[
   return instructions.map((instruction) => stacks.get(instruction) ?? []);
 }
 
-function readStacksWith(tool: string, path: string, instructions: readonly FoundInstruction[]): SourceLine[][] {
+function readStacksWith(tool: string, path: string, instructions: readonly CodeAddress[]): SourceLine[][] {
   const addresses = instructions.map(({ address }) => `0x${address.toString(16)}`);
   const output = filterLines(tool, ['-a', '-f', '-i', '-e', path], addresses) ?? '';
   return output
