@@ -81,6 +81,7 @@ void deliver_signal(Thread *thread) {
   bool is_from_kernel = info.si_code > 0;
   // The filter raises this for a call through `int 0x80`.
   if (info.si_signo == SIGSYS && is_from_kernel) refuse("32-bit", "%s", "");
+  if (info.si_signo == SIGTRAP && info.si_code == TRAP_TRACE) refuse("internal", "a single step was left on");
   if (info.si_signo == SIGCHLD && is_from_kernel) {
     info.si_utime = info.si_stime = 0;
     ptrace(PTRACE_SETSIGINFO, thread->tid, 0, &info);

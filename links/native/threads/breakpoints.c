@@ -2,7 +2,8 @@
 #include "files/files.h"
 
 enum { INT3 = 0xcc, MAX_INSTRUCTION_LENGTH = 15 };
-enum { CPUID_SITE = 1, RDRAND_SITE, RDTSC_SITE, RDPID_SITE, LOCK_SITE, PAUSE_SITE };
+enum { CPUID_SITE = 1, RDRAND_SITE, RDTSC_SITE, RDPID_SITE, LOCK_SITE, PAUSE_SITE, HOT_LOOP_SITE };
+enum { TURNS_PER_HOT_LOOP = 10 };
 // A `pause` that is passed this often without a long wait belongs to a bounded spin, and only costs time.
 enum { MAX_NEEDLESS_PAUSES = 2000 };
 
@@ -109,8 +110,12 @@ bool handle_breakpoint(Thread *thread) {
     case RDTSC_SITE: stays = emulate_rdtsc(thread, code); break;
     case PAUSE_SITE:
       registers->rip += site->length;
-      site->needless_pauses = count_pause(thread) ? 0 : site->needless_pauses + 1;
+      site->needless_pauses = count_turns(thread, 1) ? 0 : site->needless_pauses + 1;
       stays = site->needless_pauses < MAX_NEEDLESS_PAUSES;
+      break;
+    case HOT_LOOP_SITE:
+      stays = emulate_lock_site(thread, code);
+      count_turns(thread, TURNS_PER_HOT_LOOP);
       break;
     default: stays = emulate_lock_site(thread, code) && stall_at_site(thread, site->number);
   }

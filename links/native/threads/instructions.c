@@ -71,8 +71,7 @@ bool emulate_rdtsc(Thread *thread, const uint8_t *code) {
   registers->rdx = shared->now >> 32;
   if (has_core) registers->rcx = 0;
   registers->rip += has_core ? 3 : 2;
-  shared->readings_left -= READINGS_PER_TRAP;
-  if (shared->readings_left < 0) yield_thread(thread);
+  count_turns(thread, READINGS_PER_TRAP);
   return true;
 }
 

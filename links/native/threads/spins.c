@@ -9,7 +9,7 @@
 #include "calls/calls.h"
 
 #define WATCH_INTERVAL (10 * MILLISECOND)
-enum { LONGEST_CYCLE = 600, PUSHF_OPCODE = 0x9c, RESUME_FLAG = 0x10000 };
+enum { LONGEST_CYCLE = 600, PUSHF_OPCODE = 0x9c, POPF_OPCODE = 0x9d, RESUME_FLAG = 0x10000 };
 // A counter in memory shows only in the parity flag, whose pattern can repeat twice but no more.
 enum { CYCLES_TO_CONFIRM = 4 };
 
@@ -51,8 +51,9 @@ void start_spin_watch(void) {
   setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, NULL);
 }
 
-bool count_pause(Thread *thread) {
-  if (--shared->readings_left >= 0) return false;
+bool count_turns(Thread *thread, int count) {
+  shared->readings_left -= count;
+  if (shared->readings_left >= 0) return false;
   yield_thread(thread);
   return true;
 }
@@ -78,9 +79,9 @@ static LoopState read_loop_state(Thread *thread) {
 typedef enum { STEPPED, SPINS, COMPUTES, HAS_STOPPED } Probe;
 
 static Probe step_once(Thread *thread, LoopState *state) {
-  // `pushf` would save the flag with which ptrace steps.
+  // After `pushf` or `popf`, the flag with which ptrace steps would stay set.
   uint8_t opcode;
-  if (!READ(thread, thread->registers.rip, opcode) || opcode == PUSHF_OPCODE) return COMPUTES;
+  if (!READ(thread, thread->registers.rip, opcode) || opcode == PUSHF_OPCODE || opcode == POPF_OPCODE) return COMPUTES;
   resume(thread, PTRACE_SINGLESTEP);
   siginfo_t info;
   if (thread->state == DEAD || !IS_SIGNAL_STOP(thread->status, SIGTRAP)) return HAS_STOPPED;

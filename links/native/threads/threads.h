@@ -163,8 +163,8 @@ void stall_at_call(Thread *thread);
 
 // spins.c
 void start_spin_watch(void);
-// Returns true if the thread has executed so many `pause` instructions in one turn that it now yields.
-bool count_pause(Thread *thread);
+// Counts turns of what may be a spin loop. Returns true if there were so many in a row that the thread now yields.
+bool count_turns(Thread *thread, int count);
 // Runs a thread to its next stop. Returns false if it spins instead, waiting for another thread without a call.
 bool run_to_stop(Thread *thread);
 

@@ -11,6 +11,7 @@ public class Counter {
   static final ScheduledExecutorService POOL = Executors.newScheduledThreadPool(4);
   static final Map<String, Long> SUMS = new HashMap<>();
   static boolean hasRace;
+  static volatile boolean isWarm;
 
   static String field(String line, String name, String end) {
     return line.substring(line.indexOf('"' + name + "\":") + name.length() + 3).replace("\"", "").split(end)[0];
@@ -49,6 +50,9 @@ public class Counter {
   }
 
   public static void main(String[] arguments) {
+    // The locks of java.util.concurrent also spin, but only rarely.
+    POOL.schedule(() -> isWarm = true, 5, TimeUnit.MILLISECONDS);
+    while (!isWarm) Thread.onSpinWait();
     hasRace = arguments.length > 0;
     new BufferedReader(new InputStreamReader(System.in)).lines().forEach(line -> POOL.execute(() -> handle(line)));
   }

@@ -1,8 +1,17 @@
 import { createRequire } from 'node:module';
 import type * as Iced from 'iced-x86';
+import { HOT_LOOP_FUNCTION } from './locks.js';
 
 /** The kinds of links/native/README.md. */
-export const INSTRUCTION_KINDS = { cpuid: 1, random: 2, timestamp: 3, rdpid: 4, stall: 5, pause: 6 } as const;
+export const INSTRUCTION_KINDS = {
+  cpuid: 1,
+  random: 2,
+  timestamp: 3,
+  rdpid: 4,
+  stall: 5,
+  pause: 6,
+  hotLoop: 7,
+} as const;
 
 export interface FoundInstruction {
   address: number;
@@ -34,7 +43,7 @@ export function findInstructions(code: Buffer, address: number, locks: LockTarge
       if (instruction.isInvalid) return [];
       const { length, flowControl: flow } = instruction;
       const callee = calleeAt(code, at, address, locks);
-      const kind = callee === undefined ? classify(instruction, code[at]!) : INSTRUCTION_KINDS.stall;
+      const kind = callee === undefined ? classify(instruction, code[at]!) : kindOfCall(callee);
       if (kind !== undefined) found.push({ address: address + at, kind, length, callee });
       at += length;
       if (flow === FlowControl.IndirectBranch) reach = code.length;
@@ -49,6 +58,10 @@ export function findInstructions(code: Buffer, address: number, locks: LockTarge
     instruction.free();
     decoder.free();
   }
+}
+
+function kindOfCall(callee: string): number {
+  return HOT_LOOP_FUNCTION.test(callee) ? INSTRUCTION_KINDS.hotLoop : INSTRUCTION_KINDS.stall;
 }
 
 function classify({ mnemonic }: Iced.Instruction, firstByte: number): number | undefined {

@@ -11,6 +11,12 @@ const LOCK_FUNCTIONS = [
   /^sync\.\(\*(RW)?Mutex\)\.(Try)?R?(Lock|Unlock)$/,
 ];
 
+/**
+ * The JVM counts the turns of every loop that it has not fully compiled, so a spin loop's state never repeats. It calls these
+ * after each thousand turns or so, which gives the link a point at which to switch threads.
+ */
+export const HOT_LOOP_FUNCTION = /^_ZN17CompilationPolicy5eventE|^_ZN\d+\w+ThresholdPolicy24method_back_branch_event/;
+
 /** The locks of libc, allocators and Go's runtime protect nothing of the program's, and are taken very often. */
 const RUNTIME_FILE = /^(ld-|lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+|jemalloc|tcmalloc\w*|mimalloc)[.-])/;
 const RUNTIME_FUNCTIONS = [
@@ -35,7 +41,9 @@ export function findLockTargets(
   functions: readonly ElfFunction[],
 ): Map<number, string> {
   const targets = new Map(
-    functions.filter(({ name }) => isLockFunction(name)).map(({ address, name }) => [address, name]),
+    functions
+      .filter(({ name }) => isLockFunction(name) || HOT_LOOP_FUNCTION.test(name))
+      .map(({ address, name }) => [address, name]),
   );
   for (const { slot, target } of readRelocations(sections)) {
     const name = typeof target === 'string' ? target : targets.get(target);
