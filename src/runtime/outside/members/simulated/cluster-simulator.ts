@@ -38,7 +38,7 @@ export function createClusterSimulator(
   const events: MemberLine[] = [];
   let memberListener: MemberListener;
   const canStall =
-    options.stalls?.listed !== undefined || keyedRandom(options.seed, 'member stalls', '')(0) < SHARE_WITH_STALLS;
+    Boolean(options.stalls?.listed?.length) || keyedRandom(options.seed, 'member stalls', '')(0) < SHARE_WITH_STALLS;
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
       simulator: () => simulator,

@@ -23,8 +23,8 @@ export interface MemberSetup {
 const EVENT_FILES = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `/run/events.${i}.jsonl`]));
 const SETTINGS_FILE = '/run/adapter.json';
 
-/** Threads run one at a time, so V8's helpers would only add switches. */
-const ADAPTER_FLAGS = ['--single-threaded', '--v8-pool-size=1'];
+/** Threads run one at a time, so V8's helpers would only add switches. A run is too short to repay an optimizing compiler. */
+const ADAPTER_FLAGS = ['--single-threaded', '--v8-pool-size=1', '--no-opt', '--no-wasm-tier-up', '--no-wasm-dynamic-tiering', '--min-semi-space-size=16'];
 
 /** Asking a version manager is slow. */
 const shimTargets = new Map<string, string | undefined>();

@@ -23,7 +23,7 @@ export interface MachineSettings {
 export const NATIVE_DATA_FOLDER = '/run/data';
 
 /** On one core, a runtime starts fewer threads and never spins, which makes a large server much cheaper. */
-const CORES = { node: 2, server: 1 };
+const CORES = { forRaces: 2, forSpeed: 1 };
 const MEMORY_KIB = 4 * 2 ** 20;
 const RESIDENT_KIB = 64 * 2 ** 10;
 const PAGE_KIB = 4;
@@ -39,7 +39,7 @@ const UNSTABLE_VARIABLES = [
 /** Returns the payload of `start`. */
 export function encodeSettings(settings: MachineSettings): Buffer {
   const { seed, node, program, stallCalls, server } = settings;
-  const cores = server ? CORES.server : CORES.node;
+  const cores = server && !server.canStall ? CORES.forSpeed : CORES.forRaces;
   const addresses = { [node]: '127.0.0.1', ...settings.addresses };
   const records = [
     `seed=${seed}`,
