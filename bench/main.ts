@@ -15,6 +15,7 @@ import { benchShrinking } from './shrinking.js';
 import { benchSimulating } from './simulating.js';
 import { benchSimulatingGo } from './simulating-go.js';
 import { benchSimulatingPrograms } from './simulating-programs.js';
+import { benchSimulatingServers } from './simulating-servers.js';
 import { benchSnapshots } from './snapshots.js';
 import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
 
@@ -38,6 +39,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   simulating: benchSimulating,
   'simulating-go': benchSimulatingGo,
   'simulating-programs': benchSimulatingPrograms,
+  'simulating-servers': benchSimulatingServers,
   snapshots: ({ beside }) => benchSnapshots(1_000_000, beside),
   transactions: benchTransactions,
 };
@@ -51,6 +53,7 @@ For linearizability, --only selects a part: built-in, or porcupine (users' model
 For sharded, --only selects loads: within, 20%, 80%, reads
 For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
+For simulating-servers, --only selects databases: etcd, redis, nats, postgresql
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
   npm run bench -- finding --only raft --seeds 1000
@@ -72,7 +75,7 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
   .option(
     '--only <keywords...>',
-    'finding, linearizability, outputs, sharded, shrinking, simulating-go, simulating-programs, transactions: select rows by keyword',
+    'finding, linearizability, outputs, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions: select rows by keyword',
   )
   .option(
     '--beside <folder>',

@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { customAlphabet } from 'nanoid';
 import type { Header } from '../../history/header.js';
 import { readHistoryFile } from '../../history/io/read.js';
@@ -318,6 +318,8 @@ function slugify(name: string): string {
 
 /** Saves the output of simulated programs in a run's folder, as `<node>.<incarnation>.log`. */
 function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
-  for (const { node, incarnation, text, file = `${node}.${incarnation}.log` } of output)
+  for (const { node, incarnation, text, file = `${node}.${incarnation}.log` } of output) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
     writeFileSync(join(folder, file), text);
+  }
 }

@@ -121,7 +121,7 @@ export function startSimulation(
   const programs = simulatedPrograms(scenario, system);
   const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));
   const plan = scenario.outside?.members;
-  if (plan) nativeCommands.push([process.execPath], ...listMemberPrograms(plan).map((path) => [path]));
+  if (plan) nativeCommands.push([process.execPath], ...listMemberPrograms(plan));
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
     host: 'sim',

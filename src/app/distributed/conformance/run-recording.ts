@@ -1,3 +1,4 @@
+import { ADAPTER_MACHINE } from '../../../runtime/outside/members/simulated/adapter-nodes.js';
 import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { scenarioProcesses } from '../../../engine/run/header.js';
@@ -56,15 +57,19 @@ function splitJsonLine(bytes: Buffer): [first: unknown, rest: Buffer] {
 
 const TEXT = { type: 'string' };
 const COUNT = { type: 'integer', minimum: 0 };
+/** The path of a member's log. No part of it may lead out of the run's folder. */
+const MEMBER_LOG_FILE = String.raw`^([\w-]+\.member\.log|members(/(?!\.\.)[^/\\]+){2,})$`;
 
 const FAILURE_SCHEMA = closedRecord({
   failure: closedRecord({ kind: { enum: ['not-simulable', 'usage'] }, message: TEXT }, { linkLimit: TEXT }),
 });
 
 function summarySchema(scenario: Scenario) {
+  const { members } = scenario.definition.spec;
   // The node and the incarnation become the name of a file.
-  const node = { enum: scenarioProcesses(scenario).map(({ id }) => id) };
-  const output = { type: 'array', items: closedRecord({ node, incarnation: COUNT, text: TEXT }) };
+  const node = { enum: [...scenarioProcesses(scenario).map(({ id }) => id), ...(members ? [...members.others, ADAPTER_MACHINE] : [])] };
+  const file = { type: 'string', pattern: MEMBER_LOG_FILE };
+  const output = { type: 'array', items: closedRecord({ node, incarnation: COUNT, text: TEXT }, { file }) };
   return closedRecord(
     {
       seconds: { type: 'number', minimum: 0 },

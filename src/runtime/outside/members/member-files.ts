@@ -15,7 +15,7 @@ const MAX_KEPT_BYTES = 64 * 2 ** 20;
 const MAX_FILE_BYTES = 256 * 2 ** 20;
 /** Even a tiny file takes this much space. */
 const BLOCK_BYTES = 4096;
-const LOG_PATH = /(\.(log|err|out)|(^|[/_-])log(file|\.txt)?)(\.\d+)?$|(^|\/)logs?\//i;
+export const MEMBER_LOG_PATH = /(\.(log|err|out)|(^|[/_-])log(file|\.txt)?)(\.\d+)?$|(^|\/)logs?\//i;
 
 interface MemberFile {
   /** Relative to the member's folder. */
@@ -34,7 +34,7 @@ export function listMemberFiles(dir: string): MemberFile[] {
       const stats = lstatSync(join(dir, path));
       if (!stats.isFile()) return [];
       // Write-ahead logs have the same names, but are usually binary.
-      const isLog = LOG_PATH.test(path) && !readFileRange(join(dir, path), 0, BLOCK_BYTES).includes(0);
+      const isLog = MEMBER_LOG_PATH.test(path) && !readFileRange(join(dir, path), 0, BLOCK_BYTES).includes(0);
       return { path, size: stats.size, modifiedMs: stats.mtimeMs, isLog };
     } catch {
       // The file is gone, or may not be read.

@@ -116,7 +116,10 @@ export function createClusterSimulator(
     ...nodes,
     members,
     get output() {
-      return [...all.map((member) => member.readLog()), ...simulator.output.filter(({ node }) => !byName.has(node))];
+      return [
+        ...all.flatMap((member) => member.readLogs()),
+        ...simulator.output.filter(({ node }) => !byName.has(node)),
+      ];
     },
   };
 }

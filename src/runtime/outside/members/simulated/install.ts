@@ -43,7 +43,7 @@ export function installMember(setup: MemberSetup, disk: SimulatedDisk, timeout: 
 }
 
 export function formatMemberExit({ code, stderrTail }: ExitStatus): string {
-  return [`code ${code}`, stderrTail ?? []].flat().join(': ');
+  return [`code ${code}`, stderrTail || []].flat().join(': ');
 }
 
 function simulateInstall(

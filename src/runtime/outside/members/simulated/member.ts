@@ -8,8 +8,10 @@ import { MEMBER_EVENT_VARIABLES } from '../../../node-api/members.js';
 import type { Timer } from '../../../node-api/program.js';
 import { createEventSplitter } from '../event-files.js';
 import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
+import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
 import { KILL_MARKER, type MemberServer } from '../member-server.js';
 import { formatMemberExit, installMember } from './install.js';
+import { quoteSimulatedLogFile, readSimulatedLogFiles } from './log-files.js';
 import { createMemberProgram, type MemberSetup } from './programs.js';
 
 /** One member on a simulated machine, over the whole run. */
@@ -26,8 +28,8 @@ export interface SimulatedMember
   /** How often each kind of disk event has occurred, and the bytes that were `written`. A history would grow too large with the events. */
   diskEvents: Map<string, number>;
   listExecutables(): string[];
-  /** Returns what its finished incarnations have printed. */
-  readLog(): NodeOutput;
+  /** Returns what its finished incarnations have printed, and its log files. */
+  readLogs(): NodeOutput[];
 }
 
 export interface SimulatedMemberPorts {
@@ -47,6 +49,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   const { name } = setup.scope.member;
   const machine = () => simulator().machineOf(name);
   const listSockets = () => simulator().network.listListeners(name, 'tcp');
+  const tail = () => machine().latestCode?.outputTail?.() || quoteSimulatedLogFile(machine().disk);
   const diskEvents = new Map<string, number>();
   const executables = new Set<string>();
   const killTimes = new Map<number, number>();
@@ -92,7 +95,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     exited(status) {
       isRunning = false;
       if (status.afterDiskError) restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
-      else ports.onExit(formatMemberExit(status));
+      else ports.onExit(formatMemberExit({ ...status, stderrTail: tail() }));
     },
     finishStartup() {
       machine().latestCode?.flushMappings?.();
@@ -102,16 +105,24 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     hasProcess: () => isRunning,
     isListening: () => hasOwnPort(setup.scope.member, listSockets()),
     explainAddress: () => explainWrongAddress(setup.scope, listSockets()),
-    tail: () => machine().latestCode?.outputTail?.() ?? '',
+    tail,
     listExecutables: () => [...executables].filter((path) => path !== realpathSync('/bin/sh')),
-    readLog() {
+    readLogs() {
       const log = createStampedLog();
       for (const { node, incarnation, text } of simulator().output) {
         if (node !== name) continue;
         log.append(`${text.trimEnd()}\n`, undefined);
         if (killTimes.has(incarnation)) log.append(`${KILL_MARKER}\n`, killTimes.get(incarnation));
       }
-      return { node: name, incarnation: 1, file: `${name}.member.log`, text: log.text() };
+      const files = readSimulatedLogFiles(machine().disk).map(({ path, text }) => ({
+        file: `${KEPT_MEMBERS_FOLDER}/${name}/${path}`,
+        text,
+      }));
+      return [{ file: `${name}.member.log`, text: log.text() }, ...files].map((one) => ({
+        node: name,
+        incarnation: 1,
+        ...one,
+      }));
     },
   };
 }

@@ -24,7 +24,14 @@ const EVENT_FILES = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [
 const SETTINGS_FILE = '/run/adapter.json';
 
 /** Threads run one at a time, so V8's helpers would only add switches. A run is too short to repay an optimizing compiler. */
-const ADAPTER_FLAGS = ['--single-threaded', '--v8-pool-size=1', '--no-opt', '--no-wasm-tier-up', '--no-wasm-dynamic-tiering', '--min-semi-space-size=16'];
+const ADAPTER_FLAGS = [
+  '--single-threaded',
+  '--v8-pool-size=1',
+  '--no-opt',
+  '--no-wasm-tier-up',
+  '--no-wasm-dynamic-tiering',
+  '--min-semi-space-size=16',
+];
 
 /** Asking a version manager is slow. */
 const shimTargets = new Map<string, string | undefined>();
@@ -67,13 +74,19 @@ export function createAdapterProgram(
   };
 }
 
-/** Returns the paths of the programs that the members are known to run before they start. */
-export function listMemberPrograms(plan: MembersPlan): string[] {
+/** Returns the programs that the members are known to run, each with the files in {folder} that it is given. */
+export function listMemberPrograms(plan: MembersPlan): string[][] {
   const PATH = memberSearchPath(plan);
-  const names = planMembers(plan).map(({ group }) => firstWordOf(group.command).replace('{folder}', plan.folder));
-  return [...new Set([...names, ...Object.keys(plan.members.requires ?? {})])].flatMap(
-    (name) => locateExecutable(name, { PATH }) ?? [],
-  );
+  const commands = [
+    ...planMembers(plan).map(({ group }) => group.command),
+    ...Object.keys(plan.members.requires ?? {}),
+  ];
+  return [...new Set(commands)].flatMap((command) => {
+    const words = [firstWordOf(command), ...(command.match(/\{folder\}[\w./-]+/g) ?? [])];
+    const [name, ...files] = words.map((word) => word.replace('{folder}', plan.folder));
+    const path = locateExecutable(name!, { PATH });
+    return path === undefined ? [] : [[path, ...files]];
+  });
 }
 
 function firstWordOf(command: string): string {

@@ -10,6 +10,7 @@ const NAMESPACE_REMEDIES = [
   'Elsewhere, the sysctls user.max_user_namespaces and kernel.unprivileged_userns_clone must not be 0.',
 ];
 const FILE_REMEDY = 'Keep lasting files in $TOUCHSTONE_DATA_DIR, and temporary ones in $TMPDIR.';
+const MEMBER_FILE_REMEDY = 'Keep data and logs in {dir}, and temporary files in $TMPDIR.';
 
 /** The reason and the remedies for each code of links/native/README.md, and for those that the simulator finds itself. */
 const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]]>> = {
@@ -50,6 +51,7 @@ export function refuseNatively(program: UserProgram, code: string, detail: strin
   const [why, ...remedies] = Object.hasOwn(REFUSALS, code)
     ? REFUSALS[code]!(detail)
     : REFUSALS.internal!(`${code} ${detail}`);
+  if ('server' in program && remedies[0] === FILE_REMEDY) remedies[0] = MEMBER_FILE_REMEDY;
   const output = outputTail === '' ? [] : ['Its last output:', outputTail.replace(/^/gm, '  ')];
   return refuseProgram(program, why, ...remedies, ...output);
 }

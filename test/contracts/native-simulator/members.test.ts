@@ -1,0 +1,110 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { admitJobs } from '../../../src/app/distributed/job/admit-job.js';
+import { describeJob } from '../../../src/app/distributed/job/describe-job.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+
+const testNatively = testUnlessMissing(probeNativeLink());
+const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
+const parent = mkdtempSync(join(tmpdir(), 'simulated-members-'));
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
+
+const SYNCING = { config: { flags: 'set sync' } };
+const withFault = (fault: object) => ({ faults: [{ at: '100ms', for: '100ms', ...fault }] });
+
+function writeProject(fields: object, members: object = {}) {
+  const folder = mkdtempSync(join(parent, 'project-'));
+  const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+  const command = `python3 -S ${TESTDATA}/member.py {host} {port.client} {config.flags}`;
+  const definition = {
+    name: 'store',
+    extends: 'g-set',
+    adapter: join(TESTDATA, 'adapter.mjs'),
+    config: { flags: 'set' },
+  };
+  writeFileSync(system, JSON.stringify({ ...definition, members: { ports: ['client'], command, ...members } }));
+  const workload = { clients: 2, think: '30ms', duration: '300ms', calm: 'all' };
+  writeFileSync(scenario, JSON.stringify({ system, workload, limits: { patience: '3s' }, ...fields }));
+  return { system, scenario };
+}
+
+async function touchstone(...args: string[]): Promise<string> {
+  const { out, err } = await runCli([...args, '--out', join(parent, 'runs')]);
+  return (out + err).replace(/\s+/g, ' ');
+}
+
+const historyOf = (output: string) => /history (\S+\.jsonl)/.exec(output)![1]!;
+
+const CASES: [name: string, scenario: object, expected: RegExp, members?: object][] = [
+  ['a power loss drops unsynced writes', withFault({ 'power-loss': 'all' }), /^FAIL set\/lost/],
+  [
+    'a power loss keeps synced writes',
+    { ...SYNCING, ...withFault({ 'power-loss': 'all' }) },
+    /^PASS.* 1 of 1 fault hit/,
+  ],
+  [
+    'a member may exit after a failed sync',
+    { ...SYNCING, ...withFault({ 'failed-sync': 'n0' }) },
+    /^PASS.* 1 of 1 fault hit/,
+  ],
+  [
+    'a member sees a skew, and its events are read',
+    withFault({ skew: { node: 'n0', by: '400d' } }),
+    /^FAIL.*right year/,
+  ],
+  [
+    'data outside {dir} is refused',
+    { config: { flags: '/tmp/simulated-set' }, ...withFault({ crash: 'all' }) },
+    /cannot be simulated.*\{dir\}/,
+  ],
+  [
+    'a failing install breaks the run',
+    {},
+    /^BROKEN.*install command of n0 exited with code 3: no/,
+    { install: 'echo no; exit 3' },
+  ],
+  [
+    'a member finds its installed files, and its log file explains its exit',
+    {},
+    /^BROKEN.*n0 exited with code 1: I am n0 \[in a.log\]/,
+    { files: { 'etc/a': 'I am {name}' }, install: 'cat etc/a - > b', command: 'cat b > a.log; false' },
+  ],
+  ['commands under outside are refused', { outside: { setup: 'true' } }, /exist only in real time/],
+];
+
+for (const [name, fields, expected, members] of CASES)
+  testNatively(name, async () => {
+    expect(await touchstone('run', writeProject(fields, members).scenario, '--sim')).toMatch(expected);
+  });
+
+testNatively('a crash keeps unsynced writes, and the run replays exactly', async () => {
+  const { system, scenario } = writeProject(withFault({ crash: 'all' }), { network: 'shared' });
+  const output = await touchstone('run', scenario, '--sim');
+  expect(output).toMatch(/^PASS.* in native simulation/);
+  expect(readFileSync(join(dirname(historyOf(output)), 'n0.member.log'), 'utf8')).toMatch(/serving.*killed.*serving/s);
+  expect(await touchstone('replay', historyOf(output), '--system', system)).toMatch(/lines matched PASS/);
+  expect(await touchstone('replay', historyOf(output), '--system', system, '--nats', 'embedded')).toContain(
+    'never run',
+  );
+});
+
+testNatively("neither a history nor a job can change a member's command", async () => {
+  const changed = writeProject(SYNCING);
+  const history = historyOf(await touchstone('run', changed.scenario, '--sim'));
+  expect(await touchstone('replay', history, '--system', changed.system)).toContain('changes config.flags');
+  const admit = ({ system, scenario }: typeof changed) => admitJobs([describeJob(openScenario(scenario))], { system });
+  expect(admit(changed)).toEqual([{ refusal: expect.stringContaining('changes config.flags') }]);
+  expect(admit(writeProject({}))).toMatchObject([{ scenario: { outside: { members: { nodes: ['n0'] } } } }]);
+});
+
+testNatively('a search generates a fault that only the simulator has', async () => {
+  const faults = ['--without-faults', 'all', '--with-faults', 'slow-sync', '--config', 'flags=set sync'];
+  const seeds = ['--first-seed', '1', '--seeds', '1', '--jobs', '1'];
+  const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
+  expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
+});
