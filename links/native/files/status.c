@@ -9,6 +9,7 @@ enum { BLOCK_BYTES = 4096, SECTOR_BYTES = 512, DISK_BLOCKS = 1 << 26 };
 
 static long real_start;
 static dev_t data_device;
+static dev_t memory_device;
 
 static long to_ns(struct timespec time) { return MIN(time.tv_sec, UINT_MAX) * SECOND + time.tv_nsec; }
 
@@ -19,6 +20,8 @@ void start_file_times(void) {
   real_start = to_ns(status.st_mtim) - 20 * MILLISECOND;
   MUST(stat(DATA_FOLDER, &status));
   data_device = status.st_dev;
+  MUST(stat("/dev/shm", &status));
+  memory_device = status.st_dev;
 }
 
 // The host's files keep their times, with which caches of compiled code are validated.
@@ -37,7 +40,8 @@ static void normalize_status(struct stat *status) {
   }
   status->st_atim = status->st_ctim = status->st_mtim;
   status->st_ino = inode->number;
-  status->st_dev = 1;
+  // MariaDB never syncs a log that is on the device of /dev/shm.
+  status->st_dev = status->st_dev == memory_device ? 2 : 1;
   if (S_ISDIR(status->st_mode)) {
     status->st_size = BLOCK_BYTES;
     status->st_nlink = MIN(status->st_nlink, 1);

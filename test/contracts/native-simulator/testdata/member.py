@@ -7,6 +7,7 @@ import sys
 import time
 
 host, port, path, *flags = sys.argv[1:]
+assert os.stat(".").st_dev != os.stat("/dev/shm").st_dev, "the data seems to be in memory"
 with socket.create_server((host, int(port))) as server, open(path, "a+") as file:
     print("serving", flush=True)
     while True:
