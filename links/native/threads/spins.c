@@ -9,7 +9,7 @@
 #include "calls/calls.h"
 
 #define WATCH_INTERVAL (10 * MILLISECOND)
-enum { LONGEST_CYCLE = 600, PUSHF_OPCODE = 0x9c, POPF_OPCODE = 0x9d, RESUME_FLAG = 0x10000 };
+enum { USUAL_CYCLE = 600, LONGEST_CYCLE = 6000, PUSHF_OPCODE = 0x9c, POPF_OPCODE = 0x9d, RESUME_FLAG = 0x10000 };
 // A counter in memory shows only in the parity flag, whose pattern can repeat twice but no more.
 enum { CYCLES_TO_CONFIRM = 4 };
 
@@ -100,12 +100,12 @@ static int find_least_state(const LoopState *cycle, int length) {
   return least;
 }
 
-static Probe probe_for_cycle(Thread *thread) {
+static Probe probe_for_cycle(Thread *thread, int max_length) {
   LoopState cycle[LONGEST_CYCLE];
   load_registers(thread);
   int length = 0;
   for (;; length++) {
-    if (length == LONGEST_CYCLE) return COMPUTES;
+    if (length == max_length) return COMPUTES;
     Probe result = step_once(thread, &cycle[length]);
     if (result != STEPPED) return result;
     if (length > 0 && cycle[length].hash == cycle[0].hash) break;
@@ -132,13 +132,15 @@ static bool is_creating_child(const Thread *thread) {
 }
 
 bool run_to_stop(Thread *thread) {
-  Probe result = thread->was_spinning ? probe_for_cycle(thread) : COMPUTES;
+  Probe result = thread->was_spinning ? probe_for_cycle(thread, LONGEST_CYCLE) : COMPUTES;
   for (patience = WATCH_INTERVAL / 2; result == COMPUTES || is_interrupted(thread); patience *= 4) {
     computing = is_creating_child(thread) ? NULL : thread;
     resume(thread, PTRACE_CONT);
     computing = NULL;
-    result = is_interrupted(thread) ? probe_for_cycle(thread) : HAS_STOPPED;
-    if (result == COMPUTES && patience > SECOND / 4) report_stack(thread, 0);
+    // Stepping is slow, so only a thread that has computed for long is searched for a long cycle.
+    bool is_long = patience > SECOND / 4;
+    result = is_interrupted(thread) ? probe_for_cycle(thread, is_long ? LONGEST_CYCLE : USUAL_CYCLE) : HAS_STOPPED;
+    if (result == COMPUTES && is_long) report_stack(thread, 0);
   }
   thread->was_spinning = result == SPINS;
   return result != SPINS;

@@ -22,7 +22,7 @@ export interface CodeSite {
 }
 
 /** Increase this whenever the files of this folder would find other sites or names. */
-const ANALYSIS_VERSION = 8;
+const ANALYSIS_VERSION = 9;
 
 const loaded = new Map<string, CodeSite[]>();
 

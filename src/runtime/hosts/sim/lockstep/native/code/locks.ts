@@ -13,9 +13,11 @@ const LOCK_FUNCTIONS = [
 
 /**
  * The JVM counts the turns of every loop that it has not fully compiled, so a spin loop's state never repeats. It calls these
- * after each thousand turns or so, which gives the link a point at which to switch threads.
+ * after each thousand turns or so, which gives the link a point at which to switch threads. It also resolves a
+ * call again and again while another thread is replacing the method's code.
  */
-export const HOT_LOOP_FUNCTION = /^_ZN17CompilationPolicy5eventE|^_ZN\d+\w+ThresholdPolicy24method_back_branch_event/;
+export const HOT_LOOP_FUNCTION =
+  /^_ZN17CompilationPolicy5eventE|^_ZN\d+\w+ThresholdPolicy24method_back_branch_event|^_ZN13SharedRuntime(19reresolve_call_site|18resolve_sub_helper)/;
 
 /** The locks of libc, allocators and Go's runtime protect nothing of the program's, and are taken very often. */
 const RUNTIME_FILE = /^(ld-|lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+|jemalloc|tcmalloc\w*|mimalloc)[.-])/;
