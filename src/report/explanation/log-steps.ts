@@ -16,6 +16,8 @@ const MAX_LINES = 10;
 const MAX_LINE_LENGTH = 200;
 /** How far back a moment reaches if no message started it. */
 const MOMENT_NS = 100e6;
+/** An adapter learns of a new leader only some time after the election. */
+const TAKEOVER_NS = 2e9;
 
 /** A period of one incarnation's log, of which the last `lines` are quoted. */
 interface LogWindow {
@@ -37,6 +39,7 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
   if (!rowsOfKind(history, 'relay', 'send').some((row) => isBetweenNodes(history, row))) {
     const [from, to] = [history.time[witness[0]!]!, history.time[witness.at(-1)!]!];
     windows.push(
+      ...findTakeover(history, witness),
       ...logs.map(({ process }) => ({
         process,
         from,
@@ -83,6 +86,16 @@ function findMoments(history: History, witness: readonly number[]): LogWindow[] 
       const from = trigger === undefined ? time[row]! - MOMENT_NS : time[trigger]!;
       return { process: process[row]!, from, to: time[row]!, lines: LINES_PER_MOMENT, relevance: RELEVANCE.log };
     });
+}
+
+/** Returns the period in which the first new leader during the witness took over. */
+function findTakeover(history: History, witness: readonly number[]): LogWindow[] {
+  const row = rowsOfKind(history, 'node', 'lead').find((one) => one > witness[0]! && one < witness.at(-1)!);
+  if (row === undefined) return [];
+  const to = history.time[row]!;
+  return [
+    { process: history.process[row]!, from: to - TAKEOVER_NS, to, lines: LINES_PER_MOMENT, relevance: RELEVANCE.log },
+  ];
 }
 
 /** The fields in which zap, pino, slog, winston, hclog and structlog put the message and the time. */
