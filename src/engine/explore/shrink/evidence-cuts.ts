@@ -31,6 +31,7 @@ const LEAD_IN = 200e6;
 const SINGLE_FAULTS = 3;
 /** One fault of this many times its length may do what several did in a row, such as cause a failover. */
 const STRETCH = 3;
+const OUTAGE_KINDS = ['partition', 'crash', 'power-loss', 'pause'];
 
 export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun): FailureEvidence {
   const { operations, witnessTimes, end, endedBy } = readFailureTimeline(candidate, run);
@@ -60,18 +61,25 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
   const cited = witness.length > 0 ? witness : all.slice(-1);
   const keys = new Set(cited.map(({ arguments: { key } }) => key));
   const related = all.filter(({ arguments: { key } }) => keys.has(key));
-  const distanceOf = ({ from, to }: TimedFault) =>
-    moments.reduce((sum, time) => sum + Math.max(0, from - time, time - to), 0);
-  const nearest = faults.toSorted((a, b) => distanceOf(a) - distanceOf(b));
+  const nearest = rankFaults(faults, moments);
   const singles = nearest.slice(0, SINGLE_FAULTS);
 
   yield cutRun(evidence, cited, []);
+  yield cutRun(evidence, cited, nearest.slice(0, 1));
   for (const { entry, from, to } of singles)
     yield cutRun(evidence, cited, [timeFault(entry, from, from + STRETCH * (to - from))]);
   for (const kept of [cited, related]) {
     for (let count = 1; count < faults.length; count *= 2) yield cutRun(evidence, kept, nearest.slice(0, count));
     yield cutRun(evidence, kept, faults);
   }
+}
+
+/** Sorts faults by their distance from the evidence. Outages come first, because the others often last the whole run. */
+function rankFaults(faults: readonly TimedFault[], moments: readonly number[]): TimedFault[] {
+  const isOutage = ({ entry }: TimedFault) => OUTAGE_KINDS.some((kind) => kind in entry);
+  const distanceOf = ({ from, to }: TimedFault) =>
+    Math.min(...moments.map((time) => Math.max(0, from - time, time - to)));
+  return faults.toSorted((a, b) => Number(isOutage(b)) - Number(isOutage(a)) || distanceOf(a) - distanceOf(b));
 }
 
 /** Keeps only these parts, and moves them to the start of the run. */

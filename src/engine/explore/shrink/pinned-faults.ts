@@ -1,6 +1,7 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import type { History } from '../../../history/history.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
 import { workloadStartTime } from './freeze.js';
 import type { TimedFault } from './timeline.js';
@@ -24,7 +25,10 @@ export function pinFaults(declared: readonly ScenarioFields[], log: History): Ti
     if (entry === undefined || FAULTS[name]!.generator !== undefined) return [];
     const end = ends.find((later) => later > row && log.seq[later] === log.seq[row]) ?? log.length - 1;
     const pinned = { ...entry, [name]: pinTargets(name, entry[name], options) };
-    return [timeFault(pinned, log.time[row]! - start, log.time[end]! - start)];
+    // The `end` event also waits for the cluster to recover.
+    const length = Math.min(log.time[end]! - log.time[row]!, parseDuration(entry.for) ?? Infinity);
+    const from = log.time[row]! - start;
+    return [timeFault(pinned, from, from + length)];
   });
 }
 
