@@ -90,6 +90,7 @@ for (const [probe, message] of Object.entries({
   stopping: 'stops a process',
   exchanging: 'renameat2',
   other_machine: 'port 5432 of 192.0.2.1',
+  other_name: 'a name server',
   host_service: 'port 5432 of 127.0.0.1',
 })) {
   testNative(`refuses a program even if it ignores the result: ${probe}`, async () => {

@@ -1,6 +1,7 @@
 // These probes run only under the link. Their tests state the results.
 #include "probe.h"
 #include <arpa/inet.h>
+#include <netdb.h>
 #include <sys/socket.h>
 
 PROBE(unknown_call) { syscall(1000); }
@@ -111,3 +112,5 @@ static void connect_to(const char *host) {
 PROBE(other_machine) { connect_to("192.0.2.1"); }
 
 PROBE(host_service) { connect_to("127.0.0.1"); }
+
+PROBE(other_name) { gethostbyname("db.example"); }

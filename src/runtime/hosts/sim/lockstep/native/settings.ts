@@ -23,6 +23,9 @@ export interface MachineSettings {
 export const NATIVE_DATA_FOLDER = '/run/data';
 
 /** On one core, a runtime starts fewer threads and never spins, which makes a large server much cheaper. */
+/** A node that looks up an unknown name asks this address, and is refused. It is reserved for documentation. */
+export const NAME_SERVER = '192.0.2.53';
+
 const CORES = { forRaces: 2, forSpeed: 1 };
 const MEMORY_KIB = 4 * 2 ** 20;
 const RESIDENT_KIB = 64 * 2 ** 10;
@@ -50,7 +53,9 @@ export function encodeSettings(settings: MachineSettings): Buffer {
     ...program.argv.map((argument) => `arg=${argument}`),
     ...listVariables(settings).map((variable) => `env=${variable}`),
     ...listPrivateFolders(program.cwd).map((folder) => `private=${folder}`),
-    ...Object.entries(listFixedFiles(addresses, cores)).map(([path, lines]) => `file=${path}\n${lines.join('\n')}\n`),
+    ...Object.entries(listFixedFiles(addresses, server === undefined, cores)).map(
+      ([path, lines]) => `file=${path}\n${lines.join('\n')}\n`,
+    ),
     ...Object.entries(server?.files ?? {}).map(([path, text]) => `file=${path}\n${text}`),
     ...(server?.outputs ?? []).map((path) => `output=${path}`),
     ...settings.lostFiles.map((path) => `lost=${path}`),
@@ -87,7 +92,11 @@ function listPrivateFolders(cwd: string): string[] {
 }
 
 /** Returns the lines of the files from which runtimes size their heaps and pools. See proc(5). */
-function listFixedFiles(addresses: MachineSettings['addresses'], coreCount: number): Record<string, string[]> {
+function listFixedFiles(
+  addresses: MachineSettings['addresses'],
+  isNode: boolean,
+  coreCount: number,
+): Record<string, string[]> {
   const cores = Array.from({ length: coreCount }, (_, core) => core);
   const allCores = [`0-${coreCount - 1}`];
   const pages = RESIDENT_KIB / PAGE_KIB;
@@ -134,7 +143,7 @@ function listFixedFiles(addresses: MachineSettings['addresses'], coreCount: numb
       '::1 localhost',
       ...Object.entries(addresses).map(([name, host]) => `${host} ${name}`),
     ],
-    '/etc/resolv.conf': [],
-    '/etc/nsswitch.conf': ['passwd: files', 'group: files', 'hosts: files'],
+    '/etc/resolv.conf': isNode ? [`nameserver ${NAME_SERVER}`] : [],
+    '/etc/nsswitch.conf': ['passwd: files', 'group: files', isNode ? 'hosts: files dns' : 'hosts: files'],
   };
 }

@@ -10,6 +10,7 @@ import { type Frame, stepWords } from '../frames.js';
 import type { InputWords } from '../hosted/link-api.js';
 import { createNodeBroker, type NodeBroker } from './node-broker.js';
 import { refuseNatively } from './refusals.js';
+import { NAME_SERVER } from './settings.js';
 import { formatSocketFrame, parseSocketFrame } from './socket-frames.js';
 
 type Step = (words: InputWords, payload?: Uint8Array) => void;
@@ -33,7 +34,7 @@ export function createMachineSockets(command: LinkCommand, context: IncarnationC
   const isIsolated = !Object.hasOwn(network.layout.addresses, node);
   const triedPorts = new Map<number, SocketAddress>();
   const refuse = ({ host, port }: SocketAddress) =>
-    refuseNatively(command, 'outside-address', `port ${port} of ${host}`);
+    refuseNatively(command, 'outside-address', host === NAME_SERVER ? 'a name server' : `port ${port} of ${host}`);
   const broker = command.transport === 'nats' ? createNodeBroker(context, receive) : undefined;
   let step: Step;
 
