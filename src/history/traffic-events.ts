@@ -11,7 +11,7 @@ export interface RouteTraffic {
   resets?: number;
 }
 
-/** A `traffic` event covers this many ns before it. */
+/** A `traffic` event covers at most this many ns before it. */
 export const TRAFFIC_PERIOD = 1e9;
 
 /** Returns the routes of a `traffic` event. A history may be malformed, so their fields are not to be trusted. */

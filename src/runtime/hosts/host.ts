@@ -40,6 +40,8 @@ export interface Host {
   disconnectAll?(): void;
   /** Lets no more goroutines stall. Only the simulator stalls them. */
   endStalls?(): void;
+  /** Reports the remaining traffic of simulated machines to the listener. */
+  flushTraffic?(): void;
   /** Returns sentences, without the final period, about why an incarnation may not have replied to `init`. */
   explainMissingReply?(node: string, incarnation: number): string | undefined;
   /** Delivers a payload. `delivery` numbers an incarnation's deliveries from 1, without gaps. */

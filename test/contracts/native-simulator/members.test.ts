@@ -108,3 +108,20 @@ testNatively('a search generates a fault that only the simulator has', async () 
   const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
   expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
 });
+
+testNatively('a failure is shrunk to its evidence, with the actual time and target of its fault', async () => {
+  const faults = [
+    { at: '10ms', for: '10ms', pause: 'n0' },
+    { when: { disk: 'write', nth: 4, after: '20ms' }, for: '50ms', 'power-loss': 'sender' },
+  ];
+  const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
+  expect(await touchstone('explore', writeProject({ faults }).scenario, ...flags)).toMatch(
+    /to 1 operation and 1 fault .*\{at: \d+ms, for: \d+ms, power-loss: \[n0\]\}/,
+  );
+});
+
+testNatively('members reach each other by name, and a delay hits their packets', async () => {
+  const command = `bash -c 'while sleep 0.05; do echo > /dev/udp/n0/9; done'`;
+  const { scenario } = writeProject(withFault({ delay: '20ms' }), { groups: { sender: { command } } });
+  expect(await touchstone('run', scenario, '--sim')).toMatch(/^PASS.* 1 of 1 fault hit/);
+});

@@ -225,6 +225,7 @@ const stopping: PhaseHandler = {
   enter({ run, components: { supervisor } }) {
     const lag = run.host.lagTime?.() ?? 0;
     const why = `timeouts were extended because the machine stalled for ${(lag / 1e9).toFixed(1)} s in total`;
+    run.host.flushTraffic?.();
     run.record({ v: 'run', k: 'done', ...(lag >= NOTABLE_LAG && { why }) });
     supervisor.stopAll();
     if (supervisor.allExited()) return run.advanceTo('finished');

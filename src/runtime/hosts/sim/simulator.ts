@@ -253,6 +253,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       if (!paused) for (const action of instance.deferred.splice(0)) instance.runCallback(action);
     },
     explainMissingReply: (node) => machineOf(node).latestCode?.explainMissingReply?.(),
+    flushTraffic: network.flushTraffic,
     endStalls: () => void (isHealed = true),
     setClock: (node, skew) => machineOf(node).clock.setSkew(skew),
     setDisk: (node, faults) => void Object.assign(machineOf(node).disk.faults, faults),

@@ -46,6 +46,8 @@ export interface StreamNetwork {
   cut(channels: readonly MemberChannel[]): void;
   /** Returns how many packets have been stopped on these channels since the start of the run. */
   countHits(channels: readonly MemberChannel[]): number;
+  /** Calls `onTraffic` with what it has not been given yet. */
+  flushTraffic(): void;
   /** Returns where the machine's running program has listened. */
   listListeners(machine: string, protocol: SocketProtocol): SocketAddress[];
 }
@@ -142,6 +144,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       for (const [from, to] of channels) routeOf(from, to).isCut = true;
       announceChange();
     },
+    flushTraffic: meter.flush,
     countHits: (channels) => channels.reduce((sum, [from, to]) => sum + routeOf(from, to).hits, 0),
     listListeners: (machine, protocol) => [...kernelOf(machine).listening[protocol].values()],
   };

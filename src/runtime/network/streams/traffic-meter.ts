@@ -6,17 +6,20 @@ import type { MachineRoute, RoutePorts } from './routes.js';
 /** Sums up what is sent, so that a history stays small, but differs if any byte does. */
 export interface TrafficMeter {
   count(route: MachineRoute, packet: TcpSegment | UdpDatagram): void;
+  /** Reports the unfinished period. */
+  flush(): void;
 }
 
 export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraffic[]) => void): TrafficMeter {
   const totals = new Map<MachineRoute, RouteTraffic>();
 
   function endPeriod(): void {
-    report([...totals.values()]);
+    if (totals.size > 0) report([...totals.values()]);
     totals.clear();
   }
 
   return {
+    flush: endPeriod,
     count(route, packet) {
       if (totals.size === 0) ports.schedule(ports.now() + TRAFFIC_PERIOD, endPeriod);
       const total = totals.get(route) ?? { from: route.from, to: route.to, bytes: 0, crc: 0 };
