@@ -6,43 +6,36 @@ import type { SocketOutput, TcpSegment } from '../../../../network/streams/packe
 const CREDIT_BYTES = 2 ** 18;
 
 /** The broker's end of a simulated connection. Unlike a stream of Node.js, it does not need the event loop. */
-export class SimulatedBrokerSocket extends EventEmitter implements BrokerSocket {
-  private readonly send: (segment: TcpSegment) => void;
-  private consumed = 0;
+export interface SimulatedBrokerSocket extends BrokerSocket {
+  receive(output: SocketOutput): void;
+}
 
-  constructor(send: (segment: TcpSegment) => void) {
-    super();
-    this.send = send;
-    send({ kind: 'accepted' });
-  }
-
-  receive(output: SocketOutput): void {
-    if (output.kind === 'fin') this.emit('end');
-    if (output.kind === 'reset') this.emit('close');
-    if (output.kind !== 'data') return;
-    this.emit('data', Buffer.from(output.bytes));
-    this.consumed += output.bytes.length;
-    if (this.consumed < CREDIT_BYTES) return;
-    this.send({ kind: 'credit', size: this.consumed });
-    this.consumed = 0;
-  }
-
-  write(bytes: Uint8Array, onWritten?: () => void): void {
-    this.send({ kind: 'data', bytes });
-    onWritten?.();
-  }
-
-  end(): void {
-    this.send({ kind: 'fin' });
-  }
-
-  destroy(): void {
-    this.send({ kind: 'reset' });
-  }
-
-  // Writes never wait, so there is nothing to gather or to hold back.
-  cork(): void {}
-  uncork(): void {}
-  pause(): void {}
-  resume(): void {}
+export function acceptBrokerSocket(send: (segment: TcpSegment) => void): SimulatedBrokerSocket {
+  const events = new EventEmitter();
+  let consumed = 0;
+  send({ kind: 'accepted' });
+  return {
+    on: events.on.bind(events),
+    receive(output) {
+      if (output.kind === 'fin') events.emit('end');
+      if (output.kind === 'reset') events.emit('close');
+      if (output.kind !== 'data') return;
+      events.emit('data', Buffer.from(output.bytes));
+      consumed += output.bytes.length;
+      if (consumed < CREDIT_BYTES) return;
+      send({ kind: 'credit', size: consumed });
+      consumed = 0;
+    },
+    write(bytes, onWritten) {
+      send({ kind: 'data', bytes });
+      onWritten?.();
+    },
+    end: () => send({ kind: 'fin' }),
+    destroy: () => send({ kind: 'reset' }),
+    // Writes never wait, so there is nothing to gather or to hold back.
+    cork() {},
+    uncork() {},
+    pause() {},
+    resume() {},
+  };
 }

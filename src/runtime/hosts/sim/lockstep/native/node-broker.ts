@@ -17,7 +17,7 @@ import { BATCH_DEST, EVENT_DEST, parseBatch } from '../../../process/batch.js';
 import { deliveryHeader, parseOrderHeaders } from '../../../process/order-headers.js';
 import { describeClientError } from '../../../stdio/transport-hints.js';
 import type { IncarnationContext } from '../../incarnation.js';
-import { SimulatedBrokerSocket } from './broker-socket.js';
+import { acceptBrokerSocket, type SimulatedBrokerSocket } from './broker-socket.js';
 
 /**
  * The embedded broker, as one incarnation's NATS client sees it. Nodes share no subject, so each has its own. Its streams
@@ -71,7 +71,7 @@ export function createNodeBroker(context: IncarnationContext, receive: (input: S
   }
 
   function connect(id: number): void {
-    const socket = new SimulatedBrokerSocket((segment) => context.after(0, () => receive({ id, ...segment })));
+    const socket = acceptBrokerSocket((segment) => context.after(0, () => receive({ id, ...segment })));
     sockets.set(id, socket);
     const info = { serverId: RUN, port: ADDRESS.port, clientId: sockets.size, clientHost: ADDRESS.host };
     openBrokerSession(socket, router, formatServerInfo(router, info));
