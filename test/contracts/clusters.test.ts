@@ -144,7 +144,9 @@ test('a cluster that never becomes ready is reported with the line that failed',
   write('adapter.mjs', ADAPTER.replace('ports.client', 'ports.a.b'));
   writeSystem({ timeout: '1s' });
   const { code, output } = await run(scenarioWith([]));
-  expect(output.replace(/\s+/g, ' ')).toMatch(/failed in "open": .* \(adapter\.mjs:4\) n0 has printed nothing/);
+  expect(output.replace(/\s+/g, ' ')).toMatch(
+    /failed in "open": .* \(adapter\.mjs:4\).* ports\.a.* n0 has printed nothing/,
+  );
   expect(code).toBe(4);
 });
 

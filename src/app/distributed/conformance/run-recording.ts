@@ -67,7 +67,12 @@ const FAILURE_SCHEMA = closedRecord({
 function summarySchema(scenario: Scenario) {
   const { members } = scenario.definition.spec;
   // The node and the incarnation become the name of a file.
-  const node = { enum: [...scenarioProcesses(scenario).map(({ id }) => id), ...(members ? [...members.others, ADAPTER_MACHINE] : [])] };
+  const node = {
+    enum: [
+      ...scenarioProcesses(scenario).map(({ id }) => id),
+      ...(members ? [...members.others, ADAPTER_MACHINE] : []),
+    ],
+  };
   const file = { type: 'string', pattern: MEMBER_LOG_FILE };
   const output = { type: 'array', items: closedRecord({ node, incarnation: COUNT, text: TEXT }, { file }) };
   return closedRecord(
