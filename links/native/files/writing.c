@@ -19,6 +19,7 @@ static long write_piece(Thread *thread, int fd, Socket *socket, long size, int f
   long count;
   if (socket && socket->error != 0) count = -take_socket_error(socket, fd);
   else if (socket && socket->state < CONNECTING) count = -EPIPE;
+  else if (socket && send_at_once(socket, size)) count = size;
   else count = write_without_blocking(fd, size);
   if (count == -EPIPE && !(flags & MSG_NOSIGNAL)) {
     syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGPIPE);

@@ -24,7 +24,11 @@ void flush_frames(void) {
 
 bool receive_frame(Frame *frame) {
   flush_frames();
-  if (!fgets(frame->line, sizeof frame->line, from_simulator)) return false;
+  return read_frame(from_simulator, frame);
+}
+
+bool read_frame(FILE *input, Frame *frame) {
+  if (!fgets(frame->line, sizeof frame->line, input)) return false;
   char *length = strrchr(frame->line, ' ');
   if (!length) return false;
   *length = '\0';
@@ -33,7 +37,7 @@ bool receive_frame(Frame *frame) {
   for (int i = 0; i < MAX_FRAME_WORDS; i++) frame->words[i] = rest ? strsep(&rest, " ") : "";
   frame->payload = resize(frame->payload, frame->size + 1);
   frame->payload[frame->size] = '\0';
-  return (long)fread(frame->payload, 1, frame->size, from_simulator) == frame->size;
+  return (long)fread(frame->payload, 1, frame->size, input) == frame->size;
 }
 
 void send_frame(const char *format, ...) {

@@ -56,6 +56,17 @@ static void set_clocks(long monotonic, long wall) {
   shift_wall_timers(jump);
 }
 
+static void apply_packets(const Frame *batch) {
+  static Frame packet;
+  FILE *packets = fmemopen(batch->payload, batch->size, "r");
+  if (!packets) refuse("internal", "fmemopen: %m");
+  while (read_frame(packets, &packet)) {
+    if (equals(packet.words[0], "datagram")) deliver_datagram(packet.words + 1, &packet);
+    else apply_stream_frame(packet.words + 1, &packet);
+  }
+  fclose(packets);
+}
+
 static void apply_input(const Frame *frame) {
   const char *word = frame->words[0];
   const char *const *arguments = frame->words + 3;
@@ -64,8 +75,7 @@ static void apply_input(const Frame *frame) {
   is_disk_full = has_word(frame, "full");
   if (equals(word, "deliver")) append_to_stdin(frame->payload, frame->size);
   else if (equals(word, "synced")) complete_sync((int)parse_number(arguments[0]), equals(arguments[1], "ok"));
-  else if (equals(word, "datagram")) deliver_datagram(arguments, frame);
-  else if (!equals(word, "start") && !equals(word, "wake")) apply_stream_frame(arguments, frame);
+  else if (equals(word, "packets")) apply_packets(frame);
 }
 
 // Moves bytes through the pipes and sockets whose other end the link holds, and repeats calls that cannot be polled.

@@ -41,6 +41,7 @@ typedef struct {
 void open_frames(const char *input_path, const char *output_path);
 // Sends the buffered frames and waits for one, which replaces the contents of `frame`. Returns false at the end of the input.
 bool receive_frame(Frame *frame);
+bool read_frame(FILE *input, Frame *frame);
 void send_frame(const char *format, ...) FORMATS(1);
 void send_payload(const void *payload, long size, const char *format, ...) FORMATS(3);
 // The machine's time at the last frame.

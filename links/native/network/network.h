@@ -30,7 +30,8 @@ typedef struct Socket {
   // From a listener, its connections that have not been accepted yet.
   struct Socket *next_waiting;
 
-  int far_end;  // The link's end of a connection, or -1.
+  int far_end;             // The link's end of a connection, or -1.
+  struct Socket *partner;  // The other end, if it is on this machine.
   Queue unread;
   long credit;    // How many more bytes may be sent.
   long consumed;  // Bytes received, for which the peer has not been given credit yet.
@@ -95,6 +96,8 @@ Handler set_socket_option, get_socket_option;
 enum { STREAM_BUFFER_SIZE = 96 << 10 };
 void start_streams(void);
 void open_stream(Socket *socket, int fd);
+// Sends the transfer buffer without the Unix socket, whose draining would wake the program. Returns false if it must queue there.
+bool send_at_once(Socket *socket, long size);
 void apply_stream_frame(const char *const *arguments, const Frame *frame);
 // Sends what the program has written, and passes on what it has made room for.
 void pump_streams(void);

@@ -65,6 +65,15 @@ static void complete_connection(Socket *socket) {
   watch_far_end(socket, EPOLL_CTL_ADD);
 }
 
+static void pair_if_partner(const void *node, VISIT visit, void *context) {
+  Socket *socket = *(Socket *const *)node;
+  Socket *accepted = context;
+  if (socket->state != CONNECTING || memcmp(&socket->local, &accepted->peer, sizeof(Address)) != 0) return;
+  if (memcmp(&socket->peer, &accepted->local, sizeof(Address)) != 0) return;
+  socket->partner = accepted;
+  accepted->partner = socket;
+}
+
 static void accept_stream(long id, Address from, Address to) {
   Socket *listener = find_receiver(SOCK_STREAM, from, to);
   int far_end = MUST(socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0));
@@ -79,6 +88,7 @@ static void accept_stream(long id, Address from, Address to) {
   accepted->local = to;
   accepted->peer = from;
   copy_options(accepted, listener);
+  if (is_loopback(from) || is_same_host(from, own_address)) twalk_r(open_streams, pair_if_partner, accepted);
   Socket *last = listener;
   while (last->next_waiting) last = last->next_waiting;
   last->next_waiting = accepted;
@@ -95,13 +105,34 @@ static bool closes_with_reset(const Socket *socket) {
   return linger && linger->l_onoff && linger->l_linger == 0 && is_hung_up(socket);
 }
 
+static void pass_on_received_bytes(Socket *socket);
+
+// No fault affects bytes within a machine, so they take no detour through the simulator.
+static void send_bytes(Socket *socket, long size) {
+  Socket *partner = socket->partner;
+  socket->credit -= size;
+  if (!partner) {
+    send_payload(transfer_buffer(), size, "data %ld", socket->id);
+  } else if (partner->far_end >= 0) {
+    enqueue(&partner->unread, transfer_buffer(), size);
+    if (partner->state == CONNECTED) pass_on_received_bytes(partner);
+  }
+}
+
+bool send_at_once(Socket *socket, long size) {
+  if (size == 0 || size > MIN(socket->credit, STREAM_BUFFER_SIZE) || socket->far_end < 0) return false;
+  // The far end is readable if earlier bytes are waiting, or if the program has shut down its side.
+  if (is_ready(socket->far_end, POLLIN)) return false;
+  send_bytes(socket, size);
+  return true;
+}
+
 static void send_written_bytes(Socket *socket) {
   while (socket->far_end >= 0 && !socket->has_sent_fin && socket->credit > 0) {
     long count = read(socket->far_end, transfer_buffer(), socket->credit);
     if (count < 0 && errno == EAGAIN) return;
     if (count > 0) {
-      send_payload(transfer_buffer(), count, "data %ld", socket->id);
-      socket->credit -= count;
+      send_bytes(socket, count);
     } else if (count < 0 || closes_with_reset(socket)) {
       // As with TCP, closing a socket with unread input resets the connection.
       reset_stream(socket);

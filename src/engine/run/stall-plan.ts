@@ -8,7 +8,11 @@ const LONGEST_STALL = 20e6;
 /** A stall is at most this share of each of the harness's timeouts, so that stalls alone never make one expire. */
 const SHARE_OF_TIMEOUT = 1 / 25;
 
-export function planStalls({ stalls, limits }: Pick<Scenario, 'stalls' | 'limits'>): LinkStalls {
+export function planStalls(scenario: Scenario): LinkStalls {
+  const { limits, definition, source } = scenario;
+  // Stalls make a large server several times slower, so members have them only on request.
+  const isOff = definition.cluster !== undefined && (source as { stalls?: unknown }).stalls === undefined;
+  const stalls = isOff ? [] : scenario.stalls;
   const shortestTimeout = Math.min(limits.quiet, limits.settle, limits.timeout, limits.start);
   return { longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT), ...(stalls && { listed: stalls }) };
 }

@@ -27,13 +27,20 @@ export interface ScenarioSpace {
 
 /** Generates the scenario of a seed. */
 export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
-  const share =
-    hasStallableNodes(space.pilot) && !space.profile.isRealTime
-      ? CONTENTION_SHARES.goroutines
-      : CONTENTION_SHARES.otherwise;
-  return createDraws(seed, 'contention').chance(share)
+  return createDraws(seed, 'contention').chance(contentionShareOf(space))
     ? generateContention(space, seed)
     : generateStorm(space, seed, { mayHavePrelude: !space.profile.isRealTime });
+}
+
+function contentionShareOf(space: ScenarioSpace): number {
+  if (hasSimulatedMembers(space)) return CONTENTION_SHARES.members;
+  return hasStallableNodes(space.pilot) && !space.profile.isRealTime
+    ? CONTENTION_SHARES.goroutines
+    : CONTENTION_SHARES.otherwise;
+}
+
+function hasSimulatedMembers({ pilot, profile }: ScenarioSpace): boolean {
+  return profile.isRealTime === true && pilot.host === 'sim';
 }
 
 /** Generates a run with faults: possibly a prelude, then a storm of short faults, and then the calm phase. */
@@ -72,6 +79,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     workload: { ...workload, duration: toDuration(duration), ...(periods.length > 0 && { periods }) },
     ...(!profile.isRealTime && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
+    ...(hasSimulatedMembers(space) && createDraws(seed, 'stalls').chance(STORM_STALL_SHARE) && { stalls: 'random' }),
     ...chooseRequirements(space, duration, timeout),
   });
 }
@@ -125,6 +133,7 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
     config: setup.config,
     workload: { ...workload, clients, think, operations: CONTENTION_OPERATIONS },
     network: { delay: { exponential: '1ms' } },
+    ...(hasSimulatedMembers(space) && { stalls: 'random' }),
     ...chooseRequirements(space, duration),
   });
 }
@@ -170,7 +179,8 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
   return { limits: { ...limits, ...stated }, ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }) };
 }
 
-const CONTENTION_SHARES = { goroutines: 0.4, otherwise: 0.03 };
+const CONTENTION_SHARES = { goroutines: 0.4, members: 0.3, otherwise: 0.03 };
+const STORM_STALL_SHARE = 0.1;
 const CONTENTION_OPERATIONS = 200;
 const FRAGILE_SPARSENESS = 1.7;
 

@@ -41,3 +41,6 @@ export type SocketOutput =
 export function isLocalhost({ host }: SocketAddress): boolean {
   return host === '::1' || host.startsWith('127.');
 }
+
+/** A program gets its packets in batches, this many ns apart, because each batch costs a step. */
+export const INTERRUPT_INTERVAL = 1e6;

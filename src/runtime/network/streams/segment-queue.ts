@@ -1,6 +1,6 @@
 import type { Timer } from '../../node-api/program.js';
 import { integerIn } from '../../node-api/random.js';
-import type { TcpSegment } from './packets.js';
+import { INTERRUPT_INTERVAL, type TcpSegment } from './packets.js';
 import { type MachineRoute, RETRANSMISSION_TIME, type RoutePorts } from './routes.js';
 
 /** The segments in flight in one direction of a connection. They are never lost, repeated or reordered. */
@@ -18,9 +18,8 @@ export interface SegmentQueuePorts extends Pick<RoutePorts, 'now' | 'schedule'> 
   arrive(segment: TcpSegment): void;
 }
 
-/** This share of the data between machines arrives in two parts, SPLIT_GAP ns apart. */
+/** This share of the data between machines arrives in two parts. */
 const SPLIT_SHARE = 1 / 32;
-const SPLIT_GAP = 50e3;
 
 export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
   const { route, now } = ports;
@@ -65,7 +64,7 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
     const sample = route.random() / SPLIT_SHARE;
     if (sample >= 1 || bytes.length < 2 || route.from === route.to) return { kind: 'data', bytes };
     const size = integerIn(sample, 1, bytes.length - 1);
-    queue.unshift({ segment: { kind: 'data', bytes: bytes.subarray(size) }, due: now() + SPLIT_GAP });
+    queue.unshift({ segment: { kind: 'data', bytes: bytes.subarray(size) }, due: now() + INTERRUPT_INTERVAL });
     return { kind: 'data', bytes: bytes.subarray(0, size) };
   }
 

@@ -7,7 +7,6 @@ import { createSimulator, type Simulator, type SimulatorOptions } from '../../..
 import type { NetworkLayout } from '../../../network/streams/stream-network.js';
 import { assignMemberPorts, requestMemberPorts } from '../../../node-api/member-ports.js';
 import type { Cluster } from '../../../node-api/members.js';
-import { keyedRandom } from '../../../node-api/random.js';
 import type { AdapterSettings } from '../adapter-main.js';
 import { assembleCluster, planMembers } from '../cluster-layout.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../member-server.js';
@@ -25,8 +24,6 @@ export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter'
 
 /** Nothing can reach a simulated member, and with one password all seeds share the result of `install`. */
 const PASSWORD = 'c0ffee00'.repeat(4);
-/** Only this share of the seeds has random stalls, because a large server passes its locks very often. */
-const SHARE_WITH_STALLS = 1 / 8;
 
 /** Simulates a system with `members`. Each member is a machine under the native link, and one more runs the adapter. */
 export function createClusterSimulator(
@@ -37,8 +34,7 @@ export function createClusterSimulator(
   const { cluster, setups, layout } = placeMembers(plan, config);
   const events: MemberLine[] = [];
   let memberListener: MemberListener;
-  const canStall =
-    Boolean(options.stalls?.listed?.length) || keyedRandom(options.seed, 'member stalls', '')(0) < SHARE_WITH_STALLS;
+  const canStall = options.stalls !== undefined && options.stalls.listed?.length !== 0;
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
       simulator: () => simulator,

@@ -1,4 +1,5 @@
 import {
+  INTERRUPT_INTERVAL,
   isLocalhost,
   type SocketAddress,
   type SocketInput,
@@ -6,7 +7,7 @@ import {
 } from '../../../../network/streams/packets.js';
 import type { IncarnationContext } from '../../incarnation.js';
 import type { LinkCommand } from '../environment.js';
-import { type Frame, stepWords } from '../frames.js';
+import { encodeFrame, type Frame, stepWords } from '../frames.js';
 import type { InputWords } from '../hosted/link-api.js';
 import { createNodeBroker, type NodeBroker } from './node-broker.js';
 import { refuseNatively } from './refusals.js';
@@ -36,11 +37,15 @@ export function createMachineSockets(command: LinkCommand, context: IncarnationC
   const refuse = ({ host, port }: SocketAddress) =>
     refuseNatively(command, 'outside-address', host === NAME_SERVER ? 'a name server' : `port ${port} of ${host}`);
   const broker = command.transport === 'nats' ? createNodeBroker(context, receive) : undefined;
+  const arrived: Buffer[] = [];
   let step: Step;
 
   function receive(input: SocketInput): void {
     const { word, rest, payload } = formatSocketFrame(input);
-    context.runCallback(() => step(stepWords(word, context.clock, context.now(), ...rest), payload));
+    if (arrived.push(encodeFrame([word, ...rest].join(' '), payload)) > 1) return;
+    context.after(INTERRUPT_INTERVAL - (context.now() % INTERRUPT_INTERVAL), () =>
+      step(stepWords('packets', context.clock, context.now()), Buffer.concat(arrived.splice(0))),
+    );
   }
 
   /** Outside the simulator the node might reach that address, so a failure here would not be its fault. */
