@@ -281,6 +281,7 @@ async function saveFailingRuns(
     }
     const { report, result, interrupted } = await runAndReport(failing, again, request, withMinorProgress(context), {
       amendReport,
+      isConfirmed: true,
     });
     exploration.interrupted = interrupted;
     if (interrupted) return;

@@ -35,6 +35,8 @@ export interface RunHooks {
   amendReport?(report: Report, result: RunResult): Report;
   /** Returns the run as a worker has simulated it, or throws the error that it met. */
   recorded?(): RecordedSimulation;
+  /** Set if a search has already shown that the run repeats. */
+  isConfirmed?: boolean;
 }
 
 export interface CompletedRun {
@@ -83,7 +85,7 @@ export async function runAndReport(
           Math.ceil(availableParallelism() / (request.jobs ?? 1)),
         );
       }
-      if (!signal.aborted) result = confirmNativeFailure(result);
+      if (!signal.aborted && !hooks.isConfirmed) result = confirmNativeFailure(result);
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
       const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
       return { report, result, interrupted: signal.aborted };

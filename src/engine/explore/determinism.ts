@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import { isHostingEnabled } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import { hasNativeNodes } from '../run/native-nodes.js';
 import { simulate } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { MAX_SEEDS_PER_FINDING } from './tally.js';
@@ -34,6 +35,8 @@ const MAX_REPEATED_FAILURES = 10;
  * ones, which shows a dependence on memory addresses or process IDs.
  */
 export function repeatThoroughly(scenario: Scenario, history: Uint8Array): Divergence | undefined {
+  // The native link never reuses a program's process.
+  if (hasNativeNodes(scenario) && scenario.client === undefined) return repeatInNewProcesses(scenario, history);
   return (
     repeatRun(scenario, history) ?? (hasUserPrograms(scenario) ? repeatInNewProcesses(scenario, history) : undefined)
   );

@@ -9,7 +9,7 @@ import type { Exploration, ExploreOptions } from './exploration.js';
 import { MAX_RETRIED_SHARE } from './hosted-work.js';
 import type { ScenarioSource } from './scenario-source.js';
 import { runFirstSeed, type SeedBatchResult } from './try-seeds.js';
-import { hasUserPrograms, userCommandsOf } from './user-programs.js';
+import { hasHostablePrograms, hasUserPrograms, userCommandsOf } from './user-programs.js';
 import type { ExploreTask } from './worker.js';
 import { runWorkerPool } from './worker-pool.js';
 
@@ -34,7 +34,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   const mayEndAtOnce = hasUserCode || failFast === true || seeds === 1;
   /** The first seed, if it has run here and is not counted yet. */
   let pending = mayEndAtOnce ? runFirstSeed(scenario, firstSeed, options) : undefined;
-  let hosting = commands.some(nodeArgvOf)
+  let hosting = hasHostablePrograms(scenario)
     ? pending!.history && { seed: firstSeed, digest: digestRun(pending!.history) }
     : undefined;
   // A worker reproduces the first seed before it hosts others. If it hosts all programs, that is the test of determinism.

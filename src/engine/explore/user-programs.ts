@@ -1,3 +1,4 @@
+import { nodeArgvOf } from '../../runtime/hosts/sim/lockstep/hosted/node-script.js';
 import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import { hasNativeNodes } from '../run/native-nodes.js';
@@ -11,6 +12,11 @@ export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'clie
 
 export function hasUserPrograms(scenario: Pick<Scenario, 'nodes' | 'client'>): boolean {
   return userCommandsOf(scenario).length > 0;
+}
+
+/** Returns whether a worker can run a program in its own thread. It cannot under the native link, as with a cluster's adapter. */
+export function hasHostablePrograms(scenario: Pick<Scenario, 'nodes' | 'client' | 'simulator' | 'outside'>): boolean {
+  return !hasNativeNodes(scenario) && userCommandsOf(scenario).some(nodeArgvOf);
 }
 
 /** Returns whether a node has threads or goroutines that the simulator can stall. */

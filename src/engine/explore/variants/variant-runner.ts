@@ -1,10 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
-import { nodeArgvOf } from '../../../runtime/hosts/sim/lockstep/hosted/node-script.js';
 import { stepLimitSeconds } from '../../../runtime/hosts/sim/lockstep/link-process.js';
 import { isBuiltInSystem, toPortableScenario } from '../../run/open-system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { MAX_RETRIED_SHARE } from '../hosted-work.js';
-import { hasUserPrograms, userCommandsOf } from '../user-programs.js';
+import { hasHostablePrograms, hasUserPrograms } from '../user-programs.js';
 import { runWorkerPool } from '../worker-pool.js';
 import { simulateVariant, type Variant, type VariantResult } from './variant.js';
 import type { VariantTask } from './worker.js';
@@ -34,7 +33,7 @@ export interface VariantRunnerOptions {
 
 /** Variants must have the system and the programs of `original`. */
 export function openVariantRunner(original: Scenario, { jobs, signal }: VariantRunnerOptions): VariantRunner {
-  const isHostable = userCommandsOf(original).some(nodeArgvOf);
+  const isHostable = hasHostablePrograms(original);
   const isLoadable = original.definition.file !== undefined || isBuiltInSystem(original.definition);
   if (jobs === undefined || !isLoadable || (jobs === 1 && !isHostable)) return createLocalRunner(signal);
   return isHostable ? openHostingRunner(jobs, signal) : openPooledRunner(jobs, undefined, signal);
