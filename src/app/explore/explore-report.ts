@@ -322,5 +322,7 @@ export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedR
 
 function formatRate(runs: number, seconds: number): string {
   const rate = runs / Math.max(seconds, 0.001);
+  if (runs === 0) return 'no finished run';
+  if (rate < 1) return `${(1 / rate).toFixed(1)} s per run`;
   return `${rate < 10 ? rate.toFixed(1) : formatThousands(Math.round(rate))} per second`;
 }

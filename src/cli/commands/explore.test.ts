@@ -26,7 +26,7 @@ afterAll(() => {
 
 test('reports the coverage of a scenario that passes on every seed', async () => {
   const { code, out } = await runExplore(scenario('reference-original-example'), '--seeds', '12');
-  expect(out.replace(/; \d+\.\d s, [\d,.]+ per second/, '; TIME')).toBe(`AS EXPECTED  pass on 12 of 12 seeds
+  expect(out.replace(/; \d+\.\d s, [\d,.]+ (per second|s per run)/, '; TIME')).toBe(`AS EXPECTED  pass on 12 of 12 seeds
 
 example from the assignment: 12 seeds starting at 3, in simulation
 covered  48 operations, 168 messages, 4 delivery orders, 1,248 events; 12 of 12 runs passed; TIME
