@@ -60,7 +60,7 @@ async function removeParts(candidate: ShrinkCandidate, tester: CandidateTester):
 
 /** The faults must not be healed earlier because the last operation is gone. */
 function withOperations(candidate: ShrinkCandidate, operations: PlannedOperation[]): ShrinkCandidate {
-  const gap = candidate.operations.at(-1)!.after - (operations.at(-1)?.after ?? 0);
+  const gap = (candidate.operations.at(-1)?.after ?? 0) - (operations.at(-1)?.after ?? 0);
   const { tailNs = 0, faults } = candidate;
   return { ...candidate, operations, tailNs: faults.length === 0 ? tailNs : tailNs + Math.ceil(gap / 1e6) * 1e6 };
 }
