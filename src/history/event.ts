@@ -47,6 +47,7 @@ export const EVENT_KINDS = {
     'member-ready',
     'member-event',
     'member-stall',
+    'member-loss',
     'member-exit',
     'unrecovered',
     'crash',

@@ -6,6 +6,7 @@ import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
+import { describeFaultEvent } from './fault-label.js';
 import { kindNameAt } from './messages.js';
 
 const WRITE_KINDS = ['append', 'overwrite', 'truncate', 'replace'];
@@ -24,6 +25,7 @@ const diskEventsByProcess = oncePerHistory((history: History) => {
  */
 export function describeDiskAtCrash(history: History, row: number): string {
   const kind = kindNameAt(history, row);
+  if (kind === 'fault begin') return describeMemberLoss(history, row);
   if (!['run crash', 'run exit', 'run start'].includes(kind)) return '';
   const rows = diskEventsByProcess(history)[history.process[row]!] ?? [];
   return kind === 'run start'
@@ -99,6 +101,17 @@ function describeLoss(history: History, rows: readonly number[], truncation: num
   ]
     .filter(Boolean)
     .join(', ');
+}
+
+/** Sums up what a power loss dropped on simulated members. The files that lost most come first. */
+function describeMemberLoss(history: History, begin: number): string {
+  const { name, nodes } = describeFaultEvent(history, begin);
+  if (name !== 'power-loss') return '';
+  const losses = [...eventsOfKind(history, 'run', 'member-loss')]
+    .filter((row) => history.time[row] === history.time[begin] && nodes.includes(String(history.body(row).member)))
+    .sort((a, b) => Number(history.body(b).bytes) - Number(history.body(a).bytes));
+  const bytes = sumField(history, losses, 'bytes');
+  return bytes > 0 ? `loses ${pluralize(bytes, 'unsynced byte')}${formatFileSuffix(history, losses)}` : '';
 }
 
 function describeRecovery(history: History, rows: readonly number[]): string {

@@ -34,10 +34,12 @@ export function describeLines(
   stepsOfLines: readonly number[][],
   { focus, repeats }: Pick<Story, 'focus' | 'repeats'>,
 ): LineText[] {
+  const withDiskEffect = (label: string, row: number) =>
+    [label, describeDiskAtCrash(history, row)].filter(Boolean).join(': ');
   return lines.map((line, i) => {
     const { row, kind, arrows, events } = line;
     if (kind === 'faults') {
-      const text = events.map((one) => labelEvent(history, one)).join('; ');
+      const text = events.map((one) => withDiskEffect(labelEvent(history, one), one)).join('; ');
       return { subject: 'fault', text, context: describeEarlyEffect(history, line, lines[i - 1]), warnings: [] };
     }
     const isReceipt = kindNameAt(history, row) === 'node recv' && history.ref[row]! >= 0;
@@ -50,7 +52,7 @@ export function describeLines(
     }
     const context = [...(followsTimer(history, row) ? ['on a timer'] : []), ...describeDiskBefore(history, row)];
     if (first === undefined) {
-      const text = [label, describeDiskAtCrash(history, row)].filter(Boolean).join(': ');
+      const text = withDiskEffect(label, row);
       const warnings = [...describeRivalLeader(history, row), ...unread];
       return { subject: participantAt(history, row) ?? '', text, context, warnings };
     }

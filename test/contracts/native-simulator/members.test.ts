@@ -41,7 +41,11 @@ async function touchstone(...args: string[]): Promise<string> {
 const historyOf = (output: string) => /history (\S+\.jsonl)/.exec(output)![1]!;
 
 const CASES: [name: string, scenario: object, expected: RegExp, members?: object][] = [
-  ['a power loss drops unsynced writes', withFault({ 'power-loss': 'all' }), /^FAIL set\/lost/],
+  [
+    'a power loss drops unsynced writes',
+    withFault({ 'power-loss': 'all' }),
+    /^FAIL set\/lost.*loses \d+ unsynced bytes of set/,
+  ],
   [
     'a power loss keeps synced writes',
     { ...SYNCING, ...withFault({ 'power-loss': 'all' }) },

@@ -242,7 +242,12 @@ export function createMemberSupervisor(
     apply: states.apply,
     hasStarted: () => hasStarted,
     startAll(then) {
-      host.open({ exited, adapterWrote: adapter.receive });
+      host.open({
+        exited,
+        adapterWrote: adapter.receive,
+        lostData: (member, file, bytes) =>
+          run.record({ v: 'run', k: 'member-loss', body: JSON.stringify({ member, file, bytes }) }),
+      });
       if (host.pollAdapters !== undefined) keepPolling();
       adapter.call({ hook: 'load' }, ADAPTER_LOAD_TIMEOUT, ({ value, error }) => {
         if (error !== undefined) return run.abort(error);

@@ -297,7 +297,11 @@ export function createSimulatedDisk(
     writeBack,
     dropUnsyncedWrites() {
       tree.markSynced(Number.POSITIVE_INFINITY);
-      for (const { contents } of allFiles()) contents.rollBack(0, 0);
+      for (const file of allFiles()) {
+        const writes = file.contents.unsynced.length;
+        const bytes = file.contents.rollBack(0, 0);
+        if (writes > 0) record('lost', file, { writes, bytes });
+      }
     },
     close() {
       writeBack();

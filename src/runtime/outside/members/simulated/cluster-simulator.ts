@@ -65,7 +65,11 @@ export function createClusterSimulator(
         else if (byName.has(name)) byName.get(name)!.exited(status);
         else listener.exited(name, incarnation, status);
       },
-      disk: (name, _incarnation, kind, fields) => byName.has(name) && countDiskEvent(byName.get(name)!, kind, fields),
+      disk(name, _incarnation, kind, fields) {
+        if (!byName.has(name)) return;
+        countDiskEvent(byName.get(name)!, kind, fields);
+        if (kind === 'lost') memberListener.lostData?.(name, String(fields.file), Number(fields.bytes));
+      },
     },
   );
   const soon = (action: () => void) => void simulator.schedule(simulator.now(), action);
