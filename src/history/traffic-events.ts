@@ -9,6 +9,7 @@ export interface RouteTraffic {
   crc: number;
   connects?: number;
   resets?: number;
+  datagrams?: number;
 }
 
 /** A `traffic` event covers at most this many ns before it. */

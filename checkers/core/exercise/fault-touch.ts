@@ -72,10 +72,13 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
   }
 
   /** Whether simulated members sent each other data in a period that overlaps the fault. */
-  function hasAffectedPacket({ begin, end, entry }: FaultInstance): boolean {
+  function hasAffectedPacket({ kind, begin, end, entry }: FaultInstance): boolean {
     const { time, header } = history;
     const only = (entry.only ?? {}) as Record<string, string | undefined>;
     if (![undefined, 'tcp', 'udp'].includes(only.message)) return false;
+    // TCP hides duplicates and reordering from a program.
+    const needsUdp = only.message === 'udp' || kind === 'duplicate' || kind === 'reorder';
+    if (needsUdp && only.message === 'tcp') return false;
     const members = [...header.nodes, ...(header.spec.members?.others ?? [])];
     const isTarget = (name = '', wanted = name) => name === wanted && members.includes(name);
     return rowsOfKind(history, 'run', 'traffic').some(
@@ -83,7 +86,8 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
         row > begin &&
         (row < end || time[row] - TRAFFIC_PERIOD < time[end]) &&
         readTrafficRoutes(history, row).some(
-          ({ from, to }) => from !== to && isTarget(from, only.from) && isTarget(to, only.to),
+          ({ from, to, datagrams = 0 }) =>
+            from !== to && (datagrams > 0 || !needsUdp) && isTarget(from, only.from) && isTarget(to, only.to),
         ),
     );
   }

@@ -24,6 +24,7 @@ export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraf
       if (totals.size === 0) ports.schedule(ports.now() + TRAFFIC_PERIOD, endPeriod);
       const total = totals.get(route) ?? { from: route.from, to: route.to, bytes: 0, crc: 0 };
       totals.set(route, total);
+      if (packet.kind === 'datagram') total.datagrams = (total.datagrams ?? 0) + 1;
       if (packet.kind === 'connect') total.connects = (total.connects ?? 0) + 1;
       else if (packet.kind === 'reset') total.resets = (total.resets ?? 0) + 1;
       else if ('bytes' in packet && packet.bytes.length > 0) {
