@@ -1,5 +1,16 @@
 import { createHash } from 'node:crypto';
-import { accessSync, constants, existsSync, lstatSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+} from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { NotSimulableError } from '../../not-simulable-error.js';
@@ -11,7 +22,10 @@ import { NotSimulableError } from '../../not-simulable-error.js';
 export function findCachedFolder(kind: string, key: unknown, fill: (folder: string) => void): string {
   const digest = createHash('sha256').update(JSON.stringify(key)).digest('hex').slice(0, 24);
   const folder = join(findCacheRoot(), `${kind}-${digest}`);
-  if (existsSync(folder)) return folder;
+  if (existsSync(folder)) {
+    utimesSync(folder, new Date(), new Date());
+    return folder;
+  }
   const partial = mkdtempSync(`${folder}.partial-`);
   try {
     fill(partial);
@@ -22,6 +36,16 @@ export function findCachedFolder(kind: string, key: unknown, fill: (folder: stri
     rmSync(partial, { recursive: true, force: true });
   }
   return folder;
+}
+
+/** Removes the folders of a kind, except the `kept` that were used last. */
+export function pruneCachedFolders(kind: string, kept: number): void {
+  const root = findCacheRoot();
+  const folders = readdirSync(root)
+    .filter((name) => name.startsWith(`${kind}-`))
+    .map((name) => ({ name, usedAt: lstatSync(join(root, name), { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .sort((a, b) => b.usedAt - a.usedAt);
+  for (const { name } of folders.slice(kept)) rmSync(join(root, name), { recursive: true, force: true });
 }
 
 function findCacheRoot(): string {

@@ -2,7 +2,7 @@ import { readFileSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { locateExecutable } from '../../../../process/executable-check.js';
 import { NotSimulableError } from '../../../not-simulable-error.js';
-import { findCachedFolder } from '../cache.js';
+import { findCachedFolder, pruneCachedFolders } from '../cache.js';
 import { readElfSections } from './elf.js';
 import { listElfFunctions } from './functions.js';
 import { findInstructions, INSTRUCTION_KINDS } from './instructions.js';
@@ -23,6 +23,8 @@ export interface CodeSite {
 
 /** Increase this whenever the files of this folder would find other sites or names. */
 const ANALYSIS_VERSION = 9;
+/** Every rebuilt binary adds one. A large server and its libraries need about a hundred. */
+const MAX_CACHED_FILES = 500;
 
 const loaded = new Map<string, CodeSite[]>();
 
@@ -33,9 +35,10 @@ export function findCodeSites(path: string): readonly CodeSite[] {
   const identity = identifyFile(path, stats);
   if (!loaded.has(identity)) {
     const key = [ANALYSIS_VERSION, identity, SOURCE_LINE_TOOLS.map((tool) => locateExecutable(tool))];
-    const folder = findCachedFolder('code', key, (partial) =>
-      writeFileSync(join(partial, 'sites.json'), JSON.stringify(analyzeOrRefuse(path))),
-    );
+    const folder = findCachedFolder('code', key, (partial) => {
+      pruneCachedFolders('code', MAX_CACHED_FILES);
+      writeFileSync(join(partial, 'sites.json'), JSON.stringify(analyzeOrRefuse(path)));
+    });
     loaded.set(identity, JSON.parse(readFileSync(join(folder, 'sites.json'), 'utf8')));
   }
   return loaded.get(identity)!;
