@@ -22,10 +22,10 @@ export interface MachineSettings {
 
 export const NATIVE_DATA_FOLDER = '/run/data';
 
-/** On one core, a runtime starts fewer threads and never spins, which makes a large server much cheaper. */
 /** A node that looks up an unknown name asks this address, and is refused. It is reserved for documentation. */
 export const NAME_SERVER = '192.0.2.53';
 
+/** On one core, a runtime starts fewer threads and never spins, which makes a large server much cheaper. */
 const CORES = { forRaces: 2, forSpeed: 1 };
 const MEMORY_KIB = 4 * 2 ** 20;
 const RESIDENT_KIB = 64 * 2 ** 10;
