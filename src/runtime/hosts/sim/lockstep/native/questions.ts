@@ -36,7 +36,8 @@ const NEVER_AGAIN = { payload: Buffer.from('-') };
 
 export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: () => boolean): QuestionHandler {
   const findSite = createStallSites(seed, plan);
-  const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex');
+  // These two are so frequent that they stall as rarely as a library's lines.
+  const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex' || name === 'write');
   const numbered: StallSite[] = [];
   /** A site may have several instructions. All must stop counting together, or a listed pass would be another one. */
   const hotSites = new Set<StallSite>();
