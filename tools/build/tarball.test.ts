@@ -101,8 +101,8 @@ describe('the own-system template', () => {
   test('passes its workflow, with its own copy of this package', async () => {
     const read = (file: string) => readFileSync(join(project, file), 'utf8');
     expect(JSON.parse(read('package-lock.json')).packages['node_modules/touchstone'].resolved).toMatch(/^file:vendor/);
-    for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (.*)/g)) {
-      // The packages are installed already, and a test must not depend on random seeds.
+    for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (?!sudo )(.*)/g)) {
+      // The machine is set up and the packages are installed already, and a test must not depend on random seeds.
       const command = line!.replace('npm ci', '$& --dry-run').replace(/--seeds \d+/, '--seeds 10 --first-seed 100');
       await runInProject(command);
     }
@@ -250,8 +250,8 @@ const search: ExploreOptions = { seeds: 10, shrink: true, onProgress: ({ text })
 void explore('scenario.yaml', search).then(({ shrunk }) => shrunk[0]?.path);
 const conforming: Promise<ConformResult> = conform('bank', { sim: true, failFast: true });
 void bench('bank', { duration: '5s' }).then(({ figures }) => figures?.latencyMs.p99);
-// @ts-expect-error explore always simulates, unless it gets a broker.
-explore('scenario.yaml', { sim: true });
+// @ts-expect-error explore takes a range of seeds.
+explore('scenario.yaml', { seed: 1 });
 const ping: ClientOperation = {
   says: 'ping a node',
   arguments: { type: 'object' },

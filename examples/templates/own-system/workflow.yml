@@ -8,7 +8,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with: {node-version: 24}
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0  # for the native simulator
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 || true  # for the native simulator
       - run: npm ci
       - run: npx tsc
       - run: npx touchstone run failures --junit reports/failures.xml

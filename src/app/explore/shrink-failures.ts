@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scenario-file.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -36,7 +37,9 @@ export async function shrinkFailure(
         timeoutMs: shrinkTimeout,
         jobs: request.jobs ?? availableParallelism(),
         signal,
-        onProgress: (text) => progress.show('shrinking', text),
+        // The report follows only at the end, and a CI job may be killed before that.
+        onProgress: (text) =>
+          progress.show('shrinking', `${text}; ${ruleOfFinding(rule)} of seed ${failures[0]!.seed}`),
       });
       if (request.saveFailures === undefined || 'problem' in file) return file;
       progress.clear();

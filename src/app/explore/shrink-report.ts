@@ -39,6 +39,7 @@ export function formatShrunkFile(
 export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, { isVerbose }: TextLayout): string[] {
   const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
+  const hasThreads = document.simulator === 'native' || file.shrunk.evidence.scenario.definition.cluster !== undefined;
   // The faults are the first to go, because the explanation has them too.
   const yaml = [['steps', 'faults'], ['steps']]
     .map((keys) => Object.fromEntries(Object.entries(document).filter(([key]) => keys.includes(key))))
@@ -53,9 +54,7 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, {
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
     ...(yaml ?? []).map((line) => `    ${escapeTerminal(line)}`),
-    ...(Array.isArray(document.stalls)
-      ? document.stalls.map((stall) => formatListedStall(stall, document.simulator === 'native'))
-      : []),
+    ...(Array.isArray(document.stalls) ? document.stalls.map((stall) => formatListedStall(stall, hasThreads)) : []),
   ];
 }
 

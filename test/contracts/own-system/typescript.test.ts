@@ -64,10 +64,16 @@ test('an adapter may be TypeScript, with a top-level await', async () => {
     `const name: string = (await import('./names.js')).Name.System;
     export default { open() {}, invoke() {}, leader: () => name };`,
   );
-  const child = spawn(process.execPath, [compiledEntry('src/runtime/outside/members/adapter-main.ts'), adapter]);
+  const settings = write(
+    'cluster.json',
+    JSON.stringify({ adapter, cluster: { members: [], groups: {}, password: 'secret' } }),
+  );
+  const child = spawn(process.execPath, [compiledEntry('src/runtime/outside/members/adapter-main.ts'), 'cluster'], {
+    env: { ...process.env, TOUCHSTONE_CLUSTER: settings },
+  });
   child.stdin.write('{"id": 1, "hook": "load"}\n');
   const [reply] = await once(child.stdout, 'data');
   child.stdin.end();
   await once(child, 'exit');
-  expect(JSON.parse(reply)).toEqual({ adapterCall: 1, value: true });
+  expect(JSON.parse(reply)).toEqual({ adapter: 'reply', id: 1, value: { leader: true, recovered: false } });
 });
