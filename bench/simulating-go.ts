@@ -29,6 +29,8 @@ const CASES = [
   },
 ];
 
+const ROUNDS = 3;
+
 /**
  * Compares unchanged Go programs under WASI with Node.js nodes and with the native link.
  * The unit is runs per CPU second, counting all
@@ -50,10 +52,12 @@ export async function benchSimulatingGo({ only = [] }: { only?: readonly string[
         `${(go.runsPerCpuSecond / node.runsPerCpuSecond).toFixed(2)} times as many`,
     );
     if (process.arch !== 'x64') continue;
-    const native = await measure(command, 'native');
+    // Alternating rounds keep a change in the machine's speed out of the ratio.
+    const ratios: number[] = [];
+    for (let round = 0; round < ROUNDS; round++)
+      ratios.push((await measure(command, 'native')).runsPerCpuSecond / (await measure(command)).runsPerCpuSecond);
     console.log(
-      `    under the native link: ${native.runsPerCpuSecond.toFixed(2)} (${Math.round(100 * native.ownShare)}% in Touchstone), ` +
-        `${(native.runsPerCpuSecond / go.runsPerCpuSecond).toFixed(2)} times as many as under WASI`,
+      `    under the native link: ${ratios.map((ratio) => ratio.toFixed(2)).join(', ')} times as many as under WASI`,
     );
   }
 }

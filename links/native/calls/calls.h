@@ -98,6 +98,8 @@ Handler signal_process, signal_thread, suspend_thread, wait_for_signal, create_s
 // A timespec has a unit of 1, and a timeval of MICROSECOND. Reading returns ns, or a negative errno.
 long read_time(const Thread *thread, long address, long unit);
 bool write_time(const Thread *thread, long address, long ns, long unit);
+// Notes that a thread has entered a call, and so may no longer be only polling.
+void shorten_naps(Thread *thread);
 Handler get_clock_time, get_time_of_day, get_seconds, get_process_times, get_usage, sleep_thread, yield_call;
 
 // timers.c

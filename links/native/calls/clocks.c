@@ -8,7 +8,7 @@
 // Longer times are cut to about 127 years, so that sums of them do not overflow.
 #define MAX_SECONDS 4000000000L
 #define SHORTEST_SLEEP (100 * MICROSECOND)
-#define LONGEST_NAP (5 * MILLISECOND)
+#define LONGEST_NAP (10 * MILLISECOND)
 #define CLOCK_TICK (10 * MILLISECOND)
 
 long read_time(const Thread *thread, long address, long unit) {
@@ -54,8 +54,19 @@ Outcome get_usage(Thread *thread, const long *args) {
 // A sleep may always last longer. A thread that does nothing but take very short naps is polling, as Go's monitor thread
 // does every 20 µs, and would cause most of all stops.
 static long next_nap(Thread *thread) {
-  thread->nap = MIN(MAX(SHORTEST_SLEEP, 8 * thread->nap), LONGEST_NAP);
+  // With one core, Go runs nothing else during a blocking call until its monitor has woken twice.
+  long longest = settings.cores == 1 ? LONGEST_NAP / 2 : LONGEST_NAP;
+  thread->nap = MIN(MAX(SHORTEST_SLEEP, 10 * thread->nap), longest);
   return thread->nap;
+}
+
+void shorten_naps(Thread *thread) {
+  long call = thread->call.number;
+  if (call == SYS_nanosleep || call == SYS_clock_nanosleep || call == SYS_tgkill) return;
+  // Go's monitor thread also signals other threads, and waits on a futex from which every message wakes it. On a single core, it
+  // may stay slow.
+  if (call != SYS_futex) thread->nap = 0;
+  else if (settings.cores > 1) thread->nap = MIN(thread->nap, SHORTEST_SLEEP);
 }
 
 Outcome sleep_thread(Thread *thread, const long *args) {

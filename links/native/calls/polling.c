@@ -93,8 +93,11 @@ Outcome wait_in_select(Thread *thread, const long *args) {
   return outcome;
 }
 
+// Linux too lets a long timeout expire late. Event loops round theirs down to milliseconds, and would wake twice without this.
+static long add_slack(long timeout) { return timeout >= 40 * MILLISECOND ? timeout + MILLISECOND : timeout; }
+
 Outcome wait_in_epoll(Thread *thread, const long *args) {
-  if (thread->call.number != SYS_epoll_pwait2) set_timeout(thread, (int)args[3] * MILLISECOND);
+  if (thread->call.number != SYS_epoll_pwait2) set_timeout(thread, add_slack((int)args[3] * MILLISECOND));
   else if (!read_timeout(thread, args[3], 1)) return RUN;
   // A poll by the link would take a ready signalfd off epoll's list, so the thread has to look first.
   if (has_signalfd_input(thread) && perform_instead(thread, (Syscall){SYS_epoll_wait, {args[0], args[1], args[2]}}) != 0)

@@ -47,9 +47,7 @@ static void enter_call(Thread *thread) {
   thread->call = (Syscall){r->orig_rax, {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}};
   thread->progress = (CallProgress){.is_open = true, .deadline = NEVER};
   if (thread->call.number != SYS_sched_yield) thread->yields = 0;
-  bool is_sleep = thread->call.number == SYS_nanosleep || thread->call.number == SYS_clock_nanosleep;
-  // Go's monitor thread also waits on a futex, from which every packet wakes it. On a single core, it may stay slow.
-  if (!is_sleep && !(thread->call.number == SYS_futex && settings.cores == 1)) thread->nap = 0;
+  shorten_naps(thread);
   stall_at_call(thread);
 }
 

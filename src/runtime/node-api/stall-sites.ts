@@ -42,7 +42,11 @@ const BURST_STALLS = 2.5;
  * Returns a function that finds the site for a source line. A random choice depends only on the seed, the line and the
  * pass, and not on what ran before, so that it survives the removal of operations by the shrinker.
  */
-export function createStallSites(seed: number, plan: LinkStalls): (at: string, isLibrary: boolean) => StallSite {
+export function createStallSites(
+  seed: number,
+  plan: LinkStalls,
+  libraryFactor = LIBRARY_FACTOR,
+): (at: string, isLibrary: boolean) => StallSite {
   const { longest, listed } = plan;
   const share = pick(SHARES_OF_LINES, keyedRandom(seed, 'stalls', '')(0));
   const admit = createBudget(Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
@@ -50,7 +54,7 @@ export function createStallSites(seed: number, plan: LinkStalls): (at: string, i
 
   function chooseAtRandom(at: string, isLibrary: boolean): Chooser | undefined {
     const ofLine = keyedRandom(seed, 'stall site', at);
-    if (ofLine(0) >= share * (isLibrary ? LIBRARY_FACTOR : 1)) return undefined;
+    if (ofLine(0) >= share * (isLibrary ? libraryFactor : 1)) return undefined;
     const [chance, limit] = [pick(SHARES_OF_PASSES, ofLine(1)), longest * pick(SHARES_OF_LENGTH, ofLine(2))];
     const ofPass = keyedRandom(seed, 'stall', at);
     return (nth, now) => {

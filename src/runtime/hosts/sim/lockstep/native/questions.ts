@@ -26,6 +26,8 @@ const STALL_CALLS = [
   'fsync',
   'fdatasync',
 ];
+/** A binary has so many places in libraries that these would otherwise use up the time for stalls. */
+const LIBRARY_FACTOR = 0.08;
 const RECORD_BYTES = 12;
 /** Each question costs two context switches. A site may ask this often, and once more per QUESTION_INTERVAL ns. */
 const QUESTION_BURST = 2000;
@@ -35,7 +37,7 @@ const NO_STALL = { payload: Buffer.from('0') };
 const NEVER_AGAIN = { payload: Buffer.from('-') };
 
 export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: () => boolean): QuestionHandler {
-  const findSite = createStallSites(seed, plan);
+  const findSite = createStallSites(seed, plan, LIBRARY_FACTOR);
   // These two are so frequent that they stall as rarely as a library's lines.
   const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex' || name === 'write');
   const numbered: StallSite[] = [];
