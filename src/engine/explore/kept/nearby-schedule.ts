@@ -68,6 +68,8 @@ function varyIntervals(document: ScenarioFields, drawFactor: () => number): Scen
   }
   const move = (fields: ScenarioFields, key: string, from = 0): ScenarioFields =>
     scaleFields(fields, [key], (ns) => (moved.get(from + ns)! - moved.get(from)!) / ns);
+  const moveFault = (fault: ScenarioFields): ScenarioFields =>
+    scaleFields(move(move(fault, 'for', timeOf(fault.at)), 'at'), ['delay'], drawFactor);
   const moveStep = (step: ScenarioFields): ScenarioFields =>
     Array.isArray(step.together)
       ? { ...step, together: step.together.map((one) => move(one, 'after')) }
@@ -75,7 +77,7 @@ function varyIntervals(document: ScenarioFields, drawFactor: () => number): Scen
   return {
     ...document,
     ...(steps && { steps: steps.map(moveStep) }),
-    ...(faults && { faults: faults.map((fault) => move(move(fault, 'for', timeOf(fault.at)), 'at')) }),
+    ...(faults && { faults: faults.map(moveFault) }),
   };
 }
 
