@@ -37,7 +37,7 @@ export function formatExploration(report: ExploreReport, layout: TextLayout): st
   return [formatExploreReport(report, layout), ...shrunk].join('\n');
 }
 
-/** Whether a search has found an unexpected violation, and has no other trouble that needs the full report. */
+/** Whether a search has found an unexpected violation, and has no other problem that needs the full report. */
 export function isSearchCutToScreen(report: ExploreReport, { isVerbose }: TextLayout): boolean {
   const { stop, notRun } = report.exploration;
   const isComplete = (stop?.reason ?? 'failure') === 'failure' && notRun.length === 0;

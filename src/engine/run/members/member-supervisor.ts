@@ -141,7 +141,7 @@ export function createMemberSupervisor(
     if (probeRequest === undefined) return then({});
     adapter.call({ hook: 'probe', request: probeRequest }, run.scenario.limits.timeout + LAST_CALL, (reply) => {
       if (hasStarted || !reply.isReachable || remaining > 0) return then(reply);
-      // This adapter may throw until something has been written, so only the workload can tell.
+      // This adapter may throw until something has been written, so the workload starts anyway.
       probeRequest = undefined;
       then({});
     });

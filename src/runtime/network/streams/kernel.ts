@@ -19,7 +19,7 @@ export interface MachineKernel {
 export interface ConnectionEnd {
   send(segment: TcpSegment): void;
   configure(timeouts: TcpTimeouts): void;
-  /** Closes the end of a program that has ended. The peer is told, unless the machine has lost power. */
+  /** Closes the end of a program that has ended. The peer is notified, unless the machine has lost power. */
   abandon(): void;
   /** Called after a change of partitions or power. */
   onNetworkChange(): void;

@@ -11,7 +11,7 @@ export interface FileFrames {
   isMapped(): boolean;
   /**
    * Cuts the current step short. With a mapping, it still applies the step's remaining changes, and those in `held`
-   * and in a later `applyStep`: they include stores from before the cut, which cannot be told from the later ones.
+   * and in a later `applyStep`: they include stores from before the cut, which look the same as later ones.
    */
   end(held: readonly Frame[]): void;
 }
