@@ -15,13 +15,14 @@ const SAMPLED_CASES = 12;
  * commit to bench/results/NAME.json. Exits with 0 if the campaign found no problems, and with 1 otherwise.
  */
 const program = new Command('npm run campaign --')
-  .argument('<name>', `one of: ${Object.keys(CAMPAIGNS).join(', ')}`, resolveName)
+  .argument('<name>', 'one of the campaigns below', resolveName)
   .option('--first-seed <n>', 'first seed (default: random)', parseIntegerOption)
   .option('--seeds <n>', 'number of seeds per case', parseIntegerOption)
   .option('--percent <n>', 'run only this percentage of the seeds, as CI does', Number)
   .option('--only <text>', 'run only the cases whose name contains this text; implies --dry')
   .option('--sim', 'run the simulated variant of the campaign, NAME-sim')
   .option('--dry', 'do not write a results file')
+  .addHelpText('after', describeCampaigns)
   .action(run);
 await program.parseAsync();
 
@@ -109,6 +110,11 @@ function formatTable(figure: Record<string, unknown>): string {
   return Object.entries(figure)
     .map(([label, value]) => `  ${label.padEnd(58)} ${String(value).padStart(10)}\n`)
     .join('');
+}
+
+function describeCampaigns(): string {
+  const lines = Object.entries(CAMPAIGNS).map(([name, { description }]) => `  ${name.padEnd(20)} ${description}`);
+  return `\nCampaigns:\n${lines.join('\n')}`;
 }
 
 function resolveName(name: string): string {
