@@ -16,7 +16,7 @@ export function findUnsupportedFault(
     return 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
   if (outside !== undefined && host === 'sim' && !simulatesMembers)
     return 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.';
-  if (stalls.length > 0 && host === 'nats') return `only the simulator can stall goroutines. ${REMEDY.nats}.`;
+  if (stalls.length > 0 && host === 'nats') return `only the simulator can stall threads. ${REMEDY.nats}.`;
   for (const { number, fault, options, trigger } of faults) {
     const hasDiskTrigger = 'when' in trigger && trigger.when !== undefined && 'disk' in trigger.when;
     const why =
