@@ -1,4 +1,4 @@
-/** A model for `touchstone check --model`: one stack for each key. See docs/linearizability.md. */
+/** A model for `touchstone check --model`: one stack for each key. See docs/checking.md. */
 export default {
   init: () => [],
   step(stack, { f, value }, output) {

@@ -35,12 +35,12 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
   ];
   if (invalid.length > 0)
     throw new UsageError(
-      `${label} is not a model: ${invalid.join(' and ')} must be ${invalid.length > 1 ? 'functions' : 'a function'}. A model is an object such as {init: () => 0, step: (state, input, output) => [true, state]}. See docs/linearizability.md.`,
+      `${label} is not a model: ${invalid.join(' and ')} must be ${invalid.length > 1 ? 'functions' : 'a function'}. A model is an object such as {init: () => 0, step: (state, input, output) => [true, state]}. See docs/checking.md.`,
     );
   const { options: _, ...checker } = linearizability;
   return {
     ...checker,
-    evidence: 'you chose a built-in model, such as --model register (see docs/linearizability.md)',
+    evidence: 'you chose a built-in model, such as --model register (see docs/checking.md)',
     check(history, _options, timeLimit) {
       try {
         return runUserCheck('the model', () => checkCustomModel(history, candidate as CustomModel, timeLimit));

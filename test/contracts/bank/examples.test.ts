@@ -5,7 +5,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 
-/** docs/own-bank.md runs the JavaScript starter, and shrinks the bug of the primary-backup bank. */
+/** docs/nodes.md runs the JavaScript starter, and shrinks the bug of the primary-backup bank. */
 
 const EXAMPLES = join(PACKAGE_ROOT, 'examples', 'bank');
 const PRIMARY_BACKUP = `node ${join(EXAMPLES, 'primary-backup.mjs')}`;
