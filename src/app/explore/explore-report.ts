@@ -55,7 +55,7 @@ export interface ExploreReport {
 }
 
 /** Formats the progress line. */
-export function formatExploreProgress({ generator }: ScenarioSource, exploration: Exploration): string {
+export function formatExploreProgress({ generator, definition }: ScenarioSource, exploration: Exploration): string {
   const { tally, received, seeds, seconds, durationMs } = exploration;
   const failed = Object.keys(tally.rules).length;
   const rules = failed === 0 ? 'nothing failed' : `${pluralize(failed, 'rule')} violated`;
@@ -63,8 +63,9 @@ export function formatExploreProgress({ generator }: ScenarioSource, exploration
     durationMs === undefined
       ? `${formatThousands(received)} of ${pluralize(seeds, 'seed')}`
       : `${pluralize(received, 'seed')} in ${formatThousands(Math.floor(seconds))} of ${formatThousands(Math.ceil(durationMs / 1000))} s`;
-  // Nearly every generated scenario has a delivery order of its own.
-  const variety = generator === undefined ? formatOrders(exploration) : formatBriefProgress(exploration);
+  // Nearly every generated scenario has a delivery order of its own, and the messages between members are not recorded.
+  const hasOrders = generator === undefined && !traitsOf(definition.spec).hasMembers;
+  const variety = hasOrders ? formatOrders(exploration) : formatBriefProgress(exploration);
   return `${done}, ${formatRate(received, seconds)}, ${variety}, ${rules}`;
 }
 

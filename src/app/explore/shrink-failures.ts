@@ -3,6 +3,7 @@ import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scenario-file.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { traitsOf } from '../../history/traits.js';
 import type { AppContext } from '../context.js';
 import { parseTimeoutFlag } from '../options/numbers.js';
 import { DEFAULT_SHRINK_TIMEOUTS } from '../options/option-table.js';
@@ -27,7 +28,8 @@ export async function shrinkFailure(
   context: AppContext,
   observer: ShrinkObserver,
 ): Promise<ShrunkFile> {
-  const defaultTimeout = DEFAULT_SHRINK_TIMEOUTS[failures[0]?.definition.cluster ? 'members' : 'nodes'];
+  const defaultTimeout =
+    DEFAULT_SHRINK_TIMEOUTS[traitsOf(failures[0]?.definition.spec).hasMembers ? 'members' : 'nodes'];
   const { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', defaultTimeout) } = request;
   const progress = context.openProgress({ logIntervalMs: PROGRESS_INTERVAL_MS });
   observer.onShrinkStart?.(rule, String(request.flags.shrinkTimeout ?? defaultTimeout));
@@ -38,8 +40,7 @@ export async function shrinkFailure(
         jobs: request.jobs ?? availableParallelism(),
         signal,
         // The report follows only at the end, and a CI job may be killed before that.
-        onProgress: (text) =>
-          progress.show('shrinking', `${text}; ${ruleOfFinding(rule)} of seed ${failures[0]!.seed}`),
+        onProgress: (text, seed) => progress.show('shrinking', `${text}; ${ruleOfFinding(rule)} of seed ${seed}`),
       });
       if (request.saveFailures === undefined || 'problem' in file) return file;
       progress.clear();

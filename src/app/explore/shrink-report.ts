@@ -1,6 +1,7 @@
 import { parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
+import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatFailureScreen } from '../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
@@ -39,7 +40,12 @@ export function formatShrunkFile(
 export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, { isVerbose }: TextLayout): string[] {
   const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
-  const hasThreads = document.simulator === 'native' || file.shrunk.evidence.scenario.definition.cluster !== undefined;
+  const change =
+    operations < originalOperations
+      ? `from ${pluralize(originalOperations, 'operation')} to ${size}`
+      : `no operation removed; it has ${size}`;
+  const hasThreads =
+    document.simulator === 'native' || traitsOf(file.shrunk.evidence.scenario.definition.spec).hasMembers;
   // The faults are the first to go, because the explanation has them too.
   const yaml = [['steps', 'faults'], ['steps']]
     .map((keys) => Object.fromEntries(Object.entries(document).filter(([key]) => keys.includes(key))))
@@ -48,7 +54,7 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, {
   const effort = ` in ${pluralize(runs, 'run')}${'interrupted' in file ? '' : '; reproduced twice'}`;
   return [
     // The summary names an invariant.
-    `shrunk   ${escapeTerminal(ruleOfFinding(file.rule))}: from ${pluralize(originalOperations, 'operation')} to ${size}${isVerbose ? effort : ''}`,
+    `shrunk   ${escapeTerminal(ruleOfFinding(file.rule))}: ${change}${isVerbose ? effort : ''}`,
     // With one operation and no fault, there is nothing left to remove.
     ...(timedOut && operations + faults > 1
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']

@@ -1,5 +1,6 @@
 import type { History } from '../../history/history.js';
 import { readStallEvents } from '../../history/stall-events.js';
+import { traitsOf } from '../../history/traits.js';
 import type { LinkStalls } from '../../runtime/node-api/stalls.js';
 import type { Scenario } from '../scenario/scenario.js';
 
@@ -11,7 +12,7 @@ const SHARE_OF_TIMEOUT = 1 / 25;
 export function planStalls(scenario: Scenario): LinkStalls {
   const { limits, definition, source } = scenario;
   // Stalls make a large server several times slower, so members have them only on request.
-  const isOff = definition.cluster !== undefined && (source as { stalls?: unknown }).stalls === undefined;
+  const isOff = traitsOf(definition.spec).hasMembers && (source as { stalls?: unknown }).stalls === undefined;
   const stalls = isOff ? [] : scenario.stalls;
   const shortestTimeout = Math.min(limits.quiet, limits.settle, limits.timeout, limits.start);
   return { longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT), ...(stalls && { listed: stalls }) };

@@ -96,8 +96,8 @@ export function createCandidateTester(
   { rule, reference }: ShrinkTarget,
   { budget, maxEventsPerRun, maxGrowth, isOutOfTime, checkMs, onCheckTimeout }: ShrinkLimits,
   runner: VariantRunner,
-  /** Called after each run with the most recent failing candidate. */
-  onRun: (lastFailing: ShrinkCandidate | undefined) => void,
+  /** Called after each run, with its candidate if that fails. */
+  onRun: (failing?: ShrinkCandidate) => void,
 ): CandidateTester {
   let eventLimit = maxEventsPerRun;
   let spent = 0;
@@ -142,7 +142,7 @@ export function createCandidateTester(
     const isUserProgram =
       purpose !== reference && hasUserPrograms({ nodes: [...candidate.nodes], client: base.client });
     if (purpose !== 'passes') spent += costOfRun(candidate, result, isUserProgram);
-    if (purpose !== reference) onRun(lastFailing?.candidate);
+    if (purpose === 'fails-early') onRun();
     return result;
   }
 
@@ -165,7 +165,10 @@ export function createCandidateTester(
     upcoming?: Iterable<ShrinkCandidate>,
   ): Promise<FailingRun | undefined> {
     const result = isExhausted() ? undefined : await run(candidate, 'fails', upcoming);
-    if (!violatesRule(result) || !(await isFairToReference(candidate))) return undefined;
+    if (result === undefined) return undefined;
+    const fails = violatesRule(result) && (await isFairToReference(candidate));
+    onRun(fails ? candidate : undefined);
+    if (!fails) return undefined;
     eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.events * maxGrowth));
     lastFailing = { candidate, run: toFailingRun(result.evidence!) };
     return lastFailing.run;

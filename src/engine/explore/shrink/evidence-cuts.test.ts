@@ -15,7 +15,8 @@ const evidence: FailureEvidence = {
     timeFault({ when: { event: 'lead' }, partition: { isolate: 'n2' } }, 10e9, 13e9),
   ],
   moments: [11e9],
-  endsAtClient: false,
+  endedBy: 'settling',
+  prefix: { seed: 7 } as ShrinkCandidate,
   leaders: [
     { node: 'n0', since: 0 },
     { node: 'n2', since: 4e9 },
@@ -39,4 +40,14 @@ test('the nearest fault moves to the start, and onto the first leader', () => {
 test('the last cut has all faults, and the operations on the cited key', () => {
   const onKey = { at: 'n2', arguments: { key: 'a' } };
   expect(cuts.at(-1)).toMatchObject({ operations: [onKey, onKey], faults: [{ at: '2200ms' }, { at: '9200ms' }] });
+});
+
+test('if no operation is cited, a fault keeps the load around it, and the run lasts until the violation', () => {
+  const operations = [write(1, 'a'), write(9.5, 'b'), write(11, 'c')];
+  expect([...listEvidenceCuts({ ...evidence, operations, moments: [15e9], endedBy: 'event' })]).toContainEqual({
+    seed: 7,
+    operations: [write(0.2, 'b'), write(1.7, 'c')].map(({ planned }) => ({ ...planned, at: 'n0' })),
+    faults: [{ at: '700ms', for: '3000ms', partition: { isolate: 'n0' } }],
+    tailNs: 4e9,
+  });
 });

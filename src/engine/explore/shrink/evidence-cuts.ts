@@ -4,13 +4,14 @@
  */
 
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
 import type { History } from '../../../history/history.js';
 import { replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
-import { workloadStartTime } from './freeze.js';
+import { freezeBegunFaults, measureTailNs, workloadStartTime } from './freeze.js';
 import { pinFaults, timeFault } from './pinned-faults.js';
-import { readFailureTimeline, type TimedFault, type TimedOperation } from './timeline.js';
+import { type FailureTimeline, readFailureTimeline, type TimedFault, type TimedOperation } from './timeline.js';
 
 /** A failing run up to its violation. Times are in ns from the start of the workload. */
 export interface FailureEvidence {
@@ -20,8 +21,9 @@ export interface FailureEvidence {
   faults: readonly TimedFault[];
   /** The times of the cited events during the workload, or else its end. */
   moments: readonly number[];
-  /** Whether the violation showed in the result of an operation, so that nothing after it matters. */
-  endsAtClient: boolean;
+  endedBy: FailureTimeline['endedBy'];
+  /** The result of `cutAfterEvidence`. */
+  prefix: ShrinkCandidate;
   leaders: readonly { node: string; since: number }[];
 }
 
@@ -31,6 +33,10 @@ const LEAD_IN = 200e6;
 const SINGLE_FAULTS = 3;
 /** One fault of this many times its length may do what several did in a row, such as cause a failover. */
 const STRETCH = 3;
+/** This many operations before the last cited event may have raced with it. */
+const RECENT_OPERATIONS = 6;
+/** The operations of this many ns before a fault give it something to damage. */
+const LOAD_BEFORE_FAULT = 1e9;
 const OUTAGE_KINDS = ['partition', 'crash', 'power-loss', 'pause'];
 
 export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun): FailureEvidence {
@@ -40,9 +46,36 @@ export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun)
     operations,
     faults: pinFaults(candidate.faults, run.log).filter(({ from }) => from <= end),
     moments: witnessTimes.length > 0 ? witnessTimes : [end],
-    endsAtClient: endedBy === 'client',
+    endedBy,
+    prefix: cutAfterEvidence(candidate, run),
     leaders: readLeaders(run.log),
   };
+}
+
+/**
+ * Removes what began after the last cited event of the workload. Up to there the run stays the same, so this cut keeps even a
+ * failure that depends on exact timing.
+ */
+export function cutAfterEvidence(candidate: ShrinkCandidate, { log, violation }: FailingRun): ShrinkCandidate {
+  const { healed } = runMilestonesOf(log);
+  const last = violation.events.findLast((row) => healed < 0 || row < healed);
+  if (last === undefined)
+    return { ...candidate, faults: freezeBegunFaults(candidate.faults, log, log.length), tailNs: measureTailNs(log) };
+  const end = log.time[last]! - workloadStartTime(log);
+  // A scenario needs an operation, even if the evidence precedes all of them.
+  const operations = candidate.operations.filter(({ after }, i) => i === 0 || after <= end);
+  const endsAtClient = log.kinds[log.kind[last]!]!.v === 'client';
+  return {
+    ...candidate,
+    operations,
+    faults: freezeBegunFaults(candidate.faults, log, last + 1),
+    tailNs: endsAtClient ? 0 : tailUntil(end, operations),
+  };
+}
+
+/** Returns the wait after `operations` with which a workload lasts until `time`, in whole milliseconds. */
+export function tailUntil(time: number, operations: readonly PlannedOperation[]): number {
+  return Math.max(0, Math.ceil((time - (operations.at(-1)?.after ?? 0)) / 1e6) * 1e6);
 }
 
 function readLeaders(log: History): FailureEvidence['leaders'] {
@@ -57,21 +90,48 @@ function readLeaders(log: History): FailureEvidence['leaders'] {
 export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCandidate> {
   const { operations, faults, moments } = evidence;
   const all = operations.map(({ planned }) => planned);
-  const witness = all.filter((_, i) => operations[i]!.isWitness);
-  const cited = witness.length > 0 ? witness : all.slice(-1);
-  const keys = new Set(cited.map(({ arguments: { key } }) => key));
-  const related = all.filter(({ arguments: { key } }) => keys.has(key));
+  const cited = all.filter((_, i) => operations[i]!.isWitness);
+  const recent = all.filter(({ after }, i) => i === 0 || after <= moments.at(-1)!).slice(-RECENT_OPERATIONS);
+  const nearby = all.filter((one) => cited.includes(one) || recent.includes(one));
   const nearest = rankFaults(faults, moments);
-  const singles = nearest.slice(0, SINGLE_FAULTS);
 
-  yield cutRun(evidence, cited, []);
-  yield cutRun(evidence, cited, nearest.slice(0, 1));
-  for (const { entry, from, to } of singles)
+  for (const count of [0, 1]) yield cutRun(evidence, cited.length > 0 ? cited : nearby, nearest.slice(0, count));
+  yield cutRun(evidence, nearby, []);
+  yield evidence.prefix;
+  yield* cited.length > 0 ? listCitedCuts(evidence, cited, nearest) : listWindowCuts(evidence, nearest);
+}
+
+/** Keeps the cited operations, and then all on their keys, with more and more faults. */
+function* listCitedCuts(
+  evidence: FailureEvidence,
+  cited: readonly PlannedOperation[],
+  nearest: readonly TimedFault[],
+): Generator<ShrinkCandidate> {
+  const keys = new Set(cited.map(({ arguments: { key } }) => key));
+  const related = evidence.operations.map(({ planned }) => planned).filter(({ arguments: { key } }) => keys.has(key));
+  for (const { entry, from, to } of nearest.slice(0, SINGLE_FAULTS))
     yield cutRun(evidence, cited, [timeFault(entry, from, from + STRETCH * (to - from))]);
-  for (const kept of [cited, related]) {
-    for (let count = 1; count < faults.length; count *= 2) yield cutRun(evidence, kept, nearest.slice(0, count));
-    yield cutRun(evidence, kept, faults);
+  for (const kept of [cited, related])
+    for (const faults of listDoublings(nearest)) yield cutRun(evidence, kept, faults);
+}
+
+/** A member's exit or invariant cites no operation, so these cuts keep more and more faults with all the load around them. */
+function* listWindowCuts(evidence: FailureEvidence, nearest: readonly TimedFault[]): Generator<ShrinkCandidate> {
+  const all = evidence.operations.map(({ planned }) => planned);
+  for (const faults of listDoublings(nearest)) {
+    const start = Math.min(all.at(-1)!.after, ...faults.map(({ from }) => from)) - LOAD_BEFORE_FAULT;
+    yield cutRun(
+      evidence,
+      all.filter(({ after }) => after >= start),
+      faults,
+    );
   }
+}
+
+/** Yields the first 1, 2, 4 and so on, and then all. */
+function* listDoublings(faults: readonly TimedFault[]): Generator<readonly TimedFault[]> {
+  for (let count = 1; count < faults.length; count *= 2) yield faults.slice(0, count);
+  yield faults;
 }
 
 /** Sorts faults by their distance from the evidence. Outages come first, because the others often last the whole run. */
@@ -83,8 +143,8 @@ function rankFaults(faults: readonly TimedFault[], moments: readonly number[]): 
 }
 
 /** Keeps only these parts, and moves them to the start of the run. */
-function cutRun(
-  { candidate, leaders, endsAtClient }: FailureEvidence,
+export function cutRun(
+  { candidate, leaders, endedBy, moments }: FailureEvidence,
   operations: readonly PlannedOperation[],
   faults: readonly TimedFault[],
 ): ShrinkCandidate {
@@ -101,14 +161,14 @@ function cutRun(
           [leaders[0]!.node, later],
         ],
   );
-  const lastEnd = Math.max(0, ...faults.map(({ to }) => to));
+  const lastEnd = Math.max(endedBy === 'event' ? moments.at(-1)! : 0, ...faults.map(({ to }) => to));
   return {
     ...candidate,
-    ...(candidate.stalls !== undefined && { stalls: 'off' }),
+    ...(candidate.stalls === 'random' && { stalls: 'off' }),
     operations: operations.map((one) => ({ ...one, at: names.get(one.at) ?? one.at, after: one.after - shift })),
     faults: faults
       .toSorted((a, b) => a.from - b.from)
       .map(({ entry, from, to }) => timeFault(replaceAliases(entry, names), from - shift, to - shift).entry),
-    tailNs: endsAtClient ? 0 : Math.max(0, Math.ceil((lastEnd - operations.at(-1)!.after) / 1e6) * 1e6),
+    tailNs: endedBy === 'client' ? 0 : tailUntil(lastEnd, operations),
   };
 }

@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../history/traits.js';
 import { patienceOf } from '../../run/patience.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
@@ -62,7 +63,7 @@ export async function findFirstCandidate(
     return undefined;
   }
   async function guessSmall(): Promise<ShrinkCandidate | undefined> {
-    if (scenario.definition.cluster !== undefined) return cutToEvidence({ ...whole, operations }, failure, tester);
+    if (traitsOf(scenario.definition.spec).hasMembers) return cutToEvidence({ ...whole, operations }, failure, tester);
     return (
       (await findFailingPrefix(
         { ...whole, operations, faults: [] },

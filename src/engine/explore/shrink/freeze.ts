@@ -31,6 +31,34 @@ export function freezeRandomFaults(
   before = history.length,
   laterNs = 0,
 ): ScenarioFields[] {
+  const declared = faults.flatMap((fault, i) =>
+    isGenerator(fault) || wasPreventedByCalm(i + 1, history) ? [] : [withActualDuration(fault, i + 1, history)],
+  );
+  return [...declared, ...listUndeclaredFaults(history, before, laterNs)];
+}
+
+/** Like `freezeRandomFaults`, but also leaves out the declared faults that had not begun before event `before`. */
+export function freezeBegunFaults(
+  faults: readonly ScenarioFields[],
+  history: History,
+  before: number,
+): ScenarioFields[] {
+  const begins = [...rowsOfKind(history, 'fault', 'begin')].filter(
+    (row) => row < before && history.body(row).entry === undefined,
+  );
+  const numbers = new Set(begins.map((row) => history.seq[row]));
+  const declared = faults.flatMap((fault, i) =>
+    isGenerator(fault) || !numbers.has(i + 1) ? [] : [withActualDuration(fault, i + 1, history)],
+  );
+  return [...declared, ...listUndeclaredFaults(history, before, 0)];
+}
+
+function isGenerator(fault: ScenarioFields): boolean {
+  return 'random' in fault || 'nemesis' in fault;
+}
+
+/** Returns the faults that generators and steps began. */
+function listUndeclaredFaults(history: History, before: number, laterNs: number): ScenarioFields[] {
   const begin = history.kindOf('fault', 'begin');
   const end = history.kindOf('fault', 'end');
   const start = workloadStartTime(history);
@@ -44,16 +72,12 @@ export function freezeRandomFaults(
     } else if (history.kind[row] === end && randomFaults.has(faultNumber))
       randomFaults.get(faultNumber)!.to = history.time[row]!;
   }
-  const explicit = [...randomFaults.values()].map(({ entry, from, to }) => ({
+  return [...randomFaults.values()].map(({ entry, from, to }) => ({
     at: formatScenarioDuration(from - start + laterNs),
     // A step can heal a fault at the instant it began. `for` cannot be zero, and without it the fault would never end.
     ...(to < Infinity && { for: formatScenarioDuration(Math.max(1, to - from)) }),
     ...entry,
   }));
-  const declared = faults.flatMap((fault, i) =>
-    wasPreventedByCalm(i + 1, history) ? [] : [withActualDuration(fault, i + 1, history)],
-  );
-  return [...declared.filter((fault) => !('random' in fault || 'nemesis' in fault)), ...explicit];
 }
 
 /** Steps have no calm phase, so such a fault could begin during the operations of that phase. */
@@ -68,9 +92,11 @@ function withActualDuration(fault: ScenarioFields, number: number, history: Hist
     rowsOfKind(history, 'fault', k).filter((row) => history.seq[row] === number),
   );
   if (fault.for === undefined || ends.length !== 1) return fault;
-  if (fault.until !== undefined && history.time[ends[0]] !== history.time[rowsOfKind(history, 'run', 'calm')[0]])
-    return fault;
-  const actual = Math.max(1, history.time[ends[0]] - history.time[begins[0]]);
+  const calm = history.time[rowsOfKind(history, 'run', 'calm')[0]] ?? Infinity;
+  // In a cluster, the `end` event also waits for the members to recover.
+  const end = Math.min(history.time[ends[0]], calm);
+  if (fault.until !== undefined && end !== calm) return fault;
+  const actual = Math.max(1, end - history.time[begins[0]]);
   return actual < parseDuration(fault.for)! ? { ...fault, for: formatScenarioDuration(actual) } : fault;
 }
 

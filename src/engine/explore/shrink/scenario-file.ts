@@ -121,7 +121,7 @@ export async function shrinkToFile(
       continue;
     }
     const { path, isConfirmed } = written ?? onReduced(shrunk);
-    options.onProgress?.('confirming the failure');
+    options.onProgress?.('confirming the failure', failing.seed);
     if (await isConfirmed) return { rule, path, shrunk };
     if (options.signal?.aborted) return { rule, path, shrunk, interrupted: true };
     problem = `${path} did not reproduce the failure in a separate process`;

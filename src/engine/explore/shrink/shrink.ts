@@ -1,5 +1,6 @@
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { traitsOf } from '../../../history/traits.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { mapLazily } from '../../../support/collections.js';
 import { ddminAsync } from '../../../support/ddmin.js';
@@ -30,7 +31,7 @@ import {
   type ShrinkTarget,
   withCheckerOf,
 } from './candidate-tester.js';
-import { reduceClusterFailure } from './cluster-passes.js';
+import { reduceClusterFailure, withoutRepeatedRuns } from './cluster-passes.js';
 import { makeFaultsExplicit } from './explicit-faults.js';
 import { findFirstCandidate } from './first-candidate.js';
 import { extractOperations, freezeRandomFaults, selectNodeFaults } from './freeze.js';
@@ -83,7 +84,8 @@ export interface ShrinkOptions {
   jobs?: number;
   /** Stops shrinking, which then returns the smallest scenario so far. */
   signal?: AbortSignal;
-  onProgress?(text: string): void;
+  /** `seed` is that of the run that is being shrunk. */
+  onProgress?(text: string, seed: number): void;
   /** Gets the result before the runs without each part, so that other cores can begin to confirm it. */
   onReduced?(shrunk: ShrunkScenario): void;
   /** The clock for `timeoutMs`. */
@@ -183,6 +185,7 @@ export async function shrink(
       const time = timeoutMs === Infinity ? '' : `, ${Math.round((now() - startedAt) / 1000)} of ${timeoutMs / 1000} s`;
       onProgress?.(
         `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(runs, 'run')}${time}`,
+        original.seed,
       );
     });
   const budget = Math.min(Math.max(MIN_BUDGET, log.length * MIN_RUNS), MAX_BUDGET);
@@ -238,7 +241,7 @@ export async function shrink(
   };
   onReduced?.(reduced);
   const trialsEnd = now() + timeoutMs * TRIAL_TIME_SHARE;
-  onProgress?.('running it without each part');
+  onProgress?.('running it without each part', original.seed);
   const trials = signal?.aborted
     ? []
     : await tryRemovals(base, best, rule, {
@@ -291,9 +294,13 @@ async function reduceFailure(
   tester: CandidateTester,
   createCleaner: () => CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
+  if (traitsOf(failure.scenario.definition.spec).hasMembers) {
+    const frugal = withoutRepeatedRuns(tester);
+    const first = await findFirstCandidate(failure, frugal);
+    return first && reduceClusterFailure(first, frugal, createCleaner());
+  }
   let small = await findFirstCandidate(failure, tester);
   if (small === undefined) return undefined;
-  if (failure.scenario.definition.cluster !== undefined) return reduceClusterFailure(small, tester);
   for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
   return cleanUp(await makeFaultsExplicit(small, createCleaner()), createCleaner());
 }
