@@ -10,6 +10,8 @@ export interface RouteTraffic {
   connects?: number;
   resets?: number;
   datagrams?: number;
+  /** The data that a partition had held, and that has arrived in this period. Times are in ns. */
+  held?: { bytes: number; since: number; until: number };
 }
 
 /** A `traffic` event covers at most this many ns before it. */

@@ -2,6 +2,7 @@ import { rowsOfKind as eventsOfKind } from '../../../checkers/analysis/event-ind
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { readMemberLoss } from '../../history/member-losses.js';
 import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -97,7 +98,9 @@ function describeLoss(history: History, rows: readonly number[], truncation: num
     count('flipped') > 0 && `has ${pluralize(count('flipped'), 'flipped bit')}`,
     writes > 0 &&
       lost + undone + count('torn') + count('flipped') === 0 &&
-      (truncation === undefined ? 'loses no write' : `keeps the truncation${formatFileSuffix(history, [truncation])}`),
+      (truncation === undefined
+        ? 'loses no write'
+        : `keeps the truncation${formatFileSuffix([history.body(truncation)])}`),
   ]
     .filter(Boolean)
     .join(', ');
@@ -108,10 +111,12 @@ function describeMemberLoss(history: History, begin: number): string {
   const { name, nodes } = describeFaultEvent(history, begin);
   if (name !== 'power-loss') return '';
   const losses = [...eventsOfKind(history, 'run', 'member-loss')]
-    .filter((row) => history.time[row] === history.time[begin] && nodes.includes(String(history.body(row).member)))
-    .sort((a, b) => Number(history.body(b).bytes) - Number(history.body(a).bytes));
-  const bytes = sumField(history, losses, 'bytes');
-  return bytes > 0 ? `loses ${pluralize(bytes, 'unsynced byte')}${formatFileSuffix(history, losses)}` : '';
+    .filter((row) => history.time[row] === history.time[begin])
+    .map((row) => readMemberLoss(history, row))
+    .flatMap(({ member, dropped }) => (nodes.includes(member) ? dropped : []))
+    .sort((a, b) => b.bytes - a.bytes);
+  const total = losses.reduce((sum, { bytes }) => sum + bytes, 0);
+  return total > 0 ? `loses ${pluralize(total, 'unsynced byte')}${formatFileSuffix(losses)}` : '';
 }
 
 function describeRecovery(history: History, rows: readonly number[]): string {
@@ -120,14 +125,14 @@ function describeRecovery(history: History, rows: readonly number[]): string {
   const removed = sumField(history, truncations, 'bytes');
   return removed === 0
     ? ''
-    : `truncates ${pluralize(removed, 'byte')}${formatFileSuffix(history, truncations)} during recovery`;
+    : `truncates ${pluralize(removed, 'byte')}${formatFileSuffix(truncations.map((row) => history.body(row)))} during recovery`;
 }
 
 const MAX_NAMES_LENGTH = 60;
 
 /** Returns ` of log`, or nothing for the disk of a built-in node, which has no names. */
-function formatFileSuffix(history: History, rows: readonly number[]): string {
-  const names = new Set(rows.map((row) => history.body(row).file).filter((file) => typeof file === 'string'));
+function formatFileSuffix(changes: readonly { file?: unknown }[]): string {
+  const names = new Set(changes.map(({ file }) => file).filter((file) => typeof file === 'string'));
   return names.size === 0 ? '' : ` of ${truncateText(escapeTerminal([...names].join(', ')), MAX_NAMES_LENGTH)}`;
 }
 

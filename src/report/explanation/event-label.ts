@@ -97,6 +97,8 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
     if (typeof member === 'string' && typeof kind === 'string')
       return joinFields(`${member} reports ${kind}`, fields, focus);
   }
+  if (v === 'run' && k === 'member-exit' && typeof history.body(row).member === 'string')
+    return `${history.body(row).member} exits${why}`;
   if (v === 'run') return `${withFields(RUN_LABELS.get(k) ?? k)}${k === 'crash' ? '' : why}`;
   if (v === 'disk' && k === 'lost') return withFields('loses unsynced data:');
   if (v === 'node' && k === 'lead') return withFields('becomes leader,').replace(/,$/, '');

@@ -193,3 +193,33 @@ test.each([
   );
   expect(explain(history, [4]).some(({ text }) => text === 'truncates the file state from 48 to 8 bytes')).toBe(isStep);
 });
+
+describe('simulated members', () => {
+  const runEvent = (k: string, body: object) => ({ v: 'run', k, body: JSON.stringify(body) }) as HandWrittenEvent;
+  const textsOf = (history: History) => explain(history, [1]).map(({ subject, text }) => `${subject}: ${text}`);
+
+  test('shows the last disk calls, the connections and the held data before the evidence', () => {
+    const calls = [
+      { call: 'write', file: 'tmp', bytes: 9 },
+      { call: 'rename', from: 'tmp', file: 'vote' },
+    ];
+    const loss = runEvent('member-loss', { member: 'n1', cause: 'power-loss', calls, peers: ['n2'] });
+    const routes = [
+      { from: 'n2', to: 'n3', held: { bytes: 5, since: 1e5, until: 9e5 } },
+      { from: 'n3', to: 'n2', held: { bytes: 7, since: 5e5, until: 25e5 } },
+    ];
+    expect(textsOf(record(loss, wrong('n3'), loss, runEvent('traffic', { routes })))).toEqual([
+      'n1: last disk calls: write tmp (9 bytes), rename tmp to vote; its connections to n2 go silent',
+      'n3 → n2: a partition holds 7 bytes during the next 2 ms',
+      'n2 → n3: arrival of 5 bytes that a partition held for up to 800 µs',
+      'n3: decide',
+    ]);
+  });
+
+  test('ignores malformed fields', () => {
+    const traffic = runEvent('traffic', { routes: [null, { from: 'n1', to: 'n2', held: 'x' }] });
+    expect(textsOf(record(runEvent('member-loss', { calls: 3, peers: null }), wrong('n3'), traffic))).toEqual([
+      'n3: decide',
+    ]);
+  });
+});

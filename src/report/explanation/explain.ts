@@ -11,6 +11,7 @@ import { groupByCause } from './cause-groups.js';
 import { buildDiagramRows, type DiagramRow } from './diagram-rows.js';
 import { describeLines, numberLines } from './line-text.js';
 import { selectLogSteps } from './log-steps.js';
+import { selectMemberSteps } from './member-steps.js';
 import { findCarrier, kindNameAt, participantAt } from './messages.js';
 import { findNemesisFaults, type NemesisFault } from './nemesis-faults.js';
 import { findInput } from './required-events.js';
@@ -58,8 +59,8 @@ export function explainViolation(
     related.map((one) => one.violation),
   );
   const recorded = withNemesis(history, toSteps(history, story, violation));
-  const steps = selectLogSteps(history, violation, logs).reduce(
-    (all, line) => insertLogLine(history, all, line),
+  const steps = [...selectMemberSteps(history, violation), ...selectLogSteps(history, violation, logs)].reduce(
+    (all, line) => insertByTime(history, all, line),
     recorded,
   );
   return { explanation: { violation: number, related: related.map((one) => one.number), steps }, story };
@@ -170,8 +171,8 @@ function withNemesis(history: History, steps: ExplanationStep[]): ExplanationSte
   return merged;
 }
 
-/** A log line goes before the first step that is later, or before the evidence that its node produced at that instant. */
-function insertLogLine(history: History, steps: ExplanationStep[], line: ExplanationStep): ExplanationStep[] {
+/** A line goes before the first step that is later, or before the evidence that its node produced at that instant. */
+function insertByTime(history: History, steps: ExplanationStep[], line: ExplanationStep): ExplanationStep[] {
   const next = steps.findIndex(({ time = 0, events, proves }) => {
     const isOwnEvidence = proves.length > 0 && participantAt(history, events[0]!) === line.subject;
     return time > line.time! + (isOwnEvidence ? -LOG_ROUNDING_NS : LOG_ROUNDING_NS);

@@ -1,5 +1,6 @@
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../history/history.js';
+import { traitsOf } from '../../history/traits.js';
 import { findUnrepairedTruncation } from './crash-label.js';
 import { describeFaultEvent } from './fault-label.js';
 import { participantAt } from './messages.js';
@@ -19,6 +20,7 @@ export interface FaultSpan {
 export const faultSpansOf = oncePerHistory((history: History): FaultSpan[] => {
   const [begin, end] = [history.kindOf('fault', 'begin'), history.kindOf('fault', 'end')];
   const [crash, exit, start] = ['crash', 'exit', 'start'].map((k) => history.kindOf('run', k));
+  const { hasMembers } = traitsOf(history.header.spec);
   const spans: FaultSpan[] = [];
   const open = new Map<string | number | undefined, FaultSpan>();
   for (let row = 0; row < history.length; row++) {
@@ -31,8 +33,8 @@ export const faultSpansOf = oncePerHistory((history: History): FaultSpan[] => {
     open.delete(key);
     if (kind === end || kind === start) continue;
     const { name, nodes } = kind === begin ? describeFaultEvent(history, row) : { name: 'down', nodes: [node ?? '?'] };
-    // The node's own crash and restart say exactly when it was down. The other two only generate faults.
-    if (name === 'crash' || name === 'random' || name === 'nemesis') continue;
+    // A node's own crash and restart say exactly when it was down, but a member has neither. The other two only generate faults.
+    if ((name === 'crash' && !hasMembers) || name === 'random' || name === 'nemesis') continue;
     const span = { begin: row, end: Number.POSITIVE_INFINITY, name, nodes };
     spans.push(span);
     open.set(key, span);

@@ -5,7 +5,7 @@ import { parseExactJson, unwrapLargeIntegers } from '../../history/json/exact-js
 import { truncateText } from '../../support/format-text.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { witnessRowsOf } from '../violations.js';
-import { findCarrier, findTrigger, isBetweenNodes } from './messages.js';
+import { findCarrier, findTrigger, isBetweenNodes, kindNameAt } from './messages.js';
 import { type ExplanationStep, RELEVANCE } from './step.js';
 
 /** The last events of the witness at which a node's log is quoted. */
@@ -35,7 +35,7 @@ interface LogWindow {
 export function selectLogSteps(history: History, violation: Violation, logs: readonly NodeLog[]): ExplanationStep[] {
   const witness = [...witnessRowsOf(violation)].sort((a, b) => a - b);
   if (logs.length === 0 || witness.length === 0) return [];
-  const windows = findMoments(history, witness);
+  const windows = [...findMoments(history, witness), ...findMemberMoments(history, witness, logs)];
   if (!rowsOfKind(history, 'relay', 'send').some((row) => isBetweenNodes(history, row))) {
     const [from, to] = [history.time[witness[0]!]!, history.time[witness.at(-1)!]!];
     windows.push(
@@ -85,6 +85,21 @@ function findMoments(history: History, witness: readonly number[]): LogWindow[] 
       const trigger = findTrigger(history, row);
       const from = trigger === undefined ? time[row]! - MOMENT_NS : time[trigger]!;
       return { process: process[row]!, from, to: time[row]!, lines: LINES_PER_MOMENT, relevance: RELEVANCE.log };
+    });
+}
+
+/** Returns, latest first, the periods before the reports of members in the witness. Those events have no process. */
+function findMemberMoments(history: History, witness: readonly number[], logs: readonly NodeLog[]): LogWindow[] {
+  return witness
+    .filter((row) => kindNameAt(history, row) === 'run member-event')
+    .slice(-MAX_MOMENTS)
+    .reverse()
+    .flatMap((row) => {
+      const { process } = logs.find(({ member }) => member === history.body(row).member) ?? {};
+      const to = history.time[row]!;
+      return process === undefined
+        ? []
+        : { process, from: to - MOMENT_NS, to, lines: LINES_PER_MOMENT, relevance: RELEVANCE.log };
     });
 }
 

@@ -26,7 +26,16 @@ export interface ExplanationStep extends LineText {
 }
 
 /** The relevance of the steps that are not scored. A message or local event scores between 1 and about 30. */
-export const RELEVANCE = { evidence: 100, fault: 46, input: 40, log: 14, bystanderLog: 6, none: 0 } as const;
+export const RELEVANCE = {
+  evidence: 100,
+  fault: 46,
+  input: 40,
+  memberLoss: 17.5,
+  log: 14,
+  heldData: 10.5,
+  bystanderLog: 6,
+  none: 0,
+} as const;
 
 /** What led to a violation. Every output renders these steps. */
 export interface ViolationExplanation {

@@ -1,3 +1,4 @@
+import type { MemberLoss } from '../../history/member-losses.js';
 import type { MemberChannel, MemberFault } from '../node-api/members.js';
 
 /**
@@ -53,8 +54,8 @@ export interface MemberLine {
 export interface MemberListener {
   /** A member has exited by itself. `why` has its status and its last output. */
   exited(member: string, why: string): void;
-  /** A power loss has dropped a file's unsynced writes. Only the simulator reports that. */
-  lostData?(member: string, file: string, bytes: number): void;
+  /** A fault has ended a member. Only the simulator reports that. */
+  wentDown?(loss: MemberLoss): void;
   /** The adapter's process has written a line. See AdapterOutput. */
   adapterWrote(line: string): void;
 }

@@ -245,8 +245,7 @@ export function createMemberSupervisor(
       host.open({
         exited,
         adapterWrote: adapter.receive,
-        lostData: (member, file, bytes) =>
-          run.record({ v: 'run', k: 'member-loss', body: JSON.stringify({ member, file, bytes }) }),
+        wentDown: (loss) => run.record({ v: 'run', k: 'member-loss', body: JSON.stringify(loss) }),
       });
       if (host.pollAdapters !== undefined) keepPolling();
       adapter.call({ hook: 'load' }, ADAPTER_LOAD_TIMEOUT, ({ value, error }) => {

@@ -25,7 +25,6 @@ export function createTcpConnection(
 
 /** An end as its peer sees it. */
 interface TcpEnd extends ConnectionEnd {
-  readonly route: MachineRoute;
   readonly timers: TcpTimers;
   /** Undefined unless the end is open. */
   id: number | undefined;
@@ -58,8 +57,11 @@ function createTcpEnd(
       if (!peer().isEstablished && peer().id !== undefined) peer().timers.onUnacknowledged();
       ports.awaitChange(retry);
     },
-    arrive(segment) {
-      if (powerLosses === kernel.powerLosses) peer().receive(segment);
+    arrive(segment, heldSince) {
+      if (powerLosses !== kernel.powerLosses) return;
+      if (heldSince !== undefined && segment.kind === 'data' && peer().id !== undefined)
+        meter.countHeld(route, segment.bytes.length, heldSince);
+      peer().receive(segment);
     },
   });
 

@@ -1,4 +1,5 @@
 import type { SocketAddress, SocketInput, SocketProtocol, TcpSegment, TcpTimeouts } from './packets.js';
+import type { MachineRoute } from './routes.js';
 
 /** What the network knows about one machine. It outlasts the machine's programs. */
 export interface MachineKernel {
@@ -17,6 +18,7 @@ export interface MachineKernel {
 }
 
 export interface ConnectionEnd {
+  readonly route: MachineRoute;
   send(segment: TcpSegment): void;
   configure(timeouts: TcpTimeouts): void;
   /** Closes the end of a program that has ended. The peer is notified, unless the machine has lost power. */

@@ -15,7 +15,8 @@ export interface SegmentQueuePorts extends Pick<RoutePorts, 'now' | 'schedule'> 
   canArrive(): boolean;
   /** Calls `retry` after the next change of partitions or power. */
   awaitChange(retry: () => void): void;
-  arrive(segment: TcpSegment): void;
+  /** `heldSince` is set if a partition has held the segment. */
+  arrive(segment: TcpSegment, heldSince: number | undefined): void;
 }
 
 /** This share of the data between machines arrives in two parts. */
@@ -26,6 +27,8 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
   const queue: { segment: TcpSegment; due: number }[] = [];
   let timer: Timer | undefined;
   let isHeld = false;
+  /** When a partition last ended that had stopped the queue. What was due by then has been held. */
+  let releasedAt = -1;
 
   function scheduleHead(earliest = now()): void {
     if (queue.length > 0) timer ??= ports.schedule(Math.max(queue[0]!.due, earliest), deliverHead);
@@ -37,17 +40,20 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
       hold();
       return;
     }
+    const { due } = queue[0]!;
     const segment = queue[0]!.segment.kind === 'data' ? takeDueData() : queue.shift()!.segment;
     scheduleHead();
-    ports.arrive(segment);
+    ports.arrive(segment, due <= releasedAt ? due : undefined);
   }
 
   function hold(): void {
-    if (route.isCut) route.hits++;
+    const { isCut } = route;
+    if (isCut) route.hits++;
     isHeld = true;
     const since = now();
     ports.awaitChange(() => {
       isHeld = false;
+      if (isCut) releasedAt = now();
       scheduleHead(now() + RETRANSMISSION_TIME - ((now() - since) % RETRANSMISSION_TIME));
     });
   }

@@ -188,3 +188,18 @@ test('reports the size and checksum of the traffic', () => {
   wait(5);
   expect(traffic.at(-1)).toEqual({ from: 'a', to: 'b', bytes: 9, crc: 0xcbf43926 });
 });
+
+test('reports how much data a partition has held, and for how long', () => {
+  const { network, traffic, write, wait } = setUpConnected();
+  network.cut([['a', 'b']]);
+  write('held');
+  wait(2.1);
+  network.cut([]);
+  wait(1);
+  write('prompt');
+  wait(2);
+  expect(traffic.flatMap(({ held }) => held ?? [])).toEqual([
+    { bytes: 4, since: expect.closeTo(1e9, -7), until: expect.closeTo(3.2e9, -7) },
+  ]);
+  expect(network.listPeers('a')).toEqual(['b']);
+});

@@ -48,6 +48,8 @@ export interface StreamNetwork {
   countHits(channels: readonly MemberChannel[]): number;
   /** Calls `onTraffic` with what it has not been given yet. */
   flushTraffic(): void;
+  /** Returns the other machines to which a machine has open connections. */
+  listPeers(machine: string): string[];
   /** Returns where the machine's running program has listened. */
   listListeners(machine: string, protocol: SocketProtocol): SocketAddress[];
 }
@@ -146,6 +148,10 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     },
     flushTraffic: meter.flush,
     countHits: (channels) => channels.reduce((sum, [from, to]) => sum + routeOf(from, to).hits, 0),
+    listPeers(machine) {
+      const peers = new Set(Array.from(kernelOf(machine).ends.values(), ({ route }) => route.to));
+      return [...peers].filter((peer) => peer !== machine).sort();
+    },
     listListeners: (machine, protocol) => [...kernelOf(machine).listening[protocol].values()],
   };
 }

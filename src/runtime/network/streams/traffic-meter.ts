@@ -6,6 +6,8 @@ import type { MachineRoute, RoutePorts } from './routes.js';
 /** Sums up what is sent, so that a history stays small, but differs if any byte does. */
 export interface TrafficMeter {
   count(route: MachineRoute, packet: TcpSegment | UdpDatagram): void;
+  /** Counts data that arrives now, after a partition has held it. */
+  countHeld(route: MachineRoute, bytes: number, since: number): void;
   /** Reports the unfinished period. */
   flush(): void;
 }
@@ -18,12 +20,22 @@ export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraf
     totals.clear();
   }
 
+  function totalOf(route: MachineRoute): RouteTraffic {
+    if (totals.size === 0) ports.schedule(ports.now() + TRAFFIC_PERIOD, endPeriod);
+    const total = totals.get(route) ?? { from: route.from, to: route.to, bytes: 0, crc: 0 };
+    totals.set(route, total);
+    return total;
+  }
+
   return {
     flush: endPeriod,
+    countHeld(route, bytes, since) {
+      const total = totalOf(route);
+      const { held = { bytes: 0, since } } = total;
+      total.held = { bytes: held.bytes + bytes, since: Math.min(held.since, since), until: ports.now() };
+    },
     count(route, packet) {
-      if (totals.size === 0) ports.schedule(ports.now() + TRAFFIC_PERIOD, endPeriod);
-      const total = totals.get(route) ?? { from: route.from, to: route.to, bytes: 0, crc: 0 };
-      totals.set(route, total);
+      const total = totalOf(route);
       if (packet.kind === 'datagram') total.datagrams = (total.datagrams ?? 0) + 1;
       if (packet.kind === 'connect') total.connects = (total.connects ?? 0) + 1;
       else if (packet.kind === 'reset') total.resets = (total.resets ?? 0) + 1;

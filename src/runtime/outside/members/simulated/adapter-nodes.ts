@@ -10,7 +10,7 @@ export interface AdapterNodes extends Pick<Host, 'start' | 'end' | 'deliver'> {
   readStdout(bytes: Buffer): void;
 }
 
-/** No member can have this name, because a member's ends with a number. */
+/** No member or client program may have this name. */
 export const ADAPTER_MACHINE = 'adapter';
 
 /** Participants other than `nodes`, which are the user's client programs, are left to the simulator. */

@@ -3,6 +3,7 @@ import type { MembersPlan } from '../../../faults/outside-plan.js';
 import type { HostListener } from '../../../hosts/host.js';
 import type { MemberHost, MemberLine, MemberListener } from '../../../hosts/member-host.js';
 import { NATIVE_DATA_FOLDER } from '../../../hosts/sim/lockstep/native/settings.js';
+import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../../hosts/sim/simulator.js';
 import type { NetworkLayout } from '../../../network/streams/stream-network.js';
 import { assignMemberPorts, requestMemberPorts } from '../../../node-api/member-ports.js';
@@ -12,7 +13,7 @@ import { assembleCluster, planMembers } from '../cluster-layout.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../member-server.js';
 import { findMissingServer } from '../requirements.js';
 import { ADAPTER_MACHINE, createAdapterNodes } from './adapter-nodes.js';
-import { countDiskEvent, startCountingHits } from './fault-hits.js';
+import { startCountingHits } from './fault-hits.js';
 import { formatMemberExit } from './install.js';
 import { createSimulatedMember } from './member.js';
 import { createAdapterProgram, type MemberSetup } from './programs.js';
@@ -31,6 +32,10 @@ export function createClusterSimulator(
   options: SimulatorOptions,
   listener: HostListener,
 ): Simulator {
+  if (plan.nodes.includes(ADAPTER_MACHINE) || ADAPTER_MACHINE in options.programs)
+    throw new NotSimulableError(
+      `the simulator uses the name "${ADAPTER_MACHINE}" for the adapter's machine. Rename the member or client in the scenario.`,
+    );
   const { cluster, setups, layout } = placeMembers(plan, config);
   const events: MemberLine[] = [];
   let memberListener: MemberListener;
@@ -40,6 +45,7 @@ export function createClusterSimulator(
       simulator: () => simulator,
       canStall,
       onEvent: (line) => events.push(line),
+      onLoss: (loss) => memberListener.wentDown?.(loss),
       onExit: (why) => memberListener.exited(setup.scope.member.name, why),
     }),
   );
@@ -65,11 +71,7 @@ export function createClusterSimulator(
         else if (byName.has(name)) byName.get(name)!.exited(status);
         else listener.exited(name, incarnation, status);
       },
-      disk(name, _incarnation, kind, fields) {
-        if (!byName.has(name)) return;
-        countDiskEvent(byName.get(name)!, kind, fields);
-        if (kind === 'lost') memberListener.lostData?.(name, String(fields.file), Number(fields.bytes));
-      },
+      disk: (name, _incarnation, kind, fields) => byName.get(name)?.diskTrace.add(kind, fields),
     },
   );
   const soon = (action: () => void) => void simulator.schedule(simulator.now(), action);

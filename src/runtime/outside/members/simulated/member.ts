@@ -1,4 +1,5 @@
 import { realpathSync } from 'node:fs';
+import type { MemberLoss } from '../../../../history/member-losses.js';
 import type { ExitStatus } from '../../../hosts/host.js';
 import type { MemberLine } from '../../../hosts/member-host.js';
 import type { LinkCommand } from '../../../hosts/sim/lockstep/environment.js';
@@ -10,6 +11,7 @@ import { createEventSplitter } from '../event-files.js';
 import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
 import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
 import { KILL_MARKER, type MemberServer } from '../member-server.js';
+import { createDiskTrace, type DiskTrace } from './disk-trace.js';
 import { formatMemberExit, installMember } from './install.js';
 import { quoteSimulatedLogFile, readSimulatedLogFiles } from './log-files.js';
 import { createMemberProgram, type MemberSetup } from './programs.js';
@@ -23,10 +25,9 @@ export interface SimulatedMember
   end(losesPower: boolean): void;
   pause(paused: boolean): void;
   exited(status: ExitStatus): void;
-  /** Makes its writes so far durable, and resets `diskEvents`. */
+  /** Makes its writes so far durable, and resets the counts of `diskTrace`. */
   finishStartup(): void;
-  /** How often each kind of disk event has occurred, and the bytes that were `written`. A history would grow too large with the events. */
-  diskEvents: Map<string, number>;
+  diskTrace: DiskTrace;
   listExecutables(): string[];
   /** Returns what its finished incarnations have printed, and its log files. */
   readLogs(): NodeOutput[];
@@ -38,6 +39,7 @@ export interface SimulatedMemberPorts {
   canStall: boolean;
   onEvent(line: MemberLine): void;
   onExit(why: string): void;
+  onLoss(loss: MemberLoss): void;
 }
 
 /** A server that exits after a disk error has done nothing wrong. As under a service manager, it restarts after this many ns. */
@@ -50,7 +52,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   const machine = () => simulator().machineOf(name);
   const listSockets = () => simulator().network.listListeners(name, 'tcp');
   const tail = () => machine().latestCode?.outputTail?.() || quoteSimulatedLogFile(machine().disk);
-  const diskEvents = new Map<string, number>();
+  const diskTrace = createDiskTrace();
   const executables = new Set<string>();
   const killTimes = new Map<number, number>();
   let incarnation = 0;
@@ -66,9 +68,16 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     if (isPaused) simulator().pause(name, incarnation, true);
   }
 
+  function damageDisk(losesPower: boolean): void {
+    const { disk } = machine();
+    if (losesPower && disk.faults.tear === 1) return disk.crash();
+    if (losesPower) disk.dropUnsyncedWrites();
+    if (disk.faults.flip) disk.crash(false);
+  }
+
   return {
     name,
-    diskEvents,
+    diskTrace,
     start,
     program: createMemberProgram(setup.group.command, setup, {
       canStall,
@@ -82,11 +91,10 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       if (isRunning) killTimes.set(incarnation, simulator().now());
       [isRunning, isPaused] = [false, false];
       restart?.cancel();
+      const peers = simulator().network.listPeers(name);
       simulator().halt(name, losesPower);
-      const { disk } = machine();
-      if (losesPower && disk.faults.tear === 1) return disk.crash();
-      if (losesPower) disk.dropUnsyncedWrites();
-      if (disk.faults.flip) disk.crash(false);
+      damageDisk(losesPower);
+      ports.onLoss({ member: name, cause: losesPower ? 'power-loss' : 'crash', ...diskTrace.take(), peers });
     },
     pause(paused) {
       isPaused = paused;
@@ -94,13 +102,14 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     },
     exited(status) {
       isRunning = false;
-      if (status.afterDiskError) restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
-      else ports.onExit(formatMemberExit({ ...status, stderrTail: tail() }));
+      if (!status.afterDiskError) return ports.onExit(formatMemberExit({ ...status, stderrTail: tail() }));
+      ports.onLoss({ member: name, cause: 'disk-error', ...diskTrace.take(), peers: [] });
+      restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
     },
     finishStartup() {
       machine().latestCode?.flushMappings?.();
       machine().disk.writeBack();
-      diskEvents.clear();
+      diskTrace.counts.clear();
     },
     hasProcess: () => isRunning,
     isListening: () => hasOwnPort(setup.scope.member, listSockets()),

@@ -1,0 +1,48 @@
+import type { History } from './history.js';
+
+/** The body of a `member-loss` event: what was interrupted when a simulated member went down. */
+export interface MemberLoss {
+  member: string;
+  cause: 'crash' | 'power-loss' | 'disk-error';
+  /** The unsynced writes that were dropped. */
+  dropped: { file: string; bytes: number }[];
+  /** The incarnation's last disk calls, oldest first. A sync counts when it has ended. */
+  calls: MemberDiskCall[];
+  /** The other machines to which it had connections. */
+  peers: string[];
+}
+
+export interface MemberDiskCall {
+  /** `write`, or else the kind of a disk event. */
+  call: string;
+  file?: string;
+  /** The old name, for a rename or a link. */
+  from?: string;
+  /** The size of consecutive writes to the file. */
+  bytes?: number;
+}
+
+/** A history may be malformed, so a field of another type is read as empty. */
+export function readMemberLoss(history: History, row: number): MemberLoss {
+  const { member, cause, dropped, calls, peers } = history.body(row);
+  return {
+    member: textOf(member),
+    cause: cause === 'power-loss' || cause === 'disk-error' ? cause : 'crash',
+    dropped: listOf(dropped)
+      .map(Object)
+      .map(({ file, bytes }) => ({ file: textOf(file), bytes: sizeOf(bytes) })),
+    calls: listOf(calls)
+      .map(Object)
+      .map(({ call, file, from, bytes }) => ({
+        call: textOf(call),
+        file: textOf(file),
+        from: textOf(from),
+        bytes: sizeOf(bytes),
+      })),
+    peers: listOf(peers).map(textOf),
+  };
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+const sizeOf = (value: unknown): number => (typeof value === 'number' ? value : 0);
+const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);

@@ -1,0 +1,85 @@
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import type { Violation } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
+import { type MemberDiskCall, readMemberLoss } from '../../history/member-losses.js';
+import { readTrafficRoutes } from '../../history/traffic-events.js';
+import { truncateText } from '../../support/format-text.js';
+import { pluralize } from '../../support/pluralize.js';
+import { escapeTerminal } from '../escape.js';
+import { formatElapsed } from '../format.js';
+import { witnessRowsOf } from '../violations.js';
+import { type ExplanationStep, RELEVANCE } from './step.js';
+
+type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' | 'text'>>;
+
+const MAX_FACTS_OF_A_KIND = 3;
+const MAX_TEXT_LENGTH = 320;
+const MAX_PATH_LENGTH = 28;
+
+/** Shows what faults did to the disks and connections of simulated members, near the evidence and not after it. */
+export function selectMemberSteps(history: History, violation: Violation): ExplanationStep[] {
+  const moments = Array.from(witnessRowsOf(violation), (row) => history.time[row]!);
+  const end = moments.reduce((max, time) => Math.max(max, time), -Infinity);
+  const distanceOf = ({ time }: MemberFact) =>
+    moments.reduce((min, moment) => Math.min(min, Math.abs(moment - time)), Infinity);
+  const select = (facts: MemberFact[], relevance: number): ExplanationStep[] =>
+    facts
+      .filter(({ time }) => time <= end)
+      .sort((a, b) => distanceOf(a) - distanceOf(b))
+      .slice(0, MAX_FACTS_OF_A_KIND)
+      .map((fact, rank) => ({
+        ...fact,
+        kind: 'event',
+        text: truncateText(escapeTerminal(fact.text), MAX_TEXT_LENGTH),
+        context: [],
+        warnings: [],
+        proves: [],
+        relevance: relevance / (1 + rank / MAX_FACTS_OF_A_KIND),
+      }));
+  return [
+    ...select(listLosses(history), RELEVANCE.memberLoss),
+    ...select(listHeldData(history, end), RELEVANCE.heldData),
+  ];
+}
+
+function listLosses(history: History): MemberFact[] {
+  return [...rowsOfKind(history, 'run', 'member-loss')].flatMap((row) => {
+    const { member, cause, calls, peers } = readMemberLoss(history, row);
+    const parts = [
+      cause === 'disk-error' && 'exits after a disk error',
+      calls.length > 0 && `last disk calls: ${calls.map(formatDiskCall).join(', ')}`,
+      peers.length > 0 && `its connections to ${peers.join(', ')} ${cause === 'power-loss' ? 'go silent' : 'close'}`,
+    ].filter(Boolean);
+    return parts.length === 0
+      ? []
+      : { events: [row], time: history.time[row]!, subject: member, text: parts.join('; ') };
+  });
+}
+
+function formatDiskCall({ call, file = '', from, bytes }: MemberDiskCall): string {
+  if (call === 'nospace') return 'a call that found the disk full';
+  const paths = (from ? [from, file] : [file]).map(shortenPath).join(' to ');
+  return `${call === 'failed' ? 'failed sync' : call} ${paths}${bytes ? ` (${pluralize(bytes, 'byte')})` : ''}`;
+}
+
+/** The end of a path tells files apart. */
+function shortenPath(path: string): string {
+  return path.length > MAX_PATH_LENGTH ? `…${path.slice(1 - MAX_PATH_LENGTH)}` : path;
+}
+
+/** Data that was still held at `end` is shown when it was stopped, and other data when it arrived. */
+function listHeldData(history: History, end: number): MemberFact[] {
+  return [...rowsOfKind(history, 'run', 'traffic')]
+    .flatMap((row) => readTrafficRoutes(history, row))
+    .flatMap(({ from, to, held }) => {
+      if (!held || typeof from !== 'string' || typeof to !== 'string') return [];
+      const { bytes, since, until } = held;
+      if (![bytes, since, until].every(Number.isFinite)) return [];
+      const [size, length] = [pluralize(bytes, 'byte'), formatElapsed(until - since)];
+      // The `traffic` event comes up to a second later, so its number would be out of order.
+      const route = { events: [], subject: `${from} → ${to}` };
+      return until <= end
+        ? { ...route, time: until, text: `arrival of ${size} that a partition held for up to ${length}` }
+        : { ...route, time: since, text: `a partition holds ${size} during the next ${length}` };
+    });
+}
