@@ -47,6 +47,20 @@ const CASES: [name: string, scenario: object, expected: RegExp, members?: object
     /^FAIL set\/lost.*loses \d+ unsynced bytes of set/,
   ],
   [
+    'a write stays unsynced through a crash and an exit after a disk error',
+    {
+      workload: undefined,
+      steps: [1, 2].flatMap((element) => [{ client: 'c1', at: 'n0', do: { add: { element } } }, { wait: '1s' }]),
+      faults: [
+        { at: '100ms', for: '100ms', crash: 'n0' },
+        { at: '900ms', for: '300ms', 'disk-full': 'n0' },
+        { at: '1800ms', for: '100ms', 'power-loss': 'n0' },
+      ],
+    },
+    /^FAIL set\/lost.*crash of n0.*last disk calls: create set, write set \(2 bytes\).*exits after a disk error.*loses 2 unsynced bytes/,
+  ],
+  ["a member cannot have the adapter's name", { nodes: { ids: ['adapter'] } }, /Rename the member/],
+  [
     'a power loss keeps synced writes',
     { ...SYNCING, ...withFault({ 'power-loss': 'all' }) },
     /^PASS.* 1 of 1 fault hit/,
@@ -121,6 +135,17 @@ testNatively('a failure is shrunk to its evidence, with the actual time and targ
   const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
   expect(await touchstone('explore', writeProject({ faults }).scenario, ...flags)).toMatch(
     /to 1 operation and 1 fault .*\{at: \d+ms, for: \d+ms, power-loss: \[n0\]\}/,
+  );
+});
+
+testNatively("a violation of a member's invariant is shrunk, although it cites no operation", async () => {
+  const faults = [
+    { at: '10ms', for: '10ms', pause: 'n0' },
+    { at: '150ms', for: '100ms', skew: { node: 'n0', by: '400d' } },
+  ];
+  const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
+  expect(await touchstone('explore', writeProject({ faults }).scenario, ...flags)).toMatch(
+    /invariants\/assert: from \d+ operations to 1 operation and 1 fault/,
   );
 });
 

@@ -26,6 +26,8 @@ export interface SimulatorOptions {
   onTimer?: ((delay: number) => void) | undefined;
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
+  /** Whether an exit after a disk error leaves unsynced writes in the cache, where a later power loss finds them. */
+  keepsCache?: boolean;
   /**
    * For runs from before revision 3: all machines have the same uptime, no clock shows a time before the start of the run,
    * and readings in Python and Node.js take no time.
@@ -201,7 +203,8 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       machine.disk.close();
       return listener.exited(node, instance.incarnation, status);
     }
-    machine.disk.crash(options.powerLoss);
+    if (options.keepsCache) machine.disk.detach();
+    else machine.disk.crash(options.powerLoss);
     machine.bootedAt = queue.now() + REBOOT_TIME;
     listener.exited(node, instance.incarnation, { ...status, afterDiskError: true });
   }

@@ -61,7 +61,7 @@ export function createClusterSimulator(
     [ADAPTER_MACHINE]: createAdapterProgram(plan, { ...settings, adapter: plan.adapter, cluster }, readStdout),
   };
   const simulator: Simulator = createSimulator(
-    { ...options, programs: { ...options.programs, ...programs }, layout, powerLoss: false },
+    { ...options, programs: { ...options.programs, ...programs }, layout, powerLoss: false, keepsCache: true },
     {
       ...listener,
       started: (name, incarnation) => name in programs || listener.started(name, incarnation),
