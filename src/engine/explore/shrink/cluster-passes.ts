@@ -40,6 +40,16 @@ export async function reduceClusterFailure(
   tester: CandidateTester,
   cleaner: CandidateTester,
 ): Promise<ShrinkCandidate> {
+  const first = await reduceOnce(candidate, tester, cleaner);
+  // With its rounded times, a failure that resisted every removal is another run, which may not.
+  return hasFewParts(first) || tester.isExhausted() ? first : reduceOnce(first, tester, cleaner);
+}
+
+async function reduceOnce(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+  cleaner: CandidateTester,
+): Promise<ShrinkCandidate> {
   const halved = await halveParts(await repeatCuts(candidate, tester), tester);
   const small = await removeParts((await reduceStalls(halved, tester, 0)) ?? halved, tester);
   const run = await tester.fails(small);

@@ -51,3 +51,8 @@ test('if no operation is cited, a fault keeps the load around it, and the run la
     tailNs: 4e9,
   });
 });
+
+test('one cut starts the last updates at once, each from its own client', () => {
+  const operations = ['c1', 'c2', 'c3'].map((client) => expect.objectContaining({ client, after: 200e6 }));
+  expect(cuts).toContainEqual(expect.objectContaining({ operations, faults: [] }));
+});

@@ -1,3 +1,4 @@
+import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 /**
  * Guesses from a violation's evidence which small part of a run caused it. A run of a cluster takes seconds, so there is
  * time for dozens of guesses, but not for a blind search.
@@ -91,14 +92,24 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
   const { operations, faults, moments } = evidence;
   const all = operations.map(({ planned }) => planned);
   const cited = all.filter((_, i) => operations[i]!.isWitness);
-  const recent = all.filter(({ after }, i) => i === 0 || after <= moments.at(-1)!).slice(-RECENT_OPERATIONS);
+  const earlier = all.filter(({ after }, i) => i === 0 || after <= moments.at(-1)!);
+  const recent = earlier.slice(-RECENT_OPERATIONS);
   const nearby = all.filter((one) => cited.includes(one) || recent.includes(one));
   const nearest = rankFaults(faults, moments);
 
   for (const count of [0, 1]) yield cutRun(evidence, cited.length > 0 ? cited : nearby, nearest.slice(0, count));
   yield cutRun(evidence, nearby, []);
+  const updates = earlier.filter(({ operation }) => isUpdate({ do: operation })).slice(-RECENT_OPERATIONS);
+  // Only the final reads can show what updates alone have done.
+  if (updates.length > 1 && evidence.endedBy === 'settling') yield cutRun(evidence, startTogether(updates), []);
   yield evidence.prefix;
   yield* cited.length > 0 ? listCitedCuts(evidence, cited, nearest) : listWindowCuts(evidence, nearest);
+}
+
+/** A race that needed exact timing becomes likely when all requests reach one member at once. */
+function startTogether(operations: readonly PlannedOperation[]): PlannedOperation[] {
+  const { at, after } = operations[0]!;
+  return operations.map((one, i) => ({ ...one, client: `c${i + 1}`, at, after }));
 }
 
 /** Keeps the cited operations, and then all on their keys, with more and more faults. */
