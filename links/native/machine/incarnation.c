@@ -18,7 +18,7 @@ static void make_switches_cheap(void) {
   // Waking another core costs several times as much as a switch on this one.
   cpu_set_t cores;
   CPU_ZERO(&cores);
-  CPU_SET(sched_getcpu(), &cores);
+  CPU_SET(settings.real_core < 0 ? sched_getcpu() : settings.real_core, &cores);
   sched_setaffinity(0, sizeof cores, &cores);
 #ifndef __SANITIZE_ADDRESS__
   // With the program's setting, a switch need not write a control register. The link then cannot use the real vDSO.

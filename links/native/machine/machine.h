@@ -62,7 +62,7 @@ typedef struct {
 } Strings;
 typedef struct {
   uint64_t seed;
-  int cores;
+  int cores, real_core;
   const char *hostname, *address, *cwd;
   Strings arguments, environment, private_folders, files, outputs, lost_files, stalled_calls;
 } Settings;

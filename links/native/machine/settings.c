@@ -1,7 +1,7 @@
 // The payload of `start`. README.md lists its keys.
 #include "machine/machine.h"
 
-Settings settings = {.cores = 1, .hostname = "localhost", .address = "127.0.0.1", .cwd = DATA_FOLDER};
+Settings settings = {.cores = 1, .real_core = -1, .hostname = "localhost", .address = "127.0.0.1", .cwd = DATA_FOLDER};
 
 static void append_string(Strings *list, char *item) {
   list->items = resize(list->items, (list->count + 2) * sizeof *list->items);
@@ -12,6 +12,7 @@ static void append_string(Strings *list, char *item) {
 static void apply_setting(const char *key, char *value) {
   if (equals(key, "seed")) settings.seed = parse_number(value);
   else if (equals(key, "cores")) settings.cores = (int)parse_number(value);
+  else if (equals(key, "real-core")) settings.real_core = (int)parse_number(value);
   else if (equals(key, "hostname")) settings.hostname = value;
   else if (equals(key, "address")) settings.address = value;
   else if (equals(key, "cwd")) settings.cwd = value;

@@ -3,6 +3,7 @@ import type { MembersPlan } from '../../../faults/outside-plan.js';
 import type { HostListener } from '../../../hosts/host.js';
 import type { MemberHost, MemberLine, MemberListener } from '../../../hosts/member-host.js';
 import { NATIVE_DATA_FOLDER } from '../../../hosts/sim/lockstep/native/settings.js';
+import { bindToCurrentCore } from '../../../hosts/sim/lockstep/native/shared-core.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../../hosts/sim/simulator.js';
 import type { NetworkLayout } from '../../../network/streams/stream-network.js';
@@ -39,6 +40,7 @@ export function createClusterSimulator(
   const { cluster, setups, layout } = placeMembers(plan, config);
   const events: MemberLine[] = [];
   let memberListener: MemberListener;
+  let unbind: (() => void) | undefined;
   const canStall = options.stalls !== undefined && options.stalls.listed?.length !== 0;
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
@@ -79,6 +81,7 @@ export function createClusterSimulator(
   const members: MemberHost = {
     open(given) {
       memberListener = given;
+      unbind = bindToCurrentCore();
       simulator.start(ADAPTER_MACHINE, 1);
     },
     install(timeout) {
@@ -117,6 +120,10 @@ export function createClusterSimulator(
     ...simulator,
     ...nodes,
     members,
+    close() {
+      unbind?.();
+      simulator.close();
+    },
     get output() {
       return [
         ...all.flatMap((member) => member.readLogs()),

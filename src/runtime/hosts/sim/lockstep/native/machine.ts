@@ -10,6 +10,7 @@ import { describeStack } from './code/stacks.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
 import { refuseNatively } from './refusals.js';
 import { encodeSettings } from './settings.js';
+import { findSharedCore } from './shared-core.js';
 import { createMachineSockets, type MachineSockets } from './sockets.js';
 
 /** What the native link adds to the lockstep protocol, for one incarnation. See links/native/README.md. */
@@ -68,6 +69,7 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
         stallCalls,
         lostFiles: [...scratch].filter((path) => !DISPENSABLE_FILE.test(path)),
         addresses,
+        realCore: findSharedCore(),
         natsVariables: sockets.broker?.variables,
       });
     },

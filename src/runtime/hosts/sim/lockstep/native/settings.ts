@@ -16,6 +16,7 @@ export interface MachineSettings {
   /** What earlier incarnations wrote outside the data folder. */
   lostFiles: readonly string[];
   server?: NativeServer | undefined;
+  realCore: number | undefined;
   /** See NetworkLayout. */
   addresses: Readonly<Record<string, string>>;
 }
@@ -41,12 +42,13 @@ const UNSTABLE_VARIABLES = [
 
 /** Returns the payload of `start`. */
 export function encodeSettings(settings: MachineSettings): Buffer {
-  const { seed, node, program, stallCalls, server } = settings;
+  const { seed, node, program, stallCalls, server, realCore } = settings;
   const cores = server && !server.canStall ? CORES.forSpeed : CORES.forRaces;
   const addresses = { [node]: '127.0.0.1', ...settings.addresses };
   const records = [
     `seed=${seed}`,
     `cores=${cores}`,
+    ...(realCore === undefined ? [] : [`real-core=${realCore}`]),
     `hostname=${node}`,
     `address=${addresses[node]}`,
     `cwd=${program.cwd}`,
