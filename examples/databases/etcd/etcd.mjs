@@ -1,12 +1,17 @@
-// Uses etcd's JSON gateway, which needs no driver.
+// Uses etcd's JSON gateway, which needs no driver. `fetch` would work too, but costs several times as much CPU.
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { json } from 'node:stream/consumers';
+
 const [KEY_DOES_NOT_EXIST, PRECONDITION_FAILED] = [20, 22];
 const encode = (value) => btoa(JSON.stringify(value));
 
 async function call({ host, ports }, path, body = {}, timeoutMs = 2000) {
-  const options = { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(timeoutMs) };
-  const response = await fetch(`http://${host}:${ports.client}/v3/${path}`, options);
-  const reply = await response.json();
-  if (!response.ok) throw new Error(reply.message);
+  const options = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) };
+  const sent = request(`http://${host}:${ports.client}/v3/${path}`, options).end(JSON.stringify(body));
+  const [response] = await once(sent, 'response');
+  const reply = await json(response);
+  if (response.statusCode !== 200) throw new Error(reply.message);
   return reply;
 }
 
