@@ -142,12 +142,12 @@ function chooseSystem({ system: wanted }: JobDescription, programs: WorkerProgra
 }
 
 /** The system is passed as a value, so the parser never loads a file that the document names. */
-function parseJobScenario({ scenario: { document } }: JobDescription, system: System): Scenario {
+function parseJobScenario({ scenario: { document }, generator }: JobDescription, system: System): Scenario {
   const refusedKey = whyDocumentRefused(document);
   if (refusedKey !== undefined) refuse(refusedKey);
   try {
     const parsed = parseScenario(JSON.stringify(document), 'the job', SCENARIO_CONTEXT, system);
-    const reason = whyNotDistributable(parsed);
+    const reason = whyNotDistributable({ ...parsed, ...(generator && { generator }) });
     return reason === undefined ? parsed : refuse(reason);
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

@@ -45,9 +45,10 @@ function describePrograms({ nodes }: Scenario): JobDescription['programs'] {
 }
 
 /** Returns the reason why every worker would refuse a scenario, or undefined if there is none. */
-export function whyNotDistributable(scenario: Scenario): string | undefined {
+export function whyNotDistributable(scenario: ScenarioSource): string | undefined {
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
-  const untrusted = whyConfigUntrusted(scenario);
+  const configs = [scenario.config, ...(scenario.generator?.setups ?? []).map(({ config }) => config)];
+  const untrusted = configs.map((config) => whyConfigUntrusted(scenario, config)).find((why) => why !== undefined);
   if (untrusted !== undefined)
     return `${untrusted}. A worker does not accept that from a queue, so set it in the system file.`;
   return findUnsupportedFault('sim', scenario) ?? whyDocumentRefused(scenario.source as object);

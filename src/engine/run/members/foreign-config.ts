@@ -1,22 +1,28 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Scenario } from '../../scenario/scenario.js';
 
 /**
  * Returns why a scenario from a history or a queue must not start its members, as a clause. Its text would become a part of
  * their commands or files, and only the user's own system file may decide those.
  */
-export function whyConfigUntrusted({ definition, config, nodes }: Scenario): string | undefined {
+export function whyConfigUntrusted(
+  { definition, nodes, ...scenario }: Scenario,
+  config = scenario.config,
+): string | undefined {
   if (definition.cluster === undefined) return undefined;
   const templates = JSON.stringify(definition.cluster.members);
   const defaults = definition.configure(
     {},
     nodes.map(({ id }) => id),
   );
+  const isListed = (name: string, value: unknown) =>
+    [defaults[name], ...(definition.searchSettings?.[name] ?? [])].some((own) => isDeepStrictEqual(own, value));
   const [key] =
     Object.entries(config).find(
       ([name, value]) =>
         templates.includes(`{config.${name}}`) &&
         !['number', 'boolean'].includes(typeof value) &&
-        JSON.stringify(value) !== JSON.stringify(defaults[name]),
+        !isListed(name, value),
     ) ?? [];
   return key && `the scenario changes config.${key}, which becomes a part of the members' commands or files`;
 }
