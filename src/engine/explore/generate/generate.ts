@@ -139,11 +139,17 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
 }
 
 function drawSetup({ pilot, setups, profile }: ScenarioSpace, seed: number): SearchSetup {
-  const { operations } = pilot.definition;
+  const { operations, searchSettings } = pilot.definition;
   const supported = setups.filter(({ mix = {} }) =>
     Object.keys(mix).every((name) => [undefined, ...profile.features].includes(operations[name]?.feature)),
   );
-  return createDraws(seed, 'setup').sample(supported, 1, ({ weight = 1 }) => weight)[0] ?? setups[0]!;
+  const setup = createDraws(seed, 'setup').sample(supported, 1, ({ weight = 1 }) => weight)[0] ?? setups[0]!;
+  if (searchSettings === undefined) return setup;
+  const drawn = Object.entries(searchSettings).map(([key, values]) => [
+    key,
+    createDraws(seed, `setting ${key}`).pick(values),
+  ]);
+  return { ...setup, config: { ...Object.fromEntries(drawn), ...setup.config } };
 }
 
 function describeParticipants(

@@ -7,7 +7,7 @@ import { defineSystem } from '../../../systems/api/define-system.js';
 import type { System } from '../../../systems/api/system.js';
 import { resolveDuration } from '../resolve/durations.js';
 import { compileChecks } from './checks.js';
-import { compileConfiguration } from './configuration.js';
+import { compileConfiguration, compileVariedSettings } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup, listSetupRequests } from './harness-requests.js';
@@ -61,6 +61,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...base,
     ...configuration,
     ...cluster,
+    ...compileVariedSettings(source, document, { ...base, ...configuration, ...cluster }),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
     spec: { ...spec, ...checks },

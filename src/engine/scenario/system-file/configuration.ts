@@ -1,5 +1,6 @@
 import type { System } from '../../../systems/api/system.js';
 import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
+import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
 import type { SystemFileSource } from './source.js';
 
@@ -51,6 +52,33 @@ export function compileConfiguration(
     accounts:
       base?.accounts ?? ((config) => (accounts === undefined ? {} : (config.balances as Record<string, number>))),
   };
+}
+
+/** Compiles `vary`. Its keys take precedence over those in the setups of an extended system. */
+export function compileVariedSettings(
+  source: SystemFileSource,
+  { vary }: SystemDocument,
+  { configSchema, searchSetups }: Pick<System, 'configSchema' | 'searchSetups'>,
+): Pick<System, 'searchSettings' | 'searchSetups'> {
+  if (vary === undefined) return {};
+  const { properties } = configSchema as { properties: Record<string, GrammarSchema> };
+  for (const [key, values] of Object.entries(vary)) {
+    if (Object.hasOwn(properties, key))
+      for (const [index, value] of values.entries()) source.validate(properties[key]!, value, ['vary', key, index]);
+    else
+      source.report({
+        path: ['vary', key],
+        key: true,
+        message: `there is no setting "${key}"`,
+        expected: 'a key that has a default under "config"',
+        ...suggestionField(key, Object.keys(properties)),
+      });
+  }
+  const setups = searchSetups?.map(({ config = {}, ...setup }) => ({
+    ...setup,
+    config: Object.fromEntries(Object.entries(config).filter(([key]) => !Object.hasOwn(vary, key))),
+  }));
+  return { searchSettings: vary, ...(setups && { searchSetups: setups }) };
 }
 
 /** A scenario may replace a default with any value of the same type. A default of null allows any value. */

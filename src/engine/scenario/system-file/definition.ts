@@ -31,6 +31,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   /** Nodes that run inside Touchstone, in place of `node`. */
   program?: System['program'];
   config?: Fields;
+  vary?: Record<string, unknown[]>;
   accounts?: Record<string, number>;
   operations?: Record<string, OperationDefinition | null>;
   finalRead?: string | string[];

@@ -171,6 +171,10 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
       description: 'The settings that nodes receive in `init`, with their defaults. A scenario may override them.',
       type: 'object',
     },
+    vary: mapOf(
+      { type: 'array', minItems: 1, description: 'The values. One that is listed twice is drawn twice as often.' },
+      'The settings of `config` for which each generated scenario draws a value, such as a snapshot interval.',
+    ),
     accounts: mapOf(
       { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
       'The initial balance of each account, or `{perNode: BALANCE}` for one account per node, named after it. Nodes receive them as `config.balances`.',
