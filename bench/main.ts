@@ -1,10 +1,11 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
 import { benchDistributed } from './distributed.js';
 import { benchFinding } from './finding.js';
 import { benchLinearizability } from './linearizability.js';
 import { benchOutputs } from './outputs.js';
 import { benchReading } from './reading.js';
+import { benchRealBugs, type RealBugOptions } from './real-bugs.js';
 import { benchRelaying } from './relaying.js';
 import { benchReportPage } from './report-page.js';
 import { benchReshard } from './reshard.js';
@@ -20,7 +21,7 @@ import { benchSnapshots } from './snapshots.js';
 import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
 
 /** The command-line options. Each benchmark uses only those that apply to it. */
-type Options = TransactionBenchOptions & { beside?: string; seeds?: number };
+type Options = TransactionBenchOptions & RealBugOptions & { beside?: string; seeds?: number };
 
 /** All benchmarks, keyed by the name given to `npm run bench -- NAME`. */
 const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
@@ -29,6 +30,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   linearizability: benchLinearizability,
   outputs: ({ only }) => benchOutputs(only),
   reading: () => benchReading(1_000_000),
+  'real-bugs': benchRealBugs,
   relaying: benchRelaying,
   'report-page': () => benchReportPage(1_000_000),
   reshard: benchReshard,
@@ -50,6 +52,7 @@ For the transactions benchmark, --only selects rows by these keywords:
   hostile, or the name of one adversarial log
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
 For linearizability, --only selects a part: built-in, or porcupine (users' models beside Porcupine, which needs Go)
+For real-bugs, --only selects bugs by their beginning, such as pysyncobj or etcd/14370
 For sharded, --only selects loads: within, 20%, 80%, reads
 For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
@@ -57,6 +60,7 @@ For simulating-servers, --only selects databases: etcd, redis, nats, postgresql
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
   npm run bench -- finding --only raft --seeds 1000
+  npm run bench -- real-bugs --only nats/4320 --release affected
   npm run bench -- sharded --only within --beside ../touchstone-before
   npm run bench -- shrinking --beside ../touchstone-before
   npm run bench -- simulating --beside ../touchstone-before
@@ -75,7 +79,7 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
   .option(
     '--only <keywords...>',
-    'finding, linearizability, outputs, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions: select rows by keyword',
+    'finding, linearizability, outputs, real-bugs, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions: select rows by keyword',
   )
   .option(
     '--beside <folder>',
@@ -83,11 +87,13 @@ await new Command('npm run bench --')
   )
   .option(
     '--seed <n>',
-    'finding: the first seed; linearizability (porcupine), transactions: the seed for the generated logs',
+    'finding, real-bugs: the first seed; linearizability (porcupine), transactions: the seed for the generated logs',
     parseIntegerOption,
     1,
   )
   .option('--seeds <n>', 'distributed, finding: the number of seeds in each exploration', parseIntegerOption)
+  .option('--minutes <n>', 'real-bugs: the CPU time of each search (default: 10)', parseIntegerOption)
+  .addOption(new Option('--release <which>', 'real-bugs: search only these releases').choices(['affected', 'fixed']))
   .addHelpText('after', HELP)
   .action(async (names: string[], options: Options, program: Command) => {
     const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));

@@ -1,0 +1,80 @@
+import { join } from 'node:path';
+import { repeatRun } from '../src/engine/explore/determinism.js';
+import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
+import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
+import { checkInSimulation } from '../src/engine/run/simulate.js';
+import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
+import { groupByKey } from '../src/support/collections.js';
+import { PACKAGE_ROOT } from '../src/support/package-root.js';
+import { planGeneratedSource } from './generated-source.js';
+import { REAL_BUGS, type RealBug } from './real-bugs/catalog.js';
+import { formatRelease, installRelease, type Release } from './real-bugs/releases.js';
+import { treeCpuSeconds } from './tree-cpu.js';
+
+export interface RealBugOptions {
+  only?: readonly string[];
+  seed?: number;
+  minutes?: number;
+  release?: 'affected' | 'fixed';
+}
+
+/**
+ * Searches releases of real projects for published bugs, with the scenarios that `explore SYSTEM --sim` generates. The bugs
+ * of one release share a search, which ends when all of them have shown or its CPU time is spent.
+ */
+export async function benchRealBugs({ only = [], seed = 1, minutes = 10, release }: RealBugOptions): Promise<void> {
+  const selected = REAL_BUGS.filter(({ id }) => only.length === 0 || only.some((word) => id.startsWith(word)));
+  if (selected.length === 0) return console.log(`  no bug matches. Choose from: ${REAL_BUGS.map(({ id }) => id)}`);
+  for (const side of release ? [release] : (['affected', 'fixed'] as const)) {
+    const released = selected.filter((bug) => bug[side] !== undefined);
+    for (const bugs of groupByKey(released, (bug) => JSON.stringify([bug[side], bug.system, bug.flags])).values())
+      await searchRelease(bugs[0]![side]!, bugs, seed, 60 * minutes);
+  }
+}
+
+async function searchRelease(release: Release, bugs: readonly RealBug[], firstSeed: number, budget: number) {
+  const environment = { ...process.env };
+  const variables = installRelease(release);
+  Object.assign(process.env, variables);
+  const [{ system, flags }] = bugs as [RealBug];
+  const start = treeCpuSeconds();
+  const spent = () => treeCpuSeconds() - start;
+  const source = await planGeneratedSource(join(PACKAGE_ROOT, system), flags);
+  const total = createSeedTally();
+  const missing = new Set(bugs);
+  const report = (bug: RealBug, outcome: string) => {
+    const cost = `${String(total.runs).padStart(4)} seeds ${spent().toFixed(0).padStart(4)} CPU s`;
+    console.log(`  ${bug.id.padEnd(28)} ${formatRelease(release).padEnd(20)} ${cost}  ${outcome}`);
+  };
+  for (let seed = firstSeed; missing.size > 0 && spent() < budget; seed++) {
+    const scenario = scenarioOfSeed(source, seed);
+    const result = checkInSimulation(scenario);
+    const tally = tallyRun(result, { isGenerated: true });
+    mergeTally(total, tally);
+    const shown = [...missing].flatMap((bug) => {
+      const finding = Object.keys(tally.rules).find((id) => bug.finding.test(id));
+      return finding === undefined ? [] : [{ bug, finding }];
+    });
+    if (shown.length > 0 && repeatRun(scenario, result.serialize())) throw new Error(`seed ${seed} did not repeat`);
+    for (const { bug, finding } of shown) {
+      report(bug, `seed ${seed}: ${finding}`);
+      missing.delete(bug);
+    }
+  }
+  for (const bug of missing) report(bug, 'not found');
+  for (const line of describeRuns(total)) console.log(`    ${line}`);
+  discardPooledProcesses();
+  for (const name of Object.keys(variables)) delete process.env[name];
+  Object.assign(process.env, environment);
+}
+
+/** A release may have other bugs than those in the catalog. */
+function describeRuns(tally: SeedTally): string[] {
+  const findings = FINDING_GROUPS.filter((group) => group !== 'warnings').flatMap((group) =>
+    Object.entries(tally[group]).map(
+      ([id, { runs, seeds }]) =>
+        `${group === 'rules' ? 'failed' : group} ${runs} (seeds ${seeds}): ${id.slice(0, 100)}`,
+    ),
+  );
+  return [`passed ${tally.pass} of ${tally.runs}`, ...findings];
+}

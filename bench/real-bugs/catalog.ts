@@ -1,0 +1,67 @@
+import type { OptionFlags } from '../../src/app/options/run-request.js';
+import type { Release } from './releases.js';
+
+/** A published bug. docs/real-bugs.md describes each one, and credits its report. */
+export interface RealBug {
+  /** The project, and the number of the issue if there is one. */
+  id: string;
+  /** The system file, relative to the package. */
+  system: string;
+  /** The flags of `explore`, besides `--sim`. */
+  flags?: OptionFlags;
+  affected: Release;
+  fixed?: Release;
+  /** Matches the IDs of the findings by which the bug shows. */
+  finding: RegExp;
+}
+
+const pysyncobj = (version: string): Release => ({ registry: 'pypi', name: 'pysyncobj', version });
+const etcd = (version: string): Release => ({
+  ...{ registry: 'go', name: 'etcd', version },
+  module: 'go.etcd.io/etcd/server/v3',
+});
+const nats = (version: string): Release => ({
+  ...{ registry: 'go', name: 'nats-server', version },
+  module: 'github.com/nats-io/nats-server/v2',
+});
+
+const PYSYNCOBJ = {
+  system: 'examples/libraries/pysyncobj/system.yaml',
+  affected: pysyncobj('0.3.11'),
+  fixed: pysyncobj('0.3.17'),
+};
+const RAFTOS: Pick<RealBug, 'system' | 'affected'> = {
+  system: 'examples/libraries/raftos/system.yaml',
+  affected: { registry: 'pypi', name: 'raftos', version: '0.2.6' },
+};
+const ASYNC_RAFT_FOLDER = 'examples/libraries/async-raft';
+const ASYNC_RAFT: Pick<RealBug, 'system' | 'affected' | 'fixed'> = {
+  system: `${ASYNC_RAFT_FOLDER}/system.yaml`,
+  affected: {
+    registry: 'crates.io',
+    name: 'async-raft',
+    version: '0.6.1',
+    server: ASYNC_RAFT_FOLDER,
+    program: 'raft-kv',
+  },
+};
+const ETCD = { system: 'examples/databases/etcd/system.yaml', fixed: etcd('3.7.4') };
+const NATS = { system: 'examples/databases/nats/system.yaml', fixed: nats('2.15.3') };
+const NOT_LINEARIZABLE = /^linearizability\//;
+
+export const REAL_BUGS: readonly RealBug[] = [
+  { id: 'pysyncobj/166', ...PYSYNCOBJ, finding: /^invariants\/monotonic.*commit/ },
+  { id: 'pysyncobj/167', ...PYSYNCOBJ, finding: /^invariants\/monotonic.*match/ },
+  { id: 'pysyncobj/169', ...PYSYNCOBJ, finding: /^invariants\/agree/ },
+  { id: 'pysyncobj/194', ...PYSYNCOBJ, finding: /^protocol\// },
+  { id: 'pysyncobj/201', ...PYSYNCOBJ, finding: /^invariants\/monotonic.*term/ },
+  { id: 'raftos/25', ...RAFTOS, finding: /^invariants\/monotonic.*match/ },
+  { id: 'raftos/26', ...RAFTOS, finding: /^invariants\/agree/ },
+  { id: 'async-raft/read-quorum', ...ASYNC_RAFT, finding: NOT_LINEARIZABLE },
+  { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\// },
+  { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
+  { id: 'etcd/14370', ...ETCD, flags: { nodes: '1' }, affected: etcd('3.5.4'), finding: NOT_LINEARIZABLE },
+  { id: 'etcd/20418', ...ETCD, affected: etcd('3.6.0'), finding: NOT_LINEARIZABLE },
+  { id: 'nats/4320', ...NATS, affected: nats('2.9.10'), finding: NOT_LINEARIZABLE },
+  { id: 'nats/6888', ...NATS, affected: nats('2.10.22'), finding: /^progress\/unrecovered/ },
+];

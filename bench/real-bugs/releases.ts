@@ -1,0 +1,63 @@
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+
+/** One release of a project, from its language's package registry. */
+export type Release = { name: string; version: string } & (
+  | { registry: 'pypi'; dependencies?: string[] }
+  /** `module` has the main package of the program `name`. */
+  | { registry: 'go'; module: string }
+  /** The crate in the folder `server` pins the release, and builds `program`. */
+  | { registry: 'crates.io'; server: string; program: string }
+);
+
+const RELEASES_FOLDER = join(PACKAGE_ROOT, 'bench', 'results', 'releases');
+
+export function formatRelease({ name, version }: Release): string {
+  return `${name} ${version}`;
+}
+
+/** Installs a release unless it is there already. Returns the variables with which a system file finds it. */
+export function installRelease(release: Release): Record<string, string> {
+  const folder = join(RELEASES_FOLDER, `${release.name}-${release.version}`);
+  const marker = join(folder, 'installed');
+  // A crate includes our server, which may have changed. Cargo knows whether it has.
+  if (release.registry === 'crates.io') buildCrate(release, folder);
+  else if (!existsSync(marker)) {
+    console.error(`  installing ${formatRelease(release)}`);
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true });
+    if (release.registry === 'pypi') installPackage(release, folder);
+    else buildModule(release, folder);
+    writeFileSync(marker, '');
+  }
+  if (release.registry === 'pypi') return { PYTHONPATH: folder };
+  return { PATH: `${folder}${delimiter}${process.env.PATH}` };
+}
+
+type From<Registry> = Extract<Release, { registry: Registry }>;
+
+function installPackage({ name, version, dependencies = [] }: From<'pypi'>, folder: string): void {
+  const flags = ['--quiet', '--disable-pip-version-check', '--no-deps', '--target', folder];
+  execute(folder, 'python3', '-m', 'pip', 'install', ...flags, `${name}==${version}`, ...dependencies);
+}
+
+/** `go install` refuses a module with `replace` directives, such as etcd's, so this builds it as a dependency. */
+function buildModule({ name, version, module }: From<'go'>, folder: string): void {
+  execute(folder, 'go', 'mod', 'init', 'release');
+  execute(folder, 'go', 'get', `${module}@v${version}`);
+  execute(folder, 'go', 'build', '-buildvcs=false', '-o', name, module);
+}
+
+function buildCrate({ server, program }: From<'crates.io'>, folder: string): void {
+  // The releases share a target folder, because most of their dependencies are the same.
+  const target = join(RELEASES_FOLDER, 'cargo');
+  execute(join(PACKAGE_ROOT, server), 'cargo', 'build', '--quiet', '--locked', '--target-dir', target);
+  mkdirSync(folder, { recursive: true });
+  copyFileSync(join(target, 'debug', program), join(folder, program));
+}
+
+function execute(cwd: string, program: string, ...args: string[]): void {
+  execFileSync(program, args, { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
+}
