@@ -1,4 +1,5 @@
 import { DISK_FAULT_KINDS } from '../../engine/explore/generate/fault-model.js';
+import { measureMemberProfile } from '../../engine/explore/generate/member-pilot.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
 import { assumeRealTimeProfile } from '../../engine/explore/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
@@ -46,7 +47,7 @@ async function exploreGenerated(
   context: AppContext,
   hooks: ExploreHooks,
 ): Promise<ExploredScenario> {
-  const { repeatsRuns, isMeasured } = searchHostOf(system, given.sim === true);
+  const { repeatsRuns, showsMessages } = searchHostOf(system, given.sim === true);
   if (repeatsRuns) ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
   const faults = parseFaultChoice(given);
@@ -56,10 +57,10 @@ async function exploreGenerated(
     withMutant({ ...createPilotScenario(system, setup, faults, repeatsRuns), file: nameOrPath }, given.mutant);
   const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
-  if (!isMeasured) return exploreUnmeasured({ ...given, ...defaults });
+  if (!showsMessages) return exploreMembers({ ...given, ...defaults });
   const { pilot, hostChoice, request, stop } = await chooseTransport(unplanned, { ...given, ...defaults }, context);
 
-  async function exploreUnmeasured(completed: RunRequest): Promise<ExploredScenario> {
+  async function exploreMembers(completed: RunRequest): Promise<ExploredScenario> {
     const planned = planExploration(unplanned, completed, context);
     const kinds = listInjectableFaults(
       unplanned,
@@ -69,7 +70,9 @@ async function exploreGenerated(
     const hasLeader = await hasLeaderHook(system.cluster!.adapter).catch((error: Error) => {
       throw new UsageError(`${error.message}.`);
     });
-    const generator = { setups, profile: assumeRealTimeProfile(hasLeader, kinds, repeatsRuns), faults };
+    const assumed = assumeRealTimeProfile(hasLeader, kinds, repeatsRuns);
+    const profile = repeatsRuns ? measureMemberProfile(planned.scenario, assumed) : assumed;
+    const generator = { setups, profile, faults };
     return explorePlanned({ ...planned, scenario: { ...planned.scenario, generator } }, completed, context, hooks);
   }
 

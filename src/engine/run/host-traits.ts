@@ -6,23 +6,23 @@ import type { System } from '../../systems/api/system.js';
 export interface HostTraits {
   /** Whether a seed repeats its run exactly. Only then can a failure be shrunk. */
   repeatsRuns: boolean;
-  /** Whether pilot runs can measure the system, which takes its messages and timers. */
-  isMeasured: boolean;
+  /** Whether pilot runs can see the system's messages and timers. */
+  showsMessages: boolean;
   /** The kinds of fault that the host has, each with a test for why this machine cannot inject it. The default is all. */
   faults?: Readonly<Record<string, (plan: OutsidePlan) => string | undefined>>;
 }
 
-const SIMULATOR: HostTraits = { repeatsRuns: true, isMeasured: true };
+const SIMULATOR: HostTraits = { repeatsRuns: true, showsMessages: true };
 
 const REAL_SERVERS: HostTraits = {
   repeatsRuns: false,
-  isMeasured: false,
+  showsMessages: false,
   faults: { pause: () => undefined, partition: whyNoPartitions, crash: () => undefined, 'power-loss': whyNoLossyDisk },
 };
 
 const SIMULATED_SERVERS: HostTraits = {
   repeatsRuns: true,
-  isMeasured: false,
+  showsMessages: false,
   faults: Object.fromEntries(
     [...Object.keys(REAL_SERVERS.faults!), 'delay', 'skew', 'torn-write', 'failed-sync', 'slow-sync', 'disk-full'].map(
       (kind) => [kind, () => undefined],

@@ -39,6 +39,15 @@ export const BACKGROUNDS: readonly Ingredient[] = [
     }),
   },
   {
+    // Nodes have a drawn delay in every run. Without one, few messages are on their way when a fault begins.
+    name: 'a slow network',
+    weight: 3,
+    applies: ({ nodes, profile }) => nodes.length > 1 && profile.maxDelayMs === 0,
+    create: throughout(({ draw, scale }) => ({
+      delay: { uniform: ['0ms', toDuration(scale * draw.pick([0.02, 0.1, 0.4]))] },
+    })),
+  },
+  {
     // Maelstrom's services lose nothing, but they may be slow.
     name: 'a slow service',
     weight: 3,

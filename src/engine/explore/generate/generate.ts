@@ -51,7 +51,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
   const workload = drawWorkload(createDraws(seed, 'workload'), pilot, setup, profile, scale);
   const meanDelay = profile.maxDelayMs * Math.min(1, scale / profile.scaleMs) * draw.pick(DELAYS);
-  const length = drawStormLength(draw, scale, profile);
+  const length = drawStormLength(draw, scale, profile, pilot.host === 'sim');
   const fromStartup: FaultContext = {
     ...describeParticipants(space, setup, workload.clients),
     ...{ draw, scale, hop: meanDelay + HANDLING_MS, profile, sparseness: 1 },

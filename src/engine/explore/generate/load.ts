@@ -14,7 +14,7 @@ const OPERATIONS_PER_SCALE = [4, 8, 16];
 /** In real time, a run costs its length and not its operations. */
 const REAL_TIME_LOAD = { operationsPerScale: [200, 400, 800], minClients: 6 };
 /** A simulated server's operation costs several ms. */
-const SIMULATED_SERVER_OPERATIONS_PER_SCALE = [20, 40, 80];
+const SIMULATED_SERVER_OPERATIONS_PER_SCALE = [10, 20, 50];
 /** Nodes that reject most requests, as followers may, get up to this many times as many. */
 const MAX_EXTRA_LOAD = 3;
 /**

@@ -197,7 +197,7 @@ function toRequestStep({ at, operation, arguments: args }: PlannedOperation, ind
   return { client: `c${index + 1}`, at, do: Object.keys(args).length === 0 ? operation : { [operation]: args } };
 }
 
-function createStepScenario(pilot: Scenario, steps: readonly object[], settings?: object): Scenario {
+export function createStepScenario(pilot: Scenario, steps: readonly object[], settings?: object): Scenario {
   const { config } = pilot.source as { config?: unknown };
   return deriveScenario(pilot, pilot.nodes.length, {
     scenario: 'pilot',

@@ -50,12 +50,12 @@ export interface SystemProfile {
 /** Real servers take a second or more to notice a failure. */
 const REAL_TIME_SCALE_MS = 2000;
 
-/** Takes the place of pilot runs for members, whose messages and timers cannot be seen. */
+/** Describes members, whose messages and timers cannot be seen. In the simulator, `measureMemberProfile` refines it. */
 export function assumeRealTimeProfile(hasLeader: boolean, faultKinds: string[], isSimulated = false): SystemProfile {
   return {
     ...countTriggers([]),
     events: hasLeader ? { lead: 1 } : {},
-    diskCalls: isSimulated ? { write: 1, sync: 1 } : {},
+    diskCalls: isSimulated ? { write: 1, sync: 1, rename: 4 } : {},
     scaleMs: REAL_TIME_SCALE_MS,
     maxDelayMs: 0,
     timersMs: [],

@@ -23,8 +23,10 @@ export function affordableMs(
 const LENGTHS = [12, 18, 24];
 const MIN_LENGTH = 8;
 const REAL_TIME_LENGTH = 5;
+/** Simulated servers take CPU time even to start and to recover, so a run should have as many faults as fit into this many ms. */
+const SIMULATED_SERVERS_LENGTH_MS = 12_000;
 const REAL_TIME_PATIENCE_MS = 30_000;
-/** The real reaction time is not known, so outages must be both shorter and longer than the assumed one. */
+/** The reaction time of servers is known only roughly, so outages must be both shorter and longer than it. */
 const REAL_TIME_FACTORS = [0.5, 1, 1, 1.5];
 /** A node that compares clocks sets no timer for its timeout, so some seeds guess one of up to this many ms. */
 export const LONGEST_HIDDEN_TIMEOUT_MS = 60_000;
@@ -48,8 +50,11 @@ export function drawTimeScale(draw: Draws, profile: SystemProfile): number {
 }
 
 /** Draws how long faults go on, in ms. */
-export function drawStormLength(draw: Draws, scale: number, profile: SystemProfile): number {
-  if (profile.isRealTime) return scale * REAL_TIME_LENGTH;
+export function drawStormLength(draw: Draws, scale: number, profile: SystemProfile, isSimulated: boolean): number {
+  if (profile.isRealTime) {
+    const affordable = isSimulated ? Math.min(scale * draw.pick(LENGTHS), SIMULATED_SERVERS_LENGTH_MS) : 0;
+    return Math.max(scale * REAL_TIME_LENGTH, affordable);
+  }
   return Math.max(scale * MIN_LENGTH, Math.min(scale * draw.pick(LENGTHS), affordableMs(profile, 0)));
 }
 
@@ -59,7 +64,7 @@ export function drawStormLength(draw: Draws, scale: number, profile: SystemProfi
  */
 export function choosePatience({ scaleMs, timersMs, isRealTime }: SystemProfile, durationMs: number): number {
   // The faults of real servers end only when they have recovered.
-  if (isRealTime) return REAL_TIME_PATIENCE_MS;
+  if (isRealTime) return Math.max(REAL_TIME_PATIENCE_MS, 10 * scaleMs);
   const longest = Math.max(DEFAULT_PATIENCE / 1e6, 40 * scaleMs, 10 * Math.max(...timersMs), 2 * durationMs);
   return 1000 * Math.ceil(longest / 1000);
 }

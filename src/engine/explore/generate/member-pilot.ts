@@ -1,0 +1,59 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import type { History } from '../../../history/history.js';
+import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
+import { recordInSimulation } from '../../run/simulate.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { createStepScenario } from './pilot.js';
+import { countTriggers, measureOperations, type SystemProfile } from './profile.js';
+
+/** Servers that have not replaced their leader by then are taken to wait for it. */
+const LONGEST_FAILOVER = '90s';
+/** A failover takes a random time. Coarse steps give a seed the same scenario on most machines. */
+const SCALES_MS = [250, 500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000];
+
+/**
+ * Improves the assumed profile of simulated members with two runs: one without faults, and one in which the leader is
+ * isolated. If a run fails, the first seed will report why.
+ */
+export function measureMemberProfile(pilot: Scenario, assumed: SystemProfile): SystemProfile {
+  const calm = observeMembers({ ...pilot, seed: 1 });
+  if (calm === undefined) return assumed;
+  const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };
+  const failoverMs = hasLeader && assumed.faultKinds!.includes('partition') ? measureFailover(pilot) : undefined;
+  const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.4 * ms >= failoverMs) ?? SCALES_MS.at(-1));
+  return {
+    ...assumed,
+    events: hasLeader ? { lead: 1 } : {},
+    answeredShare: 1 / Math.round(1 / measureOperations(calm).answeredShare),
+    ...(scaleMs && { scaleMs }),
+  };
+}
+
+/** Returns the time until an isolated leader is replaced, in ms. */
+function measureFailover(pilot: Scenario): number | undefined {
+  const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
+  if (members.length === 1) return undefined;
+  const role = shard === undefined ? 'leader' : `leader of ${shard}`;
+  const others = members.slice(1).map((_, index) => `follower${index}`);
+  const steps = [
+    { until: role, as: 'old', others },
+    { fault: { partition: { isolate: 'old' } } },
+    { until: role, among: others },
+  ];
+  const history = observeMembers(createStepScenario(pilot, steps, { limits: { settle: LONGEST_FAILOVER } }));
+  if (history === undefined) return undefined;
+  const [cut] = rowsOfKind(history, 'fault', 'begin');
+  const leads = rowsOfKind(history, 'node', 'lead');
+  const [old, latest] = [leads.findLast((row) => row < cut!), leads.at(-1)];
+  if (old === undefined || history.process[old] === history.process[latest!]) return undefined;
+  return (history.time[latest!]! - history.time[cut!]!) / 1e6;
+}
+
+function observeMembers(scenario: Scenario): History | undefined {
+  try {
+    return recordInSimulation(scenario, Infinity, { skipsSettling: true }).log;
+  } catch (error) {
+    if (error instanceof NotSimulableError) return undefined;
+    throw error;
+  }
+}
