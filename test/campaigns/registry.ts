@@ -26,6 +26,7 @@ import { replayCampaign } from './replay.js';
 import { reshardPlannerCampaign } from './reshard-planner.js';
 import { saboteursCampaign } from './saboteurs.js';
 import { scenariosCampaign } from './scenarios.js';
+import { simulatedServersCampaign } from './simulated-servers.js';
 import { transactionsCampaign } from './transactions/campaign.js';
 
 /** All campaigns, keyed by the name given to `npm run campaign -- NAME`. */
@@ -58,5 +59,6 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'reshard-planner': reshardPlannerCampaign,
   saboteurs: saboteursCampaign,
   scenarios: scenariosCampaign,
+  'simulated-servers': simulatedServersCampaign,
   transactions: transactionsCampaign,
 };
