@@ -14,9 +14,9 @@ import { generatedCampaign } from './generated.js';
 const CORRECT_USES: Record<string, { flags?: OptionFlags; mix?: Record<string, number> }> = {
   etcd: {},
   // A read may return a write that WAIT never confirms. The log is synced only once a second.
-  redis: { flags: { config: ['wait=true'], withoutFaults: 'power-loss' }, mix: { add: 1 } },
+  redis: { flags: { config: ['wait=true'], withoutFaults: ['power-loss'] }, mix: { add: 1 } },
   // Version 2.9.10 accepts two updates of one revision. The log is synced only every two minutes.
-  nats: { flags: { withoutFaults: 'power-loss' }, mix: { read: 1, write: 1 } },
+  nats: { flags: { withoutFaults: ['power-loss'] }, mix: { read: 1, write: 1 } },
   postgresql: {},
 };
 
