@@ -35,15 +35,15 @@ const RAFTOS: Pick<RealBug, 'system' | 'affected'> = {
   affected: { registry: 'pypi', name: 'raftos', version: '0.2.6' },
 };
 const ASYNC_RAFT_FOLDER = 'examples/libraries/async-raft';
-const ASYNC_RAFT: Pick<RealBug, 'system' | 'affected' | 'fixed'> = {
+const raftCrate = (name: string, version: string): Release => ({
+  ...{ registry: 'crates.io', name, version },
+  ...{ server: ASYNC_RAFT_FOLDER, program: 'raft-kv' },
+});
+const ASYNC_RAFT = {
   system: `${ASYNC_RAFT_FOLDER}/system.yaml`,
-  affected: {
-    registry: 'crates.io',
-    name: 'async-raft',
-    version: '0.6.1',
-    server: ASYNC_RAFT_FOLDER,
-    program: 'raft-kv',
-  },
+  affected: raftCrate('async-raft', '0.6.1'),
+  // The fixes are only in this fork. Its releases 0.6.3 and 0.6.4 have them too, but need a nightly compiler.
+  fixed: raftCrate('openraft', '0.6.8'),
 };
 const ETCD = { system: 'examples/databases/etcd/system.yaml', fixed: etcd('3.7.4') };
 const NATS = { system: 'examples/databases/nats/system.yaml', fixed: nats('2.15.3') };
@@ -58,7 +58,8 @@ export const REAL_BUGS: readonly RealBug[] = [
   { id: 'raftos/25', ...RAFTOS, finding: /^invariants\/monotonic.*match/ },
   { id: 'raftos/26', ...RAFTOS, finding: /^invariants\/agree/ },
   { id: 'async-raft/read-quorum', ...ASYNC_RAFT, finding: NOT_LINEARIZABLE },
-  { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\// },
+  // Another bug has this finding too: a restarted follower applies uncommitted entries after a heartbeat. Read the run.
+  { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\/agree.*entry/ },
   { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/14370', ...ETCD, flags: { nodes: '1' }, affected: etcd('3.5.4'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/20418', ...ETCD, affected: etcd('3.6.0'), finding: NOT_LINEARIZABLE },

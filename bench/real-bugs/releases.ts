@@ -8,7 +8,7 @@ export type Release = { name: string; version: string } & (
   | { registry: 'pypi'; dependencies?: string[] }
   /** `module` has the main package of the program `name`. */
   | { registry: 'go'; module: string }
-  /** The crate in the folder `server` pins the release, and builds `program`. */
+  /** The crate in the folder `server` builds `program`. It pins the release, and selects it with the feature `name`. */
   | { registry: 'crates.io'; server: string; program: string }
 );
 
@@ -50,10 +50,11 @@ function buildModule({ name, version, module }: From<'go'>, folder: string): voi
   execute(folder, 'go', 'build', '-buildvcs=false', '-o', name, module);
 }
 
-function buildCrate({ server, program }: From<'crates.io'>, folder: string): void {
+function buildCrate({ name, server, program }: From<'crates.io'>, folder: string): void {
   // The releases share a target folder, because most of their dependencies are the same.
   const target = join(RELEASES_FOLDER, 'cargo');
-  execute(join(PACKAGE_ROOT, server), 'cargo', 'build', '--quiet', '--locked', '--target-dir', target);
+  const flags = ['--quiet', '--locked', '--features', name, '--target-dir', target];
+  execute(join(PACKAGE_ROOT, server), 'cargo', 'build', ...flags);
   mkdirSync(folder, { recursive: true });
   copyFileSync(join(target, 'debug', program), join(folder, program));
 }
