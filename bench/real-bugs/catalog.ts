@@ -58,8 +58,7 @@ export const REAL_BUGS: readonly RealBug[] = [
   { id: 'raftos/25', ...RAFTOS, finding: /^invariants\/monotonic.*match/ },
   { id: 'raftos/26', ...RAFTOS, finding: /^invariants\/agree/ },
   { id: 'async-raft/read-quorum', ...ASYNC_RAFT, finding: NOT_LINEARIZABLE },
-  // Another bug has this finding too: a restarted follower applies uncommitted entries after a heartbeat. Read the run.
-  { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\/agree.*entry/ },
+  { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\/assert.*not deleted/ },
   { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/14370', ...ETCD, flags: { nodes: '1' }, affected: etcd('3.5.4'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/20418', ...ETCD, affected: etcd('3.6.0'), finding: NOT_LINEARIZABLE },

@@ -123,7 +123,10 @@ impl Store {
 
     pub fn delete(&self, start: Bound<u64>, end: Bound<u64>) {
         let indexes: Vec<u64> = self.entries((start, end)).iter().map(index_of).collect();
-        eprintln!("deleting the entries {indexes:?}, with {} applied", self.state().last_applied);
+        let applied = self.state().last_applied;
+        let ok = indexes.iter().all(|&index| index > applied);
+        let name = "applied entries are not deleted";
+        events::report(&[json!({"kind": "assert", "name": name, "ok": ok, "indexes": indexes, "applied": applied})]);
         self.persist(Change::Delete(start, end));
     }
 
