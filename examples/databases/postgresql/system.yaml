@@ -9,14 +9,18 @@ config:
   flags: ""
 members:
   ports: [client]
-  requires: {initdb: "apt-get install postgresql, or conda install -c conda-forge postgresql"}
+  requires:
+    initdb: &postgresql apt-get install postgresql, or conda install -c conda-forge postgresql
+    postgres: *postgresql
   path: [/usr/lib/postgresql/*/bin]
   nonRoot: true
   files:
     password: "{password}"
     hba.conf: host all all all scram-sha-256
   install: initdb -D data -U test -A scram-sha-256 --pwfile password --no-sync --no-locale
+  # A crash during the startup can leave an empty lock file, with which PostgreSQL refuses to start.
   command: >
-    postgres -D data -h {host} -p {port.client} -k '' -c hba_file=hba.conf
+    if [ -e data/postmaster.pid ] && [ ! -s data/postmaster.pid ]; then rm data/postmaster.pid; fi;
+    exec postgres -D data -h {host} -p {port.client} -k '' -c hba_file=hba.conf
     -c shared_buffers=16MB -c deadlock_timeout=20ms {config.flags}
   stopSignal: SIGQUIT # lets the server remove its shared memory
