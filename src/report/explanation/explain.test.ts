@@ -209,7 +209,7 @@ describe('simulated members', () => {
       { from: 'n3', to: 'n2', held: { bytes: 7, since: 5e5, until: 25e5 } },
     ];
     expect(textsOf(record(loss, wrong('n3'), loss, runEvent('traffic', { routes })))).toEqual([
-      'n1: last disk calls: write tmp (9 bytes), rename tmp to vote; its connections to n2 go silent',
+      'n1: loses power; last disk calls: write tmp (9 bytes), rename tmp to vote; its connections to n2 go silent',
       'n3 → n2: a partition holds 7 bytes during the next 2 ms',
       'n2 → n3: arrival of 5 bytes that a partition held for up to 800 µs',
       'n3: decide',

@@ -12,6 +12,8 @@ import { type ExplanationStep, RELEVANCE } from './step.js';
 
 type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' | 'text'>>;
 
+/** The fault's own line may be left out for lack of room. */
+const LOSS_CAUSES = { crash: 'crashes', 'power-loss': 'loses power', 'disk-error': 'exits after a disk error' };
 const MAX_FACTS_OF_A_KIND = 3;
 const MAX_TEXT_LENGTH = 320;
 const MAX_PATH_LENGTH = 28;
@@ -46,11 +48,11 @@ function listLosses(history: History): MemberFact[] {
   return [...rowsOfKind(history, 'run', 'member-loss')].flatMap((row) => {
     const { member, cause, calls, peers } = readMemberLoss(history, row);
     const parts = [
-      cause === 'disk-error' && 'exits after a disk error',
+      LOSS_CAUSES[cause],
       calls.length > 0 && `last disk calls: ${calls.map(formatDiskCall).join(', ')}`,
       peers.length > 0 && `its connections to ${peers.join(', ')} ${cause === 'power-loss' ? 'go silent' : 'close'}`,
     ].filter(Boolean);
-    return parts.length === 0
+    return parts.length === 1 && cause !== 'disk-error'
       ? []
       : { events: [row], time: history.time[row]!, subject: member, text: parts.join('; ') };
   });
