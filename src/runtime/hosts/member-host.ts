@@ -56,6 +56,8 @@ export interface MemberListener {
   exited(member: string, why: string): void;
   /** A fault has ended a member. Only the simulator reports that. */
   wentDown?(loss: MemberLoss): void;
+  /** `pollEvents` has new lines. Only the simulator reports that, so that events have their exact times. */
+  wroteEvents?(): void;
   /** The adapter's process has written a line. See AdapterOutput. */
   adapterWrote(line: string): void;
 }

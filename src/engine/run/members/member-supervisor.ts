@@ -41,6 +41,9 @@ const CALL_TIMEOUT = 5e9;
 /** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
 const LAST_CALL = 2e9;
 
+/** Returns the pause before the next attempt at a condition. Attempts cost CPU time, so a long wait gets fewer per second. */
+const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floor(waited / 10));
+
 export function createMemberSupervisor(
   run: RunContext,
   host: MemberHost,
@@ -56,6 +59,7 @@ export function createMemberSupervisor(
   let hooks = { leader: false, recovered: false };
   let probeRequest = chooseProbeRequest(run);
   let hasStarted = false;
+  let isWatching = false;
   let hasExit = false;
   /** The most members that were seen to listen at once. */
   let listeners: string[] = [];
@@ -161,7 +165,7 @@ export function createMemberSupervisor(
       condition(remaining, ({ error, observed, member }) => {
         if (isOver()) return;
         if ((error ?? observed) === undefined) waitFor(rest, isPointless, then);
-        else if (remaining > 0 || isPointless()) after(RETRY_INTERVAL, attempt);
+        else if (remaining > 0 || isPointless()) after(pauseAfter(timeout - remaining), attempt);
         else
           then(
             `within ${timeout / 1e9} s (members.timeout). ${observed ?? `The adapter last failed ${error}`}`,
@@ -245,6 +249,11 @@ export function createMemberSupervisor(
       host.open({
         exited,
         adapterWrote: adapter.receive,
+        wroteEvents() {
+          if (isOver()) return;
+          pollEvents();
+          if (isWatching) for (const leader of leaders) leader.report();
+        },
         wentDown: (loss) => run.record({ v: 'run', k: 'member-loss', body: JSON.stringify(loss) }),
       });
       if (host.pollAdapters !== undefined) keepPolling();
@@ -256,6 +265,7 @@ export function createMemberSupervisor(
       });
     },
     watchLeaders() {
+      isWatching = true;
       for (const leader of leaders) {
         const watch = () => {
           leader.report();

@@ -46,7 +46,9 @@ export function createClusterSimulator(
     createSimulatedMember(setup, {
       simulator: () => simulator,
       canStall,
-      onEvent: (line) => events.push(line),
+      onEvent(line) {
+        if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
+      },
       onLoss: (loss) => memberListener.wentDown?.(loss),
       onExit: (why) => memberListener.exited(setup.scope.member.name, why),
     }),

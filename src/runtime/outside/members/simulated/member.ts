@@ -118,10 +118,10 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     listExecutables: () => [...executables].filter((path) => path !== realpathSync('/bin/sh')),
     readLogs() {
       const log = createStampedLog();
-      for (const { node, incarnation, text } of simulator().output) {
-        if (node !== name) continue;
-        log.append(`${text.trimEnd()}\n`, undefined);
-        if (killTimes.has(incarnation)) log.append(`${KILL_MARKER}\n`, killTimes.get(incarnation));
+      for (let life = 1; life <= incarnation; life++) {
+        const output = simulator().output.find((one) => one.node === name && one.incarnation === life);
+        if (output !== undefined) log.append(`${output.text.trimEnd()}\n`, undefined);
+        if (killTimes.has(life)) log.append(`${KILL_MARKER}\n`, killTimes.get(life));
       }
       const files = readSimulatedLogFiles(machine().disk).map(({ path, text }) => ({
         file: `${KEPT_MEMBERS_FOLDER}/${name}/${path}`,
