@@ -1,7 +1,15 @@
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
+import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
 import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
-import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
+import {
+  createSeedTally,
+  FINDING_GROUPS,
+  MAX_SEEDS_PER_FINDING,
+  mergeTally,
+  type SeedTally,
+  tallyRun,
+} from '../src/engine/explore/tally.js';
 import { checkInSimulation } from '../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
 import { groupByKey } from '../src/support/collections.js';
@@ -40,6 +48,7 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   const start = treeCpuSeconds();
   const spent = () => treeCpuSeconds() - start;
   const source = await planGeneratedSource(join(PACKAGE_ROOT, system), flags);
+  const folder = join(PACKAGE_ROOT, 'bench', 'results', 'real-bugs', `${release.name}-${release.version}`);
   const total = createSeedTally();
   const missing = new Set(bugs);
   const report = (bug: RealBug, outcome: string) => {
@@ -50,6 +59,8 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
     const scenario = scenarioOfSeed(source, seed);
     const result = checkInSimulation(scenario);
     const tally = tallyRun(result, { isGenerated: true });
+    const isNew = Object.keys(tally.rules).some((id) => (total.rules[id]?.runs ?? 0) < MAX_SEEDS_PER_FINDING);
+    if (isNew) saveScenarioDocument(scenario, folder, `seed-${seed}`);
     mergeTally(total, tally);
     const shown = [...missing].flatMap((bug) => {
       const finding = Object.keys(tally.rules).find((id) => bug.finding.test(id));
@@ -63,6 +74,13 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   }
   for (const bug of missing) report(bug, 'not found');
   for (const line of describeRuns(total)) console.log(`    ${line}`);
+  const settings = Object.entries(variables).map(
+    ([name, value]) => `${name}=${value.replace(`:${environment.PATH}`, ':$PATH')}`,
+  );
+  if (Object.keys(total.rules).length > 0)
+    console.log(
+      `    to see a failure: ${settings.join(' ')} npx touchstone run ${relative('.', folder)}/seed-N-*.yaml`,
+    );
   discardPooledProcesses();
   for (const name of Object.keys(variables)) delete process.env[name];
   Object.assign(process.env, environment);

@@ -2,13 +2,13 @@ import { join } from 'node:path';
 import { planGeneratedSource } from '../../bench/generated-source.js';
 import type { OptionFlags } from '../../src/app/options/run-request.js';
 import { repeatRun } from '../../src/engine/explore/determinism.js';
+import { evaluateExploration } from '../../src/engine/explore/outcome.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
 import { tallyRun } from '../../src/engine/explore/tally.js';
 import { checkInSimulation } from '../../src/engine/run/simulate.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { Campaign } from './campaign.js';
-import { generatedCampaign } from './generated.js';
 
 /** The flags and operations with which each database promises what its workload checks. */
 const CORRECT_USES: Record<string, { flags?: OptionFlags; mix?: Record<string, number> }> = {
@@ -36,7 +36,11 @@ export const simulatedServersCampaign: Campaign = {
     console.error(`${name}, seed ${seed}: ${broken ?? `${result.verdict.verdict}: ${result.verdict.because}`}`);
     return tallyRun({ ...result, ...(broken && { broken }) }, { isGenerated: true });
   },
-  findProblems: generatedCampaign.findProblems,
+  // Redis is starved in most runs, because a write needs every replica.
+  findProblems(name, tally) {
+    const { kind, because } = evaluateExploration({ verdict: 'pass' }, tally, { isGenerated: true });
+    return kind === 'not as expected' || kind === 'broken' ? [`${name}: ${because}`] : [];
+  },
 };
 
 async function planSource(name: string): Promise<ScenarioSource> {

@@ -13,8 +13,8 @@ export type PeriodEntry = Readonly<Record<string, unknown>>;
 const OPERATIONS_PER_SCALE = [4, 8, 16];
 /** In real time, a run costs its length and not its operations. */
 const REAL_TIME_LOAD = { operationsPerScale: [200, 400, 800], minClients: 6 };
-/** A simulated server's operation costs several ms. */
-const SIMULATED_SERVER_OPERATIONS_PER_SCALE = [10, 20, 50];
+/** A simulated server's operation costs several ms. So does its idle time, so slow servers still get several per second. */
+const SIMULATED_SERVER_LOAD = { operationsPerScale: [10, 20, 50], longestScaleMs: 3000 };
 /** Nodes that reject most requests, as followers may, get up to this many times as many. */
 const MAX_EXTRA_LOAD = 3;
 /**
@@ -31,7 +31,12 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
   const { failoverMessages, isRealTime } = profile;
   const perNode = draw.pick(failoverMessages.length > 0 || isRealTime ? [2, 3, 4] : [1, 2, 3]);
   const clients = Math.max(setup.nodes * perNode, isRealTime ? REAL_TIME_LOAD.minClients : 1);
-  const onServers = pilot.host === 'sim' ? SIMULATED_SERVER_OPERATIONS_PER_SCALE : REAL_TIME_LOAD.operationsPerScale;
+  const onServers =
+    pilot.host === 'sim'
+      ? SIMULATED_SERVER_LOAD.operationsPerScale.map(
+          (count) => count * Math.max(1, scale / SIMULATED_SERVER_LOAD.longestScaleMs),
+        )
+      : REAL_TIME_LOAD.operationsPerScale;
   const operations =
     draw.pick(isRealTime ? onServers : OPERATIONS_PER_SCALE) * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
   const weights = setup.mix ?? pilot.workload!.mix;
