@@ -3,9 +3,9 @@ import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node
 import { delimiter, join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** One release of a project, from its language's package registry. */
+/** One release of a project, from its language's package registry. One that needs an old Python names it as `python`. */
 export type Release = { name: string; version: string } & (
-  | { registry: 'pypi'; dependencies?: string[] }
+  | { registry: 'pypi'; dependencies?: string[]; python?: string }
   /** `module` has the main package of the program `name`. */
   | { registry: 'go'; module: string }
   /** The crate in the folder `server` builds `program`. It pins the release, and selects it with the feature `name`. */
@@ -13,6 +13,8 @@ export type Release = { name: string; version: string } & (
 );
 
 const RELEASES_FOLDER = join(PACKAGE_ROOT, 'bench', 'results', 'releases');
+/** Holds a release's own Python, inside the release's folder. */
+const PYTHON_FOLDER = '.python';
 
 export function formatRelease({ name, version }: Release): string {
   return `${name} ${version}`;
@@ -32,15 +34,19 @@ export function installRelease(release: Release): Record<string, string> {
     else buildModule(release, folder);
     writeFileSync(marker, '');
   }
-  if (release.registry === 'pypi') return { PYTHONPATH: folder };
-  return { PATH: `${folder}${delimiter}${process.env.PATH}` };
+  const prependPath = (programs: string) => ({ PATH: `${programs}${delimiter}${process.env.PATH}` });
+  if (release.registry !== 'pypi') return prependPath(folder);
+  return { PYTHONPATH: folder, ...(release.python && prependPath(join(folder, PYTHON_FOLDER, 'bin'))) };
 }
 
 type From<Registry> = Extract<Release, { registry: Registry }>;
 
-function installPackage({ name, version, dependencies = [] }: From<'pypi'>, folder: string): void {
+function installPackage({ name, version, dependencies = [], python }: From<'pypi'>, folder: string): void {
+  const prefix = join(folder, PYTHON_FOLDER);
+  if (python) execute(folder, 'micromamba', 'create', '-qy', '-p', prefix, '-c', 'conda-forge', `python=${python}`);
+  const interpreter = python ? join(prefix, 'bin', 'python3') : 'python3';
   const flags = ['--quiet', '--disable-pip-version-check', '--no-deps', '--target', folder];
-  execute(folder, 'python3', '-m', 'pip', 'install', ...flags, `${name}==${version}`, ...dependencies);
+  execute(folder, interpreter, '-m', 'pip', 'install', ...flags, `${name}==${version}`, ...dependencies);
 }
 
 /** `go install` refuses a module with `replace` directives, such as etcd's, so this builds it as a dependency. */
