@@ -32,7 +32,14 @@ const PYSYNCOBJ = {
 };
 const RAFTOS: Pick<RealBug, 'system' | 'affected'> = {
   system: 'examples/libraries/raftos/system.yaml',
-  affected: { registry: 'pypi', name: 'raftos', version: '0.2.6' },
+  affected: {
+    registry: 'pypi',
+    name: 'raftos',
+    version: '0.2.6',
+    // It uses parts of asyncio and msgpack that Python 3.8 and msgpack 1.0 removed. Encryption is optional.
+    python: '3.7',
+    dependencies: ['msgpack==0.6.2'],
+  },
 };
 const ASYNC_RAFT_FOLDER = 'examples/libraries/async-raft';
 const raftCrate = (name: string, version: string): Release => ({
@@ -50,13 +57,21 @@ const NATS = { system: 'examples/databases/nats/system.yaml', fixed: nats('2.15.
 const NOT_LINEARIZABLE = /^linearizability\//;
 
 export const REAL_BUGS: readonly RealBug[] = [
-  { id: 'pysyncobj/166', ...PYSYNCOBJ, finding: /^invariants\/monotonic.*commit/ },
-  { id: 'pysyncobj/167', ...PYSYNCOBJ, finding: /^invariants\/monotonic.*match/ },
-  { id: 'pysyncobj/169', ...PYSYNCOBJ, finding: /^invariants\/agree/ },
-  { id: 'pysyncobj/194', ...PYSYNCOBJ, finding: /^protocol\// },
-  { id: 'pysyncobj/201', ...PYSYNCOBJ, finding: /^invariants\/monotonic.*term/ },
-  { id: 'raftos/25', ...RAFTOS, finding: /^invariants\/monotonic.*match/ },
-  { id: 'raftos/26', ...RAFTOS, finding: /^invariants\/agree/ },
+  // The commit index of 0.3.17 can decrease too, for another reason: a follower truncates its log on a repeated message.
+  { id: 'pysyncobj/166', ...PYSYNCOBJ, finding: /^invariants\/monotonic "commit"/ },
+  { id: 'pysyncobj/167', ...PYSYNCOBJ, finding: /^invariants\/monotonic "match/ },
+  {
+    id: 'pysyncobj/169',
+    ...PYSYNCOBJ,
+    // After a restart or a snapshot, other bugs have the same finding.
+    flags: { withoutFaults: 'crash', config: ['compactAfter=5000'] },
+    finding: /^invariants\/agree "apply/,
+  },
+  { id: 'pysyncobj/194', ...PYSYNCOBJ, finding: /^protocol\/died/ },
+  { id: 'pysyncobj/201', ...PYSYNCOBJ, finding: /^invariants\/monotonic "term"/ },
+  { id: 'raftos/25', ...RAFTOS, finding: /^invariants\/monotonic "match/ },
+  // A follower lowers its commit index only after it has erased a committed entry.
+  { id: 'raftos/26', ...RAFTOS, finding: /^invariants\/monotonic "commit"/ },
   { id: 'async-raft/read-quorum', ...ASYNC_RAFT, finding: NOT_LINEARIZABLE },
   { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\/assert.*not deleted/ },
   { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
