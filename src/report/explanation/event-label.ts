@@ -102,7 +102,8 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v === 'run') return `${withFields(RUN_LABELS.get(k) ?? k)}${k === 'crash' ? '' : why}`;
   if (v === 'disk' && k === 'lost') return withFields('loses unsynced data:');
   // A member may not know that it has been replaced.
-  if (v === 'node' && k === 'resign' && history.header.spec.members) return 'is no longer taken for the leader';
+  if (v === 'node' && k === 'resign' && history.kinds.some((kind) => kind.k === 'member-ready'))
+    return 'is no longer taken for the leader';
   if (v === 'node' && k === 'lead') return withFields('becomes leader,').replace(/,$/, '');
   if (v === 'disk' && k === 'truncate') return labelTruncation(history.body(row));
   if (v === 'disk') return withFields(`disk ${k}`);
