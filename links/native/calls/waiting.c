@@ -33,6 +33,7 @@ static Outcome interrupt_call(Thread *thread, Wait wait) {
 Outcome park(Thread *thread, Wait wait) {
   if (is_signaled(thread, wait.mask)) return interrupt_call(thread, wait);
   if (shared->now >= thread->progress.deadline) return finish(thread, wait.on_timeout);
+  thread->sends = 0;
   thread->state = wait.state;
   thread->wake_at = thread->progress.deadline;
   return PARKED;

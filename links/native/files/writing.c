@@ -3,6 +3,8 @@
 
 // No pipe or socket takes more at once, so a large write is not copied whole for each piece.
 #define MAX_PIECE (1L << 20)
+#define FAST_SENDS 200
+#define SLOW_SEND_TIME (100 * MICROSECOND)
 
 static long write_without_blocking(int fd, long size) {
   int flags = fcntl(fd, F_GETFL);
@@ -57,6 +59,11 @@ static Outcome write_at_once(Thread *thread, int fd, const struct stat *status, 
   return finish(thread, size);
 }
 
+// A thread that sends in a loop until a deadline would otherwise make a million calls for each virtual second.
+static void slow_down_burst(Thread *thread) {
+  if (++thread->sends > FAST_SENDS) shared->now += SLOW_SEND_TIME;
+}
+
 Outcome write_descriptor(Thread *thread, const long *args) {
   SCOPED_FD fd = borrow_descriptor(thread, args[0]);
   struct stat status;
@@ -70,6 +77,7 @@ Outcome write_descriptor(Thread *thread, const long *args) {
     return write_at_once(thread, fd, &status, transfer.offset, transfer.size);
   }
   Socket *socket = inode->socket;
+  if (socket) slow_down_burst(thread);
   if (socket && socket->type == SOCK_DGRAM) return send_datagram(thread, fd, socket, &transfer);
   if (!socket && (transfer.has_control || transfer.address != 0)) return send_from_thread(thread, fd, &transfer);
   return socket || may_block(fd, &transfer) ? write_in_pieces(thread, fd, socket, &transfer) : RUN;

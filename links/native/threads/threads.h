@@ -69,6 +69,7 @@ typedef struct Thread {
   int signal_to_deliver;
   bool may_have_signal;  // If false, none is pending, which saves a look at /proc.
   int yields;            // Since its last other call.
+  int sends;             // Its writes to sockets since it last waited.
   long nap;              // The length of its last short sleep, if it has made no other call since.
   bool was_spinning;
   int pending_syncs;
