@@ -8,6 +8,8 @@ import { countTriggers, measureOperations, type SystemProfile } from './profile.
 
 /** Servers that have not replaced their leader by then are taken to wait for it. */
 const LONGEST_FAILOVER = '90s';
+/** A split vote can make one failover several times as long as usual, so the shorter of two counts. */
+const ISOLATIONS = ['first', 'second'];
 /** A failover takes a random time. Coarse steps give a seed the same scenario on most machines. */
 const SCALES_MS = [250, 500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000];
 
@@ -20,7 +22,7 @@ export function measureMemberProfile(pilot: Scenario, assumed: SystemProfile): S
   if (calm === undefined) return assumed;
   const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };
   const failoverMs = hasLeader && assumed.faultKinds!.includes('partition') ? measureFailover(pilot) : undefined;
-  const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.4 * ms >= failoverMs) ?? SCALES_MS.at(-1));
+  const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.25 * ms >= failoverMs) ?? SCALES_MS.at(-1));
   return {
     ...assumed,
     events: hasLeader ? { lead: 1 } : {},
@@ -34,19 +36,25 @@ function measureFailover(pilot: Scenario): number | undefined {
   const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
   if (members.length === 1) return undefined;
   const role = shard === undefined ? 'leader' : `leader of ${shard}`;
-  const others = members.slice(1).map((_, index) => `follower${index}`);
-  const steps = [
-    { until: role, as: 'old', others },
-    { fault: { partition: { isolate: 'old' } } },
-    { until: role, among: others },
-  ];
+  const steps = ISOLATIONS.flatMap((name) => {
+    const others = members.slice(1).map((_, index) => `${name}-follower${index}`);
+    return [
+      { until: role, as: `${name}-leader`, others },
+      { fault: { partition: { isolate: `${name}-leader` } }, as: name },
+      { until: role, among: others },
+      { heal: name },
+    ];
+  });
   const history = observeMembers(createStepScenario(pilot, steps, { limits: { settle: LONGEST_FAILOVER } }));
   if (history === undefined) return undefined;
-  const [cut] = rowsOfKind(history, 'fault', 'begin');
+  const { process, time } = history;
   const leads = rowsOfKind(history, 'node', 'lead');
-  const [old, latest] = [leads.findLast((row) => row < cut!), leads.at(-1)];
-  if (old === undefined || history.process[old] === history.process[latest!]) return undefined;
-  return (history.time[latest!]! - history.time[cut!]!) / 1e6;
+  const failovers = [...rowsOfKind(history, 'fault', 'begin')].flatMap((cut) => {
+    const old = leads.findLast((row) => row < cut);
+    const next = leads.find((row) => row > cut && process[row] !== process[old!]);
+    return next === undefined ? [] : (time[next]! - time[cut]!) / 1e6;
+  });
+  return failovers.length === 0 ? undefined : Math.min(...failovers);
 }
 
 function observeMembers(scenario: Scenario): History | undefined {
