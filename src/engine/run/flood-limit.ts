@@ -8,7 +8,17 @@ export const FLOOD_LIMITS = {
   /** Each client request adds this many for each ordered pair of nodes, and `perRequest`. */
   perRequestAndChannel: 4,
   perRequest: 100,
-} as const;
+  unit: 'messages between nodes',
+};
+
+/**
+ * The same for the packets of simulated members. Computing takes no virtual time, so nothing else slows a flood down. A request
+ * and its reply can bounce between two members about 600 times a second.
+ */
+export function packetLimitsOf(memberCount: number): typeof FLOOD_LIMITS {
+  const perSecond = 500 * memberCount * (memberCount - 1);
+  return { initial: 40_000, perSecond, perRequestAndChannel: 2, perRequest: 20, unit: 'packets between members' };
+}
 
 /** Counts a delivery to a node, from another node or from a client. */
 export type FloodLimit = (from: string, isFromNode: boolean) => void;
@@ -20,8 +30,8 @@ export function createFloodLimit(
   nodeCount: number,
   now: () => number,
   onFlood: (node: string, why: string) => void,
+  { initial, perSecond, perRequest, perRequestAndChannel, unit } = FLOOD_LIMITS,
 ): FloodLimit {
-  const { initial, perSecond, perRequest, perRequestAndChannel } = FLOOD_LIMITS;
   const sent = new Map<string, number>();
   let total = 0;
   let requests = 0;
@@ -36,7 +46,6 @@ export function createFloodLimit(
     if (total <= allowance + perSecond * seconds) return;
     hasFlooded = true;
     const [node, count] = [...sent].reduce((top, entry) => (entry[1] > top[1] ? entry : top));
-    const volume = `it sent ${count} of the ${total} messages between nodes in ${seconds.toFixed(1)} s`;
-    onFlood(node, `flooded the network: ${volume}. Forward a message only the first time that it arrives`);
+    onFlood(node, `flooded the network: it sent ${count} of the ${total} ${unit} in ${seconds.toFixed(1)} s`);
   };
 }

@@ -7,6 +7,7 @@ import {
   type AdapterReply,
 } from '../../../runtime/node-api/adapter-protocol.js';
 import { type MemberFault, memberTimeoutOf } from '../../../runtime/node-api/members.js';
+import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { createAdapterCalls } from './adapter-calls.js';
@@ -26,6 +27,8 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   hasStarted(): boolean;
   /** Reports the leaders from now on. */
   watchLeaders(): void;
+  /** Counts a packet of the simulated network, and aborts the run if the members flood it. */
+  countPacket(route: { from: string; to: string }): void;
   /** Reads the members' last events, and aborts the run if its requests have shown a mistake in the adapter. */
   reviewAdapter(): void;
 }
@@ -81,6 +84,11 @@ export function createMemberSupervisor(
   const leaders = shards
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
     : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
+
+  const memberCount = plan.nodes.length + run.header.spec.members!.others.length;
+  const stopFlood = (member: string, why: string) =>
+    after(0, () => run.abort(`the member ${member} ${why}. Look for a message that is repeated without a pause`));
+  const floodLimit = createFloodLimit(memberCount, now, stopFlood, packetLimitsOf(memberCount));
 
   const readEvents = createMemberEventReader({
     record: run.record,
@@ -245,6 +253,9 @@ export function createMemberSupervisor(
     has: states.has,
     apply: states.apply,
     hasStarted: () => hasStarted,
+    countPacket({ from, to }) {
+      if (from !== to && states.has(to)) floodLimit(from, states.has(from));
+    },
     startAll(then) {
       host.open({
         exited,

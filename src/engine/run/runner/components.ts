@@ -121,7 +121,8 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
   );
   const floodLimit = traits.limitsFloods ? createFloodLimit(header.nodes.length, now, stopFlood) : undefined;
   /** The other nodes would keep the flood going, so the whole run ends. */
-  function stopFlood(node: string, why: string): void {
+  function stopFlood(node: string, flood: string): void {
+    const why = `${flood}. Forward a message only the first time that it arrives`;
     record({ v: 'run', k: 'misbehaved', node, life: supervisor.incarnationOf(node), why });
     record({ v: 'run', k: 'unsettled', why: `${node} flooded the network` });
     schedule(now(), () => run.advanceTo('stopping'));

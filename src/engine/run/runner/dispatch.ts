@@ -94,7 +94,11 @@ export function createHostListener(
         });
       else run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
     },
-    packetSent: (packet) => current().components.relay.decidePacket(packet),
+    packetSent(packet) {
+      const { members, relay } = current().components;
+      members?.countPacket(packet);
+      return relay.decidePacket(packet);
+    },
     traffic: (routes) => void current().run.record({ v: 'run', k: 'traffic', body: JSON.stringify({ routes }) }),
     diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
   };
