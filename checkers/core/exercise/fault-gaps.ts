@@ -22,6 +22,7 @@ const MISSES: Readonly<Record<Exclude<FaultTarget, 'connection'>, string>> = {
 const MEMBER_MISSES: Readonly<Record<string, string>> = {
   partition: 'dropped no packet, because the separated members sent each other nothing',
   'power-loss': 'acted only as a crash, because nothing was written to the disk. A member must keep its data in {dir}',
+  'reset-connections': 'found no open connection between members',
   crash: 'found no running member to kill',
   pause: 'found no running member to pause',
 };

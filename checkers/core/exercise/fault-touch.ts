@@ -42,6 +42,7 @@ export const FAULT_TARGETS: Readonly<Record<string, FaultTarget>> = {
   cut: 'connection',
   stall: 'connection',
   'lose-reply': 'connection',
+  'reset-connections': 'connection',
 };
 
 /** The faults that act on the servers of a cluster, whose messages a history does not have. */

@@ -58,6 +58,7 @@ async function exploreGenerated(
   const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
   if (!showsMessages) return exploreMembers({ ...given, ...defaults });
+  refuseFaultKinds(faults, ['reset-connections'], 'only members have connections');
   const { pilot, hostChoice, request, stop } = await chooseTransport(unplanned, { ...given, ...defaults }, context);
 
   async function exploreMembers(completed: RunRequest): Promise<ExploredScenario> {

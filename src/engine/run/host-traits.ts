@@ -24,9 +24,16 @@ const SIMULATED_SERVERS: HostTraits = {
   repeatsRuns: true,
   showsMessages: false,
   faults: Object.fromEntries(
-    [...Object.keys(REAL_SERVERS.faults!), 'delay', 'skew', 'torn-write', 'failed-sync', 'slow-sync', 'disk-full'].map(
-      (kind) => [kind, () => undefined],
-    ),
+    [
+      ...Object.keys(REAL_SERVERS.faults!),
+      'delay',
+      'reset-connections',
+      'skew',
+      'torn-write',
+      'failed-sync',
+      'slow-sync',
+      'disk-full',
+    ].map((kind) => [kind, () => undefined]),
   ),
 };
 

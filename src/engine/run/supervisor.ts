@@ -209,7 +209,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       for (const id of nodes.keys()) start(id);
     },
     applyFault(action, immediately) {
-      if (stopping) return;
+      if (stopping || action.do === 'reset') return;
       if (action.do === 'cut') return disconnectAll();
       if (action.do === 'clock') return host.setClock?.(action.node, action.skew);
       if (action.do === 'disk') return host.setDisk?.(action.node, action.faults);

@@ -116,6 +116,8 @@ export interface GeneratedFault {
 export type NodeAction =
   /** With `losesPower`, a killed member of a cluster keeps only the writes that it has synced. */
   | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string; losesPower?: true }
+  /** Resets a member's connections to the other members. */
+  | { do: 'reset'; node: string }
   /** An undefined `skew` restores the correct time. */
   | { do: 'clock'; node: string; skew: ClockSkew | undefined }
   | { do: 'disk'; node: string; faults: DiskFaults }

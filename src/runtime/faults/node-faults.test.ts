@@ -97,6 +97,7 @@ test('faults name the hosts that do not support them', () => {
     'broker: sim, server',
     'disk-full: nats',
     'failed-sync: nats',
+    'reset-connections: nats',
     'skew: nats',
     'slow-sync: nats',
     'torn-write: nats',

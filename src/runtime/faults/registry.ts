@@ -14,6 +14,7 @@ import { pause } from './pause.js';
 import { powerLoss } from './power-loss.js';
 import { createRandomFault } from './random.js';
 import { reorder } from './reorder.js';
+import { resetConnections } from './reset-connections.js';
 import { skew } from './skew.js';
 import { slowSync } from './slow-sync.js';
 import { tornWrite } from './torn-write.js';
@@ -28,6 +29,7 @@ const BASIC_FAULTS = {
   pause,
   'power-loss': powerLoss,
   reorder,
+  'reset-connections': resetConnections,
   skew,
   'bit-flip': bitFlip,
   'disk-full': diskFull,

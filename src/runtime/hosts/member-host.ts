@@ -17,6 +17,8 @@ export interface MemberHost {
   /** Kills a member, if it is running. After a crash it keeps all its writes, and after a power loss only the synced ones. */
   end(member: string, how: 'crash' | 'power-loss'): void;
   pause(member: string, paused: boolean): void;
+  /** Resets a member's connections to the other members. Only the simulator can. */
+  resetConnections?(member: string): void;
   /** Cuts exactly these channels, and restores all others. */
   cut(channels: readonly MemberChannel[]): void;
   /** Called once the members serve requests. Makes their writes so far durable, and runs `outside.setup`. */

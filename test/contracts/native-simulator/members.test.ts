@@ -160,3 +160,20 @@ testNatively('members reach each other by name, and a delay hits their packets',
   const { scenario } = writeProject(withFault({ delay: '20ms' }), { groups: { sender: { command } } });
   expect(await touchstone('run', scenario, '--sim')).toMatch(/^PASS.* 1 of 1 fault hit/);
 });
+
+const withSender = (script: string) => ({ groups: { sender: { command: `python3 -S -c '${script}'` } } });
+
+testNatively('a reset ends the connection between two members', async () => {
+  const script = 'import socket, time; time.sleep(0.15); socket.create_connection(("n0", 7000)).recv(1)';
+  const faults = [{ at: '250ms', for: '1ms', 'reset-connections': 'sender1' }];
+  const { scenario } = writeProject({ faults }, { ...withSender(script), ports: { client: 7000 } });
+  expect(await touchstone('run', scenario, '--sim')).toMatch(/^FAIL.*exited unexpectedly.*(ConnectionResetError)/);
+  expect(await touchstone('run', scenario)).toContain('Run the scenario with --sim');
+});
+
+testNatively('a flood of packets ends the run', async () => {
+  const script =
+    'import socket; s = socket.socket(type=2); s.connect(("n0", 9)); any(s.send(b"") for _ in iter(int, 1))';
+  const { scenario } = writeProject({ workload: { clients: 1, think: '1s', duration: '60s' } }, withSender(script));
+  expect(await touchstone('run', scenario, '--sim')).toMatch(/^BROKEN.*the member sender1 flooded the network/);
+});

@@ -1,5 +1,5 @@
 import { toDuration } from './draws.js';
-import { cutOff, drawReaction, drawTimes, hasPeers, restart, wholeStorm } from './fault-entries.js';
+import { cutOff, drawReaction, drawTimes, hasPeers, resetConnectionsOf, restart, wholeStorm } from './fault-entries.js';
 import {
   type FaultContext,
   type FaultEntry,
@@ -53,6 +53,11 @@ export const AIMED_FAULTS: readonly Ingredient[] = [
     name: 'restarts after an event',
     applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.events),
     create: trigger('event', (context) => restart(context, 'sender'), 1),
+  },
+  {
+    name: 'resets after an event',
+    applies: (context) => hasPeers(context) && context.tolerates.resets && isNonEmpty(context.profile.events),
+    create: trigger('event', () => resetConnectionsOf('sender'), 1),
   },
   {
     name: 'restarts after a message',

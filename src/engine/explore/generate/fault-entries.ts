@@ -55,6 +55,10 @@ export function restart({ draw, scale, tolerates }: FaultContext, target: unknow
   return { for: toDuration(scale * draw.magnitude(0.005, 0.3)), [kind]: target };
 }
 
+export function resetConnectionsOf(target: string): FaultEntry {
+  return { for: '1ms', 'reset-connections': target };
+}
+
 /** Sets a node's clock ahead or back, by anything from a fraction of a timeout to far more than one. */
 export function clockStep({ draw, scale }: FaultContext, node: string): FaultEntry {
   const size = draw.magnitude(scale / 2, Math.max(100 * scale, 2 * LONGEST_HIDDEN_TIMEOUT_MS));

@@ -14,6 +14,7 @@ export const FAULT_KIND_LABELS = {
   loss: 'message loss',
   reorder: 'reordering',
   duplicate: 'duplicates',
+  'reset-connections': 'connection resets',
   crash: 'crashes',
   'power-loss': 'power loss',
   'torn-write': 'torn writes',
@@ -35,6 +36,7 @@ export const TOLERATES_KEYS: Partial<Record<FaultKind, keyof FaultModel>> = {
   loss: 'loss',
   reorder: 'reordering',
   duplicate: 'duplication',
+  'reset-connections': 'loss',
   crash: 'crashes',
   'power-loss': 'powerLoss',
   skew: 'skew',
@@ -84,6 +86,8 @@ export function selectFaultKinds(
     loss,
     reorder: reordering,
     duplicate: duplication && !assumesOnlyPartitions,
+    // A server that need not survive the crash of a peer may never reconnect.
+    'reset-connections': hasMembers && loss && crashes,
     crash,
     'power-loss': losesWrites,
     'torn-write': losesWrites && usesDisk,
@@ -108,6 +112,7 @@ export function tolerancesOf(system: System, setup: SearchSetup, inputs: ModelIn
     loss: isOn.loss,
     reordering: isOn.reorder,
     duplication: isOn.duplicate,
+    resets: isOn['reset-connections'],
     crashes: isOn.crash,
     diskFaults,
     fullDisks: isOn['disk-full'],
@@ -121,13 +126,16 @@ export function tolerancesOf(system: System, setup: SearchSetup, inputs: ModelIn
   };
 }
 
-/** Returns the kinds that are never generated. Disk faults are listed only for nodes that use a disk. */
+/** Returns the kinds that are never generated. Disk faults are listed only for nodes that use a disk, and resets for members. */
 export function listOmittedFaults(
   system: System,
   space: ModelInputs & { setups: readonly SearchSetup[] },
 ): FaultKind[] {
   const selections = space.setups.map((setup) => selectFaultKinds(system, setup, space));
-  const isRelevant = (kind: FaultKind) => isNonEmpty(space.profile.diskCalls) || !DISK_FAULT_KINDS.includes(kind);
+  const isRelevant = (kind: FaultKind) =>
+    DISK_FAULT_KINDS.includes(kind)
+      ? isNonEmpty(space.profile.diskCalls)
+      : kind !== 'reset-connections' || traitsOf(system.spec).hasMembers;
   return FAULT_KINDS.filter((kind) => isRelevant(kind) && !selections.some((isOn) => isOn[kind]));
 }
 

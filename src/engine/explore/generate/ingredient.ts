@@ -7,6 +7,7 @@ export type FaultEntry = Readonly<Record<string, unknown>>;
 
 /** The faults under which a correct node must keep all its guarantees. */
 export interface Tolerances extends Conditions {
+  resets: boolean;
   diskFaults: boolean;
   fullDisks: boolean;
   /** Whether `power-loss` is a fault of its own. For simulated nodes, it is a part of `crash`. */

@@ -7,6 +7,7 @@ import {
   drawShape,
   drawTimes,
   hasPeers,
+  resetConnectionsOf,
   restart,
   wholeStorm,
 } from './fault-entries.js';
@@ -178,6 +179,23 @@ export const OUTAGES: readonly Ingredient[] = [
       const { draw, nodes } = context;
       return [restart(context, draw.sample(nodes, draw.pick([1, 1, 2, nodes.length])))];
     }, 0.7),
+  },
+  {
+    // The sender does not know how much has arrived, so it repeats some data and may skip some.
+    name: 'connection resets',
+    weight: 3,
+    applies: (context) => hasPeers(context) && context.tolerates.resets,
+    create(context) {
+      const { draw, scale, nodes, leaders } = context;
+      return drawTimes(context, 0.6).flatMap((at) => {
+        // A delay leaves more data in flight.
+        const delay = toDuration(scale * draw.magnitude(0.02, 0.6));
+        return [
+          { at: toDuration(at), for: toDuration(scale * draw.between(0.3, 0.8)), delay: { uniform: ['0ms', delay] } },
+          { at: toDuration(at + scale * 0.3), ...resetConnectionsOf(draw.pick(draw.pick([nodes, leaders]))) },
+        ];
+      });
+    },
   },
   {
     name: 'pauses',

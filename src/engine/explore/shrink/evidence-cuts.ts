@@ -38,7 +38,7 @@ const STRETCH = 3;
 const RECENT_OPERATIONS = 6;
 /** The operations of this many ns before a fault give it something to damage. */
 const LOAD_BEFORE_FAULT = 1e9;
-const OUTAGE_KINDS = ['partition', 'crash', 'power-loss', 'pause'];
+const OUTAGE_KINDS = ['partition', 'crash', 'power-loss', 'pause', 'reset-connections'];
 
 export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun): FailureEvidence {
   const { operations, witnessTimes, end, endedBy } = readFailureTimeline(candidate, run);

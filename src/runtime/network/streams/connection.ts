@@ -88,6 +88,14 @@ function createTcpEnd(
     close();
   }
 
+  function reset(): void {
+    const { id } = end;
+    if (id === undefined) return;
+    outgoing.clear();
+    send({ kind: 'reset' });
+    kernel.receive?.({ id, kind: 'reset' });
+  }
+
   function onNetworkChange(): void {
     if (isPeerReachable()) timers.onReachable();
   }
@@ -152,6 +160,7 @@ function createTcpEnd(
     send,
     configure: timers.configure,
     abandon,
+    reset,
     onNetworkChange,
   };
   return end;

@@ -23,6 +23,8 @@ export interface ConnectionEnd {
   configure(timeouts: TcpTimeouts): void;
   /** Closes the end of a program that has ended. The peer is notified, unless the machine has lost power. */
   abandon(): void;
+  /** Resets the connection at both ends, and discards what this one has sent. */
+  reset(): void;
   /** Called after a change of partitions or power. */
   onNetworkChange(): void;
 }

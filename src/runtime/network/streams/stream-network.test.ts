@@ -59,6 +59,16 @@ function setUpConnected(options?: Partial<StreamNetworkOptions>) {
   return world;
 }
 
+test('a reset reaches both ends, loses the data in flight, and spares other peers', () => {
+  const { network, write, take } = setUpConnected();
+  network.resetConnections('a', ['c']);
+  write('kept');
+  expect([take('a'), take('b', 0).join('')]).toEqual([[], 'kept']);
+  write('lost');
+  network.resetConnections('a', ['b']);
+  expect([take('a'), take('b', 0)]).toEqual([['reset'], ['reset']]);
+});
+
 test('a stream is ordered and lossless under any partitions, delays and losses', () => {
   const steps = fc.array(fc.record({ text: fc.string({ minLength: 1 }), isCut: fc.boolean(), ms: fc.nat(300) }));
   fc.assert(

@@ -44,6 +44,8 @@ export interface StreamNetwork {
   detach(machine: string, losesPower: boolean): void;
   /** Cuts exactly these channels, and restores all others. */
   cut(channels: readonly MemberChannel[]): void;
+  /** Resets a machine's connections to those of `peers` that are other machines. The data in flight is lost. */
+  resetConnections(machine: string, peers: readonly string[]): void;
   /** Returns how many packets have been stopped on these channels since the start of the run. */
   countHits(channels: readonly MemberChannel[]): number;
   /** Calls `onTraffic` with what it has not been given yet. */
@@ -145,6 +147,10 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       for (const route of routes.values()) route.isCut = false;
       for (const [from, to] of channels) routeOf(from, to).isCut = true;
       announceChange();
+    },
+    resetConnections(machine, peers) {
+      for (const { route, reset } of kernelOf(machine).ends.values())
+        if (route.to !== machine && peers.includes(route.to)) schedule(now(), reset);
     },
     flushTraffic: meter.flush,
     countHits: (channels) => channels.reduce((sum, [from, to]) => sum + routeOf(from, to).hits, 0),

@@ -94,6 +94,7 @@ export function createClusterSimulator(
     start: (name) => byName.get(name)!.start(),
     end: (name, how) => byName.get(name)!.end(how === 'power-loss'),
     pause: (name, paused) => byName.get(name)!.pause(paused),
+    resetConnections: (name) => simulator.network.resetConnections(name, [...byName.keys()]),
     cut: simulator.network.cut,
     finishStartup() {
       for (const member of all) member.finishStartup();
