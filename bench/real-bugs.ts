@@ -63,7 +63,10 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
     if (isNew) saveScenarioDocument(scenario, folder, `seed-${seed}`);
     mergeTally(total, tally);
     const shown = [...missing].flatMap((bug) => {
-      const finding = Object.keys(tally.rules).find((id) => bug.finding.test(id));
+      const [finding] =
+        Object.entries(tally.rules).find(
+          ([id, { summary }]) => bug.finding.test(id) && (bug.summary?.test(summary) ?? true),
+        ) ?? [];
       return finding === undefined ? [] : [{ bug, finding }];
     });
     if (shown.length > 0 && repeatRun(scenario, result.serialize())) throw new Error(`seed ${seed} did not repeat`);

@@ -13,6 +13,8 @@ export interface RealBug {
   fixed?: Release;
   /** Matches the IDs of the findings by which the bug shows. */
   finding: RegExp;
+  /** Matches the violation's summary, where the ID alone would fit many bugs. */
+  summary?: RegExp;
 }
 
 const pysyncobj = (version: string): Release => ({ registry: 'pypi', name: 'pysyncobj', version });
@@ -64,10 +66,10 @@ export const REAL_BUGS: readonly RealBug[] = [
     id: 'pysyncobj/169',
     ...PYSYNCOBJ,
     // After a restart or a snapshot, other bugs have the same finding.
-    flags: { withoutFaults: 'crash', config: ['compactAfter=5000'] },
+    flags: { withoutFaults: ['crash'], config: ['compactAfter=5000'] },
     finding: /^invariants\/agree "apply/,
   },
-  { id: 'pysyncobj/194', ...PYSYNCOBJ, finding: /^protocol\/died/ },
+  { id: 'pysyncobj/194', ...PYSYNCOBJ, finding: /^protocol\/died/, summary: /AssertionError/ },
   { id: 'pysyncobj/201', ...PYSYNCOBJ, finding: /^invariants\/monotonic "term"/ },
   { id: 'raftos/25', ...RAFTOS, finding: /^invariants\/monotonic "match/ },
   // A follower lowers its commit index only after it has erased a committed entry.
@@ -77,6 +79,14 @@ export const REAL_BUGS: readonly RealBug[] = [
   { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/14370', ...ETCD, flags: { nodes: '1' }, affected: etcd('3.5.4'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/20418', ...ETCD, affected: etcd('3.6.0'), finding: NOT_LINEARIZABLE },
-  { id: 'nats/4320', ...NATS, affected: nats('2.9.10'), finding: NOT_LINEARIZABLE },
-  { id: 'nats/6888', ...NATS, affected: nats('2.10.22'), finding: /^progress\/unrecovered/ },
+  // Under faults, a deposed leader answers stale reads, and unsynced writes are lost.
+  { id: 'nats/4320', ...NATS, flags: { withoutFaults: ['all'] }, affected: nats('2.9.10'), finding: NOT_LINEARIZABLE },
+  {
+    id: 'nats/6888',
+    ...NATS,
+    flags: { withoutFaults: ['power-loss'] },
+    affected: nats('2.10.22'),
+    finding: /^progress\/unrecovered/,
+    summary: /stream not found/,
+  },
 ];

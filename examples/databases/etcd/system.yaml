@@ -4,7 +4,10 @@ extends: lin-kv
 adapter: ./etcd.mjs
 config:
   serializable: false # whether a member answers reads from its own state
+  snapshotCount: 10000
   flags: ""
+vary:
+  snapshotCount: [20, 10000]
 members:
   count: 3
   ports: [client, peer]
@@ -13,4 +16,4 @@ members:
     etcd --name {name} --data-dir {dir}/data --heartbeat-interval 50 --election-timeout 500
     --listen-client-urls http://{listen.client} --advertise-client-urls http://{address.client}
     --listen-peer-urls http://{listen.peer} --initial-advertise-peer-urls http://{address.peer}
-    --initial-cluster {each:{name}=http://{address.peer}} {config.flags}
+    --initial-cluster {each:{name}=http://{address.peer}} --snapshot-count {config.snapshotCount} {config.flags}
