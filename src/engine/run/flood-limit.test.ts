@@ -1,4 +1,4 @@
-import { createFloodLimit, FLOOD_LIMITS } from './flood-limit.js';
+import { createFloodLimit, FLOOD_LIMITS, packetLimitsOf } from './flood-limit.js';
 
 test('the limit grows with time and requests, and names the busiest node once', () => {
   const floods: string[] = [];
@@ -15,4 +15,19 @@ test('the limit grows with time and requests, and names the busiest node once', 
   count('n0', true);
   count('n0', true);
   expect(floods).toEqual([expect.stringMatching(/^n1 flooded the network: it sent 90102 of the 120137 messages/)]);
+});
+
+test('members cannot save the allowance of a quiet period', () => {
+  const limits = packetLimitsOf(3);
+  let floods = 0;
+  const count = createFloodLimit(
+    3,
+    () => 3600e9,
+    () => floods++,
+    limits,
+  );
+  for (let sent = 0; sent < limits.maxSaved; sent++) count('n0', true);
+  expect(floods).toBe(0);
+  count('n0', true);
+  expect(floods).toBe(1);
 });

@@ -8,6 +8,8 @@ export const FLOOD_LIMITS = {
   /** Each client request adds this many for each ordered pair of nodes, and `perRequest`. */
   perRequestAndChannel: 4,
   perRequest: 100,
+  /** How much unused allowance can be saved for later. */
+  maxSaved: Infinity,
   unit: 'messages between nodes',
 };
 
@@ -17,7 +19,8 @@ export const FLOOD_LIMITS = {
  */
 export function packetLimitsOf(memberCount: number): typeof FLOOD_LIMITS {
   const perSecond = 500 * memberCount * (memberCount - 1);
-  return { initial: 40_000, perSecond, perRequestAndChannel: 2, perRequest: 20, unit: 'packets between members' };
+  const unit = 'packets between members';
+  return { initial: 30_000, maxSaved: 30_000, perSecond, perRequestAndChannel: 2, perRequest: 20, unit };
 }
 
 /** Counts a delivery to a node, from another node or from a client. */
@@ -30,20 +33,22 @@ export function createFloodLimit(
   nodeCount: number,
   now: () => number,
   onFlood: (node: string, why: string) => void,
-  { initial, perSecond, perRequest, perRequestAndChannel, unit } = FLOOD_LIMITS,
+  { initial, perSecond, perRequest, perRequestAndChannel, maxSaved, unit } = FLOOD_LIMITS,
 ): FloodLimit {
   const sent = new Map<string, number>();
   let total = 0;
-  let requests = 0;
+  let allowance = initial;
+  let seconds = 0;
   let hasFlooded = false;
 
   return (from, isFromNode) => {
-    if (!isFromNode) return void requests++;
+    if (!isFromNode) return void (allowance += perRequest + perRequestAndChannel * nodeCount ** 2);
     sent.set(from, (sent.get(from) ?? 0) + 1);
-    const allowance = initial + requests * (perRequest + perRequestAndChannel * nodeCount ** 2);
-    if (++total <= allowance || hasFlooded) return;
-    const seconds = now() / 1e9;
-    if (total <= allowance + perSecond * seconds) return;
+    total++;
+    const before = seconds;
+    seconds = now() / 1e9;
+    allowance = Math.min(maxSaved, allowance + perSecond * (seconds - before)) - 1;
+    if (allowance >= 0 || hasFlooded) return;
     hasFlooded = true;
     const [node, count] = [...sent].reduce((top, entry) => (entry[1] > top[1] ? entry : top));
     onFlood(node, `flooded the network: it sent ${count} of the ${total} ${unit} in ${seconds.toFixed(1)} s`);
