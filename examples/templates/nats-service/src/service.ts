@@ -4,6 +4,7 @@ import { connect, type KV, type Msg, type NatsConnection, type NatsError, type S
 /** The bug: an instance overwrites what another has written since its own read. */
 const SKIP_REVISION_CHECK = false;
 
+const { NATS_URL = 'localhost:4222', INSTANCE = 'default' } = process.env;
 const KEY = 'guests';
 const WRONG_LAST_SEQUENCE = 10071;
 const RETRY_MS = 200;
@@ -42,12 +43,11 @@ async function openBucket(nats: NatsConnection): Promise<KV> {
 async function serve(requests: Subscription, handle: (request: Msg) => Promise<object>): Promise<void> {
   for await (const request of requests) {
     const reply = await handle(request).catch((error) => ({ error: String(error) }));
-    request.respond(JSON.stringify(reply));
+    request.respond(JSON.stringify({ ...reply, instance: INSTANCE }));
   }
 }
 
 async function main(): Promise<void> {
-  const { NATS_URL = 'localhost:4222', INSTANCE = 'default' } = process.env;
   const nats = await connect({
     servers: NATS_URL,
     waitOnFirstConnect: true,

@@ -11,7 +11,7 @@ function connectToBroker({ groups }: Cluster): Promise<NatsConnection> {
 /** Throws after an error or a timeout. Touchstone then allows that the request may or may not have taken effect. */
 async function request(nats: NatsConnection, subject: string, body: unknown = null) {
   const message = await nats.request(subject, JSON.stringify(body), { timeout });
-  const reply = message.json<{ guests?: number[]; error?: string }>();
+  const reply = message.json<{ instance: string; guests?: number[]; error?: string }>();
   if (reply.error !== undefined) throw new Error(reply.error);
   return reply;
 }
@@ -21,9 +21,10 @@ const adapter: Adapter<NatsConnection> = {
   open: (_member, cluster) => connectToBroker(cluster),
   close: (nats) => nats.close(),
 
-  async invoke(nats, { type, element }) {
-    if (type === 'add') return request(nats, 'guests.add', element);
-    return { value: (await request(nats, 'guests.list')).guests };
+  async invoke(nats, { type, element }, _cluster, route) {
+    const { instance, guests } = await request(nats, type === 'add' ? 'guests.add' : 'guests.list', element);
+    route.asks(instance); // Reports then name the instance that has answered.
+    return { value: guests };
   },
 
   async recovered(cluster) {
