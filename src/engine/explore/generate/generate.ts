@@ -27,16 +27,16 @@ export interface ScenarioSpace {
 
 /** Generates the scenario of a seed. */
 export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
-  return createDraws(seed, 'contention').chance(contentionShareOf(space))
+  return isContentionSeed(space, seed)
     ? generateContention(space, seed)
     : generateStorm(space, seed, { mayHavePrelude: !space.profile.isRealTime });
 }
 
-function contentionShareOf(space: ScenarioSpace): number {
-  if (hasSimulatedMembers(space)) return CONTENTION_SHARES.members;
-  return hasStallableNodes(space.pilot) && !space.profile.isRealTime
-    ? CONTENTION_SHARES.goroutines
-    : CONTENTION_SHARES.otherwise;
+function isContentionSeed(space: ScenarioSpace, seed: number): boolean {
+  // A search of servers has few seeds, and chance could leave it without any.
+  if (hasSimulatedMembers(space)) return seed % MEMBERS_CONTENTION_INTERVAL === 1;
+  const hasStalls = hasStallableNodes(space.pilot) && !space.profile.isRealTime;
+  return createDraws(seed, 'contention').chance(CONTENTION_SHARES[hasStalls ? 'goroutines' : 'otherwise']);
 }
 
 function hasSimulatedMembers({ pilot, profile }: ScenarioSpace): boolean {
@@ -67,7 +67,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   const faults = [...(prelude?.faults ?? []), ...storm.faults];
   const bursts = drawBursts({ ...context, draw: createDraws(seed, 'bursts') }, storm.faults);
   const periods = [...(prelude?.periods ?? []), ...bursts];
-  const duration = context.end + scale * (hasFinalRead(pilot) && !isFragile(profile) ? 1 : RECOVERY_LENGTH);
+  const duration = context.end + chooseRecoveryMs(space, scale);
   // Only a patient client can show a missing reply, but it would spend the whole run waiting for a request that was lost.
   const isPatient = profile.failoverMessages.length === 0 && !faults.some(mayLoseRequests) && draw.chance(0.8);
   const timeout = isPatient ? undefined : Math.max(scale, profile.scaleMs) * draw.pick([2, 4]);
@@ -82,6 +82,13 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     ...(hasSimulatedMembers(space) && createDraws(seed, 'stalls').chance(STORM_STALL_SHARE) && { stalls: 'random' }),
     ...chooseRequirements(space, duration, timeout),
   });
+}
+
+/** Returns how long the workload outlasts the storm. */
+function chooseRecoveryMs(space: ScenarioSpace, scale: number): number {
+  if (!hasFinalRead(space.pilot) || isFragile(space.profile)) return scale * RECOVERY_LENGTH;
+  // No pilot has shown whether servers get anything done under faults.
+  return hasSimulatedMembers(space) ? Math.max(scale, Math.min(4 * scale, MEMBERS_RECOVERY_MS)) : scale;
 }
 
 /**
@@ -185,13 +192,15 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
   return { limits: { ...limits, ...stated }, ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }) };
 }
 
-const CONTENTION_SHARES = { goroutines: 0.4, members: 0.3, otherwise: 0.03 };
+const CONTENTION_SHARES = { goroutines: 0.4, otherwise: 0.03 };
+const MEMBERS_CONTENTION_INTERVAL = 4;
 const STORM_STALL_SHARE = 0.1;
 const CONTENTION_OPERATIONS = 200;
 const FRAGILE_SPARSENESS = 1.7;
 
 /** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */
 const RECOVERY_LENGTH = 6;
+const MEMBERS_RECOVERY_MS = 6000;
 /** The mean delay of a message, as a share of `maxDelayMs`. A longer time scale does not raise it, because the nodes' timeouts still apply. */
 const DELAYS = [0.075, 0.375, 0.375, 1];
 /** The simulator's own delays for an inbox and a sync. */
