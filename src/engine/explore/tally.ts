@@ -126,15 +126,17 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   }
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
-  const noise = isGenerated ? listScheduleWarnings(run) : [];
-  for (const remark of verdict.remarks.filter((text) => !noise.includes(text)))
-    for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
-      setFinding(tally.warnings, key, finding(summary));
   if (log !== undefined) {
     tally.talkingRuns = Number(hasMessageBetweenNodes(log));
     tally.covered = measureRunCoverage(log);
     tally.reached = probeHitsOf(log);
   }
+  const noise = isGenerated ? listScheduleWarnings(run) : [];
+  // What a run has not exercised only distracts from the reason why it never began.
+  const remarks = broken !== undefined && tally.covered.operations === 0 ? [] : verdict.remarks;
+  for (const remark of remarks.filter((text) => !noise.includes(text)))
+    for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
+      setFinding(tally.warnings, key, finding(summary));
   for (const { kind, touched } of verdict.exercise?.faults ?? []) tally.fired[kind] ||= Number(touched > 0);
   const diedAtStart = 'protocol/died' in tally.rules && tally.covered.operations === 0;
   if (broken !== undefined)

@@ -57,12 +57,17 @@ export function describeLines(
       return { subject: participantAt(history, row) ?? '', text, context, warnings };
     }
     const isClientRequest = history.ref[row]! < 0;
+    // An error such as "key not found" is a result.
+    const hasResult = line.events.some((one) => {
+      const completion = findCompletion(history, one);
+      return completion !== undefined && kindNameAt(history, completion) === 'client ok';
+    });
     return {
       subject: `${first.from} → ${arrows.map(({ to }) => to).join(', ')}`,
       text: label,
       context: [
         ...context,
-        ...(isClientRequest && isRejection(history, row) ? ['gets an error'] : []),
+        ...(isClientRequest && !hasResult && isRejection(history, row) ? ['gets an error'] : []),
         ...describeRepeats(history, repeats.get(row) ?? []),
       ],
       warnings: [
