@@ -7,14 +7,15 @@ import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
 import { findRuleViolation, listFaultsHit } from '../../engine/explore/variants/variant.js';
 import { checkInSimulation } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { traitsOf } from '../../history/traits.js';
 import type { AppContext } from '../context.js';
 import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
 import type { ExploreReport } from './explore-report.js';
 
-/** A kept failure gets as many nearby schedules as it takes for this many to fail, so that a rare one gets more. */
-const WANTED_FAILURES = 18;
-const MIN_SCHEDULES = 60;
-const MAX_SCHEDULES = 600;
+/** A kept failure gets as many nearby schedules as it takes for `failures` to fail, so that a rare one gets more. */
+const SCHEDULES = { failures: 18, min: 60, max: 600 };
+/** A run of members takes seconds. */
+const MEMBER_SCHEDULES = { failures: 6, min: 10, max: 40 };
 /** Limits the time that a kept failure with long runs adds to a test suite. */
 const MAX_EVENTS = 1_500_000;
 const FRAGILE_BELOW = 3;
@@ -49,16 +50,17 @@ export async function keepFailure(
   const { checks, log } = checkInSimulation(failing, Infinity, options.overrides);
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
+  const schedules = traitsOf(failing.definition.spec).hasMembers ? MEMBER_SCHEDULES : SCHEDULES;
   let [tried, failures, events] = [0, 0, 0];
-  for await (const nearby of tryNearbySchedules(failing, MAX_SCHEDULES, options)) {
+  for await (const nearby of tryNearbySchedules(failing, schedules.max, options)) {
     tried = nearby.index;
     failures += Number(nearby.violated.length > 0);
     events += nearby.events;
-    if (failures === WANTED_FAILURES || events > MAX_EVENTS) break;
+    if (failures === schedules.failures || events > MAX_EVENTS) break;
   }
   const hit = listFaultsHit(log!);
   const idle = failing.faults.map(({ number }) => number).filter((number) => !hit.includes(number));
-  const kept = { rule, nearby: Math.max(MIN_SCHEDULES, tried), ...(idle.length > 0 && { idle }) };
+  const kept = { rule, nearby: Math.max(schedules.min, tried), ...(idle.length > 0 && { idle }) };
   const path = writeKeptFailure(failing, kept, violation.summary, folder);
   if (failures < FRAGILE_BELOW && !signal.aborted)
     onNotice(`Warning: ${failures} of ${tried} schedules near ${path} fail, so an unrelated edit may hide this bug.`);
