@@ -1,6 +1,9 @@
+import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
+import { traitsOf } from '../../../history/traits.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasUserPrograms } from '../user-programs.js';
 import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
+import type { FailingRun } from './candidate-tester.js';
 
 /** Every failing run of a system that never settles or converges waits as long as it may, which would use up the budget. */
 const SHORT_SETTLE_NS = 3e9;
@@ -25,6 +28,15 @@ export function withShortWaits(scenario: Scenario, rule: string): Scenario | und
     limits: { ...scenario.limits, ...shorter },
     source: { ...source, limits: { ...(source.limits as ScenarioFields), ...Object.fromEntries(written) } },
   };
+}
+
+/**
+ * Returns false for a failure of members that shows before the waits. Shrinking may move it into the final reads, where
+ * restoring the patience changes the timing, and so discards minutes of work.
+ */
+export function benefitsFromShortWaits({ log, violation }: FailingRun): boolean {
+  const { healed } = runMilestonesOf(log);
+  return !traitsOf(log.header.spec).hasMembers || violation.events.some((row) => healed >= 0 && row > healed);
 }
 
 function isAboutWaiting(rule: string): boolean {

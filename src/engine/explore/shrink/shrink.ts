@@ -37,7 +37,7 @@ import { findFirstCandidate } from './first-candidate.js';
 import { extractOperations, freezeRandomFaults, selectNodeFaults } from './freeze.js';
 import { type RemovalTrial, tryRemovals } from './necessity.js';
 import { freezeSchedule, minimizeFaults } from './schedule.js';
-import { withPatienceOf, withShortWaits } from './short-waits.js';
+import { benefitsFromShortWaits, withPatienceOf, withShortWaits } from './short-waits.js';
 import {
   configSimplifications,
   foldOntoFewerNodes,
@@ -154,7 +154,8 @@ export async function shrink(
   const isUserProgram = hasUserPrograms(original);
   const hurried = keepsWaits ? undefined : withShortWaits(original, rule);
   const quickFailure = hurried && reproduceFailure(hurried, rule, createCheckBudget());
-  const isHurried = quickFailure !== undefined && (isUserProgram || quickFailure.reference === 'obeys-rule');
+  const mayHurry = isUserProgram || quickFailure?.reference === 'obeys-rule';
+  const isHurried = quickFailure !== undefined && mayHurry && benefitsFromShortWaits(quickFailure);
   const failure = isHurried ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
@@ -211,7 +212,7 @@ export async function shrink(
   const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
   const remaining = findRuleViolation(result.checks, rule);
   if (remaining === undefined && (isHurried || jobs !== undefined) && !signal?.aborted) {
-    const timeLeft = Math.max(0, startedAt + timeoutMs - now());
+    const timeLeft = Math.max(0, Math.round(startedAt + timeoutMs - now()));
     // The failure came from a shortcut: the short waits, or else the hosting of nodes in workers.
     return shrink(original, rule, {
       timeoutMs: timeLeft,
