@@ -44,11 +44,16 @@ export default {
     }
   },
 
-  // An isolated primary still calls itself one, so the sentinels decide.
+  // An isolated primary still calls itself one, and so does an isolated sentinel. A majority of them decides.
   async leader({ members, groups }) {
-    const [host, port] = await Promise.any(
-      groups.sentinel.map((one) => ask(one, 'SENTINEL', 'get-master-addr-by-name', 'db')),
+    const votes = {};
+    const address = await Promise.any(
+      groups.sentinel.map(async (one) => {
+        const named = (await ask(one, 'SENTINEL', 'get-master-addr-by-name', 'db')).join(':');
+        votes[named] = (votes[named] ?? 0) + 1;
+        return 2 * votes[named] > groups.sentinel.length ? named : Promise.reject();
+      }),
     );
-    return members.find((member) => member.host === host && member.ports.client === Number(port));
+    return members.find(({ host, ports }) => `${host}:${ports.client}` === address);
   },
 };
