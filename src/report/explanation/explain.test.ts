@@ -17,7 +17,7 @@ function record(...events: HandWrittenEvent[]): History {
   const header = { nodes: ['n1', 'n2', 'n3'], clients: ['c1'], host: 'sim' as const };
   return historyFromEvents(
     header,
-    events.map((event, i) => ({ ...event, t: i * 1e6 })),
+    events.map((event, i) => ({ t: i * 1e6, ...event })),
   );
 }
 
@@ -214,6 +214,23 @@ describe('simulated members', () => {
       'n2 → n3: arrival of 5 bytes that a partition held for up to 800 µs',
       'n3: decide',
     ]);
+  });
+
+  test("shows how a member's state changed around its report", () => {
+    const report = (member: string, ms: number, event: object) => ({
+      ...runEvent('member-event', { member, life: 1, event }),
+      t: ms * 1e6,
+    });
+    const commit = (member: string, ms: number, value: number) =>
+      report(member, ms, { kind: 'monotonic', key: 'commit', value });
+    const history = record(
+      commit('n1', 1, 3),
+      report('n1', 500, { kind: 'agree', key: 'apply/4', value: 'x' }),
+      commit('n2', 501, 7),
+      commit('n1', 502, 9),
+      commit('n1', 900, 12),
+    );
+    expect(textsOf(history)).toContain('n1: changes commit from 3 to 9 at about this time');
   });
 
   test('ignores malformed fields', () => {

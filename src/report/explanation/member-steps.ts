@@ -15,10 +15,13 @@ type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' |
 /** The fault's own line may be left out for lack of room. */
 const LOSS_CAUSES = { crash: 'crashes', 'power-loss': 'loses power', 'disk-error': 'exits after a disk error' };
 const MAX_FACTS_OF_A_KIND = 3;
+const MAX_CHANGED_KEYS = 3;
+/** A member may report its state only after the step that changed it. */
+const CHANGE_WINDOW_NS = 100e6;
 const MAX_TEXT_LENGTH = 320;
 const MAX_PATH_LENGTH = 28;
 
-/** Shows what faults did to the disks and connections of simulated members, near the evidence and not after it. */
+/** Shows what happened to the disks, connections and reported state of members, near the evidence and not after it. */
 export function selectMemberSteps(history: History, violation: Violation): ExplanationStep[] {
   const moments = Array.from(witnessRowsOf(violation), (row) => history.time[row]!);
   const end = moments.reduce((max, time) => Math.max(max, time), -Infinity);
@@ -40,8 +43,33 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
       }));
   return [
     ...select(listLosses(history), RELEVANCE.memberLoss),
+    ...select(listStateChanges(history, violation), RELEVANCE.memberState),
     ...select(listHeldData(history, end), RELEVANCE.heldData),
   ];
+}
+
+/** Says how a member's other `monotonic` values, such as its term, changed around each of its reports in the evidence. */
+function listStateChanges(history: History, violation: Violation): MemberFact[] {
+  const rows = rowsOfKind(history, 'run', 'member-event');
+  const cited = [...witnessRowsOf(violation)].filter((row) => rows.includes(row));
+  return cited.slice(-MAX_FACTS_OF_A_KIND).flatMap((citedRow) => {
+    const { member, life, event: citedEvent } = history.body(citedRow);
+    const time = history.time[citedRow]!;
+    const [before, after] = [new Map<string, string>(), new Map<string, string>()];
+    for (const row of rows.filter((one) => history.time[one]! <= time + CHANGE_WINDOW_NS)) {
+      const body = history.body(row);
+      const { kind, key, value } = Object(body.event);
+      if (body.member !== member || body.life !== life || kind !== 'monotonic' || key === Object(citedEvent).key)
+        continue;
+      (history.time[row]! < time - CHANGE_WINDOW_NS ? before : after).set(String(key), JSON.stringify(value));
+    }
+    const changes = [...after]
+      .filter(([key, value]) => before.has(key) && before.get(key) !== value)
+      .slice(0, MAX_CHANGED_KEYS)
+      .map(([key, value]) => `${key} from ${before.get(key)} to ${value}`);
+    const text = `changes ${changes.join(', ')} at about this time`;
+    return changes.length === 0 ? [] : { events: [], time, subject: String(member), text };
+  });
 }
 
 function listLosses(history: History): MemberFact[] {

@@ -30,6 +30,7 @@ export const RELEVANCE = {
   evidence: 100,
   fault: 46,
   input: 40,
+  memberState: 21,
   memberLoss: 17.5,
   log: 14,
   heldData: 10.5,
