@@ -1,15 +1,9 @@
+import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
 import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
-import {
-  createSeedTally,
-  FINDING_GROUPS,
-  MAX_SEEDS_PER_FINDING,
-  mergeTally,
-  type SeedTally,
-  tallyRun,
-} from '../src/engine/explore/tally.js';
+import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
 import { checkInSimulation } from '../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
 import { groupByKey } from '../src/support/collections.js';
@@ -17,6 +11,7 @@ import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { planGeneratedSource } from './generated-source.js';
 import { REAL_BUGS, type RealBug } from './real-bugs/catalog.js';
 import { formatRelease, installRelease, type Release } from './real-bugs/releases.js';
+import { replayRealBugs } from './real-bugs/replay.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
 export interface RealBugOptions {
@@ -24,15 +19,23 @@ export interface RealBugOptions {
   seed?: number;
   minutes?: number;
   release?: 'affected' | 'fixed';
+  replay?: boolean;
 }
 
 /**
  * Searches releases of real projects for published bugs, with the scenarios that `explore SYSTEM --sim` generates. The bugs
  * of one release share a search, which ends when all of them have shown or its CPU time is spent.
  */
-export async function benchRealBugs({ only = [], seed = 1, minutes = 10, release }: RealBugOptions): Promise<void> {
+export async function benchRealBugs({
+  only = [],
+  seed = 1,
+  minutes = 10,
+  release,
+  replay,
+}: RealBugOptions): Promise<void> {
   const selected = REAL_BUGS.filter(({ id }) => only.length === 0 || only.some((word) => id.startsWith(word)));
   if (selected.length === 0) return console.log(`  no bug matches. Choose from: ${REAL_BUGS.map(({ id }) => id)}`);
+  if (replay) return replayRealBugs(selected);
   for (const side of release ? [release] : (['affected', 'fixed'] as const)) {
     const released = selected.filter((bug) => bug[side] !== undefined);
     for (const bugs of groupByKey(released, (bug) => JSON.stringify([bug[side], bug.system, bug.flags])).values())
@@ -59,8 +62,10 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
     const scenario = scenarioOfSeed(source, seed);
     const result = checkInSimulation(scenario);
     const tally = tallyRun(result, { isGenerated: true });
-    const isNew = Object.keys(tally.rules).some((id) => (total.rules[id]?.runs ?? 0) < MAX_SEEDS_PER_FINDING);
-    if (isNew) saveScenarioDocument(scenario, folder, `seed-${seed}`);
+    if (Object.keys(tally.rules).length > 0) {
+      saveScenarioDocument(scenario, folder, `seed-${seed}`);
+      writeFileSync(join(folder, `seed-${seed}.jsonl`), result.serialize());
+    }
     mergeTally(total, tally);
     const shown = [...missing].flatMap((bug) => {
       const [finding] =
@@ -77,13 +82,8 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   }
   for (const bug of missing) report(bug, 'not found');
   for (const line of describeRuns(total)) console.log(`    ${line}`);
-  const settings = Object.entries(variables).map(
-    ([name, value]) => `${name}=${value.replace(`:${environment.PATH}`, ':$PATH')}`,
-  );
   if (Object.keys(total.rules).length > 0)
-    console.log(
-      `    to see a failure: ${settings.join(' ')} npx touchstone run ${relative('.', folder)}/seed-N-*.yaml`,
-    );
+    console.log(`    to see a failure: npx touchstone check ${relative('.', folder)}/seed-N.jsonl`);
   discardPooledProcesses();
   for (const name of Object.keys(variables)) delete process.env[name];
   Object.assign(process.env, environment);

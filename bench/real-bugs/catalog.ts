@@ -1,7 +1,7 @@
 import type { OptionFlags } from '../../src/app/options/run-request.js';
 import type { Release } from './releases.js';
 
-/** A published bug. docs/real-bugs.md describes each one, and credits its report. */
+/** A bug in a real project. docs/real-bugs.md describes each one, and credits its report. */
 export interface RealBug {
   /** The project, and the number of the issue if there is one. */
   id: string;
@@ -32,6 +32,7 @@ const PYSYNCOBJ = {
   affected: pysyncobj('0.3.11'),
   fixed: pysyncobj('0.3.17'),
 };
+const NEWEST_PYSYNCOBJ = { system: PYSYNCOBJ.system, affected: PYSYNCOBJ.fixed };
 const RAFTOS: Pick<RealBug, 'system' | 'affected'> = {
   system: 'examples/libraries/raftos/system.yaml',
   affected: {
@@ -59,7 +60,7 @@ const NATS = { system: 'examples/databases/nats/system.yaml', fixed: nats('2.15.
 const NOT_LINEARIZABLE = /^linearizability\//;
 
 export const REAL_BUGS: readonly RealBug[] = [
-  // The commit index of 0.3.17 can decrease too, for another reason: a follower truncates its log on a repeated message.
+  // In 0.3.17, pysyncobj/repeated-append has the same finding.
   { id: 'pysyncobj/166', ...PYSYNCOBJ, finding: /^invariants\/monotonic "commit"/ },
   { id: 'pysyncobj/167', ...PYSYNCOBJ, finding: /^invariants\/monotonic "match/ },
   {
@@ -88,5 +89,18 @@ export const REAL_BUGS: readonly RealBug[] = [
     affected: nats('2.10.22'),
     finding: /^progress\/unrecovered/,
     summary: /stream not found/,
+  },
+  // The search found these. They are not in the project's tracker. With crashes, the same findings may have other causes.
+  {
+    id: 'pysyncobj/snapshot-commit',
+    ...NEWEST_PYSYNCOBJ,
+    flags: { withoutFaults: ['crash'] },
+    finding: /^invariants\/agree "apply/,
+  },
+  {
+    id: 'pysyncobj/repeated-append',
+    ...NEWEST_PYSYNCOBJ,
+    flags: { withoutFaults: ['crash'] },
+    finding: /^invariants\/monotonic "commit"/,
   },
 ];

@@ -1,0 +1,24 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { listFindingIds } from '../../checkers/core/finding-id.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import type { RealBug } from './catalog.js';
+import { formatRelease, installRelease } from './releases.js';
+
+/** Runs the shrunk failures of those bugs that have one, on their affected releases. Throws unless each shows its bug. */
+export function replayRealBugs(bugs: readonly RealBug[]): void {
+  const fileOf = ({ id }: RealBug) => join(PACKAGE_ROOT, 'bench/real-bugs/failures', `${id.replace('/', '-')}.yaml`);
+  const shrunk = bugs.filter((bug) => existsSync(fileOf(bug)));
+  if (shrunk.length === 0) throw new Error('none of these bugs has a file in bench/real-bugs/failures');
+  for (const bug of shrunk) {
+    const out = join(PACKAGE_ROOT, 'bench/results/real-bugs/replays');
+    const args = [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'run', fileOf(bug), '--out', out];
+    const env = { ...process.env, ...installRelease(bug.affected) };
+    const { status, stdout, stderr } = spawnSync(process.execPath, [...args, '--json'], { env, encoding: 'utf8' });
+    const finding =
+      status === 1 ? listFindingIds(JSON.parse(stdout).runs[0].checks).find((id) => bug.finding.test(id)) : undefined;
+    if (finding === undefined) throw new Error(`${bug.id} did not fail again (exit code ${status})\n${stderr}`);
+    console.log(`  ${bug.id.padEnd(28)} ${formatRelease(bug.affected).padEnd(20)} fails again: ${finding}`);
+  }
+}
