@@ -19,8 +19,8 @@ test("the manual's index links to every page", () => {
   expect(pages.filter((page) => !index.includes(`](${relative('docs', page)})`))).toEqual([]);
 });
 
-test('the README stays under 7,000 bytes', () => {
-  expect(Buffer.byteLength(readRepositoryFile('README.md'))).toBeLessThan(7000);
+test('the README stays under 6,000 bytes', () => {
+  expect(Buffer.byteLength(readRepositoryFile('README.md'))).toBeLessThan(6000);
 });
 
 /** Returns the anchors that GitHub generates for a page's headings. */
