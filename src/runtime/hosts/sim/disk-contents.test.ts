@@ -31,3 +31,13 @@ test('paged contents agree with two plain buffers', () => {
     expect(cached.equals(contents.copy())).toBe(true);
   }
 });
+
+test('a write after a failed sync saves the rest of its page, but not the page before', () => {
+  const contents = createDiskContents();
+  contents.write(4094, Uint8Array.of(1, 2, 3, 4));
+  contents.markSyncFailed(1, true);
+  contents.write(4098, Uint8Array.of(5));
+  contents.markSynced(1);
+  contents.rollBack(0, 0);
+  expect([...contents.copy().subarray(4094)]).toEqual([0, 0, 3, 4, 5]);
+});

@@ -35,9 +35,10 @@ export interface DiskContents {
   /**
    * Handles a failed sync of the first `count` unsynced writes, and returns the number of bytes lost. As on Linux, their
    * pages are marked clean: no later sync writes them, and only a crash reveals the loss. Truncations and replacements
-   * survive, because they are in the file system's journal.
+   * survive, because they are in the file system's journal. With `writesWholePages`, a later write to one of those pages
+   * makes all of it durable again, as Linux does.
    */
-  markSyncFailed(count: number): number;
+  markSyncFailed(count: number, writesWholePages?: boolean): number;
   /**
    * Undoes the unsynced writes except the first `whole` writes and `part` bytes of the next. Returns the bytes lost.
    */
@@ -68,7 +69,20 @@ export function createDiskContents(): DiskContents {
   const unsynced: UnsyncedWrite[] = [];
   const cached: DiskImage = { length: 0, pages: new Map() };
   const stored: DiskImage = { length: 0, pages: new Map() };
-  const store = (write: UnsyncedWrite) => applyWrite(stored, cached, write);
+  /** What failed syncs have left only in the cache, split at the ends of pages. */
+  let stranded: DataWrite[] = [];
+
+  function store(write: UnsyncedWrite): void {
+    if (stranded.length > 0 && write.kind === 'write') {
+      const pages = new Set(splitAtPages(write).map(pageOf));
+      for (const part of stranded) if (pages.has(pageOf(part))) applyWrite(stored, cached, part);
+      stranded = stranded.filter((part) => !pages.has(pageOf(part)));
+    } else if (write.kind === 'truncate') {
+      const cut = (part: DataWrite) => ({ ...part, bytes: part.bytes.subarray(0, write.length - part.at) });
+      stranded = stranded.filter(({ at }) => at < write.length).map(cut);
+    }
+    applyWrite(stored, cached, write);
+  }
 
   function change(write: UnsyncedWrite): void {
     applyWrite(cached, stored, write);
@@ -91,15 +105,19 @@ export function createDiskContents(): DiskContents {
     markSynced(count) {
       for (const write of unsynced.splice(0, count)) store(write);
     },
-    markSyncFailed(count) {
+    markSyncFailed(count, writesWholePages) {
       const failed = unsynced.splice(0, count);
-      for (const write of failed) if (write.kind !== 'write') store(write);
+      for (const write of failed) {
+        if (write.kind !== 'write') store(write);
+        else if (writesWholePages) stranded = stranded.concat(splitAtPages(write));
+      }
       return countBytes(failed);
     },
     rollBack(whole, part) {
       for (const write of unsynced.splice(0, whole)) store(write);
       const lost = unsynced.splice(0);
       if (part > 0 && lost[0]?.kind === 'write') store({ ...lost[0], bytes: lost[0].bytes.subarray(0, part) });
+      stranded = [];
       Object.assign(cached, { length: stored.length, pages: new Map(stored.pages) });
       return countBytes(lost) - part;
     },
@@ -108,6 +126,19 @@ export function createDiskContents(): DiskContents {
       flipImageBit(stored, cached, bit);
     },
   };
+}
+
+type DataWrite = Extract<UnsyncedWrite, { kind: 'write' }>;
+
+const pageOf = ({ at }: DataWrite) => Math.floor(at / DISK_PAGE_BYTES);
+
+function splitAtPages(write: DataWrite): DataWrite[] {
+  const parts: DataWrite[] = [];
+  for (let done = 0; done < write.bytes.length; done += parts.at(-1)!.bytes.length) {
+    const at = write.at + done;
+    parts.push({ ...write, at, bytes: write.bytes.subarray(done, done + DISK_PAGE_BYTES - (at % DISK_PAGE_BYTES)) });
+  }
+  return parts;
 }
 
 function countBytes(writes: readonly UnsyncedWrite[]): number {

@@ -86,6 +86,8 @@ export function createSimulatedDisk(
   recordEvent: DiskEventRecorder,
   /** Called at the end of each call, when a crash would find the disk in a consistent state. A sync has then only begun. */
   afterCall: (call: DiskCall) => void = () => {},
+  /** See `markSyncFailed`. */
+  writesWholePages = false,
 ): SimulatedDisk {
   const tree = createDiskTree();
   const unnamed: FileInode = { number: 0, path: '', contents: createDiskContents(), lastChange: 0 };
@@ -146,7 +148,7 @@ export function createSimulatedDisk(
         contents?.markSynced(writes);
         const changes = tree.markSynced(lastChange);
         record('sync', inode, changes > 0 ? { writes, changes } : { writes });
-      } else record('failed', inode, { writes, lost: contents?.markSyncFailed(writes) ?? 0 });
+      } else record('failed', inode, { writes, lost: contents?.markSyncFailed(writes, writesWholePages) ?? 0 });
       if (next.length > 0) startSync(inode, next);
       for (const done of batch) done(error);
     });

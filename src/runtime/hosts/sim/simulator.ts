@@ -26,7 +26,10 @@ export interface SimulatorOptions {
   onTimer?: ((delay: number) => void) | undefined;
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
-  /** Whether an exit after a disk error leaves unsynced writes in the cache, where a later power loss finds them. */
+  /**
+   * Whether an exit after a disk error leaves unsynced writes in the cache, where a later power loss finds them. The next
+   * incarnation may then write to the same pages, so the cache is modelled in whole pages.
+   */
   keepsCache?: boolean;
   /**
    * For runs from before revision 3: all machines have the same uptime, no clock shows a time before the start of the run,
@@ -106,6 +109,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
         },
         // The last stores to a memory map arrive after the incarnation's end, too late to trigger a fault.
         (call) => running.has(node) && listener.diskCalled?.(node, call),
+        options.keepsCache,
       );
       const clock = createSimulatedClock(queue, keyedRandom(seed, 'uptime', node)(0), options.hasLegacyClocks);
       machine = { disk, clock, bootedAt: 0 };
