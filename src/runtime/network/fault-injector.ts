@@ -51,8 +51,8 @@ export interface FaultInjector {
   step(what: 'begin' | 'end', number: number, aliases?: NodeAliases): void;
   /** Calls `then` once no fault is beginning or ending. Only those of an outside system or a cluster take time. */
   whenSteady(then: () => void): void;
-  /** Returns whether any fault is active, not counting those that only generate other faults. */
-  isAnyActive(): boolean;
+  /** Returns whether any fault is active, or by default still beginning or ending, not counting those that only generate other faults. */
+  isAnyActive(options?: { orChanging: boolean }): boolean;
   /** Returns the latest end of the active entries of `faults` that have yet to hit a message, or 0 if there is none. */
   lastPlannedEnd(): number;
   /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
@@ -336,7 +336,8 @@ export function createFaultInjector(
       else cancel(plan);
     },
     whenSteady: (then) => (changing === 0 ? then() : void steadyWaiters.push(then)),
-    isAnyActive: () => changing > 0 || [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
+    isAnyActive: ({ orChanging } = { orChanging: true }) =>
+      (orChanging && changing > 0) || [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
     lastPlannedEnd: () => Math.max(0, ...[...active.keys()].map(({ endsAt = 0 }) => endsAt)),
     onSend(message) {
       // These two run for every message, and flatMap is several times slower than a loop.

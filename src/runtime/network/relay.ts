@@ -70,6 +70,7 @@ export interface Relay
   heal(): void;
   /** Returns true if no fault is active and no message with a long delay is in flight. */
   isUndisturbed(): boolean;
+  hasActiveFault(): boolean;
   /** Returns the number of messages in flight or held, excluding background messages on the channels. */
   inFlight(): number;
   /** Returns when a message other than a background message was last sent or delivered, in ns. */
@@ -178,6 +179,7 @@ export function createRelay(options: RelayOptions): Relay {
     addFault: injector.addFault,
     onDiskCall: injector.onDiskCall,
     watch: watcher.watch,
+    hasActiveFault: () => injector.isAnyActive({ orChanging: false }),
     isUndisturbed: () => !injector.isAnyActive() && router.latestDue() < now() + LONG_DELAY,
     inFlight: () => router.inFlight() + receivers.heldCount(),
     lastActivity: () => Math.max(lastPublication, receivers.lastDelivery()),

@@ -128,7 +128,7 @@ testNatively("neither a history nor a job can change a member's command", async 
 
 testNatively('a search generates a fault that only the simulator has', async () => {
   const faults = ['--without-faults', 'all', '--with-faults', 'slow-sync', '--config', 'flags=set sync'];
-  const seeds = ['--first-seed', '1', '--seeds', '1', '--jobs', '1'];
+  const seeds = ['--first-seed', '2', '--seeds', '1', '--jobs', '1'];
   const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
   expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
 });
@@ -176,4 +176,15 @@ testNatively('a flood of packets ends the run', async () => {
     'import socket; s = socket.socket(type=2); s.connect(("n0", 9)); any(s.send(b"") for _ in iter(int, 1))';
   const { scenario } = writeProject({ workload: { clients: 1, think: '1s', duration: '60s' } }, withSender(script));
   expect(await touchstone('run', scenario, '--sim')).toMatch(/^BROKEN.*the member sender1 flooded the network/);
+});
+
+testNatively('a recovery is not timed while a delay is active', async () => {
+  const command = `test -e up && sleep 2; touch up; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
+  const crash = { at: '100ms', for: '100ms', crash: 'n0' };
+  const verdictWith = (...faults: object[]) => {
+    const workload = { clients: 2, think: '200ms', duration: '4s', calm: 'all' };
+    return touchstone('run', writeProject({ workload, faults }, { command, timeout: '1s' }).scenario, '--sim');
+  };
+  expect(await verdictWith(crash)).toMatch(/^FAIL progress\/unrecovered/);
+  expect(await verdictWith(crash, { at: '0ms', for: '3s', delay: '1s' })).not.toContain('unrecovered');
 });

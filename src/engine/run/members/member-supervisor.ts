@@ -44,6 +44,9 @@ const CALL_TIMEOUT = 5e9;
 /** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
 const LAST_CALL = 2e9;
 
+/** A recovery is not timed while a fault is active. A fault may wait for a step that waits for the recovery, so that has a limit. */
+const MAX_EXTENSIONS = 10;
+
 /** Returns the pause before the next attempt at a condition. Attempts cost CPU time, so a long wait gets fewer per second. */
 const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floor(waited / 10));
 
@@ -51,6 +54,8 @@ export function createMemberSupervisor(
   run: RunContext,
   host: MemberHost,
   report: LeaderWatchPorts['report'],
+  /** Whether a fault is active, including one such as `delay` that acts on no member. */
+  hasActiveFault: () => boolean,
 ): MemberSupervisor {
   const plan = run.scenario.outside!.members!;
   const { now, lagTime = () => 0 } = run.host;
@@ -166,9 +171,11 @@ export function createMemberSupervisor(
     then: (problem?: string, member?: string) => void,
   ): void {
     if (condition === undefined) return then();
-    const deadline = now() - lagTime() + timeout;
+    let deadline = now() - lagTime() + timeout;
+    const latest = deadline + MAX_EXTENSIONS * timeout;
     const attempt = (): void => {
       if (isPointless()) return then();
+      if (hasStarted && hasActiveFault()) deadline = Math.min(latest, now() - lagTime() + timeout);
       const remaining = deadline - (now() - lagTime());
       condition(remaining, ({ error, observed, member }) => {
         if (isOver()) return;

@@ -42,7 +42,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     stdioNodes.size > 0 || traits.defaultTransport === 'stdio' ? STDIO_INIT_MSG_ID + 1 : 1,
   );
 
-  const members = host.members && createMemberSupervisor(run, host.members, reportRole);
+  const members = host.members && createMemberSupervisor(run, host.members, reportRole, () => relay.hasActiveFault());
   function reportRole(node: string, kind: string): void {
     if (supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
       relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
