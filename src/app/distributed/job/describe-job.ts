@@ -47,7 +47,11 @@ function describePrograms({ nodes }: Scenario): JobDescription['programs'] {
 /** Returns the reason why every worker would refuse a scenario, or undefined if there is none. */
 export function whyNotDistributable(scenario: ScenarioSource): string | undefined {
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
-  const configs = [scenario.config, ...(scenario.generator?.setups ?? []).map(({ config }) => config)];
+  const { definition, nodes, generator } = scenario;
+  const ids = nodes.map(({ id }) => id);
+  // Templates read the resolved configuration, in which one key may derive from another.
+  const setups = definition.cluster === undefined ? [] : (generator?.setups ?? []);
+  const configs = [scenario.config, ...setups.map(({ config = {} }) => definition.configure(config, ids))];
   const untrusted = configs.map((config) => whyConfigUntrusted(scenario, config)).find((why) => why !== undefined);
   if (untrusted !== undefined)
     return `${untrusted}. A worker does not accept that from a queue, so set it in the system file.`;
