@@ -30,10 +30,14 @@ function generatedKinds(withFaults: string[], withoutFaults: string[]): Set<stri
   return kinds;
 }
 
-test.each(FAULT_KINDS)('%s can be left out, or generated alone', (kind) => {
-  expect(generatedKinds([], [kind])).not.toContain(kind);
-  expect(generatedKinds([kind], ['all'])).toEqual(new Set(withPrerequisites(kind)));
-});
+// Only members have connections.
+test.each(FAULT_KINDS.filter((kind) => kind !== 'reset-connections'))(
+  '%s can be left out, or generated alone',
+  (kind) => {
+    expect(generatedKinds([], [kind])).not.toContain(kind);
+    expect(generatedKinds([kind], ['all'])).toEqual(new Set(withPrerequisites(kind)));
+  },
+);
 
 test('the pilot finds an election without a partition', () => {
   expect(profile.failoverMessages).toContain('request_vote');

@@ -87,7 +87,7 @@ export function selectFaultKinds(
     reorder: reordering,
     duplicate: duplication && !assumesOnlyPartitions,
     // A server that need not survive the crash of a peer may never reconnect.
-    'reset-connections': hasMembers && loss && crashes,
+    'reset-connections': hasMembers && (faults.loss ?? loss) && crash,
     crash,
     'power-loss': losesWrites,
     'torn-write': losesWrites && usesDisk,

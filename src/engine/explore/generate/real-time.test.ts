@@ -7,6 +7,7 @@ import { createPilotScenario, searchSetupsOf } from './setups.js';
 
 test.each([
   ['redis-cluster', ['crash', 'partition', 'pause', 'power-loss'], 'leader of g3'],
+  ['etcd', ['crash', 'reset-connections'], 'leader'],
   ['redis', ['crash', 'pause'], 'sentinel2'],
   ['postgresql', ['pause'], 'n0'],
 ])('%s gets short scenarios with a calm phase, and exactly the faults %j', (name, kinds, target) => {
