@@ -9,7 +9,7 @@ import { UsageError } from './usage-error.js';
 export const TARBALL_NAME = `touchstone-${VERSION}.tgz`;
 
 /** What running the examples leaves in their folders. */
-export const EXAMPLE_LEFTOVERS = ['**/{node_modules,runs,__pycache__}/**', '**/{package-lock.json,*.log}'];
+export const EXAMPLE_LEFTOVERS = ['**/{node_modules,runs,target,__pycache__}/**', '**/{package-lock.json,*.log}'];
 
 /**
  * Returns this installation or built checkout as a tarball for `npm install`. Its manifest has no scripts, so npm need not ask for

@@ -109,7 +109,9 @@ function warnProxyMisses(history: History): string[] {
     [...rowsOfKind(history, 'fault', kind)].flatMap((row) => {
       const { name, options } = history.body(row) as { name?: string; options?: { name?: unknown; after?: unknown } };
       const after = options?.after === undefined ? '' : `, after: ${options.after}`;
-      return FAULT_TARGETS[name!] === 'connection' ? [`${name}: ${options?.name}${after}`] : [];
+      return FAULT_TARGETS[name!] === 'connection' && !(name! in MEMBER_MISSES)
+        ? [`${name}: ${options?.name}${after}`]
+        : [];
     });
   const missed = labelsOf('missed');
   if (missed.length === 0) return [];

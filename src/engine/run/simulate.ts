@@ -141,7 +141,12 @@ export function startSimulation(
   const simulator = plan
     ? createClusterSimulator({ plan, config: scenario.config, ...findAdapterNeeds(scenario) }, options, runner.listener)
     : createSimulator(options, runner.listener);
-  runner.start(simulator);
+  try {
+    runner.start(simulator);
+  } catch (error) {
+    simulator.close();
+    throw error;
+  }
   return {
     header,
     runner,

@@ -1,4 +1,3 @@
-import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 /**
  * Guesses from a violation's evidence which small part of a run caused it. A run of a cluster takes seconds, so there is
  * time for dozens of guesses, but not for a blind search.
@@ -6,6 +5,7 @@ import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
+import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 import type { History } from '../../../history/history.js';
 import { replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
