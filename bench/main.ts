@@ -73,10 +73,10 @@ Only a run without --only writes bench/results/transactions-bench.json.
 `;
 
 /**
- * `npm run bench [-- NAME...]` runs the named benchmarks, or all of them. Each baseline is measured in the same run.
+ * `npm run bench [-- NAME...]` runs the named benchmarks, or all but the one that takes hours. Each baseline is measured in the same run.
  */
 await new Command('npm run bench --')
-  .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
+  .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all but real-bugs)`)
   .option(
     '--only <keywords...>',
     'finding, linearizability, outputs, real-bugs, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions: select rows by keyword',
@@ -102,7 +102,7 @@ await new Command('npm run bench --')
       program.error(`unknown benchmark ${unknown.join(', ')}. Choose from: ${Object.keys(BENCHES).join(', ')}`, {
         exitCode: 2,
       });
-    for (const name of names.length === 0 ? Object.keys(BENCHES) : names) {
+    for (const name of names.length === 0 ? Object.keys(BENCHES).filter((one) => one !== 'real-bugs') : names) {
       console.log(`\n${name}`);
       await BENCHES[name]!(options);
     }

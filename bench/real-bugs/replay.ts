@@ -6,14 +6,13 @@ import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { RealBug } from './catalog.js';
 import { formatRelease, installRelease } from './releases.js';
 
-/** Runs the shrunk failures of those bugs that have one, on their affected releases. Throws unless each shows its bug. */
+/** Runs the shrunk failures of these bugs on their affected releases. Throws unless each has one that shows it. */
 export function replayRealBugs(bugs: readonly RealBug[]): void {
-  const fileOf = ({ id }: RealBug) => join(PACKAGE_ROOT, 'bench/real-bugs/failures', `${id.replace('/', '-')}.yaml`);
-  const shrunk = bugs.filter((bug) => existsSync(fileOf(bug)));
-  if (shrunk.length === 0) throw new Error('none of these bugs has a file in bench/real-bugs/failures');
-  for (const bug of shrunk) {
+  for (const bug of bugs) {
+    const file = join(PACKAGE_ROOT, 'bench/real-bugs/failures', `${bug.id.replace('/', '-')}.yaml`);
+    if (!existsSync(file)) throw new Error(`${bug.id} has no shrunk failure: ${file} is missing`);
     const out = join(PACKAGE_ROOT, 'bench/results/real-bugs/replays');
-    const args = [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'run', fileOf(bug), '--out', out];
+    const args = [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'run', file, '--out', out];
     const env = { ...process.env, ...installRelease(bug.affected) };
     const { status, stdout, stderr } = spawnSync(process.execPath, [...args, '--json'], { env, encoding: 'utf8' });
     const finding =

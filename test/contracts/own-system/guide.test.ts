@@ -5,7 +5,9 @@ import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 
-const blocks = parseCodeBlocks(readRepositoryFile('docs/own-system.md'));
+const blocks = ['own-system', 'testing-a-library'].flatMap((page) =>
+  parseCodeBlocks(readRepositoryFile(`docs/${page}.md`)),
+);
 const folder = mkdtempSync(join(tmpdir(), 'guide-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
