@@ -1,6 +1,6 @@
 import { connect } from 'nats';
 
-const [TEMPORARILY_UNAVAILABLE, KEY_DOES_NOT_EXIST] = [11, 20];
+const [TEMPORARILY_UNAVAILABLE, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED] = [11, 20, 22];
 const [NO_MESSAGE_FOUND, WRONG_LAST_SEQUENCE] = [10037, 10071];
 const timeout = 1500;
 
@@ -44,13 +44,14 @@ export default {
       const entry = await (config.direct ? readFromReplica : readFromLeader)(nats, subject);
       return entry ? { value: entry.value } : { error: KEY_DOES_NOT_EXIST };
     }
-    // Error 22 would claim that the key has another value, but another sequence number does not prove that.
-    const entry = await readFromLeader(nats, subject).catch(() => {});
-    if (entry?.value !== from) return { error: TEMPORARILY_UNAVAILABLE, text: 'the key has another value' };
+    const entry = await readFromLeader(nats, subject).catch((failure) => ({ failure }));
+    if (entry?.failure) return { error: 'failed', text: entry.failure.message };
+    if (entry?.value !== from) return { error: entry ? PRECONDITION_FAILED : KEY_DOES_NOT_EXIST };
     try {
       await put(to, { lastSubjectSequence: entry.sequence });
     } catch (error) {
       if (error.api_error?.err_code !== WRONG_LAST_SEQUENCE) throw error;
+      // Another sequence number does not prove that the key has another value.
       return { error: TEMPORARILY_UNAVAILABLE, text: 'the key has changed' };
     }
   },
