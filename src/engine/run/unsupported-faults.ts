@@ -24,7 +24,8 @@ export function findUnsupportedFault(
         ? 'only a simulated disk can trigger a fault'
         : FAULTS[fault]!.unsupported?.(options)[host];
     if (why === undefined) continue;
-    return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined || hasOnlyMembers(outside) ? REMEDY[host] : 'Remove it'}.`;
+    const where = outside?.members !== undefined && host === 'nats' ? 'in real time' : WHERE[host];
+    return `fault ${number} (${fault}) is not supported ${where}: ${why}. ${outside === undefined || hasOnlyMembers(outside) ? REMEDY[host] : 'Remove it'}.`;
   }
   return simulatesMembers ? undefined : outside?.members && findUnsupportedMemberFault(outside, faults);
 }

@@ -1,5 +1,6 @@
 import { INVARIANT_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { traitsOf } from '../../history/traits.js';
 import { NO_FOCUS } from './event-label.js';
 import { type FaultSpan, listFaultEvents } from './faults.js';
 import {
@@ -58,7 +59,8 @@ export function rateEvents(history: History, selection: Selection): Map<number, 
   for (const span of faults) {
     const nearer = faults.filter(({ name }) => name === span.name).indexOf(span);
     const isProminent = span.name === 'down' || (!isScripted && (span.nodes.length > 0 || span.name === 'partition'));
-    const base = isProminent ? RELEVANCE.fault : span.nodes.length > 0 ? NODE_FAULT_RELEVANCE : NETWORK_FAULT_RELEVANCE;
+    const isOnlyTrace = span.nodes.length > 0 || traitsOf(history.header.spec).hasMembers;
+    const base = isProminent ? RELEVANCE.fault : isOnlyTrace ? NODE_FAULT_RELEVANCE : NETWORK_FAULT_RELEVANCE;
     const value = isScripted ? base - nearer : base / (1 + nearer);
     // A node's next action shows that it has restarted, but nothing else shows that a partition has ended.
     for (const row of listFaultEvents(history, span))

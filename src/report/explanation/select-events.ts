@@ -1,6 +1,7 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { traitsOf } from '../../history/traits.js';
 import type { NumberedViolation } from '../violations.js';
 import { buildDiagramRows } from './diagram-rows.js';
 import { type Focus, labelEvent } from './event-label.js';
@@ -140,8 +141,10 @@ function selectFaults(history: History, witness: readonly number[]): FaultSpan[]
   const nearest = faultSpansOf(history)
     .filter(({ begin }) => begin <= last + FAULT_LOOKAHEAD)
     .sort((a, b) => distance(a.begin, a.end) - distance(b.begin, b.end));
-  // A fault that hits any message, such as `loss`, shows on the arrows that it affects.
-  const isSpecific = ({ begin }: FaultSpan) => labelFault(history, begin) !== describeFaultEvent(history, begin).name;
+  // A fault that hits any message, such as `loss`, shows on the arrows that it affects. Members have no arrows.
+  const { hasMembers } = traitsOf(history.header.spec);
+  const isSpecific = ({ begin }: FaultSpan) =>
+    hasMembers || labelFault(history, begin) !== describeFaultEvent(history, begin).name;
   const others = nearest.filter(({ name }) => name !== 'down').slice(0, 2 * MAX_OTHER_FAULTS);
   return [
     ...nearest.filter(({ name }) => name === 'down').slice(0, MAX_CRASHES),
