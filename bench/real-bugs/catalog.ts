@@ -67,7 +67,7 @@ export const REAL_BUGS: readonly RealBug[] = [
     id: 'pysyncobj/169',
     ...PYSYNCOBJ,
     // After a restart or a snapshot, other bugs have the same finding.
-    flags: { withoutFaults: ['crash'], config: ['compactAfter=5000'] },
+    flags: { withoutFaults: ['crash'], withFaults: ['reset-connections'], config: ['compactAfter=5000'] },
     finding: /^invariants\/agree "apply/,
   },
   { id: 'pysyncobj/194', ...PYSYNCOBJ, finding: /^protocol\/died/, summary: /AssertionError/ },
