@@ -34,7 +34,11 @@ export async function benchRealBugs({
   replay,
 }: RealBugOptions): Promise<void> {
   const selected = REAL_BUGS.filter(({ id }) => only.length === 0 || only.some((word) => id.startsWith(word)));
-  if (selected.length === 0) return console.log(`  no bug matches. Choose from: ${REAL_BUGS.map(({ id }) => id)}`);
+  if (selected.length === 0) {
+    console.error(`  no bug matches. Choose from: ${REAL_BUGS.map(({ id }) => id).join(', ')}`);
+    process.exitCode = 2;
+    return;
+  }
   if (replay) return replayRealBugs(selected);
   for (const side of release ? [release] : (['affected', 'fixed'] as const)) {
     const released = selected.filter((bug) => bug[side] !== undefined);
