@@ -1,7 +1,7 @@
 import { DISK_FAULT_KINDS } from '../../engine/explore/generate/fault-model.js';
 import { measureMemberProfile } from '../../engine/explore/generate/member-pilot.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
-import { assumeRealTimeProfile } from '../../engine/explore/generate/profile.js';
+import { assumeMemberProfile } from '../../engine/explore/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
@@ -71,7 +71,7 @@ async function exploreGenerated(
     const hasLeader = await hasLeaderHook(system.cluster!.adapter).catch((error: Error) => {
       throw new UsageError(`${error.message}.`);
     });
-    const assumed = assumeRealTimeProfile(hasLeader, kinds, repeatsRuns);
+    const assumed = assumeMemberProfile(hasLeader, kinds, repeatsRuns);
     const profile = repeatsRuns ? measureMemberProfile(planned.scenario, assumed) : assumed;
     const generator = { setups, profile, faults };
     return explorePlanned({ ...planned, scenario: { ...planned.scenario, generator } }, completed, context, hooks);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { admitJobs } from '../../../src/app/distributed/job/admit-job.js';
 import { describeJob } from '../../../src/app/distributed/job/describe-job.js';
-import { assumeRealTimeProfile } from '../../../src/engine/explore/generate/profile.js';
+import { assumeMemberProfile } from '../../../src/engine/explore/generate/profile.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -119,7 +119,7 @@ testNatively("neither a history nor a job can change a member's command", async 
   const admit = ({ system, scenario }: typeof changed) => admitJobs([describeJob(openScenario(scenario))], { system });
   expect(admit(changed)).toEqual([{ refusal: expect.stringContaining('changes config.flags') }]);
   const plain = writeProject({});
-  const generator = { setups: [{ nodes: 1, ...SYNCING }], profile: assumeRealTimeProfile(false, []) };
+  const generator = { setups: [{ nodes: 1, ...SYNCING }], profile: assumeMemberProfile(false, []) };
   expect(admitJobs([describeJob({ ...openScenario(plain.scenario), generator })], plain)).toEqual([
     { refusal: expect.stringContaining('changes config.flags') },
   ]);

@@ -29,18 +29,14 @@ export interface ScenarioSpace {
 export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
   return isContentionSeed(space, seed)
     ? generateContention(space, seed)
-    : generateStorm(space, seed, { mayHavePrelude: !space.profile.isRealTime });
+    : generateStorm(space, seed, { mayHavePrelude: space.profile.members === undefined });
 }
 
-function isContentionSeed(space: ScenarioSpace, seed: number): boolean {
+function isContentionSeed({ pilot, profile }: ScenarioSpace, seed: number): boolean {
   // A search of servers has few seeds, and chance could leave it without any.
-  if (hasSimulatedMembers(space)) return seed % MEMBERS_CONTENTION_INTERVAL === 1;
-  const hasStalls = hasStallableNodes(space.pilot) && !space.profile.isRealTime;
+  if (profile.members === 'simulated') return seed % MEMBERS_CONTENTION_INTERVAL === 1;
+  const hasStalls = profile.members === undefined && hasStallableNodes(pilot);
   return createDraws(seed, 'contention').chance(CONTENTION_SHARES[hasStalls ? 'goroutines' : 'otherwise']);
-}
-
-function hasSimulatedMembers({ pilot, profile }: ScenarioSpace): boolean {
-  return profile.isRealTime === true && pilot.host === 'sim';
 }
 
 /** Generates a run with faults: possibly a prelude, then a storm of short faults, and then the calm phase. */
@@ -51,7 +47,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
   const workload = drawWorkload(createDraws(seed, 'workload'), pilot, setup, profile, scale);
   const meanDelay = profile.maxDelayMs * Math.min(1, scale / profile.scaleMs) * draw.pick(DELAYS);
-  const length = drawStormLength(draw, scale, profile, pilot.host === 'sim');
+  const length = drawStormLength(draw, scale, profile);
   const fromStartup: FaultContext = {
     ...describeParticipants(space, setup, workload.clients),
     ...{ draw, scale, hop: meanDelay + HANDLING_MS, profile, sparseness: 1 },
@@ -77,18 +73,19 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     seed,
     config: setup.config,
     workload: { ...workload, duration: toDuration(duration), ...(periods.length > 0 && { periods }) },
-    ...(!profile.isRealTime && { network: { delay: { exponential: toDuration(meanDelay) } } }),
+    ...(profile.members === undefined && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
-    ...(hasSimulatedMembers(space) && createDraws(seed, 'stalls').chance(STORM_STALL_SHARE) && { stalls: 'random' }),
+    ...(profile.members === 'simulated' &&
+      createDraws(seed, 'stalls').chance(STORM_STALL_SHARE) && { stalls: 'random' }),
     ...chooseRequirements(space, duration, timeout),
   });
 }
 
 /** Returns how long the workload outlasts the storm. */
-function chooseRecoveryMs(space: ScenarioSpace, scale: number): number {
-  if (!hasFinalRead(space.pilot) || isFragile(space.profile)) return scale * RECOVERY_LENGTH;
+function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): number {
+  if (!hasFinalRead(pilot) || isFragile(profile)) return scale * RECOVERY_LENGTH;
   // No pilot has shown whether servers get anything done under faults.
-  return hasSimulatedMembers(space) ? Math.max(scale, Math.min(4 * scale, MEMBERS_RECOVERY_MS)) : scale;
+  return profile.members === 'simulated' ? Math.max(scale, Math.min(4 * scale, MEMBERS_RECOVERY_MS)) : scale;
 }
 
 /**
@@ -140,7 +137,7 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
     config: setup.config,
     workload: { ...workload, clients, think, operations: CONTENTION_OPERATIONS },
     network: { delay: { exponential: '1ms' } },
-    ...(hasSimulatedMembers(space) && { stalls: 'random' }),
+    ...(profile.members === 'simulated' && { stalls: 'random' }),
     ...chooseRequirements(space, duration),
   });
 }
@@ -180,8 +177,8 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
   const { spec, limits: stated } = pilot.definition;
   const { scaleMs, ignoresRequests } = profile;
   const patience = stated?.patience ?? `${choosePatience(profile, durationMs) / 1000}s`;
-  // Timeouts that follow the time scale would cost real time.
-  if (profile.isRealTime) return { limits: { patience, ...stated } };
+  // Timeouts that follow the time scale would make a run of members much longer.
+  if (profile.members !== undefined) return { limits: { patience, ...stated } };
   // Where no reply is owed, a longer wait would prove nothing.
   const patientTimeout = traitsOf(spec).toleratesErrors ? toDuration(Math.max(1000, 10 * scaleMs)) : patience;
   const limits = {

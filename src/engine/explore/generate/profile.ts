@@ -41,22 +41,22 @@ export interface SystemProfile {
   serviceRequests: Record<string, number>;
   events: Record<string, number>;
   diskCalls: Partial<Record<DiskCall, number>>;
-  /** Set if runs take real time. They are then shorter, and have more operations per time scale. */
-  isRealTime?: true;
+  /** Where the members of a cluster run. Their runs cost seconds, so they are shorter and have more operations per time scale. */
+  members?: 'real' | 'simulated';
   /** The only kinds of fault that the host can inject. The default is all. */
   faultKinds?: string[];
 }
 
 /** Real servers take a second or more to notice a failure. */
-const REAL_TIME_SCALE_MS = 2000;
+const MEMBERS_SCALE_MS = 2000;
 
 /** Describes members, whose messages and timers cannot be seen. In the simulator, `measureMemberProfile` refines it. */
-export function assumeRealTimeProfile(hasLeader: boolean, faultKinds: string[], isSimulated = false): SystemProfile {
+export function assumeMemberProfile(hasLeader: boolean, faultKinds: string[], isSimulated = false): SystemProfile {
   return {
     ...countTriggers([]),
     events: hasLeader ? { lead: 1 } : {},
     diskCalls: isSimulated ? { write: 1, sync: 1, rename: 4 } : {},
-    scaleMs: REAL_TIME_SCALE_MS,
+    scaleMs: MEMBERS_SCALE_MS,
     maxDelayMs: 0,
     timersMs: [],
     idleStepsPerSecond: 0,
@@ -69,7 +69,7 @@ export function assumeRealTimeProfile(hasLeader: boolean, faultKinds: string[], 
     answeredShareInFaults: 1,
     ignoresRequests: false,
     features: [],
-    isRealTime: true,
+    members: isSimulated ? 'simulated' : 'real',
     faultKinds,
   };
 }

@@ -22,12 +22,12 @@ export function affordableMs(
 /** How long faults go on, in multiples of the time scale. */
 const LENGTHS = [12, 18, 24];
 const MIN_LENGTH = 8;
-const REAL_TIME_LENGTH = 5;
+const MIN_MEMBERS_LENGTH = 5;
 /** Simulated servers take CPU time even to start and to recover, so a run should have as many faults as fit into this many ms. */
 const SIMULATED_SERVERS_LENGTH_MS = 12_000;
-const REAL_TIME_PATIENCE_MS = 30_000;
+const MEMBERS_PATIENCE_MS = 30_000;
 /** The reaction time of servers is known only roughly, so outages must be both shorter and longer than it. */
-const REAL_TIME_FACTORS = [0.5, 1, 1, 1.5];
+const MEMBERS_FACTORS = [0.5, 1, 1, 1.5];
 /** A node that compares clocks sets no timer for its timeout, so some seeds guess one of up to this many ms. */
 export const LONGEST_HIDDEN_TIMEOUT_MS = 60_000;
 const BLIND_SHARE = 0.08;
@@ -37,7 +37,7 @@ const TIMER_SHARES = { withFailover: 0.08, otherwise: 0.7 };
 /** Draws the unit of a run's fault durations, in ms: the measured reaction time, a longer timer of the nodes, or a guess. */
 export function drawTimeScale(draw: Draws, profile: SystemProfile): number {
   const { scaleMs, timersMs, failoverMessages } = profile;
-  if (profile.isRealTime) return scaleMs * draw.pick(REAL_TIME_FACTORS);
+  if (profile.members !== undefined) return scaleMs * draw.pick(MEMBERS_FACTORS);
   const longest = affordableMs(profile) / MIN_LENGTH;
   if (draw.chance(BLIND_SHARE)) {
     const limit = Math.min(longest, Math.max(LONGEST_HIDDEN_TIMEOUT_MS, 30 * scaleMs));
@@ -50,11 +50,10 @@ export function drawTimeScale(draw: Draws, profile: SystemProfile): number {
 }
 
 /** Draws how long faults go on, in ms. */
-export function drawStormLength(draw: Draws, scale: number, profile: SystemProfile, isSimulated: boolean): number {
-  if (profile.isRealTime) {
-    const affordable = isSimulated ? Math.min(scale * draw.pick(LENGTHS), SIMULATED_SERVERS_LENGTH_MS) : 0;
-    return Math.max(scale * REAL_TIME_LENGTH, affordable);
-  }
+export function drawStormLength(draw: Draws, scale: number, profile: SystemProfile): number {
+  if (profile.members === 'real') return scale * MIN_MEMBERS_LENGTH;
+  if (profile.members === 'simulated')
+    return Math.max(scale * MIN_MEMBERS_LENGTH, Math.min(scale * draw.pick(LENGTHS), SIMULATED_SERVERS_LENGTH_MS));
   return Math.max(scale * MIN_LENGTH, Math.min(scale * draw.pick(LENGTHS), affordableMs(profile, 0)));
 }
 
@@ -62,9 +61,9 @@ export function drawStormLength(draw: Draws, scale: number, profile: SystemProfi
  * Returns `limits.patience` for a run of this length, in ms. It allows for many elections in a row, and for a node that has
  * doubled the pause between its retries throughout the run.
  */
-export function choosePatience({ scaleMs, timersMs, isRealTime }: SystemProfile, durationMs: number): number {
+export function choosePatience({ scaleMs, timersMs, members }: SystemProfile, durationMs: number): number {
   // The faults of real servers end only when they have recovered.
-  if (isRealTime) return Math.max(REAL_TIME_PATIENCE_MS, 10 * scaleMs);
+  if (members !== undefined) return Math.max(MEMBERS_PATIENCE_MS, 10 * scaleMs);
   const longest = Math.max(DEFAULT_PATIENCE / 1e6, 40 * scaleMs, 10 * Math.max(...timersMs), 2 * durationMs);
   return 1000 * Math.ceil(longest / 1000);
 }

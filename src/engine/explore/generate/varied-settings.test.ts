@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { whyConfigUntrusted } from '../../run/members/foreign-config.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { generateScenario } from './generate.js';
-import { assumeRealTimeProfile } from './profile.js';
+import { assumeMemberProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'varied-settings-'));
@@ -21,7 +21,7 @@ function openSystem(vary: object) {
 function generate(vary: object, fixed?: Record<string, unknown>) {
   const system = openSystem(vary);
   const setups = searchSetupsOf(system).map((setup) => ({ ...setup, ...(fixed && { config: fixed }) }));
-  const profile = assumeRealTimeProfile(false, ['crash']);
+  const profile = assumeMemberProfile(false, ['crash']);
   const space = { pilot: createPilotScenario(system, setups[0]!), setups, profile };
   return Array.from({ length: 30 }, (_, seed) => generateScenario(space, seed));
 }

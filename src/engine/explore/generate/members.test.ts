@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { generateScenario } from './generate.js';
-import { assumeRealTimeProfile } from './profile.js';
+import { assumeMemberProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 
 test.each([
@@ -13,7 +13,7 @@ test.each([
 ])('%s gets short scenarios with a calm phase, and exactly the faults %j', (name, kinds, target) => {
   const system = openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', name, 'system.yaml'));
   const setups = searchSetupsOf(system);
-  const space = { pilot: createPilotScenario(system, setups[0]!), setups, profile: assumeRealTimeProfile(true, kinds) };
+  const space = { pilot: createPilotScenario(system, setups[0]!), setups, profile: assumeMemberProfile(true, kinds) };
   const scenarios = Array.from({ length: 60 }, (_, seed) => generateScenario(space, seed));
   const faults = scenarios.flatMap((scenario) => scenario.faults);
   expect([...new Set(faults.map(({ fault }) => fault))].sort()).toEqual(kinds);
