@@ -1,13 +1,12 @@
 import { basename } from 'node:path';
 import { PROTOCOLS, protocolCommand } from '../../bench/finding/protocols.js';
-import { resolveSystemArgument } from '../../src/app/system-argument.js';
+import { planGeneratedSource } from '../../bench/generated-source.js';
+import type { OptionFlags } from '../../src/app/options/run-request.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { measureProfile } from '../../src/engine/explore/generate/pilot.js';
-import { createPilotScenario, searchSetupsOf } from '../../src/engine/explore/generate/setups.js';
 import { evaluateExploration } from '../../src/engine/explore/outcome.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
 import { searchPolicyOf, trySeeds } from '../../src/engine/explore/try-seeds.js';
-import { withNodeCommand } from '../../src/engine/scenario/overrides.js';
+import { quoteShellWord } from '../../src/report/escape.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { tallyOfBatch } from './batch-tally.js';
 import type { Campaign } from './campaign.js';
@@ -18,7 +17,7 @@ const INDEPENDENT_NODES = new Map([
     ({ name, system }) => [`${name} on ${basename(system)}`, { system, command: protocolCommand(name) }] as const,
   ),
 ]);
-const sources = new Map<string, ScenarioSource>();
+const sources = new Map<string, Promise<ScenarioSource>>();
 
 export const generatedCampaign: Campaign = {
   description: 'every reference implementation, and each correct node in bench/finding, passes generated scenarios',
@@ -29,9 +28,10 @@ export const generatedCampaign: Campaign = {
     ...INDEPENDENT_NODES.keys(),
   ],
   async runRange(name, first, count) {
-    const source = getOrCreate(sources, name, () =>
-      createGeneratedSource(INDEPENDENT_NODES.get(name) ?? { system: name }),
-    );
+    const source = await getOrCreate(sources, name, () => {
+      const own = INDEPENDENT_NODES.get(name);
+      return own ? planGeneratedSource(own.system, stdioNodeFlags(own.command)) : planGeneratedSource(name);
+    });
     const scenarioOf = (seed: number) => scenarioOfSeed(source, seed);
     return tallyOfBatch(trySeeds(scenarioOf, first, count, undefined, undefined, searchPolicyOf(source)));
   },
@@ -41,14 +41,6 @@ export const generatedCampaign: Campaign = {
   },
 };
 
-/** Returns the generated scenarios of a system, for its own nodes or for a stdio node. */
-export function createGeneratedSource(
-  node: { system: string; command?: string[] },
-  simulator?: 'native',
-): ScenarioSource {
-  const system = resolveSystemArgument(node.system);
-  const setups = searchSetupsOf(system);
-  const reference = { ...createPilotScenario(system, setups[0]!), ...(simulator && { simulator }) };
-  const pilot = node.command ? withNodeCommand(reference, node.command, undefined, 'stdio') : reference;
-  return { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
+export function stdioNodeFlags(command: readonly string[]): OptionFlags {
+  return { node: command.map(quoteShellWord).join(' '), transport: 'stdio' };
 }

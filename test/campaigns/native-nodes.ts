@@ -1,3 +1,4 @@
+import { planGeneratedSource } from '../../bench/generated-source.js';
 import { repeatRun } from '../../src/engine/explore/determinism.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
 import { tallyRun } from '../../src/engine/explore/tally.js';
@@ -6,10 +7,10 @@ import { checkInSimulation } from '../../src/engine/run/simulate.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { NATIVE_COUNTERS } from '../support/native-counters.js';
 import type { Campaign } from './campaign.js';
-import { createGeneratedSource, generatedCampaign } from './generated.js';
+import { generatedCampaign, stdioNodeFlags } from './generated.js';
 
 const REPEAT_INTERVAL = 4;
-const sources = new Map<string, ScenarioSource>();
+const sources = new Map<string, Promise<ScenarioSource>>();
 
 export const nativeNodesCampaign: Campaign = {
   description: 'threaded nodes pass generated scenarios under the native link, and their runs repeat exactly',
@@ -18,9 +19,11 @@ export const nativeNodesCampaign: Campaign = {
   isSampled: true,
   sampleSize: 1,
   cases: () => Object.keys(NATIVE_COUNTERS),
-  runSeed: (name) => (seed) => {
+  runSeed: (name) => async (seed) => {
     const { system, build } = NATIVE_COUNTERS[name];
-    const source = getOrCreate(sources, name, () => createGeneratedSource({ system, command: build() }, 'native'));
+    const source = await getOrCreate(sources, name, () =>
+      planGeneratedSource(system, { ...stdioNodeFlags(build()), simulator: 'native' }),
+    );
     const scenario = scenarioOfSeed(source, seed);
     const result = checkInSimulation(scenario);
     const divergence = seed % REPEAT_INTERVAL === 1 && repeatRun(scenario, result.serialize());
