@@ -1,3 +1,4 @@
+import { createPilotScenario } from '../../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../../engine/explore/scenario-source.js';
 import { whyConfigUntrusted } from '../../../engine/run/members/foreign-config.js';
 import { findUnsupportedFault } from '../../../engine/run/unsupported-faults.js';
@@ -47,11 +48,10 @@ function describePrograms({ nodes }: Scenario): JobDescription['programs'] {
 /** Returns the reason why every worker would refuse a scenario, or undefined if there is none. */
 export function whyNotDistributable(scenario: ScenarioSource): string | undefined {
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
-  const { definition, nodes, generator } = scenario;
-  const ids = nodes.map(({ id }) => id);
+  const { definition, generator } = scenario;
   // Templates read the resolved configuration, in which one key may derive from another.
   const setups = definition.cluster === undefined ? [] : (generator?.setups ?? []);
-  const configs = [scenario.config, ...setups.map(({ config = {} }) => definition.configure(config, ids))];
+  const configs = [scenario.config, ...setups.map((setup) => createPilotScenario(definition, setup).config)];
   const untrusted = configs.map((config) => whyConfigUntrusted(scenario, config)).find((why) => why !== undefined);
   if (untrusted !== undefined)
     return `${untrusted}. A worker does not accept that from a queue, so set it in the system file.`;
