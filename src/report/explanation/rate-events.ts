@@ -59,8 +59,9 @@ export function rateEvents(history: History, selection: Selection): Map<number, 
   for (const span of faults) {
     const nearer = faults.filter(({ name }) => name === span.name).indexOf(span);
     const isProminent = span.name === 'down' || (!isScripted && (span.nodes.length > 0 || span.name === 'partition'));
-    const isOnlyTrace = span.nodes.length > 0 || traitsOf(history.header.spec).hasMembers;
-    const base = isProminent ? RELEVANCE.fault : isOnlyTrace ? NODE_FAULT_RELEVANCE : NETWORK_FAULT_RELEVANCE;
+    // A history has no messages of members, which would otherwise show the fault.
+    const hasNoMessageNotes = span.nodes.length > 0 || traitsOf(history.header.spec).hasMembers;
+    const base = isProminent ? RELEVANCE.fault : hasNoMessageNotes ? NODE_FAULT_RELEVANCE : NETWORK_FAULT_RELEVANCE;
     const value = isScripted ? base - nearer : base / (1 + nearer);
     // A node's next action shows that it has restarted, but nothing else shows that a partition has ended.
     for (const row of listFaultEvents(history, span))

@@ -92,7 +92,11 @@ export function createMemberSupervisor(
 
   const memberCount = plan.nodes.length + run.header.spec.members!.others.length;
   const stopFlood = (member: string, why: string) =>
-    after(0, () => run.abort(`the member ${member} ${why}. Look for a message that is repeated without a pause`));
+    after(0, () =>
+      run.abort(
+        `the member ${member} ${why}. Look for a message that is repeated without a pause, or lengthen the heartbeat interval`,
+      ),
+    );
   const floodLimit = createFloodLimit(memberCount, now, stopFlood, packetLimitsOf(memberCount));
 
   const readEvents = createMemberEventReader({
