@@ -81,7 +81,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     const needsUdp = only.message === 'udp' || kind === 'duplicate' || kind === 'reorder';
     if (needsUdp && only.message === 'tcp') return false;
     const members = [...header.nodes, ...(header.spec.members?.others ?? [])];
-    const isTarget = (name = '', wanted = name) => name === wanted && members.includes(name);
+    const isTarget = (name = '', named?: string) => mayName(named, name, members, header.clients);
     return rowsOfKind(history, 'run', 'traffic').some(
       (row) =>
         row > begin &&
@@ -136,13 +136,19 @@ export function isMessageTargeted(history: History, send: number, { message, fro
   const { nodes, clients } = history.header;
   const matches = (name: string, named: unknown) =>
     named === name ||
-    // A pattern may also name a node by an alias, which the history does not resolve.
-    (nodes.includes(name) && !nodes.includes(named as string) && !clients.includes(named as string)) ||
+    mayName(named, name, nodes, clients) ||
     (named === undefined && message !== undefined && clients.includes(name));
   return (
     (message === undefined || message === history.types[history.type[send]]) &&
     matches(nodeAt(history, send), from) &&
     matches(history.participants[history.to[send]], to)
+  );
+}
+
+/** Whether one end of a pattern can stand for this node. It may be an alias, which the history does not resolve. */
+function mayName(named: unknown, node: string, nodes: readonly string[], clients: readonly string[]): boolean {
+  return (
+    nodes.includes(node) && (named === node || !(nodes.includes(named as string) || clients.includes(named as string)))
   );
 }
 

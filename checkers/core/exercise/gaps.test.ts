@@ -17,6 +17,8 @@ const [PARTITION, DELAY] = [
   { at: '10ms', delay: '5ms' },
 ];
 
+const TRAFFIC: EventLine = { v: 'run', k: 'traffic', body: '{"routes":[{"from":"n1","to":"n2","bytes":9}]}' };
+
 const NO_EFFECT = 'fault 1 (partition) of the scenario did not affect any message';
 
 test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>([
@@ -52,6 +54,18 @@ test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>
   ['does not warn about a partition that held a message already in flight', PARTITION, [SEND, BEGIN, END, DELIVER], []],
   ['warns about a delay without traffic', DELAY, [BEGIN, END], [NO_EFFECT.replace('partition', 'delay')]],
   ['does not warn about a delay with traffic', DELAY, [BEGIN, SEND, END, DELIVER], []],
+  [
+    'warns about a delay from a member that sent no packet',
+    { ...DELAY, only: { from: 'n2' } },
+    [BEGIN, TRAFFIC, END],
+    [NO_EFFECT.replace('partition', 'delay')],
+  ],
+  [
+    'does not warn about a delay of packets from an alias',
+    { ...DELAY, only: { from: 'old' } },
+    [BEGIN, TRAFFIC, END],
+    [],
+  ],
 ])('%s', (_, fault, lines, warnings) => {
   const header = { host: 'sim' as const, nodes: ['n1', 'n2'], scenario: { faults: [fault] } };
   expect(runWarningsOf(historyFromEvents(header, lines)).map(({ text }) => text)).toEqual(warnings);
