@@ -94,7 +94,7 @@ await new Command('npm run bench --')
   .option('--seeds <n>', 'distributed, finding: the number of seeds in each exploration', parseIntegerOption)
   .option('--minutes <n>', 'real-bugs: the CPU time of each search (default: 10)', parseIntegerOption)
   .addOption(new Option('--release <which>', 'real-bugs: search only these releases').choices(['affected', 'fixed']))
-  .option('--replay', 'real-bugs: run the shrunk failures instead of searching')
+  .option('--replay', 'real-bugs: run the stored failing scenarios instead of searching')
   .addHelpText('after', HELP)
   .action(async (names: string[], options: Options, program: Command) => {
     const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
@@ -11,7 +11,7 @@ import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { planGeneratedSource } from './generated-source.js';
 import { REAL_BUGS, type RealBug } from './real-bugs/catalog.js';
 import { formatRelease, installRelease, type Release } from './real-bugs/releases.js';
-import { replayRealBugs } from './real-bugs/replay.js';
+import { failureFileOf, replayRealBugs } from './real-bugs/replay.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
 export interface RealBugOptions {
@@ -33,12 +33,15 @@ export async function benchRealBugs({
   release,
   replay,
 }: RealBugOptions): Promise<void> {
-  const selected = REAL_BUGS.filter(({ id }) => only.length === 0 || only.some((word) => id.startsWith(word)));
-  if (selected.length === 0) {
-    console.error(`  no bug matches. Choose from: ${REAL_BUGS.map(({ id }) => id).join(', ')}`);
+  const choices = REAL_BUGS.filter((bug) => !replay || existsSync(failureFileOf(bug)));
+  const unknown = only.find((word) => !choices.some(({ id }) => id.startsWith(word)));
+  if (unknown !== undefined) {
+    const what = replay ? 'bug with a stored scenario' : 'bug';
+    console.error(`  no ${what} matches ${unknown}. Choose from: ${choices.map(({ id }) => id).join(', ')}`);
     process.exitCode = 2;
     return;
   }
+  const selected = choices.filter(({ id }) => only.length === 0 || only.some((word) => id.startsWith(word)));
   if (replay) return replayRealBugs(selected);
   for (const side of release ? [release] : (['affected', 'fixed'] as const)) {
     const released = selected.filter((bug) => bug[side] !== undefined);

@@ -1,18 +1,19 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { listFindingIds } from '../../checkers/core/finding-id.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { RealBug } from './catalog.js';
 import { formatRelease, installRelease } from './releases.js';
 
-/** Runs the shrunk failures of these bugs on their affected releases. Throws unless each has one that shows it. */
+export function failureFileOf({ id }: RealBug): string {
+  return join(PACKAGE_ROOT, 'bench/real-bugs/failures', `${id.replace('/', '-')}.yaml`);
+}
+
+/** Runs the stored scenarios of these bugs on their affected releases. Throws unless each shows its bug. */
 export function replayRealBugs(bugs: readonly RealBug[]): void {
   for (const bug of bugs) {
-    const file = join(PACKAGE_ROOT, 'bench/real-bugs/failures', `${bug.id.replace('/', '-')}.yaml`);
-    if (!existsSync(file)) throw new Error(`${bug.id} has no shrunk failure: ${file} is missing`);
     const out = join(PACKAGE_ROOT, 'bench/results/real-bugs/replays');
-    const args = [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'run', file, '--out', out];
+    const args = [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'run', failureFileOf(bug), '--out', out];
     const env = { ...process.env, ...installRelease(bug.affected) };
     const { status, stdout, stderr } = spawnSync(process.execPath, [...args, '--json'], { env, encoding: 'utf8' });
     const finding =
