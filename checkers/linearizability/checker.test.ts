@@ -30,6 +30,12 @@ function checkLog(text: string, options = {}): string {
   return [verdict, violations[0]?.summary ?? why].filter((part) => part !== undefined).join(': ');
 }
 
+test('names a failed write only if nothing else wrote the value that was read', () => {
+  const operations = ['0 write 1 ok 1', '1 write 2 fail 2', '0 read nil ok 2'];
+  expect(checkLog(toEdn(...operations))).toMatch(/^fail.*a write of that value by p1 took effect/);
+  expect(checkLog(toEdn('0 write 2 ok 2', ...operations))).toMatch(/^fail.*had been overwritten\.$/);
+});
+
 const twoEnqueues = ['0 enqueue 1 ok 1', '0 enqueue 2 ok 2'];
 
 test.each<[string, string, string, object?]>([

@@ -2,6 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { OBJECT_OP, type ObjectLog } from '../../../src/history/object-log.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { nodeAt } from '../../analysis/incarnations.js';
+import { clientOperationsOf, ENDED_FAIL } from '../../analysis/operations.js';
 import { type Explanation, failingStep, step } from '../../core/findings.js';
 import type { LinearizationFailure, TimedOp } from '../search.js';
 import { NEVER } from './graph.js';
@@ -28,10 +29,38 @@ export function explainRegisterFailure(
   { task, states }: Pick<LinearizationFailure<RegisterValue, RegisterOp>, 'task' | 'states'>,
 ): Explanation {
   const source = findOverwrittenSource(register, task, states);
-  return [
+  return withFailedSource(register, task, [
     `${describe(register, task)}, but ${describeStates(register, states)}.${nameAnomaly(register, task, source !== undefined)}`,
     ...(source === undefined ? [] : [stepOf(register, source, ', which is overwritten later')]),
     impossibleStep(register, task),
+  ]);
+}
+
+/** Adds the last failed write of the value that a read returns, if no other write can have produced it. */
+function withFailedSource(
+  { history, log, indexes }: LoggedRegister,
+  read: Task,
+  explanation: Explanation,
+): Explanation {
+  const { expected, written } = read.op;
+  const readEnd = read.end;
+  if (expected == null || written !== undefined || readEnd === undefined) return explanation;
+  if (indexes.some((i) => log.invoke[i] < readEnd && registerOpAt(log, i).written === expected)) return explanation;
+  // The register's log omits failed operations.
+  const { invoke, end, ending, args } = clientOperationsOf(history);
+  const wanted = [history.body(read.invoke).key, history.body(readEnd).value];
+  const failed = invoke.findLastIndex((row, i) => {
+    if (row > readEnd || ending[i] !== ENDED_FAIL) return false;
+    const { key, value, to = value } = args(i);
+    return to != null && JSON.stringify([key, to]) === JSON.stringify(wanted);
+  });
+  if (failed < 0) return explanation;
+  const [summary, ...steps] = explanation;
+  const client = nodeAt(history, invoke[failed]);
+  return [
+    `${summary} Likely cause: a write of that value by ${client} took effect, although it was reported as failed.`,
+    step(`${client} tries to write that value, and gets a definite failure`, invoke[failed], end[failed]),
+    ...steps,
   ];
 }
 
@@ -102,7 +131,10 @@ export function explainRegisterRefutation(
     index === undefined ? [] : [stepOf(register, tasks[index], remark)];
   switch (refutation.reason) {
     case 'never-written':
-      return [`${action}, but no operation on ${subject} had produced that value.`, impossibleStep(register, task)];
+      return withFailedSource(register, task, [
+        `${action}, but no operation on ${subject} had produced that value.`,
+        impossibleStep(register, task),
+      ]);
     case 'overwritten': {
       const { lastSource, earlierRead, separator } = refutation;
       const states = listPossibleStates(register, task);
