@@ -191,7 +191,8 @@ function describeNoEffect(history: History, { kind, declined }: KindExercise): s
     )
   )
     return 'never took effect, because those that succeeded change nothing, like an add of 0';
-  if (declined > 0) return `never took effect, because every answer was a refusal or an error`;
+  if (declined > 0 && READ_KINDS.includes(kind)) return 'never returned a value';
+  if (declined > 0) return 'never took effect, because every answer was a refusal or an error';
   const wasResultSent = clientRepliesOf(history).some(
     ({ row, operation }) =>
       history.types[history.type[row]] !== 'error' && kindOfOperation(history, operation) === kind,
