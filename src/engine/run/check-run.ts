@@ -124,8 +124,10 @@ function downgradeIfStopped(stopped: string | undefined, verdict: RunVerdict, hi
       remarks: [],
       onTrust: [],
     };
-  if (verdict.verdict !== 'pass') return verdict;
-  return { ...verdict, verdict: 'unknown', because: stopped, onTrust: [] };
+  // The steps that were skipped would have exercised the rest.
+  const isExplained = verdict.lacksExercise === true && stopped === stuckReason(history);
+  if (verdict.verdict !== 'pass' && !isExplained) return verdict;
+  return { ...verdict, verdict: 'unknown', because: stopped, groupKey: undefined, onTrust: [] };
 }
 
 /** Options from the command line or the library, which apply regardless of the scenario. */

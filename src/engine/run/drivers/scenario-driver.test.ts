@@ -69,9 +69,14 @@ test.each([
     `{client: c1, ${PAY}, expect: ok}`,
   ];
   const { log, verdict, unmet, broken } = checkInSimulation(parse(steps, 'finally: {balances: {1: 8}}'));
-  const because = `step 3 timed out waiting for ${awaited}`;
+  const because = `step 3 timed out waiting for ${awaited} (limits.settle)`;
   expect([verdict.verdict, verdict.because, unmet, broken]).toEqual(['unknown', because, [], undefined]);
   expect([earlyStopReason(log!), buildHistoryReport(log!, 't', [], {}, []).unmet]).toEqual([because, []]);
+});
+
+test('a wait that times out before any operation is the reason for the verdict', () => {
+  const steps = ['{fault: {crash: [n1, n2]}}', '{until: {message: COMMIT}}', `{client: c1, ${PAY}}`];
+  expect(checkInSimulation(parse(steps)).verdict.because).toMatch(/^step 2 timed out/);
 });
 
 test.each([

@@ -205,7 +205,7 @@ export function createMemberSupervisor(
       if (hooks.leader || !needsLeader || leaders.every((leader) => leader.isKnown())) return done({});
       if (remaining > 0) return done({ error: 'to name a leader' });
       run.abort(
-        'a fault is aimed at the leader or a follower, but the adapter has no function "leader", and no leader has reported a "lead" event',
+        `a fault is aimed at the leader or a follower, but the adapter has no function "leader", and no member reported a "lead" event within ${timeout / 1e9} s (members.timeout)`,
       );
     };
     states.startAll();
