@@ -72,7 +72,7 @@ async function exploreGenerated(
       throw new UsageError(`${error.message}.`);
     });
     const assumed = assumeMemberProfile(hasLeader, kinds, repeatsRuns);
-    const profile = repeatsRuns ? measureMemberProfile(planned.scenario, assumed) : assumed;
+    const profile = repeatsRuns ? measureMemberProfile(planned.scenario, assumed, context.onNotice) : assumed;
     const generator = { setups, profile, faults };
     return explorePlanned({ ...planned, scenario: { ...planned.scenario, generator } }, completed, context, hooks);
   }

@@ -133,6 +133,17 @@ testNatively('a search generates a fault that only the simulator has', async () 
   expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
 });
 
+testNatively('a search that may test no failover says so', async () => {
+  const searchAfter = (prefix: string) => {
+    const command = `${prefix}; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
+    const seeds = ['--first-seed', '1', '--seeds', '1', '--no-shrink'];
+    return touchstone('explore', writeProject({}, { count: 2, command }).system, '--sim', ...seeds);
+  };
+  expect(await searchAfter('true')).toContain('the pilot run saw no leader');
+  const lead = `test {name} = n0 && echo '{"kind":"lead"}' >> $TOUCHSTONE_EVENTS`;
+  expect(await searchAfter(lead)).toContain('no isolated leader was replaced');
+});
+
 testNatively('a failure is shrunk to its evidence, with the actual time and target of its fault', async () => {
   const faults = [
     { at: '10ms', for: '10ms', pause: 'n0' },

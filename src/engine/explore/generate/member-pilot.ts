@@ -1,4 +1,5 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import { recordInSimulation } from '../../run/simulate.js';
@@ -7,21 +8,33 @@ import { createStepScenario } from './pilot.js';
 import { countTriggers, measureOperations, type SystemProfile } from './profile.js';
 
 /** Servers that have not replaced their leader by then are taken to wait for it. */
-const LONGEST_FAILOVER = '90s';
+const LONGEST_FAILOVER_SECONDS = 90;
 /** A split vote can make one failover several times as long as usual, so the shorter of two counts. */
 const ISOLATIONS = ['first', 'second'];
 /** A failover takes a random time. Coarse steps give a seed the same scenario on most machines. */
 const SCALES_MS = [250, 500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000];
 
+const NO_LEADER =
+  'Note: the pilot run saw no leader, so outages last only seconds and aim at none. If the members elect one, report it, and shorten their election timeout.';
+const NO_FAILOVER = `Note: in the pilot run, no isolated leader was replaced within ${LONGEST_FAILOVER_SECONDS} s, so the search may test no failover. If the members should fail over, shorten their election timeout.`;
+
 /**
  * Improves the assumed profile of simulated members with two runs: one without faults, and one in which the leader is
- * isolated. If a run fails, the first seed will report why.
+ * isolated. If a run fails, the first seed will report why. `onNotice` receives the reason if the search may test no failover.
  */
-export function measureMemberProfile(pilot: Scenario, assumed: SystemProfile): SystemProfile {
+export function measureMemberProfile(
+  pilot: Scenario,
+  assumed: SystemProfile,
+  onNotice: (text: string) => void,
+): SystemProfile {
   const calm = observeMembers({ ...pilot, seed: 1 });
   if (calm === undefined) return assumed;
   const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };
-  const failoverMs = hasLeader && assumed.faultKinds!.includes('partition') ? measureFailover(pilot) : undefined;
+  const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
+  const canFailOver = members.length > 1 && assumed.faultKinds!.includes('partition');
+  const failoverMs = hasLeader && canFailOver ? measureFailover(pilot, shard, members.length) : undefined;
+  if (canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
+    onNotice(hasLeader ? NO_FAILOVER : NO_LEADER);
   const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.25 * ms >= failoverMs) ?? SCALES_MS.at(-1));
   return {
     ...assumed,
@@ -32,12 +45,10 @@ export function measureMemberProfile(pilot: Scenario, assumed: SystemProfile): S
 }
 
 /** Returns the time until an isolated leader is replaced, in ms. */
-function measureFailover(pilot: Scenario): number | undefined {
-  const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
-  if (members.length === 1) return undefined;
+function measureFailover(pilot: Scenario, shard: string | undefined, size: number): number | undefined {
   const role = shard === undefined ? 'leader' : `leader of ${shard}`;
   const steps = ISOLATIONS.flatMap((name) => {
-    const others = members.slice(1).map((_, index) => `${name}-follower${index}`);
+    const others = Array.from({ length: size - 1 }, (_, index) => `${name}-follower${index}`);
     return [
       { until: role, as: `${name}-leader`, others },
       { fault: { partition: { isolate: `${name}-leader` } }, as: name },
@@ -45,7 +56,9 @@ function measureFailover(pilot: Scenario): number | undefined {
       { heal: name },
     ];
   });
-  const history = observeMembers(createStepScenario(pilot, steps, { limits: { settle: LONGEST_FAILOVER } }));
+  const history = observeMembers(
+    createStepScenario(pilot, steps, { limits: { settle: `${LONGEST_FAILOVER_SECONDS}s` } }),
+  );
   if (history === undefined) return undefined;
   const { process, time } = history;
   const leads = rowsOfKind(history, 'node', 'lead');
