@@ -31,7 +31,8 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   };
   const commands = userCommandsOf(scenario);
   const hasUserCode = commands.length > 0 || scenario.definition.file !== undefined;
-  const mayEndAtOnce = hasUserCode || failFast === true || seeds === 1;
+  // A run of members can take minutes, for which this process could neither show progress nor handle an interrupt.
+  const mayEndAtOnce = scenario.definition.cluster === undefined && (hasUserCode || failFast === true || seeds === 1);
   /** The first seed, if it has run here and is not counted yet. */
   let pending = mayEndAtOnce ? runFirstSeed(scenario, firstSeed, options) : undefined;
   let hosting = hasHostablePrograms(scenario)
