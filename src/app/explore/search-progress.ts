@@ -47,10 +47,12 @@ export function formatSearchProgress(exploration: Exploration, isGenerated: bool
   if (isGenerated && tally.runs > 0) lines.push(['seen', formatGrowth(behaviours)]);
   if (names.length > 0) lines.push(['reached', formatNames(names)]);
   if (unreached.length > 0) lines.push(['never', `no run reached these probes: ${formatNames(unreached)}`]);
+  const named = Object.values(tally.starved).flatMap(({ seeds }) => seeds);
+  const example = named.length > 0 ? `. Seed ${Math.min(...named)} is undecided for that reason` : '';
   if (isGenerated && starved > 0)
     lines.push([
       'starved',
-      `${formatThousands(starved)} of ${pluralize(tally.runs, 'run')} exercised little, whatever their verdict`,
+      `${formatThousands(starved)} of ${pluralize(tally.runs, 'run')} exercised little, whatever their verdict${example}`,
     ]);
   if (isGenerated && neverFired.length > 0)
     lines.push(['unfired', `these kinds of fault had no effect in any run: ${neverFired.join(', ')}`]);
