@@ -32,7 +32,7 @@ function checkLog(text: string, options = {}): string {
 
 test('names a failed write only if nothing else wrote the value that was read', () => {
   const operations = ['0 write 1 ok 1', '1 write 2 fail 2', '0 read nil ok 2'];
-  expect(checkLog(toEdn(...operations))).toMatch(/^fail.*a write of that value by p1 took effect/);
+  expect(checkLog(toEdn(...operations))).toMatch(/^fail.*A write of 2 by p1 was reported as failed/);
   expect(checkLog(toEdn('0 write 2 ok 2', ...operations))).toMatch(/^fail.*had been overwritten\.$/);
 });
 

@@ -36,7 +36,7 @@ export function explainRegisterFailure(
   ]);
 }
 
-/** Adds the last failed write of the value that a read returns, if no other write can have produced it. */
+/** Adds the last failed write of the value that a read returns, if no other write has it. It may also be the initial value. */
 function withFailedSource(
   { history, log, indexes }: LoggedRegister,
   read: Task,
@@ -58,7 +58,7 @@ function withFailedSource(
   const [summary, ...steps] = explanation;
   const client = nodeAt(history, invoke[failed]);
   return [
-    `${summary} Likely cause: a write of that value by ${client} took effect, although it was reported as failed.`,
+    `${summary} A write of ${formatRegisterValue(log.kind, expected)} by ${client} was reported as failed, so check whether it took effect.`,
     step(`${client} tries to write that value, and gets a definite failure`, invoke[failed], end[failed]),
     ...steps,
   ];
