@@ -124,10 +124,11 @@ function downgradeIfStopped(stopped: string | undefined, verdict: RunVerdict, hi
       remarks: [],
       onTrust: [],
     };
-  // The steps that were skipped would have exercised the rest.
-  const isExplained = verdict.lacksExercise === true && stopped === stuckReason(history);
-  if (verdict.verdict !== 'pass' && !isExplained) return verdict;
-  return { ...verdict, verdict: 'unknown', because: stopped, groupKey: undefined, onTrust: [] };
+  // A step that has timed out also explains why the run exercised too little.
+  const isStuck = stopped === stuckReason(history);
+  if (verdict.verdict !== 'pass' && !(isStuck && verdict.lacksExercise)) return verdict;
+  const because = isStuck ? `${stopped} (limits.settle)` : stopped;
+  return { ...verdict, verdict: 'unknown', because, groupKey: undefined, onTrust: [] };
 }
 
 /** Options from the command line or the library, which apply regardless of the scenario. */

@@ -69,8 +69,13 @@ test.each([
     `{client: c1, ${PAY}, expect: ok}`,
   ];
   const { log, verdict, unmet, broken } = checkInSimulation(parse(steps, 'finally: {balances: {1: 8}}'));
-  const because = `step 3 timed out waiting for ${awaited} (limits.settle)`;
-  expect([verdict.verdict, verdict.because, unmet, broken]).toEqual(['unknown', because, [], undefined]);
+  const because = `step 3 timed out waiting for ${awaited}`;
+  expect([verdict.verdict, verdict.because, unmet, broken]).toEqual([
+    'unknown',
+    `${because} (limits.settle)`,
+    [],
+    undefined,
+  ]);
   expect([earlyStopReason(log!), buildHistoryReport(log!, 't', [], {}, []).unmet]).toEqual([because, []]);
 });
 

@@ -65,7 +65,7 @@ export function runSteps(steps: readonly ScenarioStep[], ports: StepPorts, done:
     if (step === undefined) return executor.finish(done);
     executor.run(step, (outcome) => {
       if (outcome !== undefined && 'awaited' in outcome) {
-        ports.onStuck(`step ${index + 1} timed out waiting for ${outcome.awaited} (limits.settle)`);
+        ports.onStuck(`step ${index + 1} timed out waiting for ${outcome.awaited}`);
         return executor.finish(done);
       }
       ports.onStepDone(index);
