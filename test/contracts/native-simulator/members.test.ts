@@ -190,12 +190,13 @@ testNatively('a flood of packets ends the run', async () => {
 });
 
 testNatively('a recovery is not timed while a delay is active', async () => {
-  const command = `test -e up && sleep 2; touch up; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
+  // The restart takes longer than all extensions of the timeout.
+  const command = `test -e up && sleep 12; touch up; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
   const crash = { at: '100ms', for: '100ms', crash: 'n0' };
   const verdictWith = (...faults: object[]) => {
-    const workload = { clients: 2, think: '200ms', duration: '4s', calm: 'all' };
+    const workload = { clients: 2, think: '1s', duration: '14s', calm: 'all' };
     return touchstone('run', writeProject({ workload, faults }, { command, timeout: '1s' }).scenario, '--sim');
   };
   expect(await verdictWith(crash)).toMatch(/^FAIL progress\/unrecovered/);
-  expect(await verdictWith(crash, { at: '0ms', for: '3s', delay: '1s' })).not.toContain('unrecovered');
+  expect(await verdictWith(crash, { at: '0ms', for: '13s', delay: '1s' })).not.toContain('unrecovered');
 });

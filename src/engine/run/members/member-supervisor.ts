@@ -241,7 +241,8 @@ export function createMemberSupervisor(
     const isPointless = () => active.size > 0 || faultCount > faultsBefore || hasExit;
     const conditions = [areAllStarted, listenAgain, isRecovered, ...(hooks.recovered ? [] : [answers])];
     waitFor(conditions, isPointless, (problem, member = 'the cluster') => {
-      if (problem === undefined) return then();
+      // A fault that has outlasted all extensions may be the reason.
+      if (problem === undefined || hasActiveFault()) return then();
       const why = `${member} did not recover from a fault ${problem}`;
       const isChecked = run.header.checks.some(({ name }) => name === 'progress');
       if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
