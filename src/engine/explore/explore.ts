@@ -17,7 +17,7 @@ import { runWorkerPool } from './worker-pool.js';
 const MAX_BATCH_SIZE = 10;
 
 /**
- * Simulates the scenarios of `seeds` consecutive seeds, in parallel worker processes. The first runs in this process if it
+ * Simulates the scenarios of `seeds` consecutive seeds, in parallel worker processes. Except for a cluster, the first runs in this process if it
  * may end the exploration, as when a user's program cannot be simulated. No worker then has to start.
  */
 export async function explore(scenario: ScenarioSource, options: ExploreOptions): Promise<Exploration> {
@@ -89,7 +89,11 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
       discardPooledProcesses();
       collect(result);
     },
-    onTaskError: retryInProcesses,
+    onTaskError(task, problem) {
+      // Only the text of an error leaves a worker. One in the user's files must keep its class, which sets the exit code.
+      if (task.isFirstSeed) runFirstSeed(scenario, firstSeed, options);
+      retryInProcesses(task, problem);
+    },
     onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
     timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
   });
