@@ -14,19 +14,22 @@ const ISOLATIONS = ['first', 'second'];
 /** A failover takes a random time. Coarse steps give a seed the same scenario on most machines. */
 const SCALES_MS = [250, 500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000];
 
+const MANY_MEMBERS = 15;
 const NO_LEADER =
-  'Note: the pilot run saw no leader, so outages last only seconds and aim at none. If the members elect one, report it, and shorten their election timeout.';
-const NO_FAILOVER = `Note: in the pilot run, no isolated leader was replaced within ${LONGEST_FAILOVER_SECONDS} s, so the search may test no failover. If the members should fail over, shorten their election timeout.`;
+  'Note: the pilot run saw no leader, so faults last only seconds and none targets a leader. If the members elect one, they must do so within seconds, and a "lead" event or the adapter must name it.';
+const NO_FAILOVER = `Note: no isolated leader was replaced in the pilot run, so the search may test no failover. If the members should fail over, they must do so within ${LONGEST_FAILOVER_SECONDS} s.`;
 
 /**
  * Improves the assumed profile of simulated members with two runs: one without faults, and one in which the leader is
- * isolated. If a run fails, the first seed will report why. `onNotice` receives the reason if the search may test no failover.
+ * isolated. If a run fails, the first seed will report why. `onNotice` receives what the user should know about the search.
  */
 export function measureMemberProfile(
   pilot: Scenario,
   assumed: SystemProfile,
   onNotice: (text: string) => void,
 ): SystemProfile {
+  if (pilot.nodes.length >= MANY_MEMBERS)
+    onNotice(`Note: each run of ${pilot.nodes.length} members can take minutes, and two pilot runs come first.`);
   const calm = observeMembers({ ...pilot, seed: 1 });
   if (calm === undefined) return assumed;
   const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };

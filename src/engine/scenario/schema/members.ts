@@ -120,7 +120,7 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
     },
     timeout: {
       ...SCHEMA_DEFINITIONS.duration,
-      description: 'How long `install`, `prepare` and each recovery may take.',
+      description: 'How long `install`, `prepare`, the first election and each recovery may take.',
       default: '30s',
     },
   },
