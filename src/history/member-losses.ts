@@ -1,5 +1,8 @@
 import type { History } from './history.js';
 
+/** The line in a member's log at which a fault ended an incarnation. */
+export const KILL_MARKER = '[touchstone killed this member]';
+
 /** The body of a `member-loss` event: what was interrupted when a simulated member went down. */
 export interface MemberLoss {
   member: string;

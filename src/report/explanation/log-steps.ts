@@ -2,6 +2,7 @@ import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { parseExactJson, unwrapLargeIntegers } from '../../history/json/exact-json.js';
+import { KILL_MARKER } from '../../history/member-losses.js';
 import { truncateText } from '../../support/format-text.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { witnessRowsOf } from '../violations.js';
@@ -55,7 +56,8 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
       const { lines, times } = read();
       const isAdapter = history.header.spec.members !== undefined && member === undefined;
       const isInside = (time = Number.NaN) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
-      const quoted = lines.flatMap((line, i) => (isInside(times[i]) && line.trim() !== '' ? [i] : [])).slice(-count);
+      const isPrinted = (line: string) => line.trim() !== '' && !line.includes(KILL_MARKER);
+      const quoted = lines.flatMap((line, i) => (isInside(times[i]) && isPrinted(line) ? [i] : [])).slice(-count);
       for (const i of quoted)
         steps.set(`${file} ${i}`, {
           kind: 'log',

@@ -2,6 +2,7 @@ import { chownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { KILL_MARKER } from '../../../history/member-losses.js';
 import { STOP_GRACE_MS } from '../../../support/child-processes.js';
 import type { MemberLine } from '../../hosts/member-host.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
@@ -54,7 +55,6 @@ export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 
 const FOREGROUND_ADVICE =
   'The command must stay in the foreground. Turn off any option that makes it a daemon. That daemon may still be running.';
 const NOT_FOUND = 127;
-export const KILL_MARKER = '[touchstone killed this member]';
 
 export function createMemberServer(options: MemberServerOptions): MemberServer {
   const { group, scope, logFolder, secrets, now, owner, onExit } = options;

@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import type { MemberLoss } from '../../../../history/member-losses.js';
+import { KILL_MARKER, type MemberLoss } from '../../../../history/member-losses.js';
 import type { ExitStatus } from '../../../hosts/host.js';
 import type { MemberLine } from '../../../hosts/member-host.js';
 import type { LinkCommand } from '../../../hosts/sim/lockstep/environment.js';
@@ -10,7 +10,7 @@ import type { Timer } from '../../../node-api/program.js';
 import { createEventSplitter } from '../event-files.js';
 import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
 import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
-import { KILL_MARKER, type MemberServer } from '../member-server.js';
+import type { MemberServer } from '../member-server.js';
 import { createDiskTrace, type DiskTrace } from './disk-trace.js';
 import { formatMemberExit, installMember } from './install.js';
 import { quoteSimulatedLogFile, readSimulatedLogFiles } from './log-files.js';
