@@ -90,7 +90,7 @@ export const REAL_BUGS: readonly RealBug[] = [
     finding: /^progress\/unrecovered/,
     summary: /stream not found/,
   },
-  // The search found these. They are not in the project's tracker. With crashes, the same findings may have other causes.
+  // The search found these. They are not in the project's tracker. Their findings overlap, so the flags select one cause.
   {
     id: 'pysyncobj/snapshot-commit',
     ...NEWEST_PYSYNCOBJ,
@@ -102,5 +102,17 @@ export const REAL_BUGS: readonly RealBug[] = [
     ...NEWEST_PYSYNCOBJ,
     flags: { withoutFaults: ['crash'] },
     finding: /^invariants\/monotonic "commit"/,
+  },
+  {
+    id: 'pysyncobj/dropped-journal',
+    ...NEWEST_PYSYNCOBJ,
+    flags: { withoutFaults: ['all'], withFaults: ['crash'], config: ['compactAfter=5', 'fork=true'] },
+    finding: /^invariants\/agree "apply/,
+  },
+  {
+    id: 'pysyncobj/rejected-batches',
+    ...NEWEST_PYSYNCOBJ,
+    flags: { withoutFaults: ['crash'], config: ['compactAfter=5000', 'batchBytes=256', 'heartbeatSeconds=0.1'] },
+    finding: /^progress\/unrecovered/,
   },
 ];

@@ -9,7 +9,7 @@ export function failureFileOf({ id }: RealBug): string {
   return join(PACKAGE_ROOT, 'bench/real-bugs/failures', `${id.replace('/', '-')}.yaml`);
 }
 
-/** Runs the stored scenarios of these bugs on their affected releases. Throws unless each shows its bug. */
+/** Runs the stored scenarios of these bugs on their affected releases. The exit code is 1 unless each shows its bug. */
 export function replayRealBugs(bugs: readonly RealBug[]): void {
   for (const bug of bugs) {
     const out = join(PACKAGE_ROOT, 'bench/results/real-bugs/replays');
@@ -18,7 +18,8 @@ export function replayRealBugs(bugs: readonly RealBug[]): void {
     const { status, stdout, stderr } = spawnSync(process.execPath, [...args, '--json'], { env, encoding: 'utf8' });
     const finding =
       status === 1 ? listFindingIds(JSON.parse(stdout).runs[0].checks).find((id) => bug.finding.test(id)) : undefined;
-    if (finding === undefined) throw new Error(`${bug.id} did not fail again (exit code ${status})\n${stderr}`);
-    console.log(`  ${bug.id.padEnd(28)} ${formatRelease(bug.affected).padEnd(20)} fails again: ${finding}`);
+    if (finding === undefined) process.exitCode = 1;
+    const outcome = finding ? `fails again: ${finding}` : `did not fail again (exit code ${status})\n${stderr}`;
+    console.log(`  ${bug.id.padEnd(28)} ${formatRelease(bug.affected).padEnd(20)} ${outcome}`);
   }
 }

@@ -1,4 +1,4 @@
-# Written by hand, because the search misses this bug. n1 raises its consistent index for the second write, and stalls before it
+# Written from the report, because the search misses this bug. n1 raises its consistent index for the second write, and stalls before it
 # applies that write. The periodic commit stores the index, so n1 skips the write after its crash.
 scenario: a member crashes while it applies a write
 system: ../../../examples/databases/etcd/system.yaml

@@ -1,4 +1,4 @@
-# Written by hand, because the search misses this bug. Both replies to the heartbeat for a follower's read are held while the leader
+# Written from the report, because the search misses this bug. Both replies to the heartbeat for a follower's read are held while the leader
 # is paused and replaced. The follower repeats its request, so the second reply also confirms the read that the old leader got in between.
 scenario: a paused leader gets late replies to a repeated ReadIndex request
 system: ../../../examples/databases/etcd/system.yaml

@@ -1,4 +1,4 @@
-# Written by hand, because the search misses this bug. It follows figure 8 of the Raft paper: the first leader is elected again, and commits
+# Written from the report, because the search misses this bug. It follows figure 8 of the Raft paper: the first leader is elected again, and commits
 # entries of its old term before its new entry has arrived. The leader of the term in between then replaces them.
 scenario: a leader commits entries of an older term
 system: ../../../examples/libraries/pysyncobj/system.yaml
