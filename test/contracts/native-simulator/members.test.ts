@@ -3,8 +3,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { admitJobs } from '../../../src/app/distributed/job/admit-job.js';
 import { describeJob } from '../../../src/app/distributed/job/describe-job.js';
+import { measureMemberProfile } from '../../../src/engine/explore/generate/member-pilot.js';
 import { assumeMemberProfile } from '../../../src/engine/explore/generate/profile.js';
+import { createPilotScenario } from '../../../src/engine/explore/generate/setups.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
@@ -133,15 +136,22 @@ testNatively('a search generates a fault that only the simulator has', async () 
   expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
 });
 
-testNatively('a search that may test no failover says so', async () => {
-  const searchAfter = (prefix: string) => {
+testNatively('the pilot notes that a search may test no failover', async () => {
+  const notesAfter = (prefix: string) => {
     const command = `${prefix}; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
-    const seeds = ['--first-seed', '1', '--seeds', '1', '--no-shrink'];
-    return touchstone('explore', writeProject({}, { count: 2, command }).system, '--sim', ...seeds);
+    const pilot = createPilotScenario(
+      openSystemFile(writeProject({}, { count: 2, command }).system),
+      { nodes: 2 },
+      {},
+      true,
+    );
+    const notes: string[] = [];
+    measureMemberProfile(pilot, assumeMemberProfile(false, ['partition'], true), (note) => notes.push(note));
+    return notes;
   };
-  expect(await searchAfter('true')).toContain('the pilot run saw no leader');
+  expect(notesAfter('true')).toEqual([expect.stringContaining('saw no leader')]);
   const lead = `test {name} = n0 && echo '{"kind":"lead"}' >> $TOUCHSTONE_EVENTS`;
-  expect(await searchAfter(lead)).toContain('no isolated leader was replaced');
+  expect(notesAfter(lead)).toEqual([expect.stringContaining('no isolated leader was replaced')]);
 });
 
 testNatively('a failure is shrunk to its evidence, with the actual time and target of its fault', async () => {
