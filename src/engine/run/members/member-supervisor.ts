@@ -185,6 +185,8 @@ export function createMemberSupervisor(
         if (isOver()) return;
         if ((error ?? observed) === undefined) waitFor(rest, isPointless, then);
         else if (remaining > 0 || isPointless()) after(pauseAfter(timeout - remaining), attempt);
+        // Faults have used up all extensions, so the members have not had a whole timeout without one.
+        else if (deadline === latest) then();
         else
           then(
             `within ${timeout / 1e9} s (members.timeout). ${observed ?? `The adapter last failed ${error}`}`,
@@ -241,8 +243,7 @@ export function createMemberSupervisor(
     const isPointless = () => active.size > 0 || faultCount > faultsBefore || hasExit;
     const conditions = [areAllStarted, listenAgain, isRecovered, ...(hooks.recovered ? [] : [answers])];
     waitFor(conditions, isPointless, (problem, member = 'the cluster') => {
-      // A fault that has outlasted all extensions may be the reason.
-      if (problem === undefined || hasActiveFault()) return then();
+      if (problem === undefined) return then();
       const why = `${member} did not recover from a fault ${problem}`;
       const isChecked = run.header.checks.some(({ name }) => name === 'progress');
       if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
