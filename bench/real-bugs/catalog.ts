@@ -90,7 +90,7 @@ export const REAL_BUGS: readonly RealBug[] = [
     finding: /^progress\/unrecovered/,
     summary: /stream not found/,
   },
-  // The search found these. They are not in the project's tracker. Their findings overlap, so the flags select one cause.
+  // The search found these. They are not in the project's tracker. Their findings overlap, so each has flags that were chosen for its cause.
   {
     id: 'pysyncobj/snapshot-commit',
     ...NEWEST_PYSYNCOBJ,

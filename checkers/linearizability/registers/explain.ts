@@ -36,7 +36,10 @@ export function explainRegisterFailure(
   ]);
 }
 
-/** Adds the last failed write of the value that a read returns, if no other write has it. It may also be the initial value. */
+/**
+ * Adds the last failed write of the value that a read returns, if no other write has it. That write need not be the cause,
+ * because the value may be the initial one.
+ */
 function withFailedSource(
   { history, log, indexes }: LoggedRegister,
   read: Task,

@@ -90,7 +90,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
       collect(result);
     },
     onTaskError(task, problem) {
-      // Only the text of an error leaves a worker. One in the user's files must keep its class, which sets the exit code.
+      // A worker returns only an error's text. Running the seed here throws it again with its class, which sets the exit code.
       if (task.isFirstSeed) runFirstSeed(scenario, firstSeed, options);
       retryInProcesses(task, problem);
     },

@@ -29,7 +29,7 @@ export function measureMemberProfile(
   onNotice: (text: string) => void,
 ): SystemProfile {
   if (pilot.nodes.length >= MANY_MEMBERS)
-    onNotice(`Note: each run of ${pilot.nodes.length} members can take minutes, and two pilot runs come first.`);
+    onNotice(`Note: each run of ${pilot.nodes.length} members can take minutes, and up to two pilot runs come first.`);
   const calm = observeMembers({ ...pilot, seed: 1 });
   if (calm === undefined) return assumed;
   const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };
