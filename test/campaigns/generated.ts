@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
 import { PROTOCOLS, protocolCommand } from '../../bench/finding/protocols.js';
 import { planGeneratedSource } from '../../bench/generated-source.js';
+import { formatCommandLine } from '../../src/app/options/command-line.js';
 import type { OptionFlags } from '../../src/app/options/run-request.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 import { evaluateExploration } from '../../src/engine/explore/outcome.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
 import { searchPolicyOf, trySeeds } from '../../src/engine/explore/try-seeds.js';
-import { quoteShellWord } from '../../src/report/escape.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { tallyOfBatch } from './batch-tally.js';
 import type { Campaign } from './campaign.js';
@@ -42,5 +42,5 @@ export const generatedCampaign: Campaign = {
 };
 
 export function stdioNodeFlags(command: readonly string[]): OptionFlags {
-  return { node: command.map(quoteShellWord).join(' '), transport: 'stdio' };
+  return { node: formatCommandLine(command, []), transport: 'stdio' };
 }
