@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openSystemFile } from '../src/engine/run/open-system.js';
-import { findMissingServer } from '../src/runtime/outside/members/requirements.js';
+import { findMissingServer } from '../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { measureCommand } from './measure-command.js';
 

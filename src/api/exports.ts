@@ -35,10 +35,10 @@ export {
   type SingleRequestOperation,
 } from '../runtime/clients/operation.js';
 export { createReplyParser, noArgumentOperation } from '../runtime/clients/operation-builders.js';
-export type { Cluster, Member } from '../runtime/node-api/members.js';
+export type { Adapter, AdapterRequest, AdapterRoute } from '../runtime/members/adapter/adapter.js';
+export type { Cluster, Member } from '../runtime/members/api/members.js';
 export type { Body as MessageBody, Message } from '../runtime/node-api/message.js';
 export type { Handlers, NodeContext, NodeProgram } from '../runtime/node-api/program.js';
-export type { Adapter, AdapterRequest, AdapterRoute } from '../runtime/outside/members/adapter.js';
 export { defineSystem, type SystemDefinition } from '../systems/api/define-system.js';
 export { ConfigError, type Mutant, type System } from '../systems/api/system.js';
 export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../systems/reshard/problem.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openSystemFile } from '../../src/engine/run/open-system.js';
 import type { OutsidePlan } from '../../src/runtime/faults/outside-plan.js';
-import { findMissingServer, whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/outside/members/requirements.js';
+import { findMissingServer, whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { testUnlessMissing } from '../support/external-programs.js';

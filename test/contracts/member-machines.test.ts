@@ -5,7 +5,7 @@ import { readNodeLogs } from '../../src/app/reports/node-logs.js';
 import { readHistoryFile } from '../../src/history/io/read.js';
 import type { OutsidePlan } from '../../src/runtime/faults/outside-plan.js';
 import { whyNotRunnable } from '../../src/runtime/hosts/process/executable-check.js';
-import { whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/outside/members/requirements.js';
+import { whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/members/requirements.js';
 import { type ClusterProject, runClusterProject } from '../support/run/cluster-project.js';
 
 /** The network, disks, processes and files of members. The scenarios have steps, so that no result depends on timing. */

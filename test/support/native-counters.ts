@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { findCachedFolder } from '../../src/runtime/hosts/sim/lockstep/native/cache.js';
+import { findCachedFolder } from '../../src/runtime/hosts/sim/native/cache.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** A threaded node for `g-counter`. See the README beside the sources. */

@@ -12,7 +12,7 @@ export const BUNDLE_ENTRIES = [
   'src/engine/explore/worker.ts',
   'src/engine/run/child.ts',
   'src/support/typescript/compiler-main.ts',
-  'src/runtime/outside/members/adapter-main.ts',
+  'src/runtime/members/adapter/adapter-main.ts',
   'src/runtime/hosts/sim/lockstep/monitor-worker.ts',
   'src/runtime/nats/embedded-broker/worker.ts',
   'src/engine/run/live/check-worker.ts',

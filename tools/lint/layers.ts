@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 
 const BASE = ['src/support', 'src/history'];
-const NODE_API = [...BASE, 'src/runtime/node-api'];
+const NODE_API = [...BASE, 'src/runtime/node-api', 'src/runtime/members/api'];
 const SYSTEM_API = [...NODE_API, 'src/runtime/clients', 'src/systems/api', 'checkers'];
 const SYSTEMS = [...SYSTEM_API, 'src/systems/reshard', 'src/systems'];
 const CATALOG = [...SYSTEMS, 'src/assignments', 'src/engine/catalog'];
@@ -11,6 +11,7 @@ const RUNS = [
   ...HOSTS,
   'src/history/io',
   'src/runtime/faults',
+  'src/runtime/members',
   'src/runtime/outside',
   'src/engine/scenario',
   'src/engine/run',
@@ -31,6 +32,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/verify': ['src/history'],
   checkers: [...BASE, 'specs'],
   'src/runtime/node-api': BASE,
+  'src/runtime/members/api': [...BASE, 'src/runtime/node-api'],
   'src/systems/reshard': ['src/support', 'src/runtime/node-api'],
   'src/systems/paxos': ['src/runtime/node-api'],
   'src/runtime/clients': NODE_API,
@@ -43,7 +45,8 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/runtime/nats': [...BASE, 'src/runtime/network'],
   'src/runtime/hosts': HOSTS,
   'src/engine/scenario': [...CATALOG, 'src/runtime/faults', 'specs'],
-  'src/runtime/outside': [...HOSTS, 'src/runtime/faults', 'checkers'],
+  'src/runtime/members': [...HOSTS, 'src/runtime/faults', 'checkers'],
+  'src/runtime/outside': [...HOSTS, 'src/runtime/faults', 'src/runtime/members'],
   'src/engine/run': RUNS,
   'src/engine/explore': RUNS,
   'src/engine/selftest': RUNS,

@@ -12,7 +12,7 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
-import { whyNativeLinkUnavailable } from '../../runtime/hosts/sim/lockstep/native/build.js';
+import { whyNativeLinkUnavailable } from '../../runtime/hosts/sim/native/build.js';
 import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { type AppContext, withMinorProgress } from '../context.js';

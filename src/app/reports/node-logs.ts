@@ -7,7 +7,7 @@ import type { NodeLog } from '../../report/node-log.js';
 import { MAX_LOG_BYTES } from '../../runtime/hosts/process/bounded-log.js';
 import { lineTimesPath, parseLineTimes } from '../../runtime/hosts/process/line-times.js';
 import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
-import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../runtime/outside/members/member-files.js';
+import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../runtime/members/member-files.js';
 import { createStreamRedactor, isSecretName } from '../../support/redact.js';
 
 /** Shorter values, such as `1` or `true`, would mask ordinary text. */

@@ -4,7 +4,7 @@ import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
 import type { Report } from '../../report/report.js';
-import { whyNativeLinkUnavailable } from '../../runtime/hosts/sim/lockstep/native/build.js';
+import { whyNativeLinkUnavailable } from '../../runtime/hosts/sim/native/build.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { redactUrls } from '../../support/redact.js';
 import type { AppContext } from '../context.js';

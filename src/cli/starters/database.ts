@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { openSystemFile } from '../../engine/run/open-system.js';
-import { findMissingServer } from '../../runtime/outside/members/requirements.js';
+import { findMissingServer } from '../../runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { findSystemName, readExampleFolder, readIfPresent, type Starter } from './starter.js';
 

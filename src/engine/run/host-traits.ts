@@ -1,5 +1,5 @@
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
-import { whyNoLossyDisk, whyNoPartitions } from '../../runtime/outside/members/requirements.js';
+import { whyNoLossyDisk, whyNoPartitions } from '../../runtime/members/requirements.js';
 import type { System } from '../../systems/api/system.js';
 
 /** What a search needs to know about the host of its runs. */

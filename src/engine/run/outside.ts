@@ -1,5 +1,5 @@
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
-import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/outside/members/requirements.js';
+import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/members/requirements.js';
 import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { maskPasswords } from '../../support/redact.js';
 import type { Scenario } from '../scenario/scenario.js';

@@ -6,12 +6,12 @@ import { createMemoryRecorder, type MemoryRecorder } from '../../history/io/reco
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import type { HistorySink } from '../../history/recorder.js';
 import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime/hosts/sim/lockstep/environment.js';
-import { identifyNativeRun } from '../../runtime/hosts/sim/lockstep/native/identity.js';
+import { identifyNativeRun } from '../../runtime/hosts/sim/native/identity.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
+import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
+import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
-import { createClusterSimulator } from '../../runtime/outside/members/simulated/cluster-simulator.js';
-import { listMemberPrograms } from '../../runtime/outside/members/simulated/programs.js';
 import type { System } from '../../systems/api/system.js';
 import { faultModelOf } from '../scenario/conditions.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';

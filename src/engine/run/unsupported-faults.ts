@@ -1,7 +1,7 @@
 import type { UnsupportedHosts } from '../../runtime/faults/fault.js';
 import { hasOnlyMembers } from '../../runtime/faults/outside-plan.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
-import { findUnsupportedMemberFault } from '../../runtime/outside/members/requirements.js';
+import { findUnsupportedMemberFault } from '../../runtime/members/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */

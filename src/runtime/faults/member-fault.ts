@@ -1,4 +1,4 @@
-import type { MemberFault } from '../node-api/members.js';
+import type { MemberFault } from '../members/api/members.js';
 import type { Fault } from './fault.js';
 
 /** Returns what a fault with bound options does to the members of a cluster, or undefined if it leaves them alone. */

@@ -1,4 +1,4 @@
-import type { MemberFault, MembersDefinition } from '../node-api/members.js';
+import type { MemberFault, MembersDefinition } from '../members/api/members.js';
 import type { FaultTargets, OutsideAction } from './fault.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */

@@ -1,5 +1,5 @@
 import type { MemberLoss } from '../../history/member-losses.js';
-import type { MemberChannel, MemberFault } from '../node-api/members.js';
+import type { MemberChannel, MemberFault } from '../members/api/members.js';
 
 /**
  * The part of a host that runs the servers of a cluster, and a process of their adapter. It makes no decision:

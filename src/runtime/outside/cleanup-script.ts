@@ -1,3 +1,4 @@
+import { quoteForSh } from '../../support/quote-for-sh.js';
 import type { OutsideCommand } from '../faults/outside-plan.js';
 
 /** What remains to be done if this process dies now. */
@@ -31,10 +32,4 @@ run() {
 ${commands.map(({ folder, text }) => `run ${quoteForSh(folder)} ${quoteForSh(text)}`).join('\n')}
 ${groups.map((group) => `kill -9 -${group}`).join('\n')}
 `;
-}
-
-/** Unlike `quoteShellWord`, which is for terminals, this uses no syntax that /bin/sh may lack. */
-export function quoteForSh(word: string): string {
-  if (/^[\w./-]+$/.test(word)) return word;
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

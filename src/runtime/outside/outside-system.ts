@@ -5,8 +5,12 @@ import { parseHostAndPort } from '../../support/host-and-port.js';
 import { guardCleanup } from '../../support/process-groups.js';
 import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
 import type { NodeExtras } from '../hosts/process/node-launcher.js';
+import {
+  createRunningMembers,
+  type RunningMembers,
+  type RunningMembersOptions,
+} from '../members/real/running-members.js';
 import { createCommandQueue } from './command-queue.js';
-import { createRunningMembers, type RunningMembers, type RunningMembersOptions } from './members/running-members.js';
 import { startTcpProxy, type TcpProxy } from './tcp-proxy.js';
 import { createOutsideVariables, type OutsideVariables } from './variables.js';
 

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { findPasswords, isSecretName } from '../../support/redact.js';
+import { findPasswords } from '../../support/redact.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
 import { inheritedEnvironment } from '../hosts/process/node-process.js';
+import { listInheritedSecrets, secretsOfVariable } from '../members/secrets.js';
 
 /** The variables that commands and nodes get in addition to the environment of this process. */
 export interface OutsideVariables {
@@ -56,23 +57,6 @@ export function createOutsideVariables(
       return [...new Set(found)].filter((secret) => secret !== '');
     },
   };
-}
-
-/** An unrelated variable such as USE_KEY=1 must not mask every digit 1. */
-const isPlausibleSecret = (text: string) => text.length >= 4;
-
-/** Returns what the output of a cluster and of its adapter must not show. */
-export function listMemberSecrets(password: string): string[] {
-  return [password, ...listInheritedSecrets().filter(isPlausibleSecret)];
-}
-
-function listInheritedSecrets(): string[] {
-  const plausible = Object.entries(inheritedEnvironment()).filter(([, value]) => isPlausibleSecret(value));
-  return plausible.flatMap(secretsOfVariable);
-}
-
-function secretsOfVariable([name, value]: [string, string]): string[] {
-  return isSecretName(name) ? [value] : findPasswords(value);
 }
 
 function expandWith(variables: Record<string, string>, text: string): string | undefined {

@@ -1,7 +1,7 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
 import type { Group, Header, SystemSpec } from '../../history/header.js';
 import type { ClientOperation } from '../../runtime/clients/operation.js';
-import type { MembersDefinition } from '../../runtime/node-api/members.js';
+import type { MembersDefinition } from '../../runtime/members/api/members.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { UserError } from '../../support/user-error.js';
 import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings, OutputWarning } from './assignment.js';

@@ -1,5 +1,9 @@
 import type { Host } from '../../../runtime/hosts/host.js';
-import { type AdapterCall, type AdapterReply, parseAdapterOutput } from '../../../runtime/node-api/adapter-protocol.js';
+import {
+  type AdapterCall,
+  type AdapterReply,
+  parseAdapterOutput,
+} from '../../../runtime/members/api/adapter-protocol.js';
 
 /** The run's side of the conversation with the adapter. */
 export interface AdapterCalls {

@@ -1,7 +1,7 @@
 import { type EventLine, INVARIANT_KINDS } from '../../../history/event.js';
 import type { MemberLine } from '../../../runtime/hosts/member-host.js';
+import { MAX_MEMBER_EVENT_LENGTH } from '../../../runtime/members/api/members.js';
 import { scanPayload } from '../../../runtime/network/payload.js';
-import { MAX_MEMBER_EVENT_LENGTH } from '../../../runtime/node-api/members.js';
 import { truncateText } from '../../../support/format-text.js';
 import { translateAntithesisLine } from './antithesis.js';
 

@@ -5,8 +5,8 @@ import {
   ADAPTER_LOAD_TIMEOUT,
   type AdapterCall,
   type AdapterReply,
-} from '../../../runtime/node-api/adapter-protocol.js';
-import { type MemberFault, memberTimeoutOf } from '../../../runtime/node-api/members.js';
+} from '../../../runtime/members/api/adapter-protocol.js';
+import { type MemberFault, memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';

@@ -2,8 +2,8 @@ import { rolesOf } from '../../../history/groups.js';
 import { startCoroutine } from '../../../runtime/clients/session.js';
 import { FOLLOWER, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
 import type { MembersPlan } from '../../../runtime/faults/outside-plan.js';
-import { isReadOnlyRequest } from '../../../runtime/node-api/adapter-protocol.js';
-import { nameGroupMembers } from '../../../runtime/node-api/members.js';
+import { isReadOnlyRequest } from '../../../runtime/members/api/adapter-protocol.js';
+import { nameGroupMembers } from '../../../runtime/members/api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import type { RunContext } from '../runner/run-context.js';
 

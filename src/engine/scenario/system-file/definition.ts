@@ -1,7 +1,7 @@
 import type { CustomChecker } from '../../../../checkers/core/custom-checker.js';
 import type { FaultModel, SystemSpec } from '../../../history/header.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
-import type { MembersSection } from '../../../runtime/node-api/members.js';
+import type { MembersSection } from '../../../runtime/members/api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import type { System } from '../../../systems/api/system.js';
 

@@ -1,4 +1,4 @@
-import { listShards, type MembersSection } from '../../../runtime/node-api/members.js';
+import { listShards, type MembersSection } from '../../../runtime/members/api/members.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { requireKnownName } from './sections.js';
 import type { SystemFileSource } from './source.js';

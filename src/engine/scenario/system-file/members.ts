@@ -2,14 +2,14 @@ import { statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
 import type { SystemSpec } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
-import { assignMemberPorts, requestMemberPorts } from '../../../runtime/node-api/member-ports.js';
-import { expandMemberTemplate, TemplateError } from '../../../runtime/node-api/member-template.js';
+import { assignMemberPorts, requestMemberPorts } from '../../../runtime/members/api/member-ports.js';
+import { expandMemberTemplate, TemplateError } from '../../../runtime/members/api/member-template.js';
 import {
   type Cluster,
   type MemberGroupSection,
   type MembersSection,
   nameGroupMembers,
-} from '../../../runtime/node-api/members.js';
+} from '../../../runtime/members/api/members.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import type { System } from '../../../systems/api/system.js';
@@ -70,7 +70,7 @@ export function compileMembers(
     searchSetups: [{ nodes: count }],
     cluster: { members, adapter: resolve(folder, adapter), folder },
     node: {
-      command: [process.execPath, compiledEntry('src/runtime/outside/members/adapter-main.ts')],
+      command: [process.execPath, compiledEntry('src/runtime/members/adapter/adapter-main.ts')],
       transport: 'stdio',
     },
   };

@@ -7,7 +7,7 @@
  */
 
 import type { RouteTraffic } from '../../../history/traffic-events.js';
-import type { MemberChannel } from '../../node-api/members.js';
+import type { MemberChannel } from '../../members/api/members.js';
 import { type ConnectionPorts, createTcpConnection } from './connection.js';
 import { createMachineKernel, type MachineKernel } from './kernel.js';
 import {

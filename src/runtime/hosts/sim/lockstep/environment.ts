@@ -6,8 +6,8 @@ import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
 import type { Transport } from '../../../node-api/transport.js';
 import { inheritedEnvironment } from '../../process/node-process.js';
 import { stdioVariables } from '../../stdio/environment.js';
-import { findNativeLink } from './native/build.js';
-import { findNativeProgram, type NativeProgram, type NativeServer } from './native/program.js';
+import { findNativeLink } from '../native/build.js';
+import { findNativeProgram, type NativeProgram, type NativeServer } from '../native/program.js';
 import { findTypeScriptLaunch, type TypeScriptLaunch } from './typescript-launch.js';
 import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
 

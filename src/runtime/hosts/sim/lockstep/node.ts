@@ -8,6 +8,8 @@ import type { OutputLine } from '../../stdio/output-line.js';
 import { createStdoutReader } from '../../stdio/stdout-reader.js';
 import { hintAtNats, hintAtStdio } from '../../stdio/transport-hints.js';
 import type { IncarnationContext, SimulatedCode } from '../incarnation.js';
+import { createNativeMachine } from '../native/machine.js';
+import { refuseNatively } from '../native/refusals.js';
 import { findUnreportedChange, rebuildDataFolder, saveFileAttributes } from './data-folder.js';
 import { incarnationVariables, type LinkCommand } from './environment.js';
 import { createFileFrames } from './file-frames.js';
@@ -27,8 +29,6 @@ import type { InputWords } from './hosted/link-api.js';
 import { createLateEffects } from './late-effects.js';
 import type { LinkProcess } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
-import { createNativeMachine } from './native/machine.js';
-import { refuseNatively } from './native/refusals.js';
 import { acquireProcess, releaseProcess } from './pool.js';
 import {
   refuseBusyGoroutine,

@@ -1,0 +1,132 @@
+import { spawnSync } from 'node:child_process';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
+import { locateExecutable, readFileStart } from '../../process/executable-check.js';
+import { type GoRunCommand, parseGoRunCommand } from '../lockstep/wasi/go-command.js';
+import { forgetGoModule } from '../lockstep/wasi/go-modules.js';
+import { NotSimulableError } from '../not-simulable-error.js';
+import { findCachedFolder } from './cache.js';
+
+/** What the native link starts for a command. Build tools and version managers have already run, outside the simulator. */
+export interface NativeProgram {
+  argv: string[];
+  cwd: string;
+  variables: Record<string, string>;
+}
+
+/** A member of a cluster, or its adapter. */
+export interface NativeServer {
+  /** Further files that the program can read, by path. */
+  files?: Record<string, string>;
+  /** The paths of files under /run whose contents go to `onOutput`. */
+  outputs?: readonly string[];
+  onOutput?(index: number, bytes: Buffer): void;
+  /** By default, stdout is a part of the log. */
+  onStdout?(bytes: Buffer): void;
+  /** Receives the path of each program and library that is loaded. */
+  onCode?(path: string): void;
+  canStall?: boolean;
+}
+
+/** Worker processes inherit this variable, so they build nothing. */
+const PROGRAMS_VARIABLE = 'TOUCHSTONE_NATIVE_PROGRAMS';
+const BUILD_TIMEOUT_MS = 20 * 60_000;
+const SHIM = /^(.*\/\.?(pyenv|rbenv|nodenv|jenv|plenv|asdf|mise))\/shims\/([^/]+)$/;
+
+/** Like `prepareNativeProgram`, but returns the latest result if there is one. */
+export function findNativeProgram(command: readonly string[]): NativeProgram {
+  return readPrograms()[keyOf(command)] ?? prepareNativeProgram(command);
+}
+
+/** Builds the program of `go run` or `cargo run` from its current sources, or locates another. Throws NotSimulableError. */
+export function prepareNativeProgram(command: readonly string[]): NativeProgram {
+  const go = parseGoRunCommand(command);
+  if (go) forgetGoModule(command);
+  const program = go
+    ? buildWithGo(command, go)
+    : isCargoRun(command)
+      ? buildWithCargo(command)
+      : locateProgram(command);
+  process.env[PROGRAMS_VARIABLE] = JSON.stringify({ ...readPrograms(), [keyOf(command)]: program });
+  return program;
+}
+
+function isCargoRun([program, ...args]: readonly string[]): boolean {
+  return basename(program!) === 'cargo' && args.find((word) => !/^[-+]/.test(word)) === 'run';
+}
+
+function buildWithGo(command: readonly string[], go: GoRunCommand): NativeProgram {
+  const { variables, flags, targets, args } = go;
+  const cwd = resolve(go.directory);
+  // A program can read its own path, so that must be the same in every run.
+  const executable = join(
+    findCachedFolder('go', [cwd, variables, flags, targets], () => {}),
+    'main',
+  );
+  runBuild(command, {
+    argv: [go.go, 'build', '-buildvcs=false', '-o', executable, ...flags, ...targets],
+    cwd,
+    variables,
+  });
+  return { argv: [executable, ...args], cwd, variables };
+}
+
+function buildWithCargo(command: readonly string[]): NativeProgram {
+  const end = command.includes('--') ? command.indexOf('--') : command.length;
+  const argv = [
+    ...command.slice(0, end).with(command.indexOf('run'), 'build'),
+    '--message-format=json-render-diagnostics',
+  ];
+  const place = { cwd: process.cwd(), variables: {} };
+  const executables = runBuild(command, { argv, ...place })
+    .split('\n')
+    .flatMap((line): string | [] => (line.startsWith('{"reason"') ? (JSON.parse(line).executable ?? []) : []));
+  if (executables.length !== 1)
+    throw new NotSimulableError(
+      `"${command.join(' ')}" builds ${executables.length} programs. Choose one with --bin NAME.`,
+    );
+  return { argv: [executables[0]!, ...command.slice(end + 1)], ...place };
+}
+
+/** Returns the build's standard output. */
+function runBuild(command: readonly string[], { argv, cwd, variables }: NativeProgram): string {
+  const { status, stdout, stderr, error } = spawnSync(argv[0]!, argv.slice(1), {
+    cwd,
+    env: { ...process.env, ...variables },
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+    timeout: BUILD_TIMEOUT_MS,
+  });
+  if (status === 0) return stdout;
+  const output = (error?.message ?? stderr).trimEnd().replaceAll('\t', '    ').split('\n').slice(-20);
+  throw new NotSimulableError([`"${command.join(' ')}" does not compile:`, ...output].join('\n'), false);
+}
+
+function locateProgram([program, ...args]: readonly string[]): NativeProgram {
+  const path = locateExecutable(program!) ?? program!;
+  const target = resolveShim(path);
+  const [, interpreter] = /^#! ?\S*\/env +(?:-S +)?(\S+)/.exec(readFileStart(path)) ?? [];
+  const managed = target ?? (interpreter && resolveShim(locateExecutable(interpreter) ?? ''));
+  // A version manager does the same before it starts the program.
+  const variables: NativeProgram['variables'] = managed
+    ? { PATH: `${dirname(managed)}${delimiter}${process.env.PATH}` }
+    : {};
+  return { argv: [target ?? path, ...args], cwd: process.cwd(), variables };
+}
+
+/** Returns the program behind a version manager's shim, which would start dozens of processes in every incarnation. */
+export function resolveShim(path: string): string | undefined {
+  const [, root, name, program] = SHIM.exec(path) ?? [];
+  const manager = root && (locateExecutable(join(root, 'bin', name!)) ?? locateExecutable(name!));
+  if (!manager) return undefined;
+  const env = { ...process.env, [`${name!.toUpperCase()}_ROOT`]: root };
+  const { status, stdout } = spawnSync(manager, ['which', program!], { env, encoding: 'utf8' });
+  return status === 0 ? locateExecutable(stdout.trim()) : undefined;
+}
+
+function readPrograms(): Record<string, NativeProgram> {
+  return JSON.parse(process.env[PROGRAMS_VARIABLE] ?? '{}');
+}
+
+function keyOf(command: readonly string[]): string {
+  return JSON.stringify([process.cwd(), command]);
+}

@@ -1,0 +1,93 @@
+import { createStallSites, type StallSite } from '../../../node-api/stall-sites.js';
+import type { LinkStalls } from '../../../node-api/stalls.js';
+import { type Frame, integerArgument, malformedFrame } from '../lockstep/frames.js';
+import type { Answerer } from '../lockstep/link-process.js';
+import { findCodeSites } from './code/code-sites.js';
+import { createGilHandovers, findGilRole, type GilRole } from './gil-handovers.js';
+
+/** Answers the questions of one incarnation. See "Questions" in links/native/README.md. */
+export interface QuestionHandler {
+  /** The system calls at which the link must ask for stalls. */
+  stallCalls: string[];
+  answer: Answerer;
+}
+
+/** Calls whose effects other threads can see. */
+const STALL_CALLS = [
+  'write',
+  'writev',
+  'pwrite64',
+  'futex',
+  'openat',
+  'rename',
+  'renameat',
+  'unlink',
+  'unlinkat',
+  'fsync',
+  'fdatasync',
+];
+/** A binary has so many places in libraries that these would otherwise use up the time for stalls. */
+const LIBRARY_FACTOR = 0.08;
+const RECORD_BYTES = 12;
+/** Each question costs two context switches. A site may ask this often, and once more per QUESTION_INTERVAL ns. */
+const QUESTION_BURST = 2000;
+const QUESTION_INTERVAL = 1e6;
+
+const NO_STALL = { payload: Buffer.from('0') };
+const NEVER_AGAIN = { payload: Buffer.from('-') };
+
+export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: () => boolean): QuestionHandler {
+  const findSite = createStallSites(seed, plan, LIBRARY_FACTOR);
+  // These two are so frequent that they stall as rarely as a library's lines.
+  const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex' || name === 'write');
+  const numbered: StallSite[] = [];
+  /** A site may have several instructions. All must stop counting together, or a listed pass would be another one. */
+  const hotSites = new Set<StallSite>();
+  const handovers = createGilHandovers(seed, plan);
+  const gilRoles = new Map<StallSite, GilRole>();
+  /** Handovers replace the other stalls, which would add to their share of the time. */
+  const isArmed = (site: StallSite) => (gilRoles.size > 0 ? gilRoles.has(site) : site.canStall());
+  let firstAskedAt: number | undefined;
+
+  function listInstructions(path: string): Buffer {
+    const instructions = findCodeSites(path);
+    for (const { place, callee } of handovers === undefined ? [] : instructions) {
+      const role = callee && findGilRole(path, callee);
+      if (role) gilRoles.set(findSite(place!.at, place!.isLibrary), role);
+    }
+    const records: Buffer[] = [];
+    for (const { offset, kind, length, place } of instructions) {
+      const site = place && findSite(place.at, place.isLibrary);
+      if (site !== undefined && !isArmed(site)) continue;
+      const record = Buffer.alloc(RECORD_BYTES);
+      record.writeUInt32LE(offset, 0);
+      record.writeUInt32LE(site === undefined ? 0 : numbered.push(site) - 1, 4);
+      record.set([kind, length], 8);
+      records.push(record);
+    }
+    return Buffer.concat(records);
+  }
+
+  function decideStall(site: StallSite, time: number): ReturnType<Answerer> {
+    firstAskedAt ??= time;
+    if (plan.listed === undefined && site.passes > QUESTION_BURST + (time - firstAskedAt) / QUESTION_INTERVAL)
+      hotSites.add(site);
+    if (isHealed() || hotSites.has(site) || !isArmed(site)) return NEVER_AGAIN;
+    const [usualLength, role] = [site.pass(time), gilRoles.get(site)];
+    const length = role === undefined ? usualLength : handovers!(role, time);
+    if (length === 0) return NO_STALL;
+    const frame: Frame = { words: ['stall', String(site.passes), String(length)], payload: Buffer.from(site.at) };
+    return { payload: Buffer.from(String(length)), frame };
+  }
+
+  return {
+    stallCalls: STALL_CALLS.filter((name) => siteOfCall(name).canStall()),
+    answer(question) {
+      const { words, payload } = question;
+      if (words[1] === 'code') return { payload: listInstructions(payload.toString()) };
+      const site = words[1] === 'call' ? siteOfCall(words[2]!) : numbered[Number(words[2])];
+      if (site === undefined || words.length !== 4) throw malformedFrame(words);
+      return decideStall(site, integerArgument(question, 3));
+    },
+  };
+}

@@ -1,0 +1,57 @@
+import { refuseProgram, type UserProgram } from '../lockstep/refusal.js';
+import type { NotSimulableError } from '../not-simulable-error.js';
+import { nameSystemCall } from './build.js';
+
+const DOCKER_REMEDY =
+  'In Docker, pass --security-opt seccomp=unconfined --security-opt apparmor=unconfined --security-opt systempaths=unconfined.';
+const NAMESPACE_REMEDIES = [
+  'On Ubuntu, including GitHub\'s runners, run "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0".',
+  DOCKER_REMEDY,
+  'Elsewhere, the sysctls user.max_user_namespaces and kernel.unprivileged_userns_clone must not be 0.',
+];
+const FILE_REMEDY = 'Keep lasting files in $TOUCHSTONE_DATA_DIR, and temporary ones in $TMPDIR.';
+const MEMBER_FILE_REMEDY = 'Keep data and logs in {dir}, and temporary files in $TMPDIR.';
+
+/** The reason and the remedies for each code of links/native/README.md, and for those that the simulator finds itself. */
+const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]]>> = {
+  namespaces: (step) => [`the native simulator may not create namespaces here (${step})`, ...NAMESPACE_REMEDIES],
+  mounts: (step) => [`the native simulator may not mount its private folders here (${step})`, ...NAMESPACE_REMEDIES],
+  ptrace: (step) => [
+    `the native simulator may not trace its own children here (${step})`,
+    'The sysctl kernel.yama.ptrace_scope must be 0 or 1, and Touchstone must not run under strace or a debugger.',
+    DOCKER_REMEDY,
+  ],
+  exec: (error) => [`it cannot be started: ${error}`],
+  call: (number) => [`it makes the system call ${nameSystemCall(number)}, which the native simulator does not support`],
+  variant: (call) => [`it makes a system call with an argument that the native simulator does not support: ${call}`],
+  'read-only': (path) => [`it writes to ${path}, which is outside the simulated machine`, FILE_REMEDY],
+  'outside-socket': (path) => [`it connects to ${path}, which is outside the simulated machine`],
+  'outside-address': (address) => [
+    `it connects or sends to ${address}, which is outside the simulated machine`,
+    'To simulate servers that connect to each other, list them under "members" in a system file (docs/clusters.md).',
+  ],
+  'stop-signal': () => ['it stops a process with a signal, which the native simulator does not support'],
+  '32-bit': () => ['it makes 32-bit system calls', 'Build it for x86-64.'],
+  threads: (limit) => [`it has more than ${limit} threads at once`],
+  internal: (call) => [
+    `the native simulator failed (${call})`,
+    'This is a bug in Touchstone, not in your system. Please report it.',
+  ],
+  volatile: (path) => [`it synced ${path} and was restarted, but only its data folder survives a restart`, FILE_REMEDY],
+  lost: (path) => [`it looks for ${path} after a restart, but only its data folder survives one`, FILE_REMEDY],
+  absent: (name) => [`it failed soon after the system call ${name}, which the native simulator does not provide`],
+  hang: (what) => [
+    `it ${what} without waiting for a message, a timer or a sync`,
+    'Look for an endless loop. Threads run one at a time, so a loop that waits for another thread without a system call may never end: sleep or yield in it.',
+    'If the program needs that long, set TOUCHSTONE_STEP_LIMIT to more seconds.',
+  ],
+};
+
+export function refuseNatively(program: UserProgram, code: string, detail: string, outputTail = ''): NotSimulableError {
+  const [why, ...remedies] = Object.hasOwn(REFUSALS, code)
+    ? REFUSALS[code]!(detail)
+    : REFUSALS.internal!(`${code} ${detail}`);
+  if ('server' in program && remedies[0] === FILE_REMEDY) remedies[0] = MEMBER_FILE_REMEDY;
+  const output = outputTail === '' ? [] : ['Its last output:', outputTail.replace(/^/gm, '  ')];
+  return refuseProgram(program, why, ...remedies, ...output);
+}

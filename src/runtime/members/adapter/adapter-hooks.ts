@@ -1,0 +1,114 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { ERROR_CODES } from '../../../history/error-codes.js';
+import type { Body } from '../../node-api/message.js';
+import type { AdapterCall, AdapterReply } from '../api/adapter-protocol.js';
+import type { Cluster, Member } from '../api/members.js';
+import {
+  type Adapter,
+  type AdapterRoute,
+  DeadlineError,
+  describeAdapterError,
+  isAdapterMistake,
+  withDeadline,
+} from './adapter.js';
+
+/** Answers the calls that concern the whole cluster. Rejects with the adapter's own exception. */
+export async function callAdapterHook(
+  adapter: Adapter,
+  call: AdapterCall,
+  options: { cluster: Cluster; timeoutMs: number; secrets: readonly string[] },
+): Promise<AdapterReply> {
+  const { cluster } = options;
+  switch (call.hook) {
+    case 'load':
+      return { value: { leader: adapter.leader !== undefined, recovered: adapter.recovered !== undefined } };
+    case 'leader': {
+      const { shard: name } = call;
+      const members = name === undefined ? cluster.members : cluster.shards![name]!;
+      const leader = await adapter.leader?.(cluster, { name, members });
+      return { value: typeof leader === 'string' ? leader : leader?.name };
+    }
+    case 'listening': {
+      const all = [cluster.members, ...Object.values(cluster.groups)].flat();
+      await Promise.all(all.filter(({ name }) => call.members.includes(name)).map(connectToAnyPort));
+      return {};
+    }
+    case 'probe':
+      return summarizeProbes(await Promise.all(cluster.members.map((member) => probe(member, call.request))));
+    case 'prepare':
+      await adapter.prepare?.(cluster);
+      return {};
+    case 'recovered':
+      if (adapter.recovered === undefined) return openEach();
+      await adapter.recovered(cluster);
+      return {};
+  }
+
+  async function openEach(): Promise<AdapterReply> {
+    for (const member of cluster.members)
+      try {
+        closeQuietly(await adapter.open(member, cluster, NO_ROUTE));
+      } catch (error) {
+        if (isAdapterMistake(error)) throw error;
+        return { error: `in "open": ${describeAdapterError(error, options.secrets)}`, member: member.name };
+      }
+    return {};
+  }
+
+  function closeQuietly(connection: unknown): void {
+    Promise.resolve(connection)
+      .then((one) => adapter.close?.(one))
+      .catch(() => {});
+  }
+
+  async function probe(member: Member, request: Body): Promise<Probe> {
+    const deadline = performance.now() + options.timeoutMs;
+    const opening = Promise.resolve().then(() => adapter.open(member, cluster, NO_ROUTE));
+    try {
+      const result = opening.then((connection) =>
+        adapter.invoke(connection, structuredClone(request), cluster, NO_ROUTE),
+      );
+      const { error, text } = Object(await withDeadline(result, deadline, 'the request'));
+      if (error === undefined || ANSWER_CODES.includes(error)) return { outcome: 'answered' };
+      throw new Error(text ?? `error ${error}`);
+    } catch (error) {
+      // The workload reports a mistake, if it meets it too.
+      if (isAdapterMistake(error)) return { outcome: 'answered' };
+      const text = describeAdapterError(error, options.secrets);
+      const isRefused = /ECONNREFUSED|connection.refused/i.test(text);
+      const outcome = isRefused ? 'refused' : error instanceof DeadlineError ? 'silent' : 'failed';
+      return { outcome, error: `in a ${request.type} at ${member.name}: ${text}` };
+    } finally {
+      closeQuietly(opening);
+    }
+  }
+}
+
+const NO_ROUTE: AdapterRoute = { asks() {} };
+
+/** The errors that waiting would not change. */
+const ANSWER_CODES = [ERROR_CODES.notSupported, ERROR_CODES.malformedRequest, ERROR_CODES.keyDoesNotExist].map(
+  ({ code }) => code,
+);
+
+interface Probe {
+  outcome: 'answered' | 'refused' | 'silent' | 'failed';
+  error?: string;
+}
+
+/** One answer suffices, because a follower, or a member of another shard, may reject or ignore the read. */
+function summarizeProbes(probes: readonly Probe[]): AdapterReply {
+  const find = (wanted: Probe['outcome']) => probes.find(({ outcome }) => outcome === wanted);
+  const { error } = find('refused') ?? find('answered') ?? find('failed') ?? probes[0]!;
+  return error === undefined ? {} : { error, isReachable: (find('answered') ?? find('failed')) !== undefined };
+}
+
+async function connectToAnyPort({ host, ports }: Member): Promise<void> {
+  const sockets = Object.values(ports).map((port) => connect(port, host).on('error', () => {}));
+  try {
+    if (sockets.length > 0) await Promise.any(sockets.map((socket) => once(socket, 'connect')));
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
+}

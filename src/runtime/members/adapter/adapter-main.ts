@@ -1,0 +1,125 @@
+import { Console } from 'node:console';
+import { appendFileSync, readFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { createInterface } from 'node:readline';
+import { getOrCreate } from '../../../support/collections.js';
+import { importModuleFile } from '../../../support/typescript/user-modules.js';
+import type { Message } from '../../node-api/message.js';
+import type { AdapterCall, AdapterNotice, AdapterReply } from '../api/adapter-protocol.js';
+import type { Cluster } from '../api/members.js';
+import { listMemberSecrets } from '../secrets.js';
+import { type Adapter, createRequestHandler, describeAdapterError, isAdapterMistake } from './adapter.js';
+import { callAdapterHook } from './adapter-hooks.js';
+import { createPortNameWatch } from './port-names.js';
+
+/**
+ * Runs the user's adapter in a process of its own, so that a driver cannot harm the run. It serves the clients' messages
+ * to any member, and the calls of adapter-protocol.ts. With the argument `cluster`, its notices go to stdout too, so one process
+ * can do everything. Without, it is the stdio node of one member.
+ */
+
+/** The content of the file that TOUCHSTONE_CLUSTER names. */
+export interface AdapterSettings {
+  adapter: string;
+  cluster: Cluster;
+  requestTimeoutMs: number;
+  /** See RequestHandlerOptions. */
+  replyFields: Record<string, string[]>;
+  ownCodes: number[];
+  /** Gets the notices of the processes that are nodes. */
+  noticesFile?: string;
+}
+
+const writeLine = process.stdout.write.bind(process.stdout);
+const send = (message: object) => void writeLine(`${JSON.stringify(message)}\n`);
+// Stdout carries the messages, so whatever the adapter prints goes to the log.
+process.stdout.write = process.stderr.write.bind(process.stderr);
+globalThis.console = new Console(process.stderr);
+// Many drivers emit an unhandled error when a connection breaks. The request fails or times out anyway.
+process.on('uncaughtException', (error) => console.error('uncaught:', error));
+
+const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
+const portNames = createPortNameWatch();
+const cluster = portNames.watch(settings.cluster);
+const options = {
+  ...settings,
+  timeoutMs: settings.requestTimeoutMs,
+  secrets: listMemberSecrets(cluster.password),
+  notify,
+};
+
+function notify(notice: AdapterNotice): void {
+  if (process.argv[2] === 'cluster') send(notice);
+  else appendFileSync(settings.noticesFile!, `${JSON.stringify(notice)}\n`);
+}
+
+function reviewError(error: string): void {
+  const text = portNames.findMistake(error);
+  if (text !== undefined) notify({ adapter: 'mistake', text });
+}
+
+async function loadAdapter(path: string): Promise<Adapter> {
+  const module = await importModuleFile(path).catch((error) => {
+    const isPackage = /^Cannot find (package|module) '[^./]/.test(error?.message);
+    // The error of a module does not have the position.
+    const otherAdvice = error instanceof SyntaxError ? `. To see the line, run: node --check ${path}` : '';
+    const advice = isPackage ? `. Run "npm install" in ${dirname(path)}` : otherAdvice;
+    const cause = isPackage ? error.message.replace(/( imported from|\n).*/s, '') : describeAdapterError(error);
+    throw new Error(`cannot load the adapter ${basename(path)}: ${cause}${advice}`);
+  });
+  const adapter = module.invoke === undefined ? (module.default ?? module) : module;
+  const missing = ['open', 'invoke'].find((name) => typeof adapter[name] !== 'function');
+  if (missing === undefined) return adapter;
+  throw new Error(
+    `the adapter ${basename(path)} has no function "${missing}". Write: export default {open, invoke, close}`,
+  );
+}
+
+const handlers = new Map<string, ReturnType<typeof createRequestHandler>>();
+
+async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...request } }: Message): Promise<void> {
+  const member = cluster.members.find(({ name }) => name === dest)!;
+  const handle = getOrCreate(handlers, dest, () => createRequestHandler(adapter, { ...options, member }));
+  const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
+  if (reply?.type === 'error' && 'text' in reply) reviewError(String(reply.text));
+  if (reply !== undefined) send({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
+}
+
+async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterReply> {
+  const { hook } = call;
+  try {
+    // A function may reorder the lists that it is given.
+    return await callAdapterHook(adapter, call, { ...options, cluster: portNames.watch(structuredClone(cluster)) });
+  } catch (error) {
+    // The caller only repeats the call, so the log is where a mistake in the function shows.
+    if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
+    const text = describeAdapterError(error, options.secrets);
+    if (isAdapterMistake(error)) notify({ adapter: 'mistake', text });
+    return { error: `in "${hook}": ${text}` };
+  }
+}
+
+let loading: Promise<Adapter> | undefined;
+
+async function serve(input: Message | (AdapterCall & { id: number })): Promise<void> {
+  loading ??= loadAdapter(settings.adapter);
+  if (!('hook' in input)) return serveRequest(await loading, input);
+  const reply = await loading.then(
+    (adapter) => serveCall(adapter, input),
+    (error) => ({ error: describeAdapterError(error, options.secrets) }),
+  );
+  if (reply.error !== undefined && portNames.describe() !== undefined) {
+    reviewError(reply.error);
+    reply.error += `. Also, ${portNames.describe()}`;
+  }
+  send({ adapter: 'reply', id: input.id, ...reply });
+}
+
+createInterface({ input: process.stdin })
+  .on('line', (line) =>
+    serve(JSON.parse(line)).catch((error: Error) => {
+      console.error(error.message);
+      process.exit(1);
+    }),
+  )
+  .on('close', () => process.exit());

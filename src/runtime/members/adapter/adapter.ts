@@ -1,0 +1,213 @@
+import { basename } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { inspect } from 'node:util';
+import { ERROR_CODES } from '../../../history/error-codes.js';
+import { ASKED_MEMBER } from '../../../history/event.js';
+import { addIfAbsent } from '../../../support/collections.js';
+import { redactSecrets } from '../../../support/redact.js';
+import { type AdapterNotice, isReadOnlyRequest } from '../api/adapter-protocol.js';
+import type { Cluster, Member } from '../api/members.js';
+
+type Awaitable<Value> = Value | Promise<Value>;
+type Fields = Record<string, unknown>;
+
+/** A client's request, such as `{type: 'write', key: 1, value: 4}`. */
+// biome-ignore lint/suspicious/noExplicitAny: the fields depend on the workload.
+export type AdapterRequest = { type: string } & Record<string, any>;
+
+/** The module that connects Touchstone's clients to a cluster. See docs/clusters.md. */
+export interface Adapter<Connection = unknown> {
+  /** Connects one client to its member. */
+  open(member: Member, cluster: Cluster, route: AdapterRoute): Awaitable<Connection>;
+  /**
+   * Performs one request and returns the fields of the reply, `{error: 'failed'}` if it has had no effect and never will,
+   * `{error: 'unknown'}`, or a code of the workload. An exception leaves the outcome unknown, and closes the connection.
+   */
+  invoke(connection: Connection, request: AdapterRequest, cluster: Cluster, route: AdapterRoute): Awaitable<unknown>;
+  close?(connection: Connection): Awaitable<unknown>;
+  /** Creates the schema. It is repeated until it does not throw. */
+  prepare?(cluster: Cluster): Awaitable<unknown>;
+  /** Throws unless the whole cluster serves requests. The default opens a connection to each member. */
+  recovered?(cluster: Cluster): Awaitable<unknown>;
+  /** Returns the member that leads now, or its name. Without `shards`, the second argument has all members. */
+  leader?(
+    cluster: Cluster,
+    shard: { name: string | undefined; members: Member[] },
+  ): Awaitable<Member | string | undefined>;
+}
+
+/** Lets reports name the member that a request really went to. */
+export interface AdapterRoute {
+  /** States that the connection uses this member from now on. */
+  asks(member: Member | string): void;
+}
+
+const NAMED_ERRORS = new Map<unknown, number>([
+  ['failed', ERROR_CODES.temporarilyUnavailable.code],
+  ['unknown', ERROR_CODES.crash.code],
+]);
+
+/** For nodes these mean "no effect", but they are also gRPC's CANCELLED and UNAVAILABLE, which leave the outcome open. */
+const AMBIGUOUS_CODES: readonly unknown[] = [ERROR_CODES.nodeNotFound.code, ERROR_CODES.abort.code];
+
+export class DeadlineError extends Error {}
+
+/** Without this pause, the clients of a member that is down would fill the history with refused connections. */
+const PAUSE_AFTER_ERROR_MS = 100;
+
+/** `invoke` has returned something that is not a reply. */
+class InvalidReplyError extends Error {}
+
+/**
+ * Returns whether an error proves a mistake in the adapter. Most TypeErrors do not: `fetch` reports a broken connection with
+ * one, and so does code that reads a field which a server's error response lacks.
+ */
+export function isAdapterMistake(error: unknown): boolean {
+  if (error instanceof InvalidReplyError || error instanceof ReferenceError) return true;
+  if (!isSuspect(error)) return false;
+  const [, method] = /([\w$]+) is not a (?:function|constructor)$/.exec(error.message) ?? [];
+  // A response may be a string where the adapter expects a list, or the other way round.
+  return method !== undefined && !(method in Array.prototype || method in String.prototype);
+}
+
+/** Returns whether an error may be a programming error. One with a cause comes from a library. */
+function isSuspect(error: unknown): error is TypeError {
+  return error instanceof TypeError && error.cause === undefined && locate(error) !== '';
+}
+
+export interface RequestHandlerOptions {
+  member: Member;
+  cluster: Cluster;
+  timeoutMs: number;
+  /** The fields that a reply must have, by its type. */
+  replyFields: Record<string, string[]>;
+  /** What no error text may contain. */
+  secrets: readonly string[];
+  /** The error codes to which the system file gives a meaning. */
+  ownCodes: readonly number[];
+  notify(notice: AdapterNotice): void;
+}
+
+/**
+ * Returns the function that turns a client's request into the body of its reply. It never rejects. After a mistake there is
+ * no reply, because the checkers would hold an error against the servers.
+ */
+export function createRequestHandler(
+  adapter: Adapter,
+  { member, cluster, timeoutMs, replyFields, ownCodes, secrets, notify }: RequestHandlerOptions,
+) {
+  const connections = new Map<string, Promise<unknown>>();
+  /** The member that each client last said it uses. */
+  const asked = new Map<string, string>();
+  const served = new Set<string>();
+  const onMistake = (text: string) => notify({ adapter: 'mistake', text });
+  const close = (opening: Promise<unknown>) =>
+    void opening.then(
+      (connection) =>
+        attempt(() => adapter.close?.(connection)).catch(
+          (error) => isAdapterMistake(error) && onMistake(describeAdapterError(error, secrets)),
+        ),
+      () => {},
+    );
+
+  return async (client: string, request: { type: string } & Fields): Promise<Fields | undefined> => {
+    const deadline = performance.now() + timeoutMs;
+    const isRead = isReadOnlyRequest(request);
+    const { type } = request;
+    const route: AdapterRoute = { asks: (other) => void asked.set(client, nameMember(other, cluster)) };
+    if (!connections.has(client)) asked.set(client, member.name);
+    const withRoute = (reply: Fields) =>
+      asked.get(client) === member.name ? reply : { ...reply, [ASKED_MEMBER]: asked.get(client) };
+    // A connection is taken while it is in use, because a client that has given up may already send its next request.
+    const opening = connections.get(client) ?? attempt(() => adapter.open(member, cluster, route));
+    connections.delete(client);
+    let isSent = false;
+    try {
+      const connection = await withDeadline(opening, deadline, 'open');
+      isSent = true;
+      const result = attempt(() => adapter.invoke(connection, request, cluster, route));
+      const reply = toReply(type, await withDeadline(result, deadline, 'invoke'), replyFields, ownCodes);
+      const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
+      if (isRead && isUnknown) reply.code = ERROR_CODES.temporarilyUnavailable.code;
+      if (reply.type !== 'error' && addIfAbsent(served, type)) notify({ adapter: 'served', type });
+      if (typeof reply.text === 'string') reply.text = redactSecrets(reply.text, secrets);
+      if (isUnknown || connections.has(client)) close(opening);
+      else connections.set(client, opening);
+      return withRoute(reply);
+    } catch (error) {
+      close(opening);
+      const text = describeAdapterError(error, secrets);
+      if (isAdapterMistake(error)) return void onMistake(text);
+      if (isSuspect(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
+      if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
+      const { code } = isSent && !isRead ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
+      return withRoute({ type: 'error', code, text });
+    }
+  };
+}
+
+function nameMember(given: Member | string, { members, groups }: Cluster): string {
+  const name = typeof given === 'string' ? given : given?.name;
+  if ([members, ...Object.values(groups)].flat().some((member) => member.name === name)) return name;
+  throw new InvalidReplyError(`"asks" needs a member or its name, but got ${inspect(given, { depth: 0 })}`);
+}
+
+function toReply(
+  type: string,
+  result: unknown,
+  replyFields: Record<string, string[]>,
+  ownCodes: readonly unknown[],
+): Fields {
+  const invalid = (expected: string) => {
+    // A shortened string could end in a part of a secret, which would not be masked.
+    const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: null, depth: 1 });
+    return new InvalidReplyError(`for a ${type}, "invoke" must return ${expected}, but it returned ${shown}`);
+  };
+  if (typeof (result ?? {}) !== 'object' || Array.isArray(result))
+    throw invalid('nothing, or an object with the fields of the reply, such as {value: 1}');
+  const { error, text, ...fields } = (result ?? {}) as Fields;
+  if (error !== undefined) {
+    if (AMBIGUOUS_CODES.includes(error) && !ownCodes.includes(error))
+      return { type: 'error', code: ERROR_CODES.crash.code, text: String(text ?? `the driver's code ${error}`) };
+    const code = NAMED_ERRORS.get(error) ?? error;
+    if (!Number.isInteger(code)) throw invalid("an error as 'failed', as 'unknown' or as a code, such as {error: 30}");
+    return { type: 'error', code, ...(text !== undefined && { text: String(text) }) };
+  }
+  const missing = replyFields[`${type}_ok`]?.find((name) => (name === 'text' ? text : fields[name]) === undefined);
+  if (missing !== undefined) throw invalid(`an object with the field "${missing}"`);
+  try {
+    return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
+  } catch {
+    throw invalid('only JSON values (convert a BigInt with Number)');
+  }
+}
+
+/** Returns one line without the secrets. `fetch` and `Promise.any` keep the useful part in a nested error. */
+export function describeAdapterError(error: unknown, secrets: readonly string[] = []): string {
+  const { message = String(error), cause, errors } = Object(error);
+  const inner = cause ?? errors?.find?.((one: unknown) => one !== undefined);
+  const text = [message, inner && (inner.message ?? inner)].filter(Boolean).join(': ');
+  // An error with a cause comes from a library, such as the TypeError of a failed `fetch`.
+  return redactSecrets(text, secrets).replace(/\s+/g, ' ').slice(0, 500) + (cause === undefined ? locate(error) : '');
+}
+
+/** Returns the file and line of what may be a programming error, such as " (etcd.mjs:12)", or else nothing. */
+function locate(error: unknown): string {
+  if (![TypeError, ReferenceError, RangeError, SyntaxError].some((type) => error instanceof type)) return '';
+  const frames = [...String((error as Error).stack).matchAll(/^ +at (?:.*? \()?(?:async )?(.+):(\d+):\d+\)?$/gm)];
+  const frame = frames.find(([, file]) => /^(file:|\/)/.test(file!) && !file!.includes('/node_modules/'));
+  return frame === undefined ? '' : ` (${basename(frame[1]!)}:${frame[2]})`;
+}
+
+async function attempt<Value>(work: () => Awaitable<Value>): Promise<Value> {
+  return work();
+}
+
+/** Rejects at `deadline`, which is a value of `performance.now()`. */
+export function withDeadline<Value>(work: Promise<Value>, deadline: number, what: string): Promise<Value> {
+  let timer: NodeJS.Timeout;
+  const late = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new DeadlineError(`${what} timed out`)), deadline - performance.now());
+  });
+  return Promise.race([work, late]).finally(() => clearTimeout(timer));
+}

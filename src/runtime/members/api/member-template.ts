@@ -1,0 +1,112 @@
+import { UserError } from '../../../support/user-error.js';
+import type { Cluster, Member } from './members.js';
+
+/** A template has an invalid placeholder. */
+export class TemplateError extends UserError {
+  constructor(
+    message: string,
+    /** The unknown name and the valid ones, for a "did you mean" suggestion. */
+    readonly unknown?: { name: string; known: readonly string[] },
+  ) {
+    super(message);
+    this.name = 'TemplateError';
+  }
+}
+
+export interface TemplateScope {
+  member: Member;
+  cluster: Cluster;
+  /** The folder of the system file. */
+  folder: string;
+  /** Quotes a path, if the template is a shell command. */
+  quote?(path: string): string;
+}
+
+/**
+ * Matches an escaped brace, a value such as `{port.client}`, or the start of a block such as `{each sentinel by line:`.
+ * Other braces are text, so that JSON, configuration files and the shell's `${NAME}` need no escapes.
+ */
+const PLACEHOLDER =
+  /\\\{|(?<!\$)\{(?:([a-z]+(?:\.[\w-]+)?)\}|(each|others|first|if first|unless first)(?: (?!by )([a-z-]+))?(?: by (\w+))?:)/g;
+
+const SEPARATORS: Readonly<Record<string, string>> = { comma: ',', space: ' ', line: '\n', semicolon: ';' };
+
+/** Replaces the placeholders of a member's command or file. Throws TemplateError. */
+export function expandMemberTemplate(template: string, scope: TemplateScope): string {
+  const pattern = new RegExp(PLACEHOLDER);
+  let [expanded, position] = ['', 0];
+  for (let match = pattern.exec(template); match !== null; match = pattern.exec(template)) {
+    const [opening, value, block, group, separator] = match;
+    expanded += template.slice(position, match.index);
+    if (block !== undefined) {
+      const end = findClosingBrace(template, pattern.lastIndex);
+      if (end < 0) throw new TemplateError(`"${opening}" has no closing brace`);
+      expanded += expandBlock(template.slice(pattern.lastIndex, end), block, scope, group, separator);
+      pattern.lastIndex = end + 1;
+    } else expanded += value === undefined ? '{' : lookUp(valuesOf(scope), value, `placeholder {${value}}`);
+    position = pattern.lastIndex;
+  }
+  return expanded + template.slice(position);
+}
+
+function expandBlock(body: string, block: string, scope: TemplateScope, group?: string, separator = 'comma'): string {
+  const { member, cluster } = scope;
+  if (block === 'if first' || block === 'unless first') {
+    // The body is expanded in either case, so that a mistake in it is always found.
+    const text = expandMemberTemplate(body, scope);
+    return (member.index === 0) === (block === 'if first') ? text : '';
+  }
+  const groups = { ...(cluster.shards && { shard: findShard(scope)[1] }), ...cluster.groups };
+  const all = group === undefined ? cluster.members : lookUp<Member[]>(groups, group, `group "${group}"`);
+  const chosen = all.filter((other) =>
+    block === 'first' ? other === all[0] : block === 'each' || other.name !== member.name,
+  );
+  return chosen
+    .map((other) => expandMemberTemplate(body, { ...scope, member: other }))
+    .join(lookUp(SEPARATORS, separator, `separator "${separator}"`));
+}
+
+/** Returns the name and the members of a member's shard. Both are empty if it is in none. */
+function findShard({ member, cluster }: Pick<TemplateScope, 'member' | 'cluster'>): [string, Member[]] {
+  return (
+    Object.entries(cluster.shards ?? {}).find(([, all]) => all.some(({ name }) => name === member.name)) ?? ['', []]
+  );
+}
+
+function findClosingBrace(template: string, from: number): number {
+  for (let at = from, depth = 1; at < template.length; at++) {
+    if (template[at] === '{') depth++;
+    else if (template[at] === '}' && --depth === 0) return at;
+  }
+  return -1;
+}
+
+function valuesOf({ member, cluster, folder, quote = (path) => path }: TemplateScope): Record<string, string> {
+  const { name, index, host, ports, dir } = member;
+  const byPort = Object.entries(ports).flatMap(([port, number]) => [
+    [`port.${port}`, String(number)],
+    [`listen.${port}`, `${host}:${number}`],
+    [`address.${port}`, `${host}:${number}`],
+  ]);
+  const settings = Object.entries(cluster.config).map(([key, value]) => [
+    `config.${key}`,
+    typeof value === 'string' ? value : JSON.stringify(value),
+  ]);
+  return {
+    name,
+    index: String(index),
+    number: String(index + 1),
+    count: String(cluster.members.length),
+    ...(cluster.shards && { shard: findShard({ member, cluster })[0] }),
+    host,
+    dir: quote(dir),
+    folder: quote(folder),
+    password: cluster.password,
+    ...Object.fromEntries([...byPort, ...settings]),
+  };
+}
+
+function lookUp<Value>(values: Readonly<Record<string, Value>>, name: string, what: string): Value {
+  if (Object.hasOwn(values, name)) return values[name]!;
+  throw new TemplateError(`unknown ${what}`, { name, known: Object.keys(values) });
+}

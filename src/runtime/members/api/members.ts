@@ -1,0 +1,104 @@
+import { parseDuration } from '../../node-api/duration.js';
+
+/** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
+export interface MemberGroupSection {
+  count?: number;
+  /** Names, or fixed numbers by name. A list of numbers has one for each member. */
+  ports?: string[] | Record<string, number | number[]>;
+  command: string;
+  install?: string;
+  /** Templates of files, by their path within the member's folder. */
+  files?: Record<string, string>;
+  stopSignal?: string;
+}
+
+/** The members that serve clients, and the settings of the whole cluster. */
+export interface MembersSection extends MemberGroupSection {
+  groups?: Record<string, MemberGroupSection>;
+  /** The command that installs each program. */
+  requires?: Record<string, string>;
+  path?: string[];
+  network?: 'separate' | 'shared';
+  nonRoot?: boolean;
+  timeout?: string;
+  /** How many shards of equal size the members form, or the members of each by its name. */
+  shards?: number | Record<string, string[]>;
+  /** Groups and single members. Each starts once those before it listen. */
+  startOrder?: string[];
+}
+
+/** Everything that is needed to start a system's cluster. Paths are absolute. */
+export interface MembersDefinition {
+  members: MembersSection;
+  adapter: string;
+  /** The folder of the system file. */
+  folder: string;
+}
+
+/** Each of these variables names a file to which a member appends events, one per line. */
+export const MEMBER_EVENT_VARIABLES = ['TOUCHSTONE_EVENTS', 'ANTITHESIS_SDK_LOCAL_OUTPUT'];
+export const MAX_MEMBER_EVENT_LENGTH = 2 ** 18;
+
+/** One server of a running cluster. */
+export interface Member {
+  name: string;
+  /** The position in its group, from 0. */
+  index: number;
+  host: string;
+  /** The port numbers, by the names under `ports`. */
+  ports: Record<string, number>;
+  /** Its own folder, which it keeps across restarts. */
+  dir: string;
+}
+
+/** A running cluster, as templates and adapters see it. */
+export interface Cluster {
+  /** The members that serve clients. */
+  members: Member[];
+  /** The members of each entry of `groups`. */
+  groups: Record<string, Member[]>;
+  /** The members of each shard, if the system has `shards`. */
+  shards?: Record<string, Member[]>;
+  /** The system's configuration, with the scenario's changes. */
+  config: Record<string, unknown>;
+  /** A random password for this run. It is masked in logs and histories. */
+  password: string;
+}
+
+/** Returns the names of a group's members, such as `sentinel1` and `sentinel2`. */
+export function nameGroupMembers(group: string, { count = 1 }: MemberGroupSection): string[] {
+  return Array.from({ length: count }, (_, index) => `${group}${index + 1}`);
+}
+
+/** Returns the names of each shard's members. Shards that are given as a number are named `g1`, `g2` and so on. */
+export function listShards(nodes: readonly string[], { shards }: MembersSection): Record<string, string[]> | undefined {
+  if (typeof shards !== 'number') return shards;
+  const size = nodes.length / shards;
+  return Object.fromEntries(
+    Array.from({ length: shards }, (_, i) => [`g${i + 1}`, nodes.slice(i * size, (i + 1) * size)]),
+  );
+}
+
+export function withShards(members: Member[], section: MembersSection): Pick<Cluster, 'members' | 'shards'> {
+  const byName = new Map(members.map((member) => [member.name, member]));
+  const shards = listShards([...byName.keys()], section);
+  if (shards === undefined) return { members };
+  const entries = Object.entries(shards).map(([shard, names]) => [shard, names.map((name) => byName.get(name)!)]);
+  return { members, shards: Object.fromEntries(entries) };
+}
+
+/** Returns `members.timeout` in ns. */
+export function memberTimeoutOf({ timeout = '30s' }: MembersSection): number {
+  return parseDuration(timeout)!;
+}
+
+export type MemberChannel = readonly [from: string, to: string];
+
+/** What one fault acts on in a cluster. */
+export interface MemberFault {
+  /** The fault's name, such as `power-loss`. */
+  kind: string;
+  members: readonly string[];
+  /** The channels that it cuts. */
+  channels: readonly MemberChannel[];
+}

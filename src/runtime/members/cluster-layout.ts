@@ -1,0 +1,55 @@
+import { quoteForSh } from '../../support/quote-for-sh.js';
+import type { MembersPlan } from '../faults/outside-plan.js';
+import { expandMemberTemplate, type TemplateScope } from './api/member-template.js';
+import { type Cluster, type Member, type MemberGroupSection, nameGroupMembers, withShards } from './api/members.js';
+
+/** Which members a cluster has and what they run, both in real time and in the simulator. */
+
+export interface PlannedMember extends Pick<Member, 'name' | 'index'> {
+  group: MemberGroupSection;
+}
+
+/** A proxy of the user's network cannot reach the members. */
+export const NO_PROXY = { NO_PROXY: '*', no_proxy: '*' };
+
+export function planMembers({ nodes, members: section }: MembersPlan): PlannedMember[] {
+  return [
+    ...nodes.map((name, index) => ({ name, index, group: section })),
+    ...Object.entries(section.groups ?? {}).flatMap(([groupName, group]) =>
+      nameGroupMembers(groupName, group).map((name, index) => ({ name, index, group })),
+    ),
+  ];
+}
+
+export function assembleCluster(
+  { nodes, members: section }: MembersPlan,
+  all: readonly Member[],
+  config: Cluster['config'],
+  password: string,
+): Cluster {
+  const select = (names: string[]) => all.filter(({ name }) => names.includes(name));
+  const groups = Object.entries(section.groups ?? {}).map(([name, group]) => [
+    name,
+    select(nameGroupMembers(name, group)),
+  ]);
+  return { ...withShards(select(nodes), section), groups: Object.fromEntries(groups), config, password };
+}
+
+/** Returns the shell command for a member's `command` or `install`. */
+export function expandMemberCommand(template: string, scope: TemplateScope): string {
+  return replaceShell(joinLines(expandMemberTemplate(template, { ...scope, quote: quoteForSh })));
+}
+
+/**
+ * Lets a single program take the place of its shell. A server that is killed together with its parent stays a zombie until
+ * init reaps it, and PostgreSQL does not restart while the process in its lock file exists.
+ */
+function replaceShell(command: string): string {
+  const isSingleProgram = /^(?!exec\s|\.\s|\w+=)[^;&|(\n]+$/.test(command.trim());
+  return isSingleProgram ? `exec ${command.trim()}` : command;
+}
+
+/** YAML's `>` keeps the line break before an indented line, but a line that begins with an option continues the command. */
+function joinLines(command: string): string {
+  return command.replace(/(?<!\\)\n(?=[ \t]*-)/g, ' ');
+}

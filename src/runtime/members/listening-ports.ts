@@ -1,0 +1,96 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect, SocketAddress } from 'node:net';
+import { endianness } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cluster, Member } from './api/members.js';
+
+export interface ListeningSocket {
+  host: string;
+  port: number;
+}
+
+/** Returns the listening TCP sockets in the network namespace of a process. */
+export function listListeningSockets(pid: number): ListeningSocket[] {
+  return ['tcp', 'tcp6'].flatMap((table) => {
+    try {
+      const rows = readFileSync(`/proc/${pid}/net/${table}`, 'latin1').matchAll(/: (\w+):(\w+) \w+:0000 0A /g);
+      return Array.from(rows, ([, host, port]) => ({ host: parseHost(host!), port: Number.parseInt(port!, 16) }));
+    } catch {
+      // The process has exited, or the kernel has no IPv6.
+      return [];
+    }
+  });
+}
+
+/** The kernel prints an address as 32-bit words in the machine's byte order. */
+function parseHost(hex: string): string {
+  const bytes = Buffer.from(hex, 'hex');
+  if (endianness() === 'LE') bytes.swap32();
+  if (bytes.length === 4) return bytes.join('.');
+  const address = bytes.toString('hex').match(/.{4}/g)!.join(':');
+  return new SocketAddress({ address, family: 'ipv6' }).address.replace(/^::ffff:/, '');
+}
+
+export function hasOwnPort({ ports }: Member, sockets: readonly ListeningSocket[]): boolean {
+  return sockets.some(({ port }) => Object.values(ports).includes(port));
+}
+
+const MAX_LISTED_SOCKETS = 6;
+
+/** Explains that a member listens elsewhere than its clients expect, if it does. `sockets` are all of its network namespace. */
+export function explainWrongAddress(
+  { member: { name, host, ports }, cluster }: { member: Member; cluster: Cluster },
+  sockets: readonly ListeningSocket[],
+): string | undefined {
+  const isReachable = (socket: ListeningSocket) => [host, '0.0.0.0', '::'].includes(socket.host);
+  const sharing = [cluster.members, ...Object.values(cluster.groups)].flat().filter((other) => other.host === host);
+  const expected = sharing.flatMap((other) => Object.values(other.ports));
+  const missing = Object.entries(ports).find(
+    ([, port]) => !sockets.some((one) => one.port === port && isReachable(one)),
+  );
+  const strays = sockets.filter((socket) => !isReachable(socket) || !expected.includes(socket.port));
+  if (missing === undefined || strays.length === 0) return undefined;
+  const [portName, port] = missing;
+  if (sharing.length > 1) {
+    const numbers = [...new Set(strays.map((one) => one.port))].sort((a, b) => a - b).join(', ');
+    return `Nothing listens on ${host}:${port}, the port "${portName}" of ${name}. The members listen on ${numbers}. Pass each its {listen.${portName}}, or declare one fixed port for each member, in their order: "ports: {${portName}: [...]}".`;
+  }
+  const addresses = strays.map((one) => `${one.host.includes(':') ? `[${one.host}]` : one.host}:${one.port}`);
+  const nearest = strays.find((one) => one.port === port) ?? strays[0]!;
+  const sentences = [
+    `${name} listens on ${addresses.slice(0, MAX_LISTED_SOCKETS).join(', ')}, but not on ${host}:${port}.`,
+  ];
+  if (!isReachable(nearest))
+    sentences.push('Let it listen on {host}. For servers on 127.0.0.1, set "network: shared" under members.');
+  if (nearest.port !== port)
+    sentences.push(`Pass it {port.${portName}}, or declare its fixed port: "ports: {${portName}: ${nearest.port}}".`);
+  return sentences.join(' ');
+}
+
+/** A killed process may need a moment to close its sockets. */
+const CLOSE_ATTEMPTS = 30;
+const CLOSE_INTERVAL_MS = 100;
+
+/** Returns a loopback port of a killed member that keeps accepting connections, if there is one. */
+export async function findSurvivingPort({ host, ports }: Member): Promise<number | undefined> {
+  for (const port of Object.values(ports))
+    for (let attempt = 1; await isListening(host, port); attempt++) {
+      if (attempt === CLOSE_ATTEMPTS) return port;
+      await sleep(CLOSE_INTERVAL_MS);
+    }
+  return undefined;
+}
+
+async function isListening(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port, timeout: CLOSE_INTERVAL_MS });
+  try {
+    // A closed port refuses at once, so a timeout means a full backlog.
+    await Promise.race([once(socket, 'connect'), once(socket, 'timeout')]);
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,131 @@
+import { randomBytes } from 'node:crypto';
+import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
+import type { MembersPlan } from '../../faults/outside-plan.js';
+import type { NodeExtras } from '../../hosts/process/node-launcher.js';
+import { inheritedEnvironment } from '../../hosts/process/node-process.js';
+import type { AdapterSettings } from '../adapter/adapter-main.js';
+import { openNoticesFile } from '../adapter/adapter-process.js';
+import { requestMemberPorts } from '../api/member-ports.js';
+import type { Cluster } from '../api/members.js';
+import { assembleCluster, NO_PROXY, planMembers } from '../cluster-layout.js';
+import { keepMemberFiles } from '../member-files.js';
+import { memberSearchPath } from '../requirements.js';
+import { listMemberSecrets } from '../secrets.js';
+import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
+import { UNPRIVILEGED_ID } from './member-process.js';
+import { createMemberServer, type MemberServer } from './member-server.js';
+import { type MemberNetwork, openLoopbackNetwork, openNamespaceNetwork } from './network.js';
+
+/** The machines of a cluster: its network, and each member's server and disk. No server has been started. */
+export interface MemberMachines {
+  cluster: Cluster;
+  network: MemberNetwork;
+  servers: MemberServer[];
+  /** What a process needs to run the adapter. */
+  forAdapters: NodeExtras;
+  /** See MemberHost.pollAdapters. */
+  readAdapterNotices(): string[];
+  /** Mounts the disks of the installed servers, and returns them by member. */
+  mountDisks(): Promise<Map<string, LossyDisk>>;
+}
+
+export interface MachineOptions {
+  hasNamespaces: boolean;
+  hasLossyDisks: boolean;
+  requestTimeoutMs: number;
+  /** The fields that a reply must have, by its type. */
+  replyFields: Record<string, string[]>;
+  ownCodes: number[];
+  config: Record<string, unknown>;
+  /** The run's folder. */
+  logFolder: string;
+  now(): number;
+  onExit(member: string, why: string): void;
+  /** Called if the run cannot continue, or cannot be trusted. */
+  onFailure(problem: string): void;
+  /** Registers the last step of the cleanup, which must run when the members are closed and the verdict is known. */
+  afterVerdict(cleanup: (needsEvidence: boolean) => void): void;
+  /** Registers a step of the cleanup. Later steps run first. */
+  defer(cleanup: () => unknown): void;
+}
+
+export async function createMemberMachines(plan: MembersPlan, options: MachineOptions): Promise<MemberMachines> {
+  const { hasNamespaces, hasLossyDisks, requestTimeoutMs, replyFields, config, defer } = options;
+  const { members: section, adapter } = plan;
+  // Data folders are large and may hold the password, so the run's folder gets at most a masked copy.
+  const folder = mkdtempSync(resolve(tmpdir(), 'touchstone-cluster-'));
+  guardFolder(folder);
+  let keepFiles = () => {};
+  options.afterVerdict((needsEvidence) => {
+    if (needsEvidence) keepFiles();
+    removeGuardedFolder(folder);
+  });
+  const owner = section.nonRoot === true && !hasNamespaces && process.getuid?.() === 0 ? UNPRIVILEGED_ID : undefined;
+  if (owner !== undefined) chmodSync(folder, 0o711);
+
+  const planned = planMembers(plan);
+  const requests = planned.map(({ group, index }) => requestMemberPorts(group, index));
+  const network = await (hasNamespaces
+    ? openNamespaceNetwork(requests, folder, section.network === 'shared')
+    : openLoopbackNetwork(requests));
+  defer(network.close);
+  const members = planned.map(({ name, index }, i) => {
+    const { host, ports } = network.places[i]!;
+    return { name, index, host, ports, dir: join(folder, name) };
+  });
+  const cluster = assembleCluster(plan, members, config, randomBytes(16).toString('hex'));
+  const settingsFile = join(folder, 'adapter.json');
+  const noticesFile = join(folder, 'adapter-notices.jsonl');
+  const settings: AdapterSettings = {
+    adapter,
+    cluster,
+    requestTimeoutMs,
+    replyFields,
+    ownCodes: options.ownCodes,
+    noticesFile,
+  };
+  writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
+
+  const environment = { ...NO_PROXY, PATH: memberSearchPath(plan) };
+  const secrets = listMemberSecrets(cluster.password);
+  keepFiles = () => keepMemberFiles(members, options.logFolder, secrets);
+  const disks = new Map<string, LossyDisk>();
+  defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
+  const servers = members.map((member, i) =>
+    createMemberServer({
+      ...options,
+      group: planned[i]!.group,
+      scope: { member, cluster, folder: plan.folder },
+      prefix: network.places[i]!.prefix,
+      environment: { ...inheritedEnvironment(), ...environment },
+      owner,
+      findWrapper: () => disks.get(member.name)?.wrapper ?? [],
+      secrets,
+      onExit: (why) => options.onExit(member.name, why),
+    }),
+  );
+  defer(() =>
+    Promise.all(servers.map((server) => server.close().catch((error: Error) => options.onFailure(error.message)))),
+  );
+
+  return {
+    cluster,
+    network,
+    servers,
+    forAdapters: {
+      environment: { ...environment, TOUCHSTONE_CLUSTER: settingsFile },
+      secrets,
+      prefix: network.clientPrefix,
+    },
+    readAdapterNotices: openNoticesFile(noticesFile),
+    async mountDisks() {
+      if (!hasLossyDisks) return disks;
+      await buildLossyDisk(folder);
+      for (const { name, dir } of members) disks.set(name, await mountLossyDisk(folder, dir, network.mountPrefix!));
+      return disks;
+    },
+  };
+}

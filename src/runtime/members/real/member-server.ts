@@ -1,0 +1,216 @@
+import { chownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { KILL_MARKER } from '../../../history/member-losses.js';
+import { STOP_GRACE_MS } from '../../../support/child-processes.js';
+import type { MemberLine } from '../../hosts/member-host.js';
+import { createOutputFile } from '../../hosts/process/output-file.js';
+import { withDeadline } from '../adapter/adapter.js';
+import { expandMemberTemplate, type TemplateScope } from '../api/member-template.js';
+import type { MemberGroupSection } from '../api/members.js';
+import { expandMemberCommand } from '../cluster-layout.js';
+import { createEventFiles, type EventFiles } from '../event-files.js';
+import { explainWrongAddress, findSurvivingPort, hasOwnPort, listListeningSockets } from '../listening-ports.js';
+import { quoteLatestLogFile } from '../member-files.js';
+import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
+
+export type MemberState = 'running' | 'paused' | 'down';
+
+/** One member over the whole run: its folder, its log and its current process. */
+export interface MemberServer {
+  name: string;
+  /** Writes the files and runs `install`. Rejects with a message for the user. */
+  install(timeoutMs: number): Promise<void>;
+  /** Starts, pauses, resumes or kills the server. A server that has exited by itself stays down. */
+  setState(state: MemberState): Promise<void>;
+  /** Returns the end of the output since the last start, or else that of a log file. */
+  tail(): string;
+  /** Explains that the server listens elsewhere than its clients expect, if that can be seen. */
+  explainAddress(): string | undefined;
+  isListening(): boolean;
+  /** Returns the files that the server's processes execute now. */
+  listExecutables(): Promise<string[]>;
+  hasProcess(): boolean;
+  /** Yields the new lines of its event files. */
+  readEvents(): Iterable<MemberLine>;
+  /** Rejects if it turns out that pauses cannot have reached the server. */
+  close(): Promise<void>;
+}
+
+export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 'output' | 'stdin' | 'wrapper'> {
+  group: MemberGroupSection;
+  scope: TemplateScope;
+  /** The run's folder. */
+  logFolder: string;
+  secrets: readonly string[];
+  /** Returns the wrapper of the member's lossy disk, once that is mounted. */
+  findWrapper(): readonly string[];
+  /** The run's clock, for the times of the log lines. */
+  now(): number;
+  /** Called if the server exits by itself, with its status and its last output. */
+  onExit(why: string): void;
+}
+
+const FOREGROUND_ADVICE =
+  'The command must stay in the foreground. Turn off any option that makes it a daemon. That daemon may still be running.';
+const NOT_FOUND = 127;
+
+export function createMemberServer(options: MemberServerOptions): MemberServer {
+  const { group, scope, logFolder, secrets, now, owner, onExit } = options;
+  const { name, dir } = scope.member;
+  const log = createOutputFile(join(logFolder, `${name}.member.log`), secrets, now);
+  const output = new PassThrough();
+  log.capture(output);
+  let current: MemberProcess | undefined;
+  let state: MemberState = 'down';
+  let hasFailed = false;
+  let startedMs = 0;
+  let wasPaused = false;
+  let incarnation = 0;
+  /** By incarnation. Those of an earlier one are read once more, and then dropped. */
+  const eventFiles = new Map<number, EventFiles>();
+  const isIsolated = options.prefix.length > 0;
+
+  function run(template: string, stdin: MemberProcessOptions['stdin'], variables = {}): MemberProcess {
+    const environment = { ...options.environment, ...variables };
+    startedMs = Date.now();
+    return startMemberProcess(expandMemberCommand(template, scope), {
+      ...options,
+      dir,
+      output,
+      stdin,
+      environment,
+      wrapper: options.findWrapper(),
+    });
+  }
+
+  function tail(): string {
+    return log.tail().split(KILL_MARKER).at(-1)!.trim() || quoteLatestLogFile(dir, startedMs, secrets);
+  }
+
+  async function describeExit(code: number | null): Promise<string> {
+    await setImmediate();
+    return [`code ${code}`, tail() || []].flat().join(': ');
+  }
+
+  function start(): void {
+    // The files are beside the member's folder, where a power loss cannot undo a report.
+    const files = createEventFiles(`${dir}.events.${++incarnation}`, owner, secrets);
+    eventFiles.set(incarnation, files);
+    const started = run(group.command, 'pipe', files.environment);
+    current = started;
+    void started.exited.then(async (code) => {
+      if (current !== started) return;
+      [current, hasFailed] = [undefined, true];
+      onExit(await describeExit(code));
+    });
+  }
+
+  /** Returns whether the server has ended. */
+  async function end(signal = 'SIGKILL'): Promise<boolean> {
+    const ending = current;
+    current = undefined;
+    if (ending === undefined) return true;
+    if (signal !== 'SIGKILL') {
+      await ending.signal('SIGCONT');
+      await ending.signal(signal as NodeJS.Signals);
+      await Promise.race([ending.exited, sleep(STOP_GRACE_MS, undefined, { ref: false })]);
+    }
+    return ending.kill();
+  }
+
+  /** Throws if the server has survived. No process can leave a PID namespace, so only members without one are probed. */
+  async function confirmPortsClosed(): Promise<void> {
+    const port = isIsolated ? undefined : await findSurvivingPort(scope.member);
+    if (port !== undefined)
+      throw new Error(
+        `port ${port} of the member ${name} still answers after its command was killed, so faults do not reach the server. ${FOREGROUND_ADVICE}`,
+      );
+  }
+
+  return {
+    name,
+    tail,
+    explainAddress: () =>
+      isIsolated && current?.pid !== undefined
+        ? explainWrongAddress(scope, listListeningSockets(current.pid))
+        : undefined,
+    isListening: () => current?.pid !== undefined && hasOwnPort(scope.member, listListeningSockets(current.pid)),
+    listExecutables: async () => current?.listExecutables() ?? [],
+    hasProcess: () => current !== undefined,
+    *readEvents() {
+      for (const [life, files] of eventFiles) {
+        if (life < incarnation) eventFiles.delete(life);
+        try {
+          for (const text of files.readLines()) yield { member: name, life, text };
+        } catch (error) {
+          eventFiles.delete(life);
+          const problem = `made its event file unreadable (${(error as NodeJS.ErrnoException).code})`;
+          yield { member: name, life, text: '', problem };
+        }
+      }
+    },
+    async install(timeoutMs) {
+      mkdirSync(dir, { mode: 0o700 });
+      for (const [file, template] of Object.entries(group.files ?? {})) {
+        mkdirSync(dirname(join(dir, file)), { recursive: true });
+        writeFileSync(join(dir, file), expandMemberTemplate(template, scope));
+      }
+      if (owner !== undefined)
+        for (const path of ['', ...readdirSync(dir, { recursive: true, encoding: 'utf8' })])
+          chownSync(join(dir, path), owner, owner);
+      if (group.install === undefined) return;
+      current = run(group.install, 'ignore');
+      const what = `the install command of ${name}`;
+      const code = await withDeadline(current.exited, performance.now() + timeoutMs, `${what} (members.timeout)`);
+      current = undefined;
+      if (code !== 0) throw new Error(`${what} exited with ${await describeExit(code)}`);
+    },
+    async setState(wanted) {
+      if (wanted === state || hasFailed) return;
+      const previous = state;
+      state = wanted;
+      wasPaused ||= wanted === 'paused';
+      if (wanted === 'down') {
+        if (!(await end()))
+          throw new Error(
+            `the member ${name} did not exit after SIGKILL. Check whether it runs as another user, or waits for a disk that hangs`,
+          );
+        await confirmPortsClosed();
+        output.write(`${KILL_MARKER}\n`);
+        return;
+      }
+      if (previous === 'down') start();
+      if (wanted === 'paused' || previous === 'paused')
+        await current!.signal(wanted === 'paused' ? 'SIGSTOP' : 'SIGCONT');
+    },
+    async close() {
+      await end(group.stopSignal);
+      await setImmediate();
+      log.close();
+      if (wasPaused) await confirmPortsClosed();
+    },
+  };
+}
+
+/** Returns advice for a member that exits before the run has begun. `why` is the argument of `onExit`. */
+export function adviseOnEarlyExit(why: string): string {
+  if (/^code 0\b/.test(why)) return `\n${FOREGROUND_ADVICE}`;
+  if (/address already in use|EADDRINUSE/i.test(why))
+    return '\nEach port must come from members.ports. If it does, another program has just taken it, so run again.';
+  return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';
+}
+
+const QUOTED_LINES = 5;
+
+/** See MemberHost.explainNoService. */
+export function explainSilentServers(
+  servers: readonly Pick<MemberServer, 'name' | 'tail' | 'explainAddress'>[],
+): string {
+  const wrongAddress = servers.map((server) => server.explainAddress()).find(Boolean);
+  const [{ name, tail }] = servers;
+  const end = tail().trimEnd().split('\n').slice(-QUOTED_LINES).join('\n');
+  const log = end === '' ? `${name} has printed nothing.` : `The log of ${name} ends with:\n${end}`;
+  return wrongAddress === undefined ? log : `${wrongAddress}\n${log}`;
+}

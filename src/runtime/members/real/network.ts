@@ -1,0 +1,150 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { UTILITY_TIMEOUT_MS, utilityOptions, watchChild } from '../../../support/child-processes.js';
+import { guardGroup, releaseGroup } from '../../../support/process-groups.js';
+import { withDeadline } from '../adapter/adapter.js';
+import { assignMemberPorts, type PortRequests } from '../api/member-ports.js';
+import type { Member } from '../api/members.js';
+import { memberSearchPath } from '../requirements.js';
+import { createPacketSinks, type HostChannel } from './packet-sinks.js';
+
+/** Where a member listens, and the words that run a command on its side of the network. */
+export type MemberPlace = Pick<Member, 'host' | 'ports'> & { prefix: string[] };
+
+export interface MemberNetwork {
+  /** One for each member that the network was opened with. */
+  places: MemberPlace[];
+  /** The words that run a command where it reaches every member. */
+  clientPrefix: string[];
+  /** The same, for a command that mounts a file system which the members see. Absent without namespaces. */
+  mountPrefix?: string[];
+  /** Drops all packets on these directed channels between hosts, and restores the other channels. */
+  cut(channels: readonly HostChannel[]): Promise<void>;
+  /** Starts to count the packets dropped on these channels. Read the count before they are restored. */
+  watchDrops(channels: readonly HostChannel[]): () => number;
+  close(): Promise<void>;
+}
+
+const LOOPBACK = '127.0.0.1';
+
+/** Gives the members free loopback ports. Such a network cannot be partitioned. */
+export async function openLoopbackNetwork(requests: readonly PortRequests[]): Promise<MemberNetwork> {
+  // The clients could otherwise reach the servers of another run, or a real one.
+  if (requests.some((ports) => Object.values(ports).some((number) => number !== undefined)))
+    throw new Error(
+      'fixed ports need a private network, and so Linux with user namespaces and a system without proxies. List only names under members.ports, and pass {port.NAME} to the server',
+    );
+  const portNames = requests.map((ports) => Object.keys(ports));
+  // All ports are held at once, so that they differ.
+  const servers = portNames.flat().map(() => createServer().listen(0, LOOPBACK));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const free = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return {
+    places: portNames.map((names) => ({
+      host: LOOPBACK,
+      ports: Object.fromEntries(names.map((name) => [name, free.pop()!])),
+      prefix: [],
+    })),
+    clientPrefix: [],
+    async cut() {},
+    watchDrops: () => () => 0,
+    async close() {},
+  };
+}
+
+/** The reverse path filter would drop a packet before its sink counts it, and IPv6 would send packets of its own there. */
+const ROUTER_SETUP = `ip link set lo up
+  cd /proc/sys/net
+  echo 1 >ipv4/ip_forward
+  echo 0 >ipv4/conf/all/rp_filter
+  echo 0 >ipv4/conf/default/rp_filter
+  if [ -d ipv6 ]; then echo 1 >ipv6/conf/default/disable_ipv6; fi`;
+
+/** Lets a member listen on a port below 1024, and keeps outgoing connections from taking the port of one that is down. */
+function formatPortSetup(ports: readonly Member['ports'][]): string {
+  const numbers = ports.flatMap((own) => Object.values(own)).join(',');
+  return `cd /proc/sys/net/ipv4; echo 0 >ip_unprivileged_port_start; echo ${numbers} >ip_local_reserved_ports`;
+}
+
+/**
+ * Gives each member a network namespace with a link to a private router, where the clients are. One process holds the router's
+ * namespaces, and the members' are mounted in its mount namespace. So the kernel removes everything when the processes end.
+ * If `isShared`, the members run in the router's namespace instead, and have its loopback address.
+ */
+export async function openNamespaceNetwork(
+  requests: readonly PortRequests[],
+  folder: string,
+  isShared: boolean,
+): Promise<MemberNetwork> {
+  const ports = assignMemberPorts(requests, isShared);
+  const env = { PATH: memberSearchPath() };
+  const router = spawn('unshare', ['--map-root-user', '--net', '--mount', '/bin/sh', '-c', 'echo; exec cat'], {
+    env,
+    cwd: '/',
+    detached: true,
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
+  const { exited, stop } = watchChild(router);
+  guardGroup(router.pid!);
+  const enter = ['nsenter', `--target=${router.pid}`, '--preserve-credentials', '--user'];
+  const mountPrefix = [...enter, '--net', '--mount'];
+  const hostOf = (index: number, last = 2) => `10.77.${index}.${last}`;
+
+  function runOnRouter(script: string): Promise<void> {
+    const args = [...mountPrefix.slice(1), '/bin/sh', '-ec', script, folder];
+    return new Promise((resolve, reject) => {
+      execFile('nsenter', args, utilityOptions(env), (error, _stdout, stderr) =>
+        error === null
+          ? resolve()
+          : reject(
+              new Error(`cannot configure the members' network: ${stderr.trim() || (error.signal ?? error.code)}`),
+            ),
+      );
+    });
+  }
+
+  async function close(): Promise<void> {
+    stop('SIGKILL');
+    await exited;
+    releaseGroup(router.pid!);
+  }
+
+  const interfaces = ports.map(
+    (own, i) => `: >"$0/net${i}"; unshare --net="$0/net${i}" /bin/sh -ec '${formatPortSetup([own])}'
+      ip link add name member${i} up type veth peer name eth0 netns "$0/net${i}"
+      ip address add ${hostOf(i, 1)}/24 dev member${i}
+      printf '%s\\n' 'link set lo up' 'link set eth0 up' 'address add ${hostOf(i)}/24 dev eth0' \\
+        'route add default via ${hostOf(i, 1)}' | nsenter --net="$0/net${i}" ip -batch -`,
+  );
+  try {
+    // Before its first line, the process may still be in the namespaces of this machine.
+    const started = Promise.race([once(router.stdout, 'data'), exited]);
+    await withDeadline(started, performance.now() + UTILITY_TIMEOUT_MS, "creating the members' network");
+    await runOnRouter([ROUTER_SETUP, ...(isShared ? [formatPortSetup(ports)] : interfaces)].join('\n'));
+  } catch (error) {
+    await close();
+    throw error;
+  }
+
+  const sinks = createPacketSinks(() => readFileSync(`/proc/${router.pid}/net/dev`, 'latin1'));
+  return {
+    places: ports.map((own, i) => ({
+      host: isShared ? LOOPBACK : hostOf(i),
+      ports: own,
+      prefix: isShared ? mountPrefix : [...mountPrefix, 'nsenter', `--net=${join(folder, `net${i}`)}`],
+    })),
+    clientPrefix: [...enter, '--net'],
+    mountPrefix,
+    async cut(channels) {
+      const changes = sinks.reroute(channels);
+      // An argument may not be longer than 128 KiB.
+      while (changes.length > 0) await runOnRouter(`ip -batch - <<END\n${changes.splice(0, 2000).join('\n')}\nEND`);
+    },
+    watchDrops: sinks.watch,
+    close,
+  };
+}

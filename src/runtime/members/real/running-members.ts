@@ -1,0 +1,149 @@
+import { once } from 'node:events';
+import type { MembersPlan } from '../../faults/outside-plan.js';
+import type { MemberHost, MemberListener } from '../../hosts/member-host.js';
+import type { NodeExtras } from '../../hosts/process/node-launcher.js';
+import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
+import type { MemberFault } from '../api/members.js';
+import { findMissingServer } from '../requirements.js';
+import type { LossyDisk } from './lossy-disk.js';
+import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
+import { adviseOnEarlyExit, explainSilentServers } from './member-server.js';
+
+/** The servers of a system with `members` as real processes, during one run. */
+export interface RunningMembers {
+  /** Creates the machines, but starts no server. Rejects with a message for the user. */
+  open(): Promise<void>;
+  /** Returns the interface for the run. Its callbacks are called through `dispatch`, and `now` is the run's clock. */
+  attach(dispatch: (callback: () => void) => void, now: () => number): MemberHost;
+  forAdapters(): NodeExtras;
+  /** Returns the address of each port, as variables for the `outside` section. */
+  addresses(): Record<string, string>;
+  /** Must be called after `open`, whatever happens. */
+  close(): Promise<void>;
+}
+
+export interface RunningMembersOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'defer'> {
+  /** Called once the members serve requests. The run waits for it. */
+  onServing(): Promise<void>;
+}
+
+const NETWORK = 'the network';
+
+export function createRunningMembers(plan: MembersPlan, options: RunningMembersOptions): RunningMembers {
+  const cleanups: (() => unknown)[] = [];
+  /** The latest change of each member, and of the network. */
+  const changes = new Map<string, Promise<unknown>>();
+  const closing = new AbortController();
+  const executables: Record<string, string[]> = {};
+  /** What each member had written to its disk by its latest power loss. */
+  const writtenBytes = new Map<string, number>();
+  let machines: MemberMachines;
+  let adapter: AdapterProcess;
+  let disks: Map<string, LossyDisk>;
+  let onExit: MemberListener['exited'];
+  let clock = () => 0;
+
+  const indexOf = (member: string) => machines.servers.findIndex(({ name }) => name === member);
+  const serverOf = (member: string) => machines.servers[indexOf(member)]!;
+  const hostOf = (member: string) => machines.network.places[indexOf(member)]!.host;
+
+  /** Runs `work` after the earlier changes of these parts, and before their later ones. */
+  function change(parts: readonly string[], work: () => unknown): void {
+    const done = Promise.all(parts.map((part) => changes.get(part)))
+      .then(() => closing.signal.aborted || work())
+      .catch((error: Error) => closing.signal.aborted || options.onFailure(error.message));
+    for (const part of parts) changes.set(part, done);
+  }
+
+  function changeAll(work: () => unknown): void {
+    change([NETWORK, ...machines.servers.map(({ name }) => name)], work);
+  }
+
+  /** Returns a function that counts a fault's hits: dropped packets, bytes on the disks, or else running members. */
+  function startCounting({ kind, members, channels }: MemberFault): () => number {
+    if (channels.length > 0)
+      return machines.network.watchDrops(channels.map(([from, to]) => [hostOf(from), hostOf(to)]));
+    if (kind === 'power-loss') return () => members.reduce((sum, member) => sum + (writtenBytes.get(member) ?? 0), 0);
+    const listRunning = () => members.filter((member) => serverOf(member).hasProcess());
+    const before = listRunning();
+    // A member that restarts during a pause is paused too.
+    return () => new Set([...before, ...listRunning()]).size;
+  }
+
+  return {
+    async open() {
+      const missing = findMissingServer(plan);
+      if (missing !== undefined) throw new Error(missing);
+      machines = await createMemberMachines(plan, {
+        ...options,
+        now: () => clock(),
+        defer: (cleanup) => cleanups.unshift(cleanup),
+        onExit: (member, why) => onExit(member, why),
+      });
+    },
+    attach: (dispatch, now) => ({
+      open(listener) {
+        clock = now;
+        onExit = (member, why) => dispatch(() => listener.exited(member, why));
+        const onLine = (line: string) => dispatch(() => listener.adapterWrote(line));
+        adapter = startAdapterProcess(options.logFolder, machines.forAdapters, onLine, options.onFailure);
+        cleanups.unshift(adapter.close);
+      },
+      install: (timeout) =>
+        changeAll(async () => {
+          // The commands themselves end when their servers are closed.
+          const installs = machines.servers.map((server) => server.install(timeout / 1e6));
+          await Promise.race([Promise.all(installs), once(closing.signal, 'abort')]);
+          if (!closing.signal.aborted) disks = await machines.mountDisks();
+        }),
+      start: (member) => change([member], () => serverOf(member).setState('running')),
+      end: (member, how) =>
+        change([member], async () => {
+          await serverOf(member).setState('down');
+          if (how === 'power-loss') writtenBytes.set(member, await disks.get(member)!.discardUnsynced());
+        }),
+      pause: (member, paused) => change([member], () => serverOf(member).setState(paused ? 'paused' : 'running')),
+      cut: (channels) =>
+        change([NETWORK], () => machines.network.cut(channels.map(([from, to]) => [hostOf(from), hostOf(to)]))),
+      finishStartup: () =>
+        changeAll(async () => {
+          // Real servers would have run for a long time before the first fault.
+          for (const disk of disks.values()) await disk.keepUnsynced();
+          await Promise.all(
+            machines.servers.map(async (server) => (executables[server.name] = await server.listExecutables())),
+          );
+          await options.onServing();
+        }),
+      whenApplied: (then) => changeAll(() => dispatch(then)),
+      measure(fault) {
+        let count: () => number;
+        changeAll(() => (count = startCounting(fault)));
+        return (then) => changeAll(() => dispatch(() => then(count())));
+      },
+      *pollEvents() {
+        for (const server of machines.servers) yield* server.readEvents();
+      },
+      listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
+      executables: () => executables,
+      sendToAdapter: (line) => adapter.send(line),
+      pollAdapters: machines.readAdapterNotices,
+      explainNoService: () => explainSilentServers(machines.servers),
+      explainEarlyExit: adviseOnEarlyExit,
+    }),
+    forAdapters: () => machines.forAdapters,
+    addresses: () =>
+      Object.fromEntries(
+        machines.network.places.flatMap(({ host, ports }, i) =>
+          Object.entries(ports).map(([port, number]) => [
+            `TOUCHSTONE_MEMBER_${machines.servers[i]!.name}_${port}`.toUpperCase().replaceAll('-', '_'),
+            `${host}:${number}`,
+          ]),
+        ),
+      ),
+    async close() {
+      closing.abort();
+      await Promise.all(changes.values());
+      for (const cleanup of cleanups) await cleanup();
+    },
+  };
+}

@@ -1,0 +1,107 @@
+import { spawnSync } from 'node:child_process';
+import { accessSync, constants } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { globSync } from 'tinyglobby';
+import { utilityOptions } from '../../support/child-processes.js';
+import type { PlannedFault } from '../faults/fault.js';
+import type { OutsidePlan } from '../faults/outside-plan.js';
+import { searchPathFolders, whyNotRunnable } from '../hosts/process/executable-check.js';
+import type { MembersDefinition } from './api/members.js';
+
+/** What a cluster and its faults need from this machine. Each problem is a clause, followed by the remedy. */
+
+/** Returns the PATH of a cluster's programs. Debian has servers and `ip` in folders that only root searches. */
+export function memberSearchPath(definition?: MembersDefinition): string {
+  const own = (definition?.members.path ?? []).flatMap((pattern) =>
+    globSync(resolve(definition!.folder, pattern.replace(/^\{folder\}/, '.')), {
+      onlyDirectories: true,
+      expandDirectories: false,
+      absolute: true,
+    })
+      // The newest version comes first.
+      .sort((a, b) => b.localeCompare(a, 'en', { numeric: true })),
+  );
+  const inherited = searchPathFolders(process.env).map((folder) => resolve(folder));
+  return [...own, ...inherited, '/usr/local/sbin', '/usr/sbin', '/sbin'].join(delimiter);
+}
+
+export function findMissingServer(definition: MembersDefinition): string | undefined {
+  const PATH = memberSearchPath(definition);
+  for (const [program, install] of Object.entries(definition.members.requires ?? {})) {
+    const why = whyNotRunnable(program, { PATH });
+    if (why !== undefined) return `${program} ${why}. To install it: ${install}`;
+  }
+  return undefined;
+}
+
+/** Returns why the members of a plan cannot run in namespaces, if they cannot. */
+export function whyNoNamespaces({ proxies }: OutsidePlan): string | undefined {
+  if (Object.keys(proxies).length > 0)
+    return 'the members listen on loopback, so that the proxies under "outside" can reach them. Remove the proxies';
+  const PATH = memberSearchPath();
+  if (namespaceProbe?.PATH !== PATH) namespaceProbe = { PATH, problem: probeNamespaces(PATH) };
+  return namespaceProbe.problem;
+}
+
+/** Returns why the members of a plan cannot be partitioned, if they cannot. */
+export function whyNoPartitions(plan: OutsidePlan): string | undefined {
+  if (plan.members?.members.network !== 'shared') return whyNoNamespaces(plan);
+  return 'the members share one address. Remove "network: shared", and let each listen on {host}';
+}
+
+let namespaceProbe: { PATH: string; problem: string | undefined } | undefined;
+
+/** Does each thing that network.ts and member-process.ts do. */
+const PROBE = `set -e
+ip link add name probe0 type veth peer name probe1
+echo 1 >/proc/sys/net/ipv4/ip_forward
+ip rule add from 10.77.0.2 table 1000
+unshare --pid --fork --mount-proc --ipc unshare --user --map-user=1 --map-group=1 true`;
+
+function probeNamespaces(PATH: string): string | undefined {
+  if (process.platform !== 'linux') return 'only Linux has namespaces. Use a Linux machine or virtual machine';
+  const missing = ['unshare', 'nsenter', 'ip'].find((program) => whyNotRunnable(program, { PATH }) !== undefined);
+  if (missing !== undefined) return `${missing} is missing. To install it: apt-get install util-linux iproute2`;
+  const flags = ['--map-root-user', '--net', '--mount'];
+  const { status, stderr } = spawnSync('unshare', [...flags, '/bin/sh', '-c', PROBE], utilityOptions({ PATH }));
+  if (status === 0) return undefined;
+  const cause = stderr.trim().split('\n')[0];
+  return `this machine does not let you create namespaces (${cause}). On Ubuntu, run "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0". Start a container with --privileged`;
+}
+
+/** Returns why the members of a plan cannot have disks that lose power, if they cannot. */
+export function whyNoLossyDisk(plan: OutsidePlan): string | undefined {
+  const noNamespaces = whyNoNamespaces(plan);
+  if (noNamespaces !== undefined) return noNamespaces;
+  if (
+    whyNotRunnable('cc') !== undefined ||
+    spawnSync('pkg-config', ['--exists', 'fuse3'], utilityOptions()).status !== 0
+  )
+    return 'its file system cannot be built. To install what it needs: apt-get install gcc pkg-config libfuse3-dev';
+  try {
+    accessSync('/dev/fuse', constants.R_OK | constants.W_OK);
+    return undefined;
+  } catch {
+    return 'you may not open /dev/fuse. Ask for the usual mode with "sudo chmod 666 /dev/fuse", or start a container with --device /dev/fuse';
+  }
+}
+
+/** Returns whether a fault is of this kind, or generates faults of this kind. */
+export function injectsFault({ fault, options }: PlannedFault, kind: string): boolean {
+  const { of } = options as { of?: unknown };
+  return fault === kind || of === kind || Object.hasOwn(Object(of), kind);
+}
+
+/** Returns an error message for a fault that the members of a plan cannot suffer on this machine. */
+export function findUnsupportedMemberFault(plan: OutsidePlan, faults: readonly PlannedFault[]): string | undefined {
+  for (const [kind, findProblem] of [
+    ['partition', whyNoPartitions],
+    ['power-loss', whyNoLossyDisk],
+  ] as const) {
+    const fault = faults.find((one) => injectsFault(one, kind));
+    const why = fault && findProblem(plan);
+    if (why !== undefined)
+      return `fault ${fault!.number} (${kind}) cannot act on the members, because ${why}. Crashes and pauses work without that.`;
+  }
+  return undefined;
+}

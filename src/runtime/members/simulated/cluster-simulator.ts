@@ -1,0 +1,167 @@
+import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
+import type { MembersPlan } from '../../faults/outside-plan.js';
+import type { HostListener } from '../../hosts/host.js';
+import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-host.js';
+import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
+import { bindToCurrentCore } from '../../hosts/sim/native/shared-core.js';
+import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
+import { createSimulator, type Simulator, type SimulatorOptions } from '../../hosts/sim/simulator.js';
+import type { NetworkLayout } from '../../network/streams/stream-network.js';
+import type { AdapterSettings } from '../adapter/adapter-main.js';
+import { assignMemberPorts, requestMemberPorts } from '../api/member-ports.js';
+import type { Cluster } from '../api/members.js';
+import { assembleCluster, planMembers } from '../cluster-layout.js';
+import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
+import { findMissingServer } from '../requirements.js';
+import { ADAPTER_MACHINE, createAdapterNodes } from './adapter-nodes.js';
+import { startCountingHits } from './fault-hits.js';
+import { formatMemberExit } from './install.js';
+import { createSimulatedMember } from './member.js';
+import { createAdapterProgram, type MemberSetup } from './programs.js';
+
+export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter' | 'cluster'> {
+  plan: MembersPlan;
+  config: Cluster['config'];
+}
+
+/** Nothing can reach a simulated member, and with one password all seeds share the result of `install`. */
+const PASSWORD = 'c0ffee00'.repeat(4);
+
+/** Simulates a system with `members`. Each member is a machine under the native link, and one more runs the adapter. */
+export function createClusterSimulator(
+  { plan, config, ...settings }: SimulatedClusterOptions,
+  options: SimulatorOptions,
+  listener: HostListener,
+): Simulator {
+  if (plan.nodes.includes(ADAPTER_MACHINE) || ADAPTER_MACHINE in options.programs)
+    throw new NotSimulableError(
+      `the simulator uses the name "${ADAPTER_MACHINE}" for the adapter's machine. Rename the member or client in the scenario.`,
+    );
+  const { cluster, setups, layout } = placeMembers(plan, config);
+  const events: MemberLine[] = [];
+  let memberListener: MemberListener;
+  let unbind: (() => void) | undefined;
+  const canStall = options.stalls !== undefined && options.stalls.listed?.length !== 0;
+  const all = setups.map((setup) =>
+    createSimulatedMember(setup, {
+      simulator: () => simulator,
+      canStall,
+      onEvent(line) {
+        if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
+      },
+      onLoss: (loss) => memberListener.wentDown?.(loss),
+      onExit: (why) => memberListener.exited(setup.scope.member.name, why),
+    }),
+  );
+  const byName = new Map(all.map((member) => [member.name, member]));
+  const { send, readStdout, ...nodes } = createAdapterNodes(
+    plan.nodes,
+    () => simulator,
+    listener,
+    (line) => memberListener.adapterWrote(line),
+  );
+  const programs = {
+    ...Object.fromEntries(all.map(({ name, program }) => [name, program])),
+    [ADAPTER_MACHINE]: createAdapterProgram(plan, { ...settings, adapter: plan.adapter, cluster }, readStdout),
+  };
+  const simulator: Simulator = createSimulator(
+    { ...options, programs: { ...options.programs, ...programs }, layout, powerLoss: false, keepsCache: true },
+    {
+      ...listener,
+      started: (name, incarnation) => name in programs || listener.started(name, incarnation),
+      exited(name, incarnation, status) {
+        if (name === ADAPTER_MACHINE)
+          listener.broken(`the adapter exited (${summarizeExit(formatMemberExit(status))})`);
+        else if (byName.has(name)) byName.get(name)!.exited(status);
+        else listener.exited(name, incarnation, status);
+      },
+      disk: (name, _incarnation, kind, fields) => byName.get(name)?.diskTrace.add(kind, fields),
+    },
+  );
+  const soon = (action: () => void) => void simulator.schedule(simulator.now(), action);
+
+  const members: MemberHost = {
+    open(given) {
+      memberListener = given;
+      unbind = bindToCurrentCore();
+      simulator.start(ADAPTER_MACHINE, 1);
+    },
+    install(timeout) {
+      let problem = findMissingServer(plan);
+      for (const member of all) problem ??= member.install(timeout);
+      if (problem !== undefined) soon(() => listener.broken(problem));
+    },
+    start: (name) => byName.get(name)!.start(),
+    end: (name, how) => byName.get(name)!.end(how === 'power-loss'),
+    pause: (name, paused) => byName.get(name)!.pause(paused),
+    resetConnections: (name) => simulator.network.resetConnections(name, [...byName.keys()]),
+    cut: simulator.network.cut,
+    finishStartup() {
+      for (const member of all) member.finishStartup();
+    },
+    whenApplied: soon,
+    measure(fault) {
+      const count = startCountingHits(
+        fault,
+        fault.members.map((name) => byName.get(name)!),
+        simulator.network,
+      );
+      return (then) => {
+        const hits = count();
+        soon(() => then(hits));
+      };
+    },
+    sendToAdapter: (line) => send(Buffer.from(`${line}\n`)),
+    pollEvents: () => events.splice(0),
+    listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),
+    executables: () => Object.fromEntries(all.map((member) => [member.name, member.listExecutables()])),
+    explainNoService: () => explainSilentServers(all),
+    explainEarlyExit: adviseOnEarlyExit,
+  };
+
+  return {
+    ...simulator,
+    ...nodes,
+    members,
+    close() {
+      unbind?.();
+      simulator.close();
+    },
+    get output() {
+      return [
+        ...all.flatMap((member) => member.readLogs()),
+        ...simulator.output.filter(({ node }) => !byName.has(node)),
+      ];
+    },
+  };
+}
+
+function placeMembers(
+  plan: MembersPlan,
+  config: Cluster['config'],
+): { cluster: Cluster; setups: MemberSetup[]; layout: NetworkLayout } {
+  const sharesLocalhost = plan.members.network === 'shared';
+  const planned = planMembers(plan);
+  const ports = assignMemberPorts(
+    planned.map(({ group, index }) => requestMemberPorts(group, index)),
+    sharesLocalhost,
+  );
+  const machines = [...planned.map(({ name }) => name), ADAPTER_MACHINE];
+  const addresses = Object.fromEntries(
+    machines.map((name, i) => [name, sharesLocalhost ? '127.0.0.1' : `10.77.${i}.2`]),
+  );
+  const members = planned.map(({ name, index }, i) => ({
+    name,
+    index,
+    host: addresses[name]!,
+    ports: ports[i]!,
+    dir: NATIVE_DATA_FOLDER,
+  }));
+  const cluster = assembleCluster(plan, members, config, PASSWORD);
+  const setups = planned.map(({ group }, i) => ({
+    plan,
+    group,
+    scope: { member: members[i]!, cluster, folder: plan.folder },
+  }));
+  return { cluster, setups, layout: { addresses, sharesLocalhost } };
+}

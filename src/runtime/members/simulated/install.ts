@@ -1,0 +1,113 @@
+import { constants } from 'node:fs';
+import { posix } from 'node:path';
+import type { ExitStatus } from '../../hosts/host.js';
+import type { SimulatedDisk } from '../../hosts/sim/disk.js';
+import type { Inode } from '../../hosts/sim/disk-tree.js';
+import { EPOCH_SECONDS } from '../../hosts/sim/lockstep/frames.js';
+import { createSimulator } from '../../hosts/sim/simulator.js';
+import { expandMemberTemplate } from '../api/member-template.js';
+import type { MemberGroupSection } from '../api/members.js';
+import { createMemberProgram, type MemberSetup } from './programs.js';
+
+/** `install` runs in a simulation of its own, with a fixed seed, so that all runs can begin with a copy of one result. */
+
+type MemberFiles = readonly (readonly [path: string, text: string])[];
+
+/** The latest result for each member. Loading a system file again forgets it, because the command may read other files. */
+const installed = new WeakMap<MemberGroupSection, Map<string, { key: string; disk: SimulatedDisk }>>();
+
+const ignore = () => {};
+const mountDirectly = (disk: SimulatedDisk) => disk.mount(0, () => true, ignore);
+
+/** Fills a member's empty disk. Returns a message for the user if that fails. Throws NotSimulableError. */
+export function installMember(setup: MemberSetup, disk: SimulatedDisk, timeout: number): string | undefined {
+  const { group, scope } = setup;
+  const { name } = scope.member;
+  const files: MemberFiles = Object.entries(group.files ?? {}).map(([path, text]) => [
+    posix.normalize(path),
+    expandMemberTemplate(text, scope),
+  ]);
+  if (group.install === undefined) return void writeFiles(disk, files);
+  const key = JSON.stringify([files, expandMemberTemplate(group.install, scope)]);
+  if (!installed.has(group)) installed.set(group, new Map());
+  const results = installed.get(group)!;
+  if (results.get(name)?.key !== key) {
+    const result = simulateInstall(setup, files, timeout);
+    if (result.status === undefined) return `the install command of ${name} (members.timeout) timed out`;
+    if (result.status.code !== 0)
+      return `the install command of ${name} exited with ${formatMemberExit(result.status)}`;
+    results.set(name, { key, disk: result.disk });
+  }
+  copyDisk(results.get(name)!.disk, disk);
+  return undefined;
+}
+
+export function formatMemberExit({ code, stderrTail }: ExitStatus): string {
+  return [`code ${code}`, stderrTail || []].flat().join(': ');
+}
+
+function simulateInstall(
+  setup: MemberSetup,
+  files: MemberFiles,
+  timeout: number,
+): { disk: SimulatedDisk; status: ExitStatus | undefined } {
+  const { name, host } = setup.scope.member;
+  let status: ExitStatus | undefined;
+  const program = createMemberProgram(setup.group.install!, setup, {});
+  program.native!.program.argv.unshift('/bin/sh', '-c', 'exec "$0" "$@" </dev/null');
+  const simulator = createSimulator(
+    { seed: 0, inbox: 0, programs: { [name]: program }, layout: { addresses: { [name]: host } } },
+    {
+      started: ignore,
+      published: ignore,
+      reported: ignore,
+      broken: ignore,
+      exited: (_name, _incarnation, exit) => void (status = exit),
+    },
+  );
+  const { disk } = simulator.machineOf(name);
+  writeFiles(disk, files);
+  try {
+    simulator.start(name, 1);
+    simulator.run(() => status !== undefined || simulator.now() > timeout);
+  } finally {
+    simulator.close();
+  }
+  return { disk, status };
+}
+
+function writeFiles(disk: SimulatedDisk, files: MemberFiles): void {
+  const mounted = mountDirectly(disk);
+  const folders = new Set(['.']);
+  function createFolder(path: string): void {
+    if (folders.has(path)) return;
+    createFolder(posix.dirname(path));
+    mounted.mkdir(path);
+    folders.add(path);
+  }
+  for (const [path, text] of files) {
+    createFolder(posix.dirname(path));
+    mounted.open(0, path);
+    mounted.write(0, 0, Buffer.from(text));
+  }
+  disk.attributes.set('.', { modifiedAt: EPOCH_SECONDS, mode: constants.S_IFDIR | 0o700 });
+  disk.close();
+}
+
+function copyDisk(source: SimulatedDisk, disk: SimulatedDisk): void {
+  const mounted = mountDirectly(disk);
+  const firstNames = new Map<Inode, string>();
+  for (const { path, inode } of source.listing()) {
+    if (firstNames.has(inode)) mounted.link(firstNames.get(inode)!, path);
+    else if (inode.target !== undefined) mounted.symlink(path, inode.target);
+    else if (inode.contents === undefined) mounted.mkdir(path);
+    else {
+      mounted.open(0, path);
+      mounted.truncate(0, inode.contents.length());
+      for (const { at, bytes } of inode.contents.extents()) mounted.write(0, at, bytes);
+    }
+    firstNames.set(inode, path);
+  }
+  for (const [path, { mode }] of source.attributes) disk.attributes.set(path, { modifiedAt: EPOCH_SECONDS, mode });
+  disk.close();
+}

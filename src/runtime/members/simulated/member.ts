@@ -1,0 +1,137 @@
+import { realpathSync } from 'node:fs';
+import { KILL_MARKER, type MemberLoss } from '../../../history/member-losses.js';
+import type { ExitStatus } from '../../hosts/host.js';
+import type { MemberLine } from '../../hosts/member-host.js';
+import type { LinkCommand } from '../../hosts/sim/lockstep/environment.js';
+import { createStampedLog } from '../../hosts/sim/lockstep/stamped-log.js';
+import type { NodeOutput, Simulator } from '../../hosts/sim/simulator.js';
+import type { Timer } from '../../node-api/program.js';
+import { MEMBER_EVENT_VARIABLES } from '../api/members.js';
+import { createEventSplitter } from '../event-files.js';
+import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
+import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
+import type { MemberServer } from '../real/member-server.js';
+import { createDiskTrace, type DiskTrace } from './disk-trace.js';
+import { formatMemberExit, installMember } from './install.js';
+import { quoteSimulatedLogFile, readSimulatedLogFiles } from './log-files.js';
+import { createMemberProgram, type MemberSetup } from './programs.js';
+
+/** One member on a simulated machine, over the whole run. */
+export interface SimulatedMember
+  extends Pick<MemberServer, 'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess'> {
+  program: LinkCommand;
+  install(timeout: number): string | undefined;
+  start(): void;
+  end(losesPower: boolean): void;
+  pause(paused: boolean): void;
+  exited(status: ExitStatus): void;
+  /** Makes its writes so far durable, and resets the counts of `diskTrace`. */
+  finishStartup(): void;
+  diskTrace: DiskTrace;
+  listExecutables(): string[];
+  /** Returns what its finished incarnations have printed, and its log files. */
+  readLogs(): NodeOutput[];
+}
+
+export interface SimulatedMemberPorts {
+  /** The simulator is created later, because it needs the programs. */
+  simulator(): Simulator;
+  canStall: boolean;
+  onEvent(line: MemberLine): void;
+  onExit(why: string): void;
+  onLoss(loss: MemberLoss): void;
+}
+
+/** A server that exits after a disk error has done nothing wrong. As under a service manager, it restarts after this many ns. */
+const RESTART_DELAY = 500e6;
+const LIBRARY_PATH = /\.so(\.|$)/;
+
+export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMemberPorts): SimulatedMember {
+  const { simulator, canStall } = ports;
+  const { name } = setup.scope.member;
+  const machine = () => simulator().machineOf(name);
+  const listSockets = () => simulator().network.listListeners(name, 'tcp');
+  const tail = () => machine().latestCode?.outputTail?.() || quoteSimulatedLogFile(machine().disk);
+  const diskTrace = createDiskTrace();
+  const executables = new Set<string>();
+  const killTimes = new Map<number, number>();
+  let incarnation = 0;
+  let isRunning = false;
+  let isPaused = false;
+  let restart: Timer | undefined;
+  let splitters: ReturnType<typeof createEventSplitter>[];
+
+  function start(): void {
+    isRunning = true;
+    splitters = MEMBER_EVENT_VARIABLES.map(createEventSplitter);
+    simulator().start(name, ++incarnation);
+    if (isPaused) simulator().pause(name, incarnation, true);
+  }
+
+  function damageDisk(losesPower: boolean): void {
+    const { disk } = machine();
+    if (losesPower && disk.faults.tear === 1) return disk.crash();
+    if (losesPower) disk.dropUnsyncedWrites();
+    if (disk.faults.flip) disk.crash(false);
+  }
+
+  return {
+    name,
+    diskTrace,
+    start,
+    program: createMemberProgram(setup.group.command, setup, {
+      canStall,
+      onCode: (path) => LIBRARY_PATH.test(path) || executables.add(path),
+      onOutput(index, bytes) {
+        for (const text of splitters[index]!(bytes)) ports.onEvent({ member: name, life: incarnation, text });
+      },
+    }),
+    install: (timeout) => installMember(setup, machine().disk, timeout),
+    end(losesPower) {
+      if (isRunning) killTimes.set(incarnation, simulator().now());
+      [isRunning, isPaused] = [false, false];
+      restart?.cancel();
+      const peers = simulator().network.listPeers(name);
+      simulator().halt(name, losesPower);
+      damageDisk(losesPower);
+      ports.onLoss({ member: name, cause: losesPower ? 'power-loss' : 'crash', ...diskTrace.take(), peers });
+    },
+    pause(paused) {
+      isPaused = paused;
+      simulator().pause(name, incarnation, paused);
+    },
+    exited(status) {
+      isRunning = false;
+      if (!status.afterDiskError) return ports.onExit(formatMemberExit({ ...status, stderrTail: tail() }));
+      ports.onLoss({ member: name, cause: 'disk-error', ...diskTrace.take(), peers: [] });
+      restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
+    },
+    finishStartup() {
+      machine().latestCode?.flushMappings?.();
+      machine().disk.writeBack();
+      diskTrace.counts.clear();
+    },
+    hasProcess: () => isRunning,
+    isListening: () => hasOwnPort(setup.scope.member, listSockets()),
+    explainAddress: () => explainWrongAddress(setup.scope, listSockets()),
+    tail,
+    listExecutables: () => [...executables].filter((path) => path !== realpathSync('/bin/sh')),
+    readLogs() {
+      const log = createStampedLog();
+      for (let life = 1; life <= incarnation; life++) {
+        const output = simulator().output.find((one) => one.node === name && one.incarnation === life);
+        if (output !== undefined) log.append(`${output.text.trimEnd()}\n`, undefined);
+        if (killTimes.has(life)) log.append(`${KILL_MARKER}\n`, killTimes.get(life));
+      }
+      const files = readSimulatedLogFiles(machine().disk).map(({ path, text }) => ({
+        file: `${KEPT_MEMBERS_FOLDER}/${name}/${path}`,
+        text,
+      }));
+      return [{ file: `${name}.member.log`, text: log.text() }, ...files].map((one) => ({
+        node: name,
+        incarnation: 1,
+        ...one,
+      }));
+    },
+  };
+}

@@ -1,0 +1,94 @@
+import { delimiter, dirname } from 'node:path';
+import { getOrCreate } from '../../../support/collections.js';
+import { compiledEntry } from '../../../support/package-root.js';
+import type { MembersPlan } from '../../faults/outside-plan.js';
+import { locateExecutable } from '../../hosts/process/executable-check.js';
+import { createNativeLinkCommand, type LinkCommand } from '../../hosts/sim/lockstep/environment.js';
+import { type NativeServer, resolveShim } from '../../hosts/sim/native/program.js';
+import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
+import type { AdapterSettings } from '../adapter/adapter-main.js';
+import type { TemplateScope } from '../api/member-template.js';
+import { MEMBER_EVENT_VARIABLES, type MemberGroupSection } from '../api/members.js';
+import { expandMemberCommand, NO_PROXY, planMembers } from '../cluster-layout.js';
+import { memberSearchPath } from '../requirements.js';
+
+/** What the native link starts for the members of a cluster and for their adapter. */
+
+export interface MemberSetup {
+  plan: MembersPlan;
+  group: MemberGroupSection;
+  scope: TemplateScope;
+}
+
+const EVENT_FILES = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `/run/events.${i}.jsonl`]));
+const SETTINGS_FILE = '/run/adapter.json';
+
+/** Threads run one at a time, so V8's helpers would only add switches. A run is too short to repay an optimizing compiler. */
+const ADAPTER_FLAGS = [
+  '--single-threaded',
+  '--v8-pool-size=1',
+  '--no-opt',
+  '--no-wasm-tier-up',
+  '--no-wasm-dynamic-tiering',
+  '--min-semi-space-size=16',
+];
+
+/** Asking a version manager is slow. */
+const shimTargets = new Map<string, string | undefined>();
+
+export function createMemberProgram(template: string, { plan, scope }: MemberSetup, server: NativeServer): LinkCommand {
+  const command = expandMemberCommand(template, scope);
+  const searchPath = memberSearchPath(plan);
+  const found = locateExecutable(firstWordOf(command), { PATH: searchPath });
+  const managed = found && getOrCreate(shimTargets, found, () => resolveShim(found));
+  const PATH = managed ? `${dirname(managed)}${delimiter}${searchPath}` : searchPath;
+  const program = {
+    argv: ['/bin/sh', '-c', command],
+    cwd: NATIVE_DATA_FOLDER,
+    variables: { ...NO_PROXY, ...EVENT_FILES, PATH },
+  };
+  return {
+    ...createNativeLinkCommand([firstWordOf(command), `(member ${scope.member.name})`], program),
+    server: { ...server, outputs: Object.values(EVENT_FILES) },
+  };
+}
+
+export function createAdapterProgram(
+  plan: MembersPlan,
+  settings: AdapterSettings,
+  onStdout: (bytes: Buffer) => void,
+): LinkCommand {
+  const program = {
+    argv: [process.execPath, ...ADAPTER_FLAGS, compiledEntry('src/runtime/members/adapter/adapter-main.ts'), 'cluster'],
+    cwd: plan.folder,
+    variables: {
+      ...NO_PROXY,
+      PATH: memberSearchPath(plan),
+      TOUCHSTONE_CLUSTER: SETTINGS_FILE,
+      UV_THREADPOOL_SIZE: '1',
+    },
+  };
+  return {
+    ...createNativeLinkCommand([plan.adapter], program),
+    server: { files: { [SETTINGS_FILE]: JSON.stringify(settings) }, onStdout },
+  };
+}
+
+/** Returns the programs that the members are known to run, each with the files in {folder} that it is given. */
+export function listMemberPrograms(plan: MembersPlan): string[][] {
+  const PATH = memberSearchPath(plan);
+  const commands = [
+    ...planMembers(plan).map(({ group }) => group.command),
+    ...Object.keys(plan.members.requires ?? {}),
+  ];
+  return [...new Set(commands)].flatMap((command) => {
+    const words = [firstWordOf(command), ...(command.match(/\{folder\}[\w./-]+/g) ?? [])];
+    const [name, ...files] = words.map((word) => word.replace('{folder}', plan.folder));
+    const path = locateExecutable(name!, { PATH });
+    return path === undefined ? [] : [[path, ...files]];
+  });
+}
+
+function firstWordOf(command: string): string {
+  return /^\s*(?:(?:exec|\w+=\S*)\s+)*(\S*)/.exec(command)![1]!;
+}
