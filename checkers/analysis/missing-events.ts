@@ -265,13 +265,18 @@ function* findChosenExecutions(history: History): Iterable<Omission> {
   }
 }
 
+/** Returns the leaders' own votes and the vote messages, in the order of the history. */
+function voteRowsOf(history: History): Int32Array {
+  const { messages, events } = history.header.spec.consensus!;
+  return Int32Array.from([...rowsOfKind(history, 'node', events.vote), ...sendsOfType(history, messages.vote)]).sort();
+}
+
 /** Maps a cluster, a transaction and whether the instance is its decision to the vote that completed a majority. */
 function findMajorities(history: History): ReadonlyMap<string, number> {
-  const { messages, events, ordered } = history.header.spec.consensus!;
+  const { ordered } = history.header.spec.consensus!;
   const { ofNode, nodes } = ownershipTimelineOf(history);
   const [voters, chosen] = [new Map<string, Set<string>>(), new Map<string, number>()];
-  const votes = Int32Array.from([...rowsOfKind(history, 'node', events.vote), ...sendsOfType(history, messages.vote)]);
-  for (const row of votes.sort()) {
+  for (const row of voteRowsOf(history)) {
     const [{ ballot, accepted }, node] = [history.body(row), nodeAt(history, row)];
     for (const vote of Array.isArray(accepted) ? accepted : []) {
       const key = `${ofNode(node)} ${vote?.tx} ${vote?.phase !== ordered}`;
@@ -302,7 +307,7 @@ function* findOwnVotes(history: History): Iterable<Omission> {
   };
   const ownVotes = rowsOfKind(history, 'node', events.vote);
   const lastVotes = new Map(Array.from(ownVotes, (row) => [history.process[row], row]));
-  const voteOf = indexSenders([...ownVotes, ...sendsOfType(history, messages.vote)], 'accepted');
+  const voteOf = indexSenders(voteRowsOf(history), 'accepted');
   let proposalOf: typeof voteOf | undefined;
   for (const row of rowsOfKind(history, 'node', events.execute)) {
     const [node, process] = [nodeAt(history, row), history.process[row]];

@@ -1,6 +1,7 @@
 import { shardBank } from '../../../src/engine/catalog/shard-bank.js';
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { openScenario, SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { withSeed } from '../../../src/engine/scenario/overrides.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { explainUnknown } from '../../../src/report/terminal/check-table.js';
 import { testSystem } from '../../support/systems/system-contract.js';
@@ -71,4 +72,10 @@ test('reports the in-doubt transfer and the unstarted operations of a client tha
   );
   expect(verdict.remarks).toContain('1 of 3 operations never started because their clients were down');
   expect(explainUnknown(checks.find(({ checker }) => checker === 'atomic-commit')!)).toContain('c1-1 is in doubt');
+});
+
+test('a follower that votes again as a later leader still counts for the earlier quorum', () => {
+  const scenario = withSeed(openScenario('scenarios/shard-bank/reference-all-weather.yaml'), 329607232);
+  const { verdict } = checkInSimulation(scenario);
+  expect(verdict).toMatchObject({ verdict: 'pass' });
 });
