@@ -152,12 +152,13 @@ function findIgnoredArgument(calls: readonly MappedCall[]): string | undefined {
  */
 function findUnknownUpdate({ name }: Checker, header: Header, calls: readonly MappedCall[]): string | undefined {
   if (name !== 'set' && name !== 'counter') return undefined;
-  const isRead = (operation: string) => header.checks.some((check) => operationsReadBy(check).has(operation));
+  const isRead = (operation: string) =>
+    header.spec.readOnly?.[operation] === true || header.checks.some((check) => operationsReadBy(check).has(operation));
   const others = calls.filter((call) => call.fields === undefined && !call.isHarness && !isRead(call.name));
   const [unknown] =
     [...groupByKey(others, (call) => call.name).values()].find((own) => !isShownReadOnly(name, own, calls)) ?? [];
   return (
     unknown &&
-    `${unknown.place}: no check knows the operation "${unknown.name}", which may have changed the ${name}. Give it "weight: 0" to leave it out`
+    `${unknown.place}: no check knows the operation "${unknown.name}", which may have changed the ${name}. Give it "readOnly: true" if it does not, or "weight: 0" to leave it out`
   );
 }

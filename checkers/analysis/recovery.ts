@@ -2,9 +2,9 @@ import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
+import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
-import { isUpdate } from '../core/exercise/updates.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
 import { clientRepliesOf } from './replies.js';
@@ -81,13 +81,13 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
 
   // A snapshot may stay incomplete for good, and snapshot-consistency checks whether it should have.
   const own = [...invoke.keys()].filter((i) => !isHarness(i) && end[i] >= 0 && args(i).do !== spec.snapshots?.collect);
-  const kinds = [...groupByKey(own, (i) => `${args(i).do} ${isUpdate(args(i))}`).values()];
+  const kinds = [...groupByKey(own, (i) => `${args(i).do} ${isUpdateIn(spec, args(i))}`).values()];
   const silences = kinds.flatMap((operations) =>
     [...groupByKey(operations, (i) => history.participants[at[i]])].flatMap(([silentNode, sent]) =>
       findOutage(sent, WAS_UNAVAILABLE).map((outage) => ({ ...outage, silentNode })),
     ),
   );
-  const lastUpdate = own.findLast((i) => ending[i] === ENDED_OK && isUpdate(args(i))) ?? -1;
+  const lastUpdate = own.findLast((i) => ending[i] === ENDED_OK && isUpdateIn(spec, args(i))) ?? -1;
   // An early fault may leave an operation no time to succeed even once. A calm phase still shows that it is unavailable.
   const mustRecover = lastEnd >= 0 && patience < Infinity;
   const isExpectedToWork = (operations: readonly number[]) =>
@@ -99,7 +99,7 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
     .map((outage) => {
       if (isUnconditional(spec, outage.name)) return outage;
       const later = outage.attempts.slice(outage.attempts.length >> 1);
-      const isOnlyKind = isUpdate(args(later[0])) && lastUpdate < later[0];
+      const isOnlyKind = isUpdateIn(spec, args(later[0])) && lastUpdate < later[0];
       return { ...outage, mayBeDeclined: later.some((i) => outcomes[i] >= (isOnlyKind ? OWN_ERROR : OTHER_ERROR)) };
     });
   return [...silences, ...refusals];

@@ -24,7 +24,8 @@ const REQUIRED_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
  * read or dequeue returns `value`, which is null if there is none. The result `{ok: false}` means that a `cas` found
  * another value, or that any other operation had no effect.
  *
- * An operation that the model does not have, or that lacks a field, might explain any result. Nothing is checked then.
+ * An operation that the model does not have and that is not `readOnly`, or one that lacks a field, might explain any result.
+ * Nothing is checked then.
  */
 export function readRecordedObjects(history: History, kind: ObjectKind): ObjectLog | { unsupported: string } {
   const { count, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
@@ -39,7 +40,7 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
       unsupported: `the operation "${name}" (event ${invoke[index]}) ${problem}`,
     });
     if (!Object.hasOwn(known, name)) {
-      if (isHarness(index)) continue;
+      if (isHarness(index) || history.header.spec.readOnly?.[name] === true) continue;
       return reject(`is not one of a ${kind}'s: ${Object.keys(known).join(', ')}`);
     }
     const operation = known[name];

@@ -152,6 +152,8 @@ export interface SystemSpec {
   renames?: Record<string, Record<string, string>>;
   /** For a system file: the `errors` of each operation that has them, as results by error code. */
   errorResults?: Record<string, Record<string, Record<string, unknown>>>;
+  /** For a system file: whether an operation changes nothing that a check reads. For those not listed, the name decides. */
+  readOnly?: Record<string, boolean>;
   /** For a system file: the requests of `setup`, unless that is a function. */
   setup?: { operation: string; arguments: Record<string, unknown> }[];
   /**

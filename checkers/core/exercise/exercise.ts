@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { DECLINED, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
@@ -7,8 +8,8 @@ import { isBetweenGroups } from '../../analysis/transfer-groups.js';
 import { type FaultExercise, faultImpactOf } from './faults.js';
 import { type FinalReadCoverage, measureFinalReads } from './final-state.js';
 import { countLeaderChanges } from './leaders.js';
+import { observableEffectsOf } from './observable-effects.js';
 import { findUnseenWrites, type UnseenWrites } from './unseen-writes.js';
-import { isUpdate, observableEffectsOf } from './updates.js';
 
 /** What a run exercised. gaps.ts compares it with what the scenario asked for. */
 export interface RunExercise {
@@ -52,7 +53,7 @@ export function measureExercise(history: History, planned?: number): RunExercise
   const { invoke, args, isHarness } = clientOperationsOf(history);
   const effects = observableEffectsOf(history);
   const byClients = invoke.map((_, i) => i).filter((i) => !isHarness(i));
-  const updates = byClients.filter((i) => history.header.host !== 'import' && isUpdate(args(i)));
+  const updates = byClients.filter((i) => history.header.host !== 'import' && isUpdateIn(history.header.spec, args(i)));
   const counts = [0, 0, 0];
   for (const i of byClients) counts[effects[i]]++;
   const [tookEffect, declined, unanswered] = [counts[TOOK_EFFECT], counts[DECLINED], counts[UNANSWERED]];

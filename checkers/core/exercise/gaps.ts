@@ -1,5 +1,6 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { createFaultLookup } from '../../analysis/fault-lookup.js';
@@ -26,7 +27,6 @@ import { warnAboutFaults } from './fault-gaps.js';
 import { faultImpactOf } from './faults.js';
 import { warnAboutUnreplacedLeaders } from './leaders.js';
 import type { UnseenWrites } from './unseen-writes.js';
-import { READ_KINDS } from './updates.js';
 
 /**
  * A gap is something that the scenario asked for and that did not happen. There is one rule: a gap is a warning, unless
@@ -166,13 +166,13 @@ function findLowLoad(history: History, { operations }: RunExercise): ExerciseGap
 function findMissingEffects(history: History, { kinds, operations }: RunExercise): ExerciseGap[] {
   const isLog = history.header.host === 'import';
   if (!isLog && !asksForEffects(history)) return [];
-  const hasOnlyReads = kinds.every(({ kind, tookEffect }) => tookEffect === 0 || READ_KINDS.includes(kind));
+  const hasOnlyReads = kinds.every(({ kind, tookEffect }) => tookEffect === 0 || isRead(history, kind));
   return kinds.flatMap((counts) => {
     const { kind, invoked, tookEffect, failed } = counts;
     if (tookEffect > 0 || (isLog && invoked < MIN_ATTEMPTS)) return [];
     // A log does not say which operations were meant to succeed, and it needs only one kind of write.
     const isDecisive = isLog
-      ? hasOnlyReads && failed === invoked && !READ_KINDS.includes(kind)
+      ? hasOnlyReads && failed === invoked && !isRead(history, kind)
       : (invoked >= MIN_ATTEMPTS || operations.tookEffect === 0) && !isAlwaysCollectedEarly(history, counts);
     const name = kind.endsWith(BETWEEN_CLUSTERS)
       ? `"${kind.replace(BETWEEN_CLUSTERS, `"${BETWEEN_CLUSTERS}`)}`
@@ -183,6 +183,8 @@ function findMissingEffects(history: History, { kinds, operations }: RunExercise
   });
 }
 
+const isRead = ({ header }: History, kind: string) => !isUpdateIn(header.spec, { do: kind });
+
 function describeNoEffect(history: History, { kind, declined }: KindExercise): string {
   const { isHarness } = clientOperationsOf(history);
   if (
@@ -191,7 +193,7 @@ function describeNoEffect(history: History, { kind, declined }: KindExercise): s
     )
   )
     return 'never took effect, because those that succeeded change nothing, like an add of 0';
-  if (declined > 0 && READ_KINDS.includes(kind)) return 'never returned a value';
+  if (declined > 0 && isRead(history, kind)) return 'never returned a value';
   if (declined > 0) return 'never took effect, because every answer was a refusal or an error';
   const wasResultSent = clientRepliesOf(history).some(
     ({ row, operation }) =>

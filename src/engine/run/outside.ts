@@ -1,6 +1,8 @@
+import { isUpdate } from '../../history/updates.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/members/requirements.js';
 import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from '../../runtime/outside/outside-system.js';
+import { groupByKey } from '../../support/collections.js';
 import { maskPasswords } from '../../support/redact.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { RunNotStartedError } from './not-started-error.js';
@@ -66,9 +68,10 @@ function findMemberNeeds(scenario: Scenario, plan: OutsidePlan): Omit<MemberNeed
 export function findAdapterNeeds({
   limits,
   definition,
-}: Scenario): Pick<MemberNeeds, 'ownCodes' | 'requestTimeoutMs' | 'replyFields'> {
+}: Scenario): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'requestTimeoutMs' | 'replyFields'> {
   return {
     ownCodes: Object.values(definition.spec.errorResults ?? {}).flatMap((byCode) => Object.keys(byCode).map(Number)),
+    readOnly: declareReadOnlyRequests(definition),
     requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
     replyFields: Object.fromEntries(
       Object.entries(definition.spec.messages).map(([type, { body }]) => [
@@ -77,6 +80,15 @@ export function findAdapterNeeds({
       ]),
     ),
   };
+}
+
+/** An adapter sees only the type of a request. That type changes nothing if no operation that uses it does. */
+function declareReadOnlyRequests({ operations }: Scenario['definition']): Record<string, boolean> {
+  const byType = groupByKey(Object.entries(operations), ([name, { requestType = name }]) => requestType);
+  const declared = [...byType].filter(([, users]) => users.some(([, { readOnly }]) => readOnly !== undefined));
+  return Object.fromEntries(
+    declared.map(([type, users]) => [type, users.every(([name, { readOnly }]) => !isUpdate({ do: name }, readOnly))]),
+  );
 }
 
 const HIDDEN = '***';

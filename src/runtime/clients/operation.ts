@@ -19,6 +19,10 @@ interface OperationBase {
   clusterArgument?: string;
   /** The optional feature that all nodes must list in `init_ok`. Such an operation is not in the default mix. */
   feature?: string;
+  /** Whether the operation changes nothing that a check reads. By default, its name decides. */
+  readOnly?: boolean;
+  /** The type of the request, if that is fixed and differs from the operation's name. */
+  requestType?: string;
   /** Generates random arguments for a workload. */
   draw(context: GenerationContext): Record<string, unknown>;
 }

@@ -137,3 +137,11 @@ test.each<[string, string[], string, string, RegExp[]]>([
     warnings: notes.map((note) => expect.stringMatching(note)),
   }),
 );
+
+test.each([
+  ['{readOnly: true}', 'pass'],
+  ['{}', 'unknown'],
+])('with the operation "compact: %s", which the register lacks, the verdict is %s', (definition, verdict) => {
+  const handle = `(b, data) => b.type === 'compact' ? {} : (${KEYED_STORE})(b, data)`;
+  expect(simulateWithServer([READ, WRITE, `compact: ${definition}`], REGISTER, handle)).toMatchObject({ verdict });
+});

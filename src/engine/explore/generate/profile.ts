@@ -2,9 +2,9 @@ import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { operationEffectsOf, UNANSWERED } from '../../../../checkers/analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
 import { clientRepliesOf } from '../../../../checkers/analysis/replies.js';
-import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
+import { isUpdateIn } from '../../../history/updates.js';
 import type { DiskCall } from '../../../runtime/node-api/machine-faults.js';
 import { groupByKey } from '../../../support/collections.js';
 
@@ -92,7 +92,7 @@ export function measureOperations(history: History) {
   const succeeded = own.filter((i) => ending[i] === ENDED_OK);
   if (succeeded.length === 0) return { startupMs: 0, latencyMs: 0, answeredShare: 1 };
   const { time } = history;
-  const updates = succeeded.filter((i) => isUpdate(args(i)));
+  const updates = succeeded.filter((i) => isUpdateIn(history.header.spec, args(i)));
   const started = Math.min(...(updates.length > 0 ? updates : succeeded).map((i) => end[i]!));
   // Earlier operations may have waited for the first election.
   const kinds = groupByKey(

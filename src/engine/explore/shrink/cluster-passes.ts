@@ -1,4 +1,4 @@
-import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
+import { isUpdate } from '../../../history/updates.js';
 import { mapLazily } from '../../../support/collections.js';
 import { ddminAsync } from '../../../support/ddmin.js';
 import { countParts, type PlannedOperation, type ShrinkCandidate } from './candidate.js';
@@ -102,7 +102,7 @@ const COARSE_CUTS: readonly ((candidate: ShrinkCandidate, run: FailingRun) => Sh
   (candidate) =>
     withOperations(
       candidate,
-      candidate.operations.filter(({ operation }) => isUpdate({ do: operation })),
+      candidate.operations.filter(({ operation }) => isUpdate({ do: operation }, undefined)),
     ),
   ...HALVES.flatMap((keeps) => {
     const halve = <Part>(parts: readonly Part[]) => parts.filter((_, i) => keeps(i, parts.length));

@@ -5,8 +5,8 @@
 
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 import type { History } from '../../../history/history.js';
+import { isUpdate } from '../../../history/updates.js';
 import { replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
@@ -99,7 +99,7 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
 
   for (const count of [0, 1]) yield cutRun(evidence, cited.length > 0 ? cited : nearby, nearest.slice(0, count));
   yield cutRun(evidence, nearby, []);
-  const updates = earlier.filter(({ operation }) => isUpdate({ do: operation })).slice(-RECENT_OPERATIONS);
+  const updates = earlier.filter(({ operation }) => isUpdate({ do: operation }, undefined)).slice(-RECENT_OPERATIONS);
   // Only the final reads can show what updates alone have done.
   if (updates.length > 1 && evidence.endedBy === 'settling') yield cutRun(evidence, startTogether(updates), []);
   yield evidence.prefix;

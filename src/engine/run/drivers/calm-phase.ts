@@ -1,5 +1,5 @@
 import { MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
-import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
+import { isUpdate } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { Patience } from '../patience.js';
@@ -25,7 +25,7 @@ export function runCalmPhase(
 ): void {
   const used = Object.keys(mix).filter((name) => mix[name]! > 0 && ports.operations[name]!.feature === undefined);
   // Reads come first, because an update may overwrite the damage that they would show.
-  const reads = used.filter((name) => !isUpdate({ do: name }));
+  const reads = used.filter((name) => !isUpdate({ do: name }, ports.operations[name]!.readOnly));
   const names = calm === 'reads' ? reads : [...new Set([...reads, ...used])];
   const steps = probeInRounds(names, patience, requests, ports);
 

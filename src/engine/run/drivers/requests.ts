@@ -1,4 +1,4 @@
-import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
+import { isUpdate } from '../../../history/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../../runtime/clients/operation.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
@@ -91,7 +91,9 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     generateFor(client, clientIndex, target) {
       for (let draws = 1; ; draws++) {
         const request = generate(client, clientIndex, generated, target);
-        const isEmpty = isUpdate({ do: target.name }) && !isUpdate({ ...request.arguments, do: target.name });
+        const { readOnly } = request.operation;
+        const isEmpty =
+          isUpdate({ do: target.name }, readOnly) && !isUpdate({ ...request.arguments, do: target.name }, readOnly);
         if ((request.at === target.at && !isEmpty) || draws === MAX_DRAWS) return request;
       }
     },

@@ -1,8 +1,8 @@
 import { rolesOf } from '../../../history/groups.js';
+import { isUpdate } from '../../../history/updates.js';
 import { startCoroutine } from '../../../runtime/clients/session.js';
 import { FOLLOWER, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
 import type { MembersPlan } from '../../../runtime/faults/outside-plan.js';
-import { isReadOnlyRequest } from '../../../runtime/members/api/adapter-protocol.js';
 import { nameGroupMembers } from '../../../runtime/members/api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -41,11 +41,11 @@ export function chooseProbeRequest({ scenario, system, header, placement }: RunC
   const { byAccount = [], operations = [] } = system.finalRead ?? {};
   for (const name of [used, byAccount, operations].flat()) {
     const operation = system.operations[name]!;
-    if (!isReadOnlyRequest({ type: name, txn: [] })) continue;
+    if (name !== 'txn' && isUpdate({ do: name }, operation.readOnly)) continue;
     const first = startCoroutine(operation, operation.draw(context), { ...context, tx: 'probe', memory: {} }).next();
     const request = first.done ? undefined : first.value.ask?.[0]?.body;
     if (Array.isArray(request?.txn)) return { ...request, txn: request.txn.map((step) => ['r', step?.[1], null]) };
-    if (request !== undefined && isReadOnlyRequest(request)) return request;
+    if (request !== undefined && !isUpdate({ do: request.type }, operation.readOnly)) return request;
   }
   return undefined;
 }

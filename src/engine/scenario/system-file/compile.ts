@@ -34,6 +34,8 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const { checkers, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
   validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
 
+  declareReadOnly(spec, operations, definitions, checks.checks);
+
   const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
     name,
     Number(feature === undefined),
@@ -81,6 +83,16 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...(finalRead && { finalRead }),
     ...(setup && { setup }),
   });
+}
+
+/** Records in `spec` what the operations declare. */
+function declareReadOnly(spec: SystemSpec, operations: System['operations'], own: object, checks: string[]): void {
+  // A message log keeps what a `poll` returns, but a queue does not.
+  if ('poll' in own && !checks.includes('message-log')) operations.poll!.readOnly ??= false;
+  const declared = Object.entries(operations).flatMap(([name, { readOnly }]) =>
+    readOnly === undefined ? [] : [[name, readOnly] as const],
+  );
+  if (declared.length > 0) spec.readOnly = Object.fromEntries(declared);
 }
 
 /** Reports the durations that match the schema, but that no scenario could use. */

@@ -53,6 +53,8 @@ export interface OperationDefinition {
   /** A generator for each argument, or a function that returns all arguments. */
   args?: Fields | ((context: ArgumentContext) => Fields);
   weight?: number;
+  /** Whether the operation changes nothing that a check reads. */
+  readOnly?: boolean;
   /** The type of the request, or a function that builds its body. */
   request?: string | ((args: Fields, context: { tx: string; memory: SessionMemory }) => Body);
   replyType?: string;

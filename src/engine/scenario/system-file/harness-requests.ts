@@ -1,7 +1,7 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
-import { isUpdate } from '../../../../checkers/core/exercise/updates.js';
 import { CHECKERS } from '../../../../checkers/registry.js';
 import type { SystemSpec } from '../../../history/header.js';
+import { isUpdate } from '../../../history/updates.js';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
 import type { EndedOperation, SetupRequest, System } from '../../../systems/api/system.js';
 import { isPossibleSum } from '../../../systems/maelstrom/counters.js';
@@ -94,7 +94,7 @@ export function compileSetup(
         });
       else source.validate(operations[operation]!.arguments as GrammarSchema, args, [...path, operation]);
     }
-    const misled = findMisledCheck(checks, operation, args);
+    const misled = findMisledCheck(checks, operation, args, operations[operation]?.readOnly);
     if (misled !== undefined)
       source.report({
         path,
@@ -113,8 +113,13 @@ export function listSetupRequests(entries: Extract<SystemDocument['setup'], read
 }
 
 /** Finds a check whose initial state the request changes. One with a `key` may write a key that no client uses. */
-function findMisledCheck({ checks, checkOptions }: Checks, operation: string, args: object): string | undefined {
-  if ('key' in args || !isUpdate({ ...args, do: operation })) return undefined;
+function findMisledCheck(
+  { checks, checkOptions }: Checks,
+  operation: string,
+  args: object,
+  readOnly: boolean | undefined,
+): string | undefined {
+  if ('key' in args || !isUpdate({ ...args, do: operation }, readOnly)) return undefined;
   return checks.find((name) => {
     const options = checkOptions?.[name] ?? {};
     return operationsReadBy({ name, options }).get(operation)?.args !== undefined;

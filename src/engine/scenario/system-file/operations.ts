@@ -40,7 +40,7 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
   const operations: Record<string, ClientOperation> = {};
   const messages: Record<string, MessageSpec> = {};
   for (const { name, definition, args } of compiled) {
-    const { description: says = `send a ${name} request`, reply = {}, program } = definition;
+    const { description: says = `send a ${name} request`, reply = {}, program, readOnly } = definition;
     const [request, replyType] = messageTypesOf(name, definition);
     const reserved = [request, replyType].find((type) => RESERVED_TYPES.includes(type));
     const report = (message: string, expected: string) =>
@@ -74,6 +74,8 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
     operations[name] = {
       says,
       arguments: args.schema,
+      ...(readOnly !== undefined && { readOnly }),
+      ...(request !== name && { requestType: request }),
       draw: (context) => args.generator.generate(startGeneration(context, stride)) as Fields,
       ...(program !== undefined
         ? { program: guardClientProgram(source.file, `operations.${name}.program`, program) }

@@ -43,6 +43,11 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
       minimum: 0,
       default: 1,
     },
+    readOnly: {
+      description:
+        "Whether the operation changes nothing that a check reads. Models that do not know it skip it, and a member's request that fails is known to have had no effect. The default is true for `read`, `get`, `balance`, and the `poll` and `list_committed_offsets` of a message log.",
+      type: 'boolean',
+    },
     request: text("The message type of the request. The default is the operation's name."),
     replyType: text('The message type of the reply. The default is the type of the request, followed by `_ok`.'),
     reply: jsonSchema("The JSON Schema of the reply's fields, under the names that the node uses."),

@@ -25,6 +25,7 @@ export interface AdapterSettings {
   requestTimeoutMs: number;
   /** See RequestHandlerOptions. */
   replyFields: Record<string, string[]>;
+  readOnly: Record<string, boolean>;
   ownCodes: number[];
   /** Gets the notices of the processes that are nodes. */
   noticesFile?: string;

@@ -11,6 +11,7 @@ const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000, onMistake = (_
       cluster,
       timeoutMs,
       replyFields: { read_ok: ['value'] },
+      readOnly: { lookup: true, poll: false },
       ownCodes: [],
       secrets: [cluster.password],
       notify: (notice) => notice.adapter === 'mistake' && onMistake(notice.text),
@@ -26,6 +27,9 @@ test.each<[string, Partial<Adapter>, string, object]>([
   ["gRPC's CANCELLED", { invoke: () => ({ error: 1 }) }, 'write', { code: 13 }],
   ['a failed write', { invoke: fail }, 'write', { type: 'error', code: 13, text: 'refused ***' }],
   ['a failed read', { invoke: fail }, 'read', { type: 'error', code: 11 }],
+  ['a failed get', { invoke: fail }, 'get', { code: 11 }],
+  ['a failed request that is declared read-only', { invoke: fail }, 'lookup', { code: 11 }],
+  ['a failed request that is declared an update', { invoke: fail }, 'poll', { code: 13 }],
   ['a write that was never sent', { open: fail }, 'write', { type: 'error', code: 11 }],
 ])('classifies %s', async (_name, adapter, type, reply) => {
   expect(await handlerOf(adapter)('c1', { type })).toMatchObject(reply);
@@ -56,6 +60,7 @@ test('a required field may be named "text"', async () => {
     timeoutMs: 60_000,
     replyFields: { read_ok: ['text'] },
     secrets: [],
+    readOnly: {},
     ownCodes: [],
     notify() {},
   };

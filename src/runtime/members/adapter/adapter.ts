@@ -3,9 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import { ASKED_MEMBER } from '../../../history/event.js';
+import { isUpdate } from '../../../history/updates.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { redactSecrets } from '../../../support/redact.js';
-import { type AdapterNotice, isReadOnlyRequest } from '../api/adapter-protocol.js';
+import type { AdapterNotice } from '../api/adapter-protocol.js';
 import type { Cluster, Member } from '../api/members.js';
 
 type Awaitable<Value> = Value | Promise<Value>;
@@ -81,6 +82,8 @@ export interface RequestHandlerOptions {
   timeoutMs: number;
   /** The fields that a reply must have, by its type. */
   replyFields: Record<string, string[]>;
+  /** Whether requests change nothing, by their type. For those not listed, the type decides. */
+  readOnly: Record<string, boolean>;
   /** What no error text may contain. */
   secrets: readonly string[];
   /** The error codes to which the system file gives a meaning. */
@@ -94,7 +97,7 @@ export interface RequestHandlerOptions {
  */
 export function createRequestHandler(
   adapter: Adapter,
-  { member, cluster, timeoutMs, replyFields, ownCodes, secrets, notify }: RequestHandlerOptions,
+  { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, secrets, notify }: RequestHandlerOptions,
 ) {
   const connections = new Map<string, Promise<unknown>>();
   /** The member that each client last said it uses. */
@@ -112,8 +115,12 @@ export function createRequestHandler(
 
   return async (client: string, request: { type: string } & Fields): Promise<Fields | undefined> => {
     const deadline = performance.now() + timeoutMs;
-    const isRead = isReadOnlyRequest(request);
     const { type } = request;
+    // A request without effects cannot have an unknown outcome.
+    const isRead = !isUpdate(
+      { do: type, ops: request.txn },
+      Object.hasOwn(readOnly, type) ? readOnly[type] : undefined,
+    );
     const route: AdapterRoute = { asks: (other) => void asked.set(client, nameMember(other, cluster)) };
     if (!connections.has(client)) asked.set(client, member.name);
     const withRoute = (reply: Fields) =>

@@ -44,9 +44,3 @@ export function parseAdapterOutput(line: string): AdapterOutput | undefined {
     return undefined;
   }
 }
-
-/** A request without effects cannot have an unknown outcome. */
-export function isReadOnlyRequest({ type, txn }: Body): boolean {
-  if (type === 'txn') return Array.isArray(txn) && txn.every((step) => step?.[0] === 'r');
-  return type === 'read' || type === 'balance';
-}

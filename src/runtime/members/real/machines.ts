@@ -38,6 +38,7 @@ export interface MachineOptions {
   requestTimeoutMs: number;
   /** The fields that a reply must have, by its type. */
   replyFields: Record<string, string[]>;
+  readOnly: Record<string, boolean>;
   ownCodes: number[];
   config: Record<string, unknown>;
   /** The run's folder. */
@@ -84,6 +85,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     cluster,
     requestTimeoutMs,
     replyFields,
+    readOnly: options.readOnly,
     ownCodes: options.ownCodes,
     noticesFile,
   };
