@@ -5,13 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openSystemFile } from '../../src/engine/run/open-system.js';
-import type { OutsidePlan } from '../../src/runtime/faults/outside-plan.js';
 import { findMissingServer, whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { testUnlessMissing } from '../support/external-programs.js';
-
-const NO_PROXIES = { proxies: {} } as OutsidePlan;
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'databases-'))));
@@ -45,7 +42,7 @@ for (const [database, scenario, verdict, findForbidden] of [
   ['nats', 'correct', /^PASS/, whyNoNamespaces],
   ['nats', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
 ] as const)
-  testWith(database, findForbidden?.(NO_PROXIES), `${database} gets its verdict for ${scenario}`, async () => {
+  testWith(database, findForbidden?.({}), `${database} gets its verdict for ${scenario}`, async () => {
     const args = await initialize(database, scenario);
     let result = await runCli(args);
     // An anomaly depends on real timing, so it may need another run. A correct configuration gets one.
@@ -56,7 +53,7 @@ for (const [database, scenario, verdict, findForbidden] of [
   });
 
 for (const signal of ['SIGINT', 'SIGKILL'] as const)
-  testWith('etcd', whyNoNamespaces(NO_PROXIES), `nothing of a cluster remains after ${signal}`, async () => {
+  testWith('etcd', whyNoNamespaces({}), `nothing of a cluster remains after ${signal}`, async () => {
     const args = await initialize('etcd', 'correct');
     const temporary = join(folder, 'tmp');
     mkdirSync(temporary);

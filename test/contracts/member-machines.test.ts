@@ -3,20 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readNodeLogs } from '../../src/app/reports/node-logs.js';
 import { readHistoryFile } from '../../src/history/io/read.js';
-import type { OutsidePlan } from '../../src/runtime/faults/outside-plan.js';
 import { whyNotRunnable } from '../../src/runtime/hosts/process/executable-check.js';
 import { whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/members/requirements.js';
 import { type ClusterProject, runClusterProject } from '../support/run/cluster-project.js';
 
 /** The network, disks, processes and files of members. The scenarios have steps, so that no result depends on timing. */
 
-const NO_PROXIES = { proxies: {} } as OutsidePlan;
 const lacksPython = whyNotRunnable('python3') !== undefined && !process.env.CI;
 const testUnless = (problem?: string) => (lacksPython || problem ? test.skip : test.concurrent);
 const [anywhere, withNamespaces, withDisk] = [
   testUnless(),
-  testUnless(whyNoNamespaces(NO_PROXIES)),
-  testUnless(whyNoLossyDisk(NO_PROXIES)),
+  testUnless(whyNoNamespaces({})),
+  testUnless(whyNoLossyDisk({})),
 ];
 
 const parent = mkdtempSync(join(tmpdir(), 'machines-'));

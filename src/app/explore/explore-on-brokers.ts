@@ -33,9 +33,9 @@ export async function exploreOnBrokers(
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<Exploration> {
-  const { outside } = planned.scenario;
+  const { outside, members } = planned.scenario;
   // One cluster keeps several cores busy.
-  const defaultJobs = outside?.parallel === false || outside?.members !== undefined ? 1 : availableParallelism();
+  const defaultJobs = outside?.parallel === false || members !== undefined ? 1 : availableParallelism();
   const { firstSeed, seeds, jobs = defaultJobs, signal } = options;
   const collector = createExplorationCollector(options);
   // The exploration shows its own progress.

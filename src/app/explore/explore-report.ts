@@ -305,7 +305,7 @@ export function rerunSeedCommand(report: ExploreReport, seed: number): string {
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
   const { scenario, hostChoice, flags, program } = report;
-  const hasMembers = scenario.outside?.members !== undefined;
+  const hasMembers = scenario.members !== undefined;
   const needsBroker = hostChoice.kind === 'nats' && !hasMembers;
   const host = needsBroker ? ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'] : [];
   if (hasMembers && hostChoice.kind === 'sim') host.push('--sim');

@@ -156,7 +156,7 @@ export async function explorePlanned(
     });
   if (stop?.reason === 'not-simulable')
     error ??= new UsageError((nameOf) =>
-      stop.runsInRealTime === false || scenario.outside?.members !== undefined
+      stop.runsInRealTime === false || scenario.members !== undefined
         ? stop.message
         : `${stop.message}\nAn exploration runs in real time only with ${nameOf('--nats')}.`,
     );

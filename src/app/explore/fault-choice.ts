@@ -67,7 +67,7 @@ export function refuseFaultKinds(choice: FaultChoice, kinds: readonly FaultKind[
 
 /** Returns the kinds that the host can inject on this machine. It notes the others, because a pass says nothing about them. */
 export function listInjectableFaults(
-  { definition, outside, host }: Scenario,
+  { definition, outside, members, host }: Scenario,
   choice: FaultChoice,
   onNotice: (text: string) => void,
 ): FaultKind[] {
@@ -81,7 +81,7 @@ export function listInjectableFaults(
   );
   return FAULT_KINDS.filter((kind) => {
     if (foreign.includes(kind) || choice[kind] === false) return false;
-    const why = faults[kind]!(outside!);
+    const why = faults[kind]!({ outside, members });
     if (why === undefined) return true;
     refuseFaultKinds(choice, [kind], why);
     onNotice(`Note: the search leaves out ${kind}, because ${why}.`);

@@ -72,7 +72,7 @@ export function executeRuns(
   context: AppContext,
   observer: RunObserver,
 ): Promise<{ interrupted: boolean; isCutShort: boolean }> {
-  const sharing = planned.filter(({ scenario }) => scenario.outside?.parallel === false);
+  const sharing = planned.filter(({ scenario }) => (scenario.outside ?? scenario.members)?.parallel === false);
   if (jobs !== 1 && sharing.length > 1)
     throw new UsageError(
       (nameOf) =>

@@ -47,7 +47,7 @@ test.each([
     withFault('skew', { node: 'n1', by: '5ms' }),
     {},
     {},
-    "x.yaml: fault 1 (skew) is not supported on a broker: all processes on a machine share one clock, so a single node's clock cannot be changed. Run the scenario with --sim.",
+    "x.yaml: fault 1 (skew) is not supported in real time: all processes on a machine share one clock, so a single node's clock cannot be changed. Run the scenario with --sim.",
   ],
   [
     'a broker restart in simulation',
@@ -68,7 +68,7 @@ test.each([
     withFault('random', { every: '5ms', of: { delay: 1, skew: 1 }, for: '5ms' }),
     { nats: 'server' },
     {},
-    'x.yaml: fault 1 (random) is not supported on a broker',
+    'x.yaml: fault 1 (random) is not supported in real time',
   ],
 ] as const)('rejects %s', (_, given, options, env, message) =>
   expect(() => chooseHost(given, options, env)).toThrow(message),

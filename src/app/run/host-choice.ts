@@ -24,7 +24,8 @@ export class UnsupportedHostError extends UsageError {}
  * TOUCHSTONE_NATS_URL, then the embedded broker. Throws UsageError if the scenario cannot run there.
  */
 export function chooseHost(
-  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside'> & Partial<Pick<Scenario, 'nodes'>>,
+  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside' | 'members' | 'definition'> &
+    Partial<Pick<Scenario, 'nodes'>>,
   options: HostFlags,
   env: Readonly<Record<string, string | undefined>>,
 ): HostChoice {
@@ -39,7 +40,7 @@ export function chooseHost(
 }
 
 function chooseSimulatorOrBroker(
-  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside'>,
+  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside' | 'members' | 'definition'>,
   options: HostFlags,
   env: Readonly<Record<string, string | undefined>>,
 ): HostChoice {
@@ -77,12 +78,12 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
 /** Describes the host as a phrase, without any credentials in the broker's URL. */
 export function describeHostChoice(
   host: HostChoice,
-  scenario?: Pick<Scenario, 'nodes' | 'client' | 'outside' | 'simulator'>,
+  scenario?: Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator'>,
 ): string {
   if (host.kind === 'sim') return scenario && hasNativeNodes(scenario) ? 'in native simulation' : 'in simulation';
   if (host.external !== undefined)
     return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
-  if (scenario?.outside?.members !== undefined) return 'on real servers';
+  if (scenario?.members !== undefined) return 'on real servers';
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';
   if (host.broker === 'embedded') return 'on the embedded broker';
   return host.broker === 'server' ? 'on nats-server' : `on ${withoutCredentials(host.broker)}`;

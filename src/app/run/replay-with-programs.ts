@@ -5,13 +5,13 @@ import { compareEvents, type ReplayResult } from '../../engine/explore/replay/re
 import { whyConfigUntrusted } from '../../engine/run/members/foreign-config.js';
 import { parseRecordedScenario } from '../../engine/run/open-scenario.js';
 import { isSystemCommand } from '../../engine/run/open-system.js';
+import { needsRecordedCommands } from '../../engine/run/unsupported-faults.js';
 import { withClientCommand, withNodeCommand } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { Header } from '../../history/header.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
-import { hasOnlyMembers } from '../../runtime/faults/outside-plan.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
@@ -98,11 +98,11 @@ export function describeMissingPrograms(
   request: RunOverrides,
 ): string | undefined {
   const scenario = parseRecordedScenario(history, file, system);
-  const { nodes, definition, outside } = scenario;
+  const { nodes, definition } = scenario;
   const untrusted = whyConfigUntrusted(scenario);
   if (untrusted !== undefined)
     return `replay never runs a command from a history: ${untrusted}. Run the scenario file again.`;
-  if (outside !== undefined && !(hasOnlyMembers(outside) && history.header.host === 'sim'))
+  if (needsRecordedCommands(scenario, history.header.host === 'sim'))
     return 'replay never runs a command from a history. To test the outside system again, run the scenario file.';
   const [command] = nodes.flatMap(({ run }) =>
     'command' in run && !isSystemCommand(definition, run) ? [run.command.map(quoteShellWord).join(' ')] : [],

@@ -28,7 +28,7 @@ export function createProgramPreparer(
   const unlinked = new Set<string>();
 
   return function prepare(scenario, host): Scenario {
-    if (host.kind === 'sim' && scenario.outside?.members !== undefined) prepareForMembers(scenario);
+    if (host.kind === 'sim' && scenario.members !== undefined) prepareForMembers(scenario);
     for (const { run } of scenarioProcesses(scenario)) {
       if (!('command' in run)) continue;
       const { command, transport = 'nats' } = run;

@@ -200,8 +200,8 @@ Add "network: {delay: {exponential: 5ms}}" to it, and then faults.
 `;
 
 /** Applies only to the systems whose protocol the user designs. The others come with scenarios for each of their rules. */
-function hasUndisturbedWorkload({ system, definition, workload, faults, outside, source }: Scenario): boolean {
+function hasUndisturbedWorkload({ system, definition, workload, faults, outside, members, source }: Scenario): boolean {
   if (system !== 'bank' && definition.file === undefined) return false;
   const { network } = source as { network?: unknown };
-  return workload !== undefined && network === undefined && faults.length === 0 && outside === undefined;
+  return workload !== undefined && network === undefined && faults.length === 0 && (outside ?? members) === undefined;
 }

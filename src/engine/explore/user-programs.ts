@@ -15,7 +15,7 @@ export function hasUserPrograms(scenario: Pick<Scenario, 'nodes' | 'client'>): b
 }
 
 /** Returns whether a worker can run a program in its own thread. It cannot under the native link, as with a cluster's adapter. */
-export function hasHostablePrograms(scenario: Pick<Scenario, 'nodes' | 'client' | 'simulator' | 'outside'>): boolean {
+export function hasHostablePrograms(scenario: Pick<Scenario, 'nodes' | 'client' | 'simulator' | 'members'>): boolean {
   return !hasNativeNodes(scenario) && userCommandsOf(scenario).some(nodeArgvOf);
 }
 

@@ -64,6 +64,6 @@ test('rejects an unsupported fault before starting the run', async () => {
     'scenario: x\nsystem: mutex-ledger\nworkload: {}\nfaults: [{at: 1ms, loss: 1}, {at: 5ms, skew: {node: n1, by: 5ms}}]\n';
   const scenario = parseScenario(text, 'x.yaml', SCENARIO_CONTEXT);
   const run = runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out: join(out, 'never') });
-  await expect(run).rejects.toThrow('x.yaml: fault 2 (skew) is not supported on a broker: all processes on a machine');
+  await expect(run).rejects.toThrow('x.yaml: fault 2 (skew) is not supported in real time: all processes on a machine');
   expect(existsSync(join(out, 'never'))).toBe(false);
 });

@@ -1,5 +1,4 @@
-import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
-import { whyNoLossyDisk, whyNoPartitions } from '../../runtime/members/requirements.js';
+import { type RealTimePlan, whyNoLossyDisk, whyNoPartitions } from '../../runtime/members/requirements.js';
 import type { System } from '../../systems/api/system.js';
 
 /** What a search needs to know about the host of its runs. */
@@ -9,7 +8,7 @@ export interface HostTraits {
   /** Whether pilot runs can see the system's messages and timers. */
   showsMessages: boolean;
   /** The kinds of fault that the host has, each with a test for why this machine cannot inject it. The default is all. */
-  faults?: Readonly<Record<string, (plan: OutsidePlan) => string | undefined>>;
+  faults?: Readonly<Record<string, (plan: RealTimePlan) => string | undefined>>;
 }
 
 const SIMULATOR: HostTraits = { repeatsRuns: true, showsMessages: true };

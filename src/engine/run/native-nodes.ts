@@ -10,6 +10,6 @@ export function runsNatively({ simulator }: Pick<Scenario, 'simulator'>, run: No
 }
 
 /** Returns whether a simulation of the scenario needs the native link. Members always do. */
-export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 'outside'>): boolean {
-  return scenario.outside?.members !== undefined || scenario.nodes.some(({ run }) => runsNatively(scenario, run));
+export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 'members'>): boolean {
+  return scenario.members !== undefined || scenario.nodes.some(({ run }) => runsNatively(scenario, run));
 }

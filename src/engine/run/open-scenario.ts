@@ -60,6 +60,6 @@ export function parseRecordedScenario(history: Pick<History, 'header'>, file: st
     // A history records one schedule, and a replay must not try others.
     ...(scenario.kept && { kept: undefined }),
     ...(isOld && { source }),
-    ...(scenario.outside && { outside: { ...scenario.outside, isRecorded: true } }),
+    isRecorded: true,
   };
 }

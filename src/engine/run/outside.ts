@@ -1,5 +1,5 @@
 import { isUpdate } from '../../history/updates.js';
-import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
+import { createEmptyOutsidePlan, type OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/members/requirements.js';
 import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { groupByKey } from '../../support/collections.js';
@@ -14,7 +14,7 @@ interface OutsideRunOptions extends Pick<MemberNeeds, 'afterVerdict'> {
 }
 
 /**
- * Runs `work` between the setup and the teardown of the scenario's outside system, if it has one. A command that fails
+ * Runs `work` between the setup and the teardown of the scenario's outside system and members, if it has any. A command that fails
  * makes the run broken. Throws RunNotStartedError if setup fails.
  */
 export async function withOutsideSystem<Outcome extends { broken?: string | undefined }>(
@@ -22,23 +22,23 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
   { folder, signal, onProgress, afterVerdict }: OutsideRunOptions,
   work: (outside?: OutsideSystem) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const { outside: plan, config } = scenario;
-  if (plan === undefined) return work();
+  const { outside: plan, members, config } = scenario;
+  if ((plan ?? members) === undefined) return work();
   const outside = createOutsideSystem(
-    plan,
+    plan ?? createEmptyOutsidePlan(),
     folder,
     config,
-    plan.members && { ...findMemberNeeds(scenario, plan), afterVerdict },
+    members && { plan: members, needs: { ...findMemberNeeds(scenario), afterVerdict } },
   );
   const withProblems = (first: string | undefined) =>
     [...new Set([...(first === undefined ? [] : [first]), ...outside.problems])].join('\nAlso, ');
   const close = () => {
-    onProgress?.(plan.members === undefined ? 'running teardown' : 'stopping the members');
+    onProgress?.(members === undefined ? 'running teardown' : 'stopping the members');
     return outside.close();
   };
   let outcome: Outcome;
   try {
-    onProgress?.(plan.members === undefined ? 'running setup' : 'starting the members');
+    onProgress?.(members === undefined ? 'running setup' : 'starting the members');
     await outside.open(signal);
     if (outside.problems.length > 0) throw new RunNotStartedError(outside.problems[0]);
     outcome = await work(outside);
@@ -54,13 +54,15 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 /** The adapter gives up before the client does, because only the adapter knows whether the request was sent. */
 const ADAPTER_SHARE_OF_TIMEOUT = 0.8;
 
-function findMemberNeeds(scenario: Scenario, plan: OutsidePlan): Omit<MemberNeeds, 'afterVerdict'> {
+function findMemberNeeds(scenario: Scenario): Omit<MemberNeeds, 'afterVerdict'> {
   const { faults, live } = scenario;
   return {
-    hasNamespaces: whyNoNamespaces(plan) === undefined,
+    hasNamespaces: whyNoNamespaces(scenario) === undefined,
     // The faults of a live run are not known yet.
     hasLossyDisks:
-      live === undefined ? faults.some((one) => injectsFault(one, 'power-loss')) : whyNoLossyDisk(plan) === undefined,
+      live === undefined
+        ? faults.some((one) => injectsFault(one, 'power-loss'))
+        : whyNoLossyDisk(scenario) === undefined,
     ...findAdapterNeeds(scenario),
   };
 }
@@ -97,15 +99,16 @@ const HIDDEN = '***';
  * Returns the scenario's document for the header of its history. Of the outside system it keeps only the names, because
  * any command or value may hold a password. So may the YAML anchors under `x-` keys.
  */
-export function recordedScenarioSource({ source, outside }: Scenario): unknown {
-  if (outside === undefined) return source;
+export function recordedScenarioSource({ source, outside, members }: Scenario): unknown {
+  if ((outside ?? members) === undefined) return source;
   const entries = Object.entries(source as object).filter(([key]) => !key.startsWith('x-'));
   const { nodes, ...rest } = Object.fromEntries(entries);
   const maskText = (_key: string, value: unknown) => (typeof value === 'string' ? maskPasswords(value) : value);
   return {
     ...rest,
     ...(nodes && { nodes: JSON.parse(JSON.stringify(nodes, maskText)) }),
-    outside: hideValues(outside),
+    // Checkers read from this key that the nodes are only adapters, so a run with members has it too.
+    outside: hideValues(outside ?? createEmptyOutsidePlan()),
   };
 }
 

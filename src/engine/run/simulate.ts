@@ -120,7 +120,7 @@ export function startSimulation(
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
   const programs = simulatedPrograms(scenario, system);
   const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));
-  const plan = scenario.outside?.members;
+  const plan = scenario.members;
   if (plan) nativeCommands.push([process.execPath], ...listMemberPrograms(plan));
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
@@ -176,7 +176,7 @@ export function startSimulation(
 function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions['programs'] {
   const toLinkCommand = createLinkCommandFactory();
   return Object.fromEntries(
-    scenarioProcesses(scenario.outside?.members ? { ...scenario, nodes: [] } : scenario).map(({ id, run }) => {
+    scenarioProcesses(scenario.members ? { ...scenario, nodes: [] } : scenario).map(({ id, run }) => {
       if (!('command' in run)) return [id, builtInProgram(system, id, run)];
       return [
         id,

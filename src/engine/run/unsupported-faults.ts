@@ -1,21 +1,27 @@
+import { traitsOf } from '../../history/traits.js';
 import type { UnsupportedHosts } from '../../runtime/faults/fault.js';
-import { hasOnlyMembers } from '../../runtime/faults/outside-plan.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import { findUnsupportedMemberFault } from '../../runtime/members/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
 
+type HostNeeds = Pick<Scenario, 'definition' | 'faults' | 'outside' | 'members' | 'stalls' | 'isRecorded'>;
+
+/** Returns whether running a history's scenario again would start an outside system or real servers. */
+export function needsRecordedCommands({ definition, outside, members }: HostNeeds, isSimulated: boolean): boolean {
+  if (outside !== undefined) return true;
+  // The stand-in for a history's system has members in its spec, but no plan for them.
+  return members === undefined ? traitsOf(definition.spec).hasMembers : !isSimulated;
+}
+
 /** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */
-export function findUnsupportedFault(
-  host: keyof UnsupportedHosts,
-  { faults, outside, stalls = [] }: Pick<Scenario, 'faults' | 'outside' | 'stalls'>,
-): string | undefined {
-  const simulatesMembers = host === 'sim' && outside !== undefined && hasOnlyMembers(outside);
-  if (outside?.isRecorded && !simulatesMembers)
+export function findUnsupportedFault(host: keyof UnsupportedHosts, scenario: HostNeeds): string | undefined {
+  const { faults, outside, members, stalls = [] } = scenario;
+  if (scenario.isRecorded && needsRecordedCommands(scenario, host === 'sim'))
     return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
-  if (outside?.members !== undefined && host === 'sim' && !simulatesMembers)
-    return 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
-  if (outside !== undefined && host === 'sim' && !simulatesMembers)
-    return 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.';
+  if (outside !== undefined && host === 'sim')
+    return members === undefined
+      ? 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.'
+      : 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
   if (stalls.length > 0 && host === 'nats') return `only the simulator can stall threads. ${REMEDY.nats}.`;
   for (const { number, fault, options, trigger } of faults) {
     const hasDiskTrigger = 'when' in trigger && trigger.when !== undefined && 'disk' in trigger.when;
@@ -24,16 +30,15 @@ export function findUnsupportedFault(
         ? 'only a simulated disk can trigger a fault'
         : FAULTS[fault]!.unsupported?.(options)[host];
     if (why === undefined) continue;
-    const where = outside?.members !== undefined && host === 'nats' ? 'in real time' : WHERE[host];
-    return `fault ${number} (${fault}) is not supported ${where}: ${why}. ${outside === undefined || hasOnlyMembers(outside) ? REMEDY[host] : 'Remove it'}.`;
+    return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
   }
-  return simulatesMembers ? undefined : outside?.members && findUnsupportedMemberFault(outside, faults);
+  return members === undefined || host === 'sim' ? undefined : findUnsupportedMemberFault(scenario, faults);
 }
 
 /** Like findUnsupportedFault, for the host and the broker that the user chose. */
 export function findFaultUnsupportedBy(
   host: { kind: 'sim' } | { kind: 'nats'; broker: string },
-  scenario: Pick<Scenario, 'faults' | 'outside'>,
+  scenario: HostNeeds,
 ): string | undefined {
   const isExternalBroker = host.kind === 'nats' && host.broker !== 'embedded';
   return (
@@ -42,7 +47,7 @@ export function findFaultUnsupportedBy(
   );
 }
 
-const WHERE = { sim: 'in simulation', nats: 'on a broker', server: 'on this broker' };
+const WHERE = { sim: 'in simulation', nats: 'in real time', server: 'on this broker' };
 const REMEDY = {
   sim: 'Run the scenario on a broker',
   nats: 'Run the scenario with --sim',

@@ -2,6 +2,7 @@ import type { FaultModel } from '../../history/header.js';
 import type { KeyDistribution } from '../../runtime/clients/account-sampler.js';
 import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
+import type { MembersPlan } from '../../runtime/members/api/members.js';
 import type { DurationDistribution } from '../../runtime/node-api/duration.js';
 import type { ListedStall } from '../../runtime/node-api/stalls.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
@@ -44,6 +45,10 @@ export interface Scenario {
   /** If set, goroutines stall only as listed. Otherwise they stall at random. */
   stalls?: ListedStall[];
   outside?: OutsidePlan;
+  /** Set if the system has `members`, unless it is only the stand-in for a history's system. */
+  members?: MembersPlan;
+  /** Set if the scenario was read from a history, which may come from anyone. Its commands are never executed. */
+  isRecorded?: true;
   /** The checks to run. `named` is false for those that come from the spec's default list. */
   checks: { name: string; options: Record<string, unknown>; named: boolean }[];
   expect: ScenarioExpectation;

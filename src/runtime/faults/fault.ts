@@ -142,7 +142,9 @@ export interface FaultTargets {
   /** Names that earlier steps have given to nodes. They are replaced by those nodes before the fault begins. */
   aliases?: readonly string[];
   /** The names under `outside.faults` and `outside.proxies`. */
-  outside?: { faults: readonly string[]; proxies: readonly string[]; hasMembers?: boolean } | undefined;
+  outside?: { faults: readonly string[]; proxies: readonly string[] } | undefined;
+  /** Whether the nodes are the members of a cluster. */
+  hasMembers?: boolean | undefined;
   /** Whether a partition drops messages by default, as Maelstrom's do. */
   partitionsDrop?: boolean | undefined;
 }

@@ -73,7 +73,7 @@ test.each<[string, unknown, object, object[], object[]]>([
   expect(actionsOf(name, value, siblings)).toEqual({ begin, end });
 });
 
-const withMembers = { ...targets, outside: { ...targets.outside, hasMembers: true } };
+const withMembers = { ...targets, hasMembers: true };
 
 test('every fault accepts its own random samples', () => {
   const random = randomSequence(keyedRandom(1, 'test', ''));

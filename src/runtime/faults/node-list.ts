@@ -32,12 +32,12 @@ export function parseNodeList(
 export function checkNodeName(
   name: string,
   path: (string | number)[],
-  { nodes, roles = [], aliases = [], outside }: FaultTargets,
+  { nodes, roles = [], aliases = [], hasMembers }: FaultTargets,
   clients: readonly string[] = [],
 ): void {
   const known = [...nodes, ...roles, ...aliases, ...clients];
   if (known.includes(name)) return;
-  if (outside?.hasMembers && name.startsWith('leader of ') && roles.includes('leader'))
+  if (hasMembers && name.startsWith('leader of ') && roles.includes('leader'))
     throw new FaultError(
       `"${name}" needs shards. Declare them under "members" in the system file, as in "shards: 2"`,
       path,

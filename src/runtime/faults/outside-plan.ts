@@ -1,4 +1,4 @@
-import type { MemberFault, MembersDefinition } from '../members/api/members.js';
+import type { MemberFault } from '../members/api/members.js';
 import type { FaultTargets, OutsideAction } from './fault.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */
@@ -12,15 +12,11 @@ export interface OutsidePlan {
   /** The time limit of each command, in ns. */
   timeout: number;
   parallel: boolean;
-  /** Set if the system has `members`, unless it is only the stand-in for a history's system. */
-  members?: MembersPlan;
-  /** Set if the plan was read from a history, which may come from anyone. Such a plan is never executed. */
-  isRecorded?: true;
 }
 
-export interface MembersPlan extends MembersDefinition {
-  /** The names of the members that serve clients. */
-  nodes: string[];
+/** Returns the plan of an `outside` section that is empty. */
+export function createEmptyOutsidePlan(): OutsidePlan {
+  return { environment: {}, proxies: {}, faults: {}, timeout: 60e9, parallel: false };
 }
 
 export interface OutsideCommand {
@@ -46,13 +42,6 @@ export interface MemberFaults {
 export type EndOutsideFault = (onEnded: (hits?: number) => void) => void;
 
 /** Returns the names that faults may refer to. */
-export function outsideTargetsOf(plan: OutsidePlan | undefined, hasMembers: boolean): FaultTargets['outside'] {
-  return plan && { faults: Object.keys(plan.faults), proxies: Object.keys(plan.proxies), hasMembers };
-}
-
-/** Returns whether a plan has members, and nothing that runs beside them in real time. */
-export function hasOnlyMembers({ members, setup, teardown, environment, proxies, faults }: OutsidePlan): boolean {
-  return (
-    members !== undefined && !setup && !teardown && Object.keys({ ...environment, ...proxies, ...faults }).length === 0
-  );
+export function outsideTargetsOf(plan: OutsidePlan | undefined): FaultTargets['outside'] {
+  return plan && { faults: Object.keys(plan.faults), proxies: Object.keys(plan.proxies) };
 }

@@ -8,7 +8,7 @@ export const powerLoss: Fault<{ nodes: string[] }> = {
   schema: NODES_SCHEMA,
   lasting: true,
   resolve(value, _siblings, targets) {
-    if (targets.outside?.hasMembers !== true)
+    if (!targets.hasMembers)
       throw new FaultError(
         'power-loss needs a system with "members". For simulated nodes, use crash, which also discards unsynced writes',
         ['power-loss'],

@@ -8,7 +8,7 @@ export const resetConnections: Fault<{ nodes: string[] }> = {
   schema: NODES_SCHEMA,
   lasting: true,
   resolve(value, _siblings, targets) {
-    if (targets.outside?.hasMembers !== true)
+    if (!targets.hasMembers)
       throw new FaultError('reset-connections needs a system with "members". For nodes, use loss', [
         'reset-connections',
       ]);

@@ -1,6 +1,6 @@
 import { quoteForSh } from '../../support/quote-for-sh.js';
-import type { MembersPlan } from '../faults/outside-plan.js';
 import { expandMemberTemplate, type TemplateScope } from './api/member-template.js';
+import type { MembersPlan } from './api/members.js';
 import { type Cluster, type Member, type MemberGroupSection, nameGroupMembers, withShards } from './api/members.js';
 
 /** Which members a cluster has and what they run, both in real time and in the simulator. */

@@ -6,7 +6,7 @@ import { utilityOptions } from '../../support/child-processes.js';
 import type { PlannedFault } from '../faults/fault.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
 import { searchPathFolders, whyNotRunnable } from '../hosts/process/executable-check.js';
-import type { MembersDefinition } from './api/members.js';
+import type { MembersDefinition, MembersPlan } from './api/members.js';
 
 /** What a cluster and its faults need from this machine. Each problem is a clause, followed by the remedy. */
 
@@ -34,9 +34,15 @@ export function findMissingServer(definition: MembersDefinition): string | undef
   return undefined;
 }
 
+/** The parts of a scenario that decide what its members can do in real time. */
+export interface RealTimePlan {
+  members?: MembersPlan | undefined;
+  outside?: OutsidePlan | undefined;
+}
+
 /** Returns why the members of a plan cannot run in namespaces, if they cannot. */
-export function whyNoNamespaces({ proxies }: OutsidePlan): string | undefined {
-  if (Object.keys(proxies).length > 0)
+export function whyNoNamespaces({ outside }: RealTimePlan): string | undefined {
+  if (Object.keys(outside?.proxies ?? {}).length > 0)
     return 'the members listen on loopback, so that the proxies under "outside" can reach them. Remove the proxies';
   const PATH = memberSearchPath();
   if (namespaceProbe?.PATH !== PATH) namespaceProbe = { PATH, problem: probeNamespaces(PATH) };
@@ -44,7 +50,7 @@ export function whyNoNamespaces({ proxies }: OutsidePlan): string | undefined {
 }
 
 /** Returns why the members of a plan cannot be partitioned, if they cannot. */
-export function whyNoPartitions(plan: OutsidePlan): string | undefined {
+export function whyNoPartitions(plan: RealTimePlan): string | undefined {
   if (plan.members?.members.network !== 'shared') return whyNoNamespaces(plan);
   return 'the members share one address. Remove "network: shared", and let each listen on {host}';
 }
@@ -70,7 +76,7 @@ function probeNamespaces(PATH: string): string | undefined {
 }
 
 /** Returns why the members of a plan cannot have disks that lose power, if they cannot. */
-export function whyNoLossyDisk(plan: OutsidePlan): string | undefined {
+export function whyNoLossyDisk(plan: RealTimePlan): string | undefined {
   const noNamespaces = whyNoNamespaces(plan);
   if (noNamespaces !== undefined) return noNamespaces;
   if (
@@ -93,7 +99,7 @@ export function injectsFault({ fault, options }: PlannedFault, kind: string): bo
 }
 
 /** Returns an error message for a fault that the members of a plan cannot suffer on this machine. */
-export function findUnsupportedMemberFault(plan: OutsidePlan, faults: readonly PlannedFault[]): string | undefined {
+export function findUnsupportedMemberFault(plan: RealTimePlan, faults: readonly PlannedFault[]): string | undefined {
   for (const [kind, findProblem] of [
     ['partition', whyNoPartitions],
     ['power-loss', whyNoLossyDisk],

@@ -5,6 +5,7 @@ import { parseHostAndPort } from '../../support/host-and-port.js';
 import { guardCleanup } from '../../support/process-groups.js';
 import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
 import type { NodeExtras } from '../hosts/process/node-launcher.js';
+import type { MembersPlan } from '../members/api/members.js';
 import {
   createRunningMembers,
   type RunningMembers,
@@ -35,12 +36,12 @@ export interface OutsideSystem {
 /** How the scenario's cluster must be set up. */
 export type MemberNeeds = Omit<RunningMembersOptions, 'config' | 'logFolder' | 'onServing' | 'onFailure'>;
 
-/** `folder` is the run's folder, and `config` the system's configuration. `needs` is required if the plan has a cluster. */
+/** `folder` is the run's folder, and `config` the system's configuration. */
 export function createOutsideSystem(
   plan: OutsidePlan,
   folder: string,
   config: Record<string, unknown>,
-  needs?: MemberNeeds,
+  cluster?: { plan: MembersPlan; needs: MemberNeeds },
 ): OutsideSystem {
   // These files may hold passwords, so they stay out of the run's folder, which is often published.
   const privateFolder = mkdtempSync(resolve(tmpdir(), 'touchstone-outside-'));
@@ -65,8 +66,8 @@ export function createOutsideSystem(
     onFailure,
   });
   const members =
-    plan.members &&
-    createRunningMembers(plan.members, { ...needs!, config, logFolder: folder, onServing: setUp, onFailure });
+    cluster &&
+    createRunningMembers(cluster.plan, { ...cluster.needs, config, logFolder: folder, onServing: setUp, onFailure });
 
   function onFailure(problem: string): void {
     if (!problems.includes(problem)) problems.push(problem);

@@ -101,8 +101,9 @@ function assembleScenario(job: JobDescription, programs: OwnPrograms): Scenario 
     source: job.scenario.document,
     seed: parsed.seed,
     definition,
-    // The document has no such key, so this comes only from the worker's own system.
+    // The document has no such keys, so these come only from the worker's own system.
     ...(parsed.outside && { outside: parsed.outside }),
+    ...(parsed.members && { members: parsed.members }),
     nodes: chooseNodePrograms(parsed, job, programs),
     ...(job.client && { client: { command: chooseCommand('client', job.client, clientCommands, programs) } }),
   };

@@ -36,6 +36,8 @@ const FIELD_ORIGINS = {
   nodes: 'worker',
   client: 'worker',
   outside: 'worker',
+  members: 'worker',
+  isRecorded: 'never',
   live: 'never',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
 

@@ -57,7 +57,7 @@ export function createMemberSupervisor(
   /** Whether a fault is active, including one such as `delay` that acts on no member. */
   hasActiveFault: () => boolean,
 ): MemberSupervisor {
-  const plan = run.scenario.outside!.members!;
+  const plan = run.scenario.members!;
   const { now, lagTime = () => 0 } = run.host;
   const timeout = memberTimeoutOf(plan.members);
   const active = new Set<MemberFault>();

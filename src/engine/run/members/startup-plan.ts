@@ -2,7 +2,7 @@ import { rolesOf } from '../../../history/groups.js';
 import { isUpdate } from '../../../history/updates.js';
 import { startCoroutine } from '../../../runtime/clients/session.js';
 import { FOLLOWER, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
-import type { MembersPlan } from '../../../runtime/faults/outside-plan.js';
+import type { MembersPlan } from '../../../runtime/members/api/members.js';
 import { nameGroupMembers } from '../../../runtime/members/api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -30,7 +30,7 @@ export function aimsAtLeader({ scenario, header }: RunContext): boolean {
 
 /** Returns a read that shows whether a member answers. There is none if requests may depend on a setup that comes later. */
 export function chooseProbeRequest({ scenario, system, header, placement }: RunContext): Body | undefined {
-  const { setup, environment, proxies } = scenario.outside!;
+  const { setup, environment, proxies } = scenario.outside ?? {};
   if (setup || system.setup || Object.keys({ ...environment, ...proxies }).length > 0) return undefined;
   const { nodes, accounts, config } = header;
   const used = Object.entries(scenario.workload?.mix ?? {}).flatMap(([name, weight]) => (weight > 0 ? name : []));

@@ -56,7 +56,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     network: scenario.network,
     faults: scenario.faults,
     outside: run.outside,
-    outsideTargets: outsideTargetsOf(scenario.outside, header.spec.members !== undefined),
+    outsideTargets: outsideTargetsOf(scenario.outside),
     members,
     otherMembers: header.spec.members?.others,
     mayAddFaults: scenario.live !== undefined,

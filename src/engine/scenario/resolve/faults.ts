@@ -138,7 +138,7 @@ function resolveOptions(
   fault: Fault,
   name: string,
   entry: RawMap,
-  { nodes, clients, roles = [], aliases = [], outside, partitionsDrop, areRolesUnknown }: KnownNames,
+  { nodes, clients, roles = [], aliases = [], outside, hasMembers, partitionsDrop, areRolesUnknown }: KnownNames,
   path: FieldPath,
 ): { value: unknown } | undefined {
   if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
@@ -152,6 +152,7 @@ function resolveOptions(
         roles,
         aliases,
         outside,
+        hasMembers,
         partitionsDrop,
       }),
     };

@@ -1,32 +1,36 @@
 import { dirname, resolve } from 'node:path';
-import type { OutsideCommand, OutsidePlan } from '../../../runtime/faults/outside-plan.js';
+import { createEmptyOutsidePlan, type OutsideCommand, type OutsidePlan } from '../../../runtime/faults/outside-plan.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { parseHostAndPort } from '../../../support/host-and-port.js';
 import type { OutsideSection, System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
+import type { Scenario } from '../scenario.js';
 import { resolvePositiveDuration } from './durations.js';
 
-const DEFAULT_TIMEOUT = 60e9;
-
-/** Merges the scenario's `outside` into the system's, entry by entry. Returns undefined if neither has one, and the system has no members. */
-export function resolveOutside(
+/** Merges the scenario's `outside` into the system's, entry by entry, and plans the system's members. */
+export function resolveOutsideAndMembers(
   document: ScenarioDocument,
   system: Pick<System, 'outside' | 'file' | 'cluster' | 'spec'> | undefined,
   nodes: string[],
-): OutsidePlan | undefined {
+): Pick<Scenario, 'outside' | 'members'> {
   const own = document.isValid(['outside']) ? (document.value.outside as OutsideSection | undefined) : undefined;
-  if (own === undefined && system?.outside === undefined && system?.spec.members === undefined) return undefined;
   if (own !== undefined) checkSection(document, own);
-  const plan: OutsidePlan = { environment: {}, proxies: {}, faults: {}, timeout: DEFAULT_TIMEOUT, parallel: false };
-  if (system?.cluster !== undefined) {
-    plan.members = { ...system.cluster, nodes };
-    // Each run has its own cluster, but may share what a setup command creates.
-    plan.parallel = (own?.setup ?? system.outside?.setup) === undefined;
-  }
+  const plan = createEmptyOutsidePlan();
+  // Each run has its own members, but may share what a setup command creates.
+  if (system?.cluster !== undefined) plan.parallel = (own?.setup ?? system.outside?.setup) === undefined;
   if (system?.outside !== undefined)
     addSection(plan, system.outside, system.outside.folder ?? dirname(system.file ?? document.file));
   if (own !== undefined) addSection(plan, own, dirname(document.file));
-  return plan;
+  // The history of a run with members always has the section, even if it is empty.
+  const hasOutside = system?.spec.members === undefined ? (own ?? system?.outside) !== undefined : !isEmpty(plan);
+  return {
+    ...(hasOutside && { outside: plan }),
+    ...(system?.cluster && { members: { ...system.cluster, nodes, parallel: plan.parallel } }),
+  };
+}
+
+function isEmpty({ setup, teardown, environment, proxies, faults }: OutsidePlan): boolean {
+  return !setup && !teardown && Object.keys({ ...environment, ...proxies, ...faults }).length === 0;
 }
 
 function checkSection(document: ScenarioDocument, { proxies = {}, timeout }: OutsideSection): void {

@@ -18,7 +18,7 @@ import { resolveFaults } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
-import { resolveOutside } from './outside.js';
+import { resolveOutsideAndMembers } from './outside.js';
 import { resolveStalls } from './stalls.js';
 import { resolveClientIds, resolveSteps } from './steps.js';
 import { resolveTargets } from './targets.js';
@@ -46,7 +46,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const clusters = () => accounts && accountsByCluster(accounts, holders);
   const workload = document.isValid(['workload']) ? resolveWorkload(document, system, nodes, clusters) : undefined;
   const roles = system === undefined ? {} : rolesOf({ spec: system.spec, ...(groups && { groups }) });
-  const outside = resolveOutside(document, system, nodes);
+  const plans = resolveOutsideAndMembers(document, system, nodes);
   const names = {
     nodes: [...nodes, ...(members?.others ?? [])],
     clients,
@@ -61,7 +61,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowsUndeclaredNames: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
-    outside: outsideTargetsOf(outside, members !== undefined),
+    outside: outsideTargetsOf(plans.outside),
+    hasMembers: traits.hasMembers,
   };
   const features = findRequiredFeatures(document, system);
   const steps = resolveSteps(document, {
@@ -76,7 +77,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       names.events,
       // The faults of an outside system or a cluster reserve their names only in scenarios that have one.
       Object.values(registries.faults).flatMap((fault) =>
-        (fault.outside && !outside) || (fault === powerLoss && !members) ? [] : fault.name,
+        (fault.outside && !plans.outside) || (fault === powerLoss && !members) ? [] : fault.name,
       ),
       names.outside?.faults ?? [],
       names.outside?.proxies ?? [],
@@ -127,7 +128,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...(tolerates && { tolerates }),
     ...(simulator && { simulator }),
     ...(stalls && { stalls }),
-    ...(outside && { outside }),
+    ...plans,
     checks,
     expect: resolveExpectation(document, checks),
     ...(targets && { targets }),

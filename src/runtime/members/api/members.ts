@@ -65,6 +65,14 @@ export interface Cluster {
   password: string;
 }
 
+/** The members of one scenario. */
+export interface MembersPlan extends MembersDefinition {
+  /** The names of the members that serve clients. */
+  nodes: string[];
+  /** Whether several runs may execute at once. */
+  parallel: boolean;
+}
+
 /** Returns the names of a group's members, such as `sentinel1` and `sentinel2`. */
 export function nameGroupMembers(group: string, { count = 1 }: MemberGroupSection): string[] {
   return Array.from({ length: count }, (_, index) => `${group}${index + 1}`);

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
-import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { MemberHost, MemberListener } from '../../hosts/member-host.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
-import type { MemberFault } from '../api/members.js';
+import type { MemberFault, MembersPlan } from '../api/members.js';
 import { findMissingServer } from '../requirements.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';

@@ -1,5 +1,4 @@
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
-import type { MembersPlan } from '../../faults/outside-plan.js';
 import type { HostListener } from '../../hosts/host.js';
 import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-host.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
@@ -9,7 +8,7 @@ import { createSimulator, type Simulator, type SimulatorOptions } from '../../ho
 import type { NetworkLayout } from '../../network/streams/stream-network.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { assignMemberPorts, requestMemberPorts } from '../api/member-ports.js';
-import type { Cluster } from '../api/members.js';
+import type { Cluster, MembersPlan } from '../api/members.js';
 import { assembleCluster, planMembers } from '../cluster-layout.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';

@@ -1,13 +1,13 @@
 import { delimiter, dirname } from 'node:path';
 import { getOrCreate } from '../../../support/collections.js';
 import { compiledEntry } from '../../../support/package-root.js';
-import type { MembersPlan } from '../../faults/outside-plan.js';
 import { locateExecutable } from '../../hosts/process/executable-check.js';
 import { createNativeLinkCommand, type LinkCommand } from '../../hosts/sim/lockstep/environment.js';
 import { type NativeServer, resolveShim } from '../../hosts/sim/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import type { TemplateScope } from '../api/member-template.js';
+import type { MembersPlan } from '../api/members.js';
 import { MEMBER_EVENT_VARIABLES, type MemberGroupSection } from '../api/members.js';
 import { expandMemberCommand, NO_PROXY, planMembers } from '../cluster-layout.js';
 import { memberSearchPath } from '../requirements.js';
