@@ -1,33 +1,20 @@
 import { constants } from 'node:os';
-import type { LinkStalls } from '../../../node-api/stalls.js';
+import { hintAtStdio } from '../../stdio/transport-hints.js';
 import type { SimulatedDisk } from '../disk.js';
-import type { IncarnationContext } from '../incarnation.js';
-import type { LinkCommand } from '../lockstep/environment.js';
-import type { Frame } from '../lockstep/frames.js';
-import type { Answerer } from '../lockstep/link-process.js';
+import { integerArgument } from '../lockstep/frames.js';
+import type { LinkedNode, LinkKind, LinkTransport } from '../lockstep/link-kind.js';
 import type { ProcessEnd } from '../lockstep/monitor.js';
+import { createFrameTransport, createStdioTransport } from '../lockstep/transports.js';
 import { describeStack } from './code/stacks.js';
+import type { NodeBroker } from './node-broker.js';
+import type { NativeServer } from './program.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
 import { refuseNatively } from './refusals.js';
 import { encodeSettings } from './settings.js';
 import { findSharedCore } from './shared-core.js';
-import { createMachineSockets, type MachineSockets } from './sockets.js';
+import { createMachineSockets } from './sockets.js';
 
-/** What the native link adds to the lockstep protocol, for one incarnation. See links/native/README.md. */
-export interface NativeMachine {
-  /** Returns the payload of `start`. Throws NotSimulableError. */
-  boot(seed: number, stalls: LinkStalls): Buffer;
-  answer: Answerer;
-  sockets: MachineSockets;
-  /** Handles `volatile`, `scratch`, `absent` and `stack`. Returns false for another frame. */
-  note(frame: Frame): boolean;
-  /** Returns a line that names the signal behind an exit code and where it occurred, or ''. */
-  describeCrash(code: number | null): string;
-  /** Throws NotSimulableError if the simulator may have caused the program's failing exit. */
-  reviewFailure(outputTail: string): void;
-  /** Explains the end of the link itself, which is never evidence against the program. */
-  refuseEnd(end: ProcessEnd, outputTail: string): Error;
-}
+/** What the native link adds to the lockstep protocol. See links/native/README.md. */
 
 /** A program that runs this many ns after a missing call has found another way. */
 const ABSENT_CALL_WINDOW = 50e6;
@@ -39,9 +26,48 @@ const scratchFiles = new WeakMap<SimulatedDisk, Set<string>>();
 /** A program may look for these after a restart, but does not need them. */
 const DISPENSABLE_FILE = /\.(log|out|err|pid|lock|so|pyc)$|\/(logs?|hsperfdata_\w+|\.?cache)\//;
 
-export function createNativeMachine(command: LinkCommand, context: IncarnationContext): NativeMachine | undefined {
-  const { native, environment, server } = command;
-  if (native === undefined) return undefined;
+/** A node under the native link. */
+export function createNativeKind(node: LinkedNode): LinkKind {
+  return createMachine(node, (broker) => (broker ? createBrokerTransport(node, broker) : createStdioTransport(node)));
+}
+
+/** A member of a cluster, or its adapter. */
+export function createServerKind(node: LinkedNode, server: NativeServer): LinkKind {
+  const { context, output } = node;
+  const machine = createMachine(node, () => ({
+    ...createFrameTransport(node),
+    readStdout: ({ payload }) =>
+      server.onStdout ? server.onStdout(payload) : output.log.append(payload.toString(), context.now()),
+  }));
+  return {
+    ...machine,
+    boot: (seed, stalls, dataFolder) =>
+      machine.boot(seed, server.canStall ? stalls : { ...stalls!, listed: [] }, dataFolder),
+    answer(question) {
+      if (question.words[1] === 'code') server.onCode?.(question.payload.toString());
+      return machine.answer(question);
+    },
+    applyFrame(frame) {
+      if (frame.words[0] === 'output') server.onOutput?.(integerArgument(frame, 1), frame.payload);
+      else machine.applyFrame(frame);
+    },
+  };
+}
+
+/** The program's own NATS client connects to a simulated broker. */
+function createBrokerTransport({ context, output }: LinkedNode, broker: NodeBroker): LinkTransport {
+  return {
+    deliver: (delivery, bytes) => broker.deliver(delivery, bytes),
+    readStdout: (frame) => output.log.append(output.decode(frame), context.now()),
+    explainMissingReply: (hasFailed) =>
+      broker.hasSubscribed() ? undefined : hintAtStdio(hasFailed, output.log.tail()),
+  };
+}
+
+function createMachine(
+  { command, context, output, interrupt }: LinkedNode,
+  createTransport: (broker: NodeBroker | undefined) => LinkTransport,
+): Required<LinkKind> {
   const sockets = createMachineSockets(command, context);
   let questions: QuestionHandler;
   let absent: { name: string; time: number } | undefined;
@@ -49,54 +75,59 @@ export function createNativeMachine(command: LinkCommand, context: IncarnationCo
   scratchFiles.set(context.disk, scratch);
   /** By signal. The stack of a long computation has 0. */
   const stacks = new Map<number, string>();
+
+  /** The end of the link itself is never evidence against the program. */
+  function refuseEnd({ hang, signal, code }: ProcessEnd): Error {
+    const tail = output.collectTail();
+    return hang === undefined
+      ? refuseNatively(command, 'internal', `its link ended with ${signal ?? `code ${code}`}`, tail)
+      : refuseNatively(command, 'hang', hang + describeStack(stacks.get(0)), tail);
+  }
+
   return {
+    transport: createTransport(sockets.broker),
+    stallsThreads: true,
     boot(seed, stalls) {
+      sockets.attach(interrupt);
       const lost = volatileFiles.get(context.disk);
       if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
-      questions = createQuestionHandler(
-        seed,
-        server && !server.canStall ? { ...stalls, listed: [] } : stalls,
-        context.isHealed,
-      );
-      const { stallCalls } = questions;
-      const { addresses } = context.network.layout;
+      questions = createQuestionHandler(seed, stalls!, context.isHealed);
       return encodeSettings({
-        server,
+        server: command.server,
         seed,
         node: context.node,
-        program: native.program,
-        environment,
-        stallCalls,
+        program: command.native!.program,
+        environment: command.environment,
+        stallCalls: questions.stallCalls,
         lostFiles: [...scratch].filter((path) => !DISPENSABLE_FILE.test(path)),
-        addresses,
+        addresses: context.network.layout.addresses,
         realCore: findSharedCore(),
         natsVariables: sockets.broker?.variables,
       });
     },
-    sockets,
-    answer(question) {
-      if (question.words[1] === 'code') server?.onCode?.(question.payload.toString());
-      return questions.answer(question);
-    },
-    note({ words: [word, name], payload }) {
-      if (word === 'volatile') volatileFiles.set(context.disk, payload.toString());
-      else if (word === 'stack') stacks.set(Number(name), payload.toString());
-      else if (word === 'scratch') scratch.add(payload.toString());
+    answer: (question) => questions.answer(question),
+    applyFrame(frame) {
+      const [word, name] = frame.words;
+      if (word === 'volatile') volatileFiles.set(context.disk, frame.payload.toString());
+      else if (word === 'stack') stacks.set(Number(name), frame.payload.toString());
+      else if (word === 'scratch') scratch.add(frame.payload.toString());
       else if (word === 'absent') absent = { name: name!, time: context.now() };
-      else return false;
-      return true;
+      else sockets.apply(frame);
     },
-    describeCrash(code) {
+    refuse: (frame) => refuseNatively(command, frame.words[1] ?? '', output.decode(frame)),
+    refuseUnlinked: refuseEnd,
+    refuseEnd,
+    explainExit(code) {
       const [name, signal] = Object.entries(constants.signals).find(([, number]) => code === 128 + number) ?? [];
       return signal !== undefined && stacks.has(signal) ? `Killed by ${name}${describeStack(stacks.get(signal))}` : '';
     },
-    reviewFailure(outputTail) {
-      if (absent !== undefined && context.now() - absent.time <= ABSENT_CALL_WINDOW)
+    reviewExit(hasFailed, outputTail) {
+      sockets.refuseMissingService();
+      if (hasFailed && absent !== undefined && context.now() - absent.time <= ABSENT_CALL_WINDOW)
         throw refuseNatively(command, 'absent', absent.name, outputTail);
     },
-    refuseEnd: ({ hang, signal, code }, outputTail) =>
-      hang === undefined
-        ? refuseNatively(command, 'internal', `its link ended with ${signal ?? `code ${code}`}`, outputTail)
-        : refuseNatively(command, 'hang', hang + describeStack(stacks.get(0)), outputTail),
+    end() {
+      if (context.isHealed()) sockets.refuseMissingService();
+    },
   };
 }
