@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-patterns-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -12,10 +13,9 @@ function write(name: string, text: string): string {
   return join(folder, name);
 }
 
-const examples = [
-  ...readFileSync(join(PACKAGE_ROOT, 'docs/output-formats.md'), 'utf8').matchAll(/```text\n([^`]*)```/g),
-].map(([, text]) => text);
-const PATTERNS = write('patterns.txt', examples.find((text) => text.includes('{from}'))!);
+const blocks = parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, 'docs/banks.md'), 'utf8'));
+const example = (kind: string) => blocks.find(({ info }) => info === `text ${kind}`)!.text;
+const PATTERNS = write('patterns.txt', example('patterns'));
 const INPUT = write('input.csv', '1,"(41, 42, 4)","[n1, n2, n4, n5, n6, n7, n8, n9]"\n');
 const german = (balance: number) =>
   `Herzschlag 7\nÜberweisung 41 an 42 über 4 gebucht (Rest 6)\n12:00:01 Konto 41: Knoten 1 hält 6 / Knoten 2 hält ${balance} / Knoten 3 schläft\n`;
@@ -27,7 +27,7 @@ test('the documented plain format passes, and the report counts its values', asy
     'plain.csv',
     '1,"(41, 42, 4)","[n1, n2, n4, n5, n6, n7, n8, n9]"\n,"(41, 43, 9)",\n,(41),\n,PrintBalance(41),\n,PrintDB,\n',
   );
-  const args = ['check', '--system', 'paxos-bank', '--input', input, '--output', write('plain.txt', examples[0])];
+  const args = ['check', '--system', 'paxos-bank', '--input', input, '--output', write('plain.txt', example('output'))];
   expect(await runCli(args)).toMatchObject({
     code: 0,
     out: expect.stringContaining('Compared 9 values of the output.'),

@@ -59,6 +59,6 @@ test.each([
   `| ${ACK_WAIT_MS / 1000} s. A worker sends`,
   `every ${PROGRESS_SIGNAL_MS / 1000} s`,
   `${JOB_EXPIRY_DAYS} or more days later`,
-])('the page agrees with the code on "%s"', (text) => {
-  expect(page.replace(/\s+/g, ' ')).toContain(text);
+])('the reference agrees with the code on "%s"', (text) => {
+  expect(readRepositoryFile('docs/reference/machines.md').replace(/\s+/g, ' ')).toContain(text);
 });

@@ -5,7 +5,7 @@ import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 
-const blocks = ['own-system', 'testing-a-library'].flatMap((page) =>
+const blocks = ['own-system', 'clusters', 'reference/system-checks'].flatMap((page) =>
   parseCodeBlocks(readRepositoryFile(`docs/${page}.md`)),
 );
 const folder = mkdtempSync(join(tmpdir(), 'guide-'));
