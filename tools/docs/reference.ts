@@ -39,7 +39,7 @@ async function commandsPage(): Promise<string[]> {
   const overview = commands.map((command) => [`[${command.name()}](#${command.name()})`, command.description()]);
   return [
     '# Commands',
-    '`touchstone COMMAND --help` prints the same information. See also the [exit codes](../verdicts.md#exit-codes).',
+    '`touchstone COMMAND --help` prints the same information. See also the [exit codes](../results.md#exit-codes).',
     markdownTable(['Command', 'Description'], overview),
     ...commands.flatMap(commandSection),
   ];
@@ -85,7 +85,7 @@ function assignmentCommandsPage(): string[] {
   });
   return [
     '# Assignment commands',
-    "`touchstone shell SYSTEM` accepts these commands of the system's [assignment](../assignments.md), in upper or " +
+    "`touchstone shell SYSTEM` accepts these commands of the system's [assignment](../banks.md#course-assignments), in upper or " +
       'lower case. `help` prints the same information. `#` starts a comment.',
     ...sections,
   ];

@@ -60,7 +60,7 @@ const USUAL_CAUSES = {
   native: [
     OUTSIDE_STATE,
     'rdrand or cpuid in code that is generated or unpacked at run time',
-    'another limit in docs/native.md, or a bug in Touchstone. This is no evidence against your system',
+    'another limit in docs/simulator.md#what-it-cannot-see, or a bug in Touchstone. This is no evidence against your system',
   ],
   other: [
     'a real clock, a process ID, or random numbers that do not come from the link',

@@ -121,7 +121,7 @@ function confirmNativeFailure(result: RunResult): RunResult {
   if (!hasFailed || host !== 'sim' || !hasNativeNodes(scenario) || history === undefined) return result;
   const divergence = repeatRun(scenario, readFileSync(history));
   if (divergence === undefined) return result;
-  const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/native.md)`;
+  const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
   const unknown = { verdict: 'unknown' as const, because, notExercised: [], remarks: [], onTrust: [] };
   return { ...result, checks: [], unmet: [], verdict: unknown, asExpected: false, broken: because };
 }

@@ -9,7 +9,7 @@ const EXAMPLE = [
   '  done: moved {amount} from {from} to {to}',
   '  balance: {account} owns {balance}',
   '  ignore: heartbeat {*}',
-  'docs/output-formats.md lists all kinds and fields.',
+  'docs/reference/output-formats.md lists all kinds and fields.',
 ];
 
 /**

@@ -68,7 +68,7 @@ export function describeBankNode(system: string, name: ExampleLanguage, folder: 
     isNamedInScenario: isOwnBank,
     formatScenario: isOwnBank ? bankScenarioTemplate : () => scenarioTemplate(system),
     notes: isOwnBank
-      ? [`Then replace the node with your own bank. The guide is ${join(PACKAGE_ROOT, 'docs', 'nodes.md')}`]
+      ? [`Then replace the node with your own bank. The guide is ${join(PACKAGE_ROOT, 'docs/nodes.md')}`]
       : [],
   };
 }

@@ -35,6 +35,6 @@ export function createDatabaseStarter(given: string, folder: string): Starter {
       `${invocation} run scenarios/anomaly.yaml --html anomaly.html`,
       `${invocation} explore system.yaml --for 5m`,
     ],
-    notes: [...(missing === undefined ? [] : [missing]), `The guide is ${join(PACKAGE_ROOT, 'docs', 'clusters.md')}`],
+    notes: [...(missing === undefined ? [] : [missing]), `The guide is ${join(PACKAGE_ROOT, 'docs/clusters.md')}`],
   };
 }

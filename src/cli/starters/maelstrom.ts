@@ -50,6 +50,6 @@ faults:
   - {at: 1s, for: 500ms, partition: {isolate: n1}}
 expect: pass
 `,
-    notes: [`The guide is ${join(PACKAGE_ROOT, 'docs', 'maelstrom.md')}`],
+    notes: [`The guide is ${join(PACKAGE_ROOT, 'docs/nodes.md')}`],
   };
 }

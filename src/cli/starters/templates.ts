@@ -14,8 +14,8 @@ interface Template {
 }
 
 export const TEMPLATES: Readonly<Record<string, Template>> = {
-  'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'tutorial.md' },
-  'nats-service': { steps: ['npx touchstone explore system.yaml --for 2m'], guide: 'clusters.md' },
+  'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/tutorial.md' },
+  'nats-service': { steps: ['npx touchstone explore system.yaml --for 2m'], guide: 'docs/clusters.md' },
 };
 
 /** The package has no hidden files, so a template keeps them under other names. */
@@ -51,6 +51,6 @@ export function createTemplateStarter(name: string, folder: string): Starter {
       [TARBALL_PATH]: packPackage(),
     },
     listSteps: () => [...firstSteps, ...steps],
-    notes: [`README.md shows how to switch on a bug. The guide is ${join(PACKAGE_ROOT, 'docs', guide)}`],
+    notes: [`README.md shows how to switch on a bug. The guide is ${join(PACKAGE_ROOT, guide)}`],
   };
 }

@@ -12,7 +12,7 @@ interface UptimeCounters {
 }
 
 /**
- * The performance counters of one node, as docs/benchmarking.md defines them. A counter is null if it does not apply to
+ * The performance counters of one node, as docs/reference/benchmarks.md#counters-per-node defines them. A counter is null if it does not apply to
  * the system, or if the history lacks the evidence for it.
  */
 export interface NodeCounters

@@ -177,7 +177,7 @@ export class ConfigError extends UserError {
   }
 }
 
-/** A system that runs outside Touchstone, as written under `outside` in a scenario. See docs/outside.md. */
+/** A system that runs outside Touchstone, as written under `outside` in a scenario. See docs/clusters.md#outside-systems. */
 export interface OutsideSection {
   setup?: string;
   teardown?: string;

@@ -1,16 +1,26 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { readRepositoryFile } from '../../../tools/lint/source-files.js';
-import { MANUAL_PAGES, markdownIn } from '../../support/docs/pages.js';
+import { readRepositoryFile, repositoryFiles } from '../../../tools/lint/source-files.js';
+import { MANUAL_PAGES } from '../../support/docs/pages.js';
 
-test.each([...MANUAL_PAGES, ...markdownIn('specs'), ...markdownIn('examples')])('the links in %s resolve', (page) => {
+test.each(repositoryFiles().filter((file) => file.endsWith('.md')))('the links in %s resolve', (page) => {
   const links = [...readRepositoryFile(page).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]*))?\)/g)];
   const broken = links.filter(([, file, anchor]) => {
     const target = file === '' ? page : join(dirname(page), file!);
-    return !existsSync(join(PACKAGE_ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+    return !resolves(target, anchor);
   });
   expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+test('the pages that messages, schemas, templates and comments name exist', () => {
+  const mentions = repositoryFiles().flatMap((file) =>
+    [...readRepositoryFile(file).matchAll(/\b((?:docs|specs)\/[\w/-]+\.md)(?:#([\w-]+))?/g)].map(
+      ([mention, page, anchor]) => ({ where: `${file}: ${mention}`, page: page!, anchor }),
+    ),
+  );
+  expect(mentions.some(({ where }) => where.startsWith('src/'))).toBe(true);
+  expect(mentions.filter(({ page, anchor }) => !resolves(page, anchor)).map(({ where }) => where)).toEqual([]);
 });
 
 test("the manual's index links to every page", () => {
@@ -22,6 +32,10 @@ test("the manual's index links to every page", () => {
 test('the README stays under 6,000 bytes', () => {
   expect(Buffer.byteLength(readRepositoryFile('README.md'))).toBeLessThan(6000);
 });
+
+function resolves(path: string, anchor: string | undefined): boolean {
+  return existsSync(join(PACKAGE_ROOT, path)) && (anchor === undefined || anchorsOf(path).includes(anchor));
+}
 
 /** Returns the anchors that GitHub generates for a page's headings. */
 function anchorsOf(page: string): string[] {

@@ -71,5 +71,5 @@ export const OUTSIDE_SCHEMA: GrammarSchema = recordSchema(
     },
   },
   [],
-  'A system that runs outside Touchstone, such as a database. The commands run with your user permissions; see docs/outside.md.',
+  'A system that runs outside Touchstone, such as a database. The commands run with your user permissions; see docs/clusters.md#outside-systems.',
 );
