@@ -7,21 +7,25 @@ export interface HostTraits {
   repeatsRuns: boolean;
   /** Whether pilot runs can see the system's messages and timers. */
   showsMessages: boolean;
+  /** Whether a run takes seconds, so that there is time for dozens of runs and not for thousands. */
+  hasCostlyRuns: boolean;
   /** The kinds of fault that the host has, each with a test for why this machine cannot inject it. The default is all. */
   faults?: Readonly<Record<string, (plan: RealTimePlan) => string | undefined>>;
 }
 
-const SIMULATOR: HostTraits = { repeatsRuns: true, showsMessages: true };
+const SIMULATOR: HostTraits = { repeatsRuns: true, showsMessages: true, hasCostlyRuns: false };
 
 const REAL_SERVERS: HostTraits = {
   repeatsRuns: false,
   showsMessages: false,
+  hasCostlyRuns: true,
   faults: { pause: () => undefined, partition: whyNoPartitions, crash: () => undefined, 'power-loss': whyNoLossyDisk },
 };
 
 const SIMULATED_SERVERS: HostTraits = {
   repeatsRuns: true,
   showsMessages: false,
+  hasCostlyRuns: true,
   faults: Object.fromEntries(
     [
       ...Object.keys(REAL_SERVERS.faults!),

@@ -194,6 +194,20 @@ export function createCandidateTester(
   };
 }
 
+/** Returns a tester that does not run a candidate again once it has passed. Different passes often arrive at the same one. */
+export function withoutRepeatedRuns(tester: CandidateTester): CandidateTester {
+  const passed = new Set<string>();
+  return {
+    ...tester,
+    async fails(candidate, upcoming) {
+      const key = JSON.stringify(candidate);
+      const run = passed.has(key) ? undefined : await tester.fails(candidate, upcoming);
+      if (run === undefined) passed.add(key);
+      return run;
+    },
+  };
+}
+
 /** What a run must show: that the candidate fails, at all or before settling, or how the reference does in it. */
 type RunPurpose = 'fails' | 'fails-early' | 'passes' | 'obeys-rule';
 

@@ -10,9 +10,16 @@ import { isUpdate } from '../../../history/updates.js';
 import { replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
-import { freezeBegunFaults, measureTailNs, workloadStartTime } from './freeze.js';
+import { freezeBegunFaults } from './freeze.js';
 import { pinFaults, timeFault } from './pinned-faults.js';
-import { type FailureTimeline, readFailureTimeline, type TimedFault, type TimedOperation } from './timeline.js';
+import {
+  type FailureTimeline,
+  measureTailNs,
+  readFailureTimeline,
+  type TimedFault,
+  type TimedOperation,
+  workloadStartTime,
+} from './timeline.js';
 
 /** A failing run up to its violation. Times are in ns from the start of the workload. */
 export interface FailureEvidence {

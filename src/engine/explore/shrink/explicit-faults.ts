@@ -2,7 +2,8 @@ import { parseDistribution, parseDuration, sampleDuration } from '../../../runti
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 import { freezeMessageOutcomes } from './freeze.js';
-import { MAX_FROZEN_FAULTS, MAX_READABLE_FAULTS, minimizeFaults } from './schedule.js';
+import { minimizeFaults } from './minimize.js';
+import { MAX_FROZEN_FAULTS, MAX_READABLE_FAULTS } from './schedule.js';
 
 const PROBABILITY_KEYS = ['loss', 'duplicate', 'reorder'];
 const DISTRIBUTION_KEYS = ['delay', 'by'];

@@ -1,17 +1,14 @@
-import { traitsOf } from '../../../history/traits.js';
 import { patienceOf } from '../../run/patience.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
-import { type CandidateTester, type FailingRun, FEW_SEEDS, MANY_SEEDS } from './candidate-tester.js';
+import { type CandidateTester, type FailingRun, MANY_SEEDS } from './candidate-tester.js';
 import { classifyOperations } from './classify-operations.js';
-import { cutToEvidence } from './cluster-passes.js';
-import { extractOperations, freezeRandomFaults, measureTailNs } from './freeze.js';
-import { findFailingPrefix } from './prefix-search.js';
+import { extractOperations, freezeRandomFaults } from './freeze.js';
 import { withPatienceOf } from './short-waits.js';
-import { findShortRace, readStallSetting } from './stalls.js';
+import { readStallSetting } from './stalls.js';
+import type { ShrinkStrategy } from './strategy.js';
+import { measureTailNs } from './timeline.js';
 
-/** A failure that followed more faults than this probably needs one, so such a prefix is tried with only one seed. */
-const FEW_FAULTS = 3;
 /**
  * A fault in a step waits for the operations before it, but a candidate's fault has a fixed time. The reference
  * implementation may be slower than the failing node, and cannot pass if the fault cuts all of its operations short.
@@ -19,12 +16,13 @@ const FEW_FAULTS = 3;
 const STEP_FAULT_DELAYS_NS = [0, 2e6, 5e6, 20e6, 100e6];
 
 /**
- * Converts the run to a failing candidate. Tries a small part of it, then the operations before the
+ * Converts the run to a failing candidate. Tries `guess`, then the operations before the
  * violation, then all operations. Other seeds come last, because they are unlikely to fail.
  */
 export async function findFirstCandidate(
   failure: FailingRun & { scenario: Scenario },
   tester: CandidateTester,
+  guess: ShrinkStrategy['guess'],
 ): Promise<ShrinkCandidate | undefined> {
   const { scenario, log, violation } = failure;
   const end = (violation.events.at(-1) ?? log.length) + 1;
@@ -62,18 +60,8 @@ export async function findFirstCandidate(
     }
     return undefined;
   }
-  async function guessSmall(): Promise<ShrinkCandidate | undefined> {
-    if (traitsOf(scenario.definition.spec).hasMembers) return cutToEvidence({ ...whole, operations }, failure, tester);
-    return (
-      (await findFailingPrefix(
-        { ...whole, operations, faults: [] },
-        tester,
-        faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
-      )) ?? (await findShortRace({ ...whole, operations }, log, tester))
-    );
-  }
   return (
-    (await guessSmall()) ??
+    (await guess({ ...whole, operations }, failure, tester, faults.length)) ??
     (await searchWithStepFaults()) ??
     (await tester.search({ ...whole, operations: before, faults }, 0)) ??
     (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0)) ??

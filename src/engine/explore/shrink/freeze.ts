@@ -3,7 +3,9 @@ import { harnessOf } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { groupByKey } from '../../../support/collections.js';
 import { formatScenarioDuration, type PlannedOperation, type ScenarioFields } from './candidate.js';
+import { type FaultPeriod, readFaultPeriods, workloadStartTime } from './timeline.js';
 
 /** Returns the client operations invoked before event `end`, each with its start time. */
 export function extractOperations(history: History, end = history.length): PlannedOperation[] {
@@ -31,9 +33,9 @@ export function freezeRandomFaults(
   before = history.length,
   laterNs = 0,
 ): ScenarioFields[] {
-  const declared = faults.flatMap((fault, i) =>
-    isGenerator(fault) || wasPreventedByCalm(i + 1, history) ? [] : [withActualDuration(fault, i + 1, history)],
-  );
+  // Steps have no calm phase, so a fault that it prevented could begin during the operations of that phase.
+  const hasCalm = rowsOfKind(history, 'run', 'calm').length > 0;
+  const declared = freezeDeclaredFaults(faults, history, (periods) => !hasCalm || periods.length > 0);
   return [...declared, ...listUndeclaredFaults(history, before, laterNs)];
 }
 
@@ -43,81 +45,49 @@ export function freezeBegunFaults(
   history: History,
   before: number,
 ): ScenarioFields[] {
-  const begins = [...rowsOfKind(history, 'fault', 'begin')].filter(
-    (row) => row < before && history.body(row).entry === undefined,
-  );
-  const numbers = new Set(begins.map((row) => history.seq[row]));
-  const declared = faults.flatMap((fault, i) =>
-    isGenerator(fault) || !numbers.has(i + 1) ? [] : [withActualDuration(fault, i + 1, history)],
-  );
+  const hasBegun = ({ begin, isStrike, entry }: FaultPeriod) => begin < before && !isStrike && entry === undefined;
+  const declared = freezeDeclaredFaults(faults, history, (periods) => periods.some(hasBegun));
   return [...declared, ...listUndeclaredFaults(history, before, 0)];
 }
 
-function isGenerator(fault: ScenarioFields): boolean {
-  return 'random' in fault || 'nemesis' in fault;
+/** Returns the declared faults whose periods `keeps` accepts, except those that generate others. */
+function freezeDeclaredFaults(
+  faults: readonly ScenarioFields[],
+  history: History,
+  keeps: (periods: readonly FaultPeriod[]) => boolean,
+): ScenarioFields[] {
+  const byNumber = groupByKey(readFaultPeriods(history), ({ number }) => number);
+  return faults.flatMap((fault, i) => {
+    const periods = byNumber.get(i + 1) ?? [];
+    const isGenerator = 'random' in fault || 'nemesis' in fault;
+    return isGenerator || !keeps(periods) ? [] : [withActualDuration(fault, periods, history)];
+  });
 }
 
 /** Returns the faults that generators and steps began. */
 function listUndeclaredFaults(history: History, before: number, laterNs: number): ScenarioFields[] {
-  const begin = history.kindOf('fault', 'begin');
-  const end = history.kindOf('fault', 'end');
+  const { time } = history;
   const start = workloadStartTime(history);
-  const randomFaults = new Map<number, { entry: ScenarioFields; from: number; to: number }>();
-  for (let row = 0; row < history.length; row++) {
-    const faultNumber = history.seq[row]!;
-    if (history.kind[row] === begin) {
-      const { entry } = history.body(row) as { entry?: ScenarioFields };
-      if (entry !== undefined && row < before)
-        randomFaults.set(faultNumber, { entry, from: history.time[row]!, to: Infinity });
-    } else if (history.kind[row] === end && randomFaults.has(faultNumber))
-      randomFaults.get(faultNumber)!.to = history.time[row]!;
-  }
-  return [...randomFaults.values()].map(({ entry, from, to }) => ({
-    at: formatScenarioDuration(from - start + laterNs),
-    // A step can heal a fault at the instant it began. `for` cannot be zero, and without it the fault would never end.
-    ...(to < Infinity && { for: formatScenarioDuration(Math.max(1, to - from)) }),
-    ...entry,
-  }));
-}
-
-/** Steps have no calm phase, so such a fault could begin during the operations of that phase. */
-function wasPreventedByCalm(number: number, history: History): boolean {
-  const hasFired = (k: string) => rowsOfKind(history, 'fault', k).some((row) => history.seq[row] === number);
-  return rowsOfKind(history, 'run', 'calm').length > 0 && !hasFired('begin') && !hasFired('strike');
+  return readFaultPeriods(history)
+    .filter(({ entry, begin, isStrike }) => entry !== undefined && !isStrike && begin < before)
+    .map(({ entry, begin, end }) => ({
+      at: formatScenarioDuration(time[begin]! - start + laterNs),
+      // A step can heal a fault at the instant it began. `for` cannot be zero, and without it the fault would never end.
+      ...(end !== undefined && { for: formatScenarioDuration(Math.max(1, time[end]! - time[begin]!)) }),
+      ...entry,
+    }));
 }
 
 /** The end of a workload cuts a fault short, but the end of the steps that replace it may not. */
-function withActualDuration(fault: ScenarioFields, number: number, history: History): ScenarioFields {
-  const [begins, ends] = ['begin', 'end'].map((k) =>
-    rowsOfKind(history, 'fault', k).filter((row) => history.seq[row] === number),
-  );
-  if (fault.for === undefined || ends.length !== 1) return fault;
+function withActualDuration(fault: ScenarioFields, periods: readonly FaultPeriod[], history: History): ScenarioFields {
+  const ended = periods.filter(({ end, isStrike }) => end !== undefined && !isStrike);
+  if (fault.for === undefined || ended.length !== 1) return fault;
   const calm = history.time[rowsOfKind(history, 'run', 'calm')[0]] ?? Infinity;
   // In a cluster, the `end` event also waits for the members to recover.
-  const end = Math.min(history.time[ends[0]], calm);
+  const end = Math.min(history.time[ended[0].end!], calm);
   if (fault.until !== undefined && end !== calm) return fault;
-  const actual = Math.max(1, end - history.time[begins[0]]);
+  const actual = Math.max(1, end - history.time[ended[0].begin]);
   return actual < parseDuration(fault.for)! ? { ...fault, for: formatScenarioDuration(actual) } : fault;
-}
-
-/** Returns the time in ns from the last client event of the workload until faults were healed. */
-export function measureTailNs(history: History): number {
-  const { kind, kinds, time } = history;
-  const healed = kind.lastIndexOf(history.kindOf('run', 'healed'));
-  const last = kind.findLastIndex((eventKind, row) => row < healed && kinds[eventKind]!.v === 'client');
-  return last < 0 ? 0 : time[healed]! - time[last]!;
-}
-
-/** The workload starts when the last node becomes ready. */
-export function workloadStartTime(history: History): number {
-  const ready = history.kindOf('run', 'ready');
-  const nodes = new Set<string>();
-  for (let row = 0; row < history.length; row++) {
-    if (history.kind[row] !== ready) continue;
-    nodes.add(history.processes[history.process[row]!]!.participant);
-    if (nodes.size === history.header.nodes.length) return history.time[row]!;
-  }
-  return 0;
 }
 
 /**

@@ -1,16 +1,14 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import type { History } from '../../../history/history.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
-import { workloadStartTime } from './freeze.js';
-import type { TimedFault } from './timeline.js';
+import { readFaultPeriods, type TimedFault, workloadStartTime } from './timeline.js';
 
-/** The body of a fault's `begin` event. */
-interface BegunFault {
-  name: string;
-  options: { nodes?: string[]; clients?: unknown; form?: { groups?: string[][]; oneWay?: boolean } };
-  entry?: ScenarioFields;
+/** The options of a fault that name its targets. */
+interface BoundTargets {
+  nodes?: string[];
+  clients?: unknown;
+  form?: { groups?: string[][]; oneWay?: boolean };
 }
 
 /**
@@ -19,15 +17,13 @@ interface BegunFault {
  */
 export function pinFaults(declared: readonly ScenarioFields[], log: History): TimedFault[] {
   const start = workloadStartTime(log);
-  const ends = rowsOfKind(log, 'fault', 'end');
-  return [...rowsOfKind(log, 'fault', 'begin')].flatMap((row) => {
-    const { name, options, entry = declared[log.seq[row]! - 1] } = log.body(row) as unknown as BegunFault;
-    if (entry === undefined || FAULTS[name]!.generator !== undefined) return [];
-    const end = ends.find((later) => later > row && log.seq[later] === log.seq[row]) ?? log.length - 1;
-    const pinned = { ...entry, [name]: pinTargets(name, entry[name], options) };
+  return readFaultPeriods(log).flatMap((period) => {
+    const { number, kind, options, isStrike, begin, end = log.length - 1, entry = declared[number - 1] } = period;
+    if (entry === undefined || isStrike || FAULTS[kind]!.generator !== undefined) return [];
+    const pinned = { ...entry, [kind]: pinTargets(kind, entry[kind], options) };
     // The `end` event also waits for the cluster to recover.
-    const length = Math.min(log.time[end]! - log.time[row]!, parseDuration(entry.for) ?? Infinity);
-    const from = log.time[row]! - start;
+    const length = Math.min(log.time[end]! - log.time[begin]!, parseDuration(entry.for) ?? Infinity);
+    const from = log.time[begin]! - start;
     return [timeFault(pinned, from, from + length)];
   });
 }
@@ -40,7 +36,7 @@ export function timeFault(entry: ScenarioFields, begin: number, end: number): Ti
   return { entry: { at: formatScenarioDuration(from), for: formatScenarioDuration(to - from), ...rest }, from, to };
 }
 
-function pinTargets(name: string, written: unknown, { nodes, clients, form }: BegunFault['options']): unknown {
+function pinTargets(name: string, written: unknown, { nodes, clients, form }: BoundTargets): unknown {
   if (name === 'skew') return { ...(written as object), node: nodes![0] };
   if (form?.groups === undefined) return clients === undefined ? (nodes ?? written) : written;
   if (form.oneWay) return { oneWay: form.groups };

@@ -1,8 +1,7 @@
-import { mapLazily } from '../../../support/collections.js';
-import { ddminAsync } from '../../../support/ddmin.js';
-import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
+import type { ShrinkCandidate } from './candidate.js';
 import type { CandidateTester, FailingRun } from './candidate-tester.js';
 import { freezeMessageOutcomes, selectNodeFaults } from './freeze.js';
+import { minimizeFaults } from './minimize.js';
 import { broadenFault } from './simplify.js';
 
 /** At most this many failing schedules of the same operations are compared, found among `MAX_SEEDS` seeds. */
@@ -78,12 +77,4 @@ async function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester):
     }
   }
   return best;
-}
-
-/** Removes the faults that the failure does not need. */
-export async function minimizeFaults(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  const withFaults = (faults: ScenarioFields[]) => ({ ...candidate, faults });
-  const fails = async (faults: ScenarioFields[], upcoming: Iterable<ScenarioFields[]>) =>
-    (await tester.fails(withFaults(faults), mapLazily(upcoming, withFaults))) !== undefined;
-  return withFaults(await ddminAsync(candidate.faults, fails));
 }

@@ -1,5 +1,4 @@
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import { traitsOf } from '../../../history/traits.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasUserPrograms } from '../user-programs.js';
 import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
@@ -30,13 +29,10 @@ export function withShortWaits(scenario: Scenario, rule: string): Scenario | und
   };
 }
 
-/**
- * Returns false for a failure of members that shows before the waits. Shrinking may move it into the final reads, where
- * restoring the patience changes the timing, and so discards minutes of work.
- */
-export function benefitsFromShortWaits({ log, violation }: FailingRun): boolean {
+/** Whether the violation cites an event of the waits at the end of the run. */
+export function showsAfterHealing({ log, violation }: FailingRun): boolean {
   const { healed } = runMilestonesOf(log);
-  return !traitsOf(log.header.spec).hasMembers || violation.events.some((row) => healed >= 0 && row > healed);
+  return violation.events.some((row) => healed >= 0 && row > healed);
 }
 
 function isAboutWaiting(rule: string): boolean {

@@ -1,10 +1,8 @@
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
-import { traitsOf } from '../../../history/traits.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
-import { mapLazily } from '../../../support/collections.js';
-import { ddminAsync } from '../../../support/ddmin.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { searchHostOf } from '../../run/host-traits.js';
 import type { RunResult } from '../../run/result.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -17,7 +15,6 @@ import {
   candidateToDocument,
   candidateToScenario,
   countParts,
-  type PlannedOperation,
   type ScenarioFields,
   type ShrinkCandidate,
 } from './candidate.js';
@@ -25,34 +22,18 @@ import {
   type CandidateTester,
   createCandidateTester,
   type FailingRun,
-  FEW_SEEDS,
-  MANY_SEEDS,
   type ShrinkLimits,
   type ShrinkTarget,
   withCheckerOf,
+  withoutRepeatedRuns,
 } from './candidate-tester.js';
-import { reduceClusterFailure, withoutRepeatedRuns } from './cluster-passes.js';
-import { makeFaultsExplicit } from './explicit-faults.js';
+import { EVIDENCE_STRATEGY } from './evidence-passes.js';
 import { findFirstCandidate } from './first-candidate.js';
-import { extractOperations, freezeRandomFaults, selectNodeFaults } from './freeze.js';
+import { extractOperations, freezeRandomFaults } from './freeze.js';
 import { type RemovalTrial, tryRemovals } from './necessity.js';
-import { freezeSchedule, minimizeFaults } from './schedule.js';
-import { benefitsFromShortWaits, withPatienceOf, withShortWaits } from './short-waits.js';
-import {
-  configSimplifications,
-  foldOntoFewerNodes,
-  minimizeMigrations,
-  networkSimplifications,
-  operationSimplifications,
-  removeUnusedNodes,
-  renumberClients,
-  type Simplification,
-  sortOperations,
-  streamSimplifications,
-  valueSimplifications,
-} from './simplify.js';
-import { searchSlices } from './slice-search.js';
-import { minimizeStalls, reduceStalls } from './stalls.js';
+import { SEARCH_STRATEGY } from './search-passes.js';
+import { showsAfterHealing, withPatienceOf, withShortWaits } from './short-waits.js';
+import { applyPasses, type ShrinkStrategy } from './strategy.js';
 
 /** The result of shrinking a failing run. */
 export interface ShrunkScenario {
@@ -111,15 +92,8 @@ const TRIAL_TIME_SHARE = 0.25;
 const CHECK_TIME_SHARE = 0.04;
 
 /**
- * Shrinks a simulated run that violates `rule`:
- *
- * 1. Converts the run to explicit operations with start times.
- * 2. Removes what the violation does not need: everything after it, then kinds of fault, clients, periods of time,
- *    single operations and faults, and nodes.
- * 3. Converts the network's effect on each message to a fault on that message, and removes the unnecessary ones.
- * 4. Simplifies the remaining values and names.
- *
- * Runs of a cluster are too slow for that, so cluster-passes.ts replaces steps 2 to 4.
+ * Shrinks a simulated run that violates `rule`. It converts the run to explicit operations with start times, and applies the
+ * passes of search-passes.ts, or those of evidence-passes.ts if runs are too costly for a search.
  *
  * A change is kept only if the same rule is still violated. Shrinking is deterministic unless it times out. Returns
  * undefined if the scenario's seed does not violate the rule, or if the run cannot be expressed as explicit steps.
@@ -151,11 +125,13 @@ export async function shrink(
     let deadline: number | undefined;
     return { isOver: () => hasPassed((deadline ??= now() + timeoutMs * CHECK_TIME_SHARE)) };
   }
+  const strategy = searchHostOf(original.definition, true).hasCostlyRuns ? EVIDENCE_STRATEGY : SEARCH_STRATEGY;
   const isUserProgram = hasUserPrograms(original);
   const hurried = keepsWaits ? undefined : withShortWaits(original, rule);
   const quickFailure = hurried && reproduceFailure(hurried, rule, createCheckBudget());
   const mayHurry = isUserProgram || quickFailure?.reference === 'obeys-rule';
-  const isHurried = quickFailure !== undefined && mayHurry && benefitsFromShortWaits(quickFailure);
+  const isHurried =
+    quickFailure !== undefined && mayHurry && (strategy.alwaysShortensWaits || showsAfterHealing(quickFailure));
   const failure = isHurried ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
@@ -197,7 +173,7 @@ export async function shrink(
     isOutOfTime: deadlineAt(1 - CLEANUP_TIME_SHARE),
   });
   const createCleaner = () => testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) });
-  const clean = await reduceFailure(failure, tester, createCleaner).finally(runner.close);
+  const clean = await reduceFailure(failure, strategy, tester, createCleaner).finally(runner.close);
   if (clean === undefined) {
     if (!timedOut && !signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
@@ -289,108 +265,14 @@ function observeReference(scenario: Scenario, rule: string, budget: TimeBudget |
   return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
 }
 
-/** Returns the smallest failing candidate. Each of the last two passes has a budget of its own. */
+/** Converts the failure to a candidate, and returns the smallest one that the strategy's passes reach. */
 async function reduceFailure(
   failure: Failure,
-  tester: CandidateTester,
+  { guess, passes, remembersResults }: ShrinkStrategy,
+  plainTester: CandidateTester,
   createCleaner: () => CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
-  if (traitsOf(failure.scenario.definition.spec).hasMembers) {
-    const frugal = withoutRepeatedRuns(tester);
-    const first = await findFirstCandidate(failure, frugal);
-    return first && reduceClusterFailure(first, frugal, createCleaner());
-  }
-  let small = await findFirstCandidate(failure, tester);
-  if (small === undefined) return undefined;
-  for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
-  return cleanUp(await makeFaultsExplicit(small, createCleaner()), createCleaner());
-}
-
-/** The reduction passes, in order. Those that shorten runs come first, because they make all later passes cheaper. */
-const REDUCTION_PASSES: readonly ((
-  candidate: ShrinkCandidate,
-  tester: CandidateTester,
-) => Promise<ShrinkCandidate | undefined>)[] = [
-  (candidate, tester) => reduceStalls(candidate, tester, 0),
-  searchSlices,
-  (candidate, tester) => reduceStalls(candidate, tester, FEW_SEEDS),
-  (candidate, tester) => foldOntoFewerNodes(candidate, tester, FEW_SEEDS),
-  minimizeMigrations,
-  (candidate, tester) => applySimplifications(candidate, networkSimplifications(candidate), tester, FEW_SEEDS),
-  removeRandomness,
-  removeUnusedNodes,
-  searchSlices,
-  freezeSchedule,
-  reduceToFixpoint,
-];
-
-/** Makes the candidate easier to read: rounds numbers, renumbers clients, and drops settings that are not needed. */
-async function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  const simplifications = [
-    ...streamSimplifications(candidate),
-    ...valueSimplifications(candidate),
-    sortOperations,
-    renumberClients,
-  ];
-  const best = await applySimplifications(candidate, simplifications, tester, 0);
-  return minimizeStalls(await applySimplifications(best, configSimplifications(best), tester, 0), tester);
-}
-
-/** Removes faults, operations and nodes, and simplifies operations, until the candidate stops getting smaller. */
-async function reduceToFixpoint(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  let best = await minimizeOperations(await minimizeFaults(candidate, tester), tester);
-  best = (await removeUnusedNodes(best, tester)) ?? best;
-  best = await applySimplifications(best, operationSimplifications(best), tester, 0);
-  return countParts(best) < countParts(candidate) ? reduceToFixpoint(best, tester) : best;
-}
-
-/** Applies the simplifications in order, keeping each one after which the candidate still fails. */
-async function applySimplifications(
-  candidate: ShrinkCandidate,
-  simplifications: readonly Simplification[],
-  tester: CandidateTester,
-  seeds: number,
-): Promise<ShrinkCandidate> {
-  let best = candidate;
-  for (const [i, simplify] of simplifications.entries()) {
-    const [simpler] = listSimpler(best, [simplify]);
-    if (simpler === undefined) continue;
-    best = (await tester.search(simpler, seeds, listSimpler(best, simplifications.slice(i + 1)))) ?? best;
-  }
-  return best;
-}
-
-/** Yields the result of each simplification that changes the candidate. */
-function* listSimpler(
-  candidate: ShrinkCandidate,
-  simplifications: readonly Simplification[],
-): Generator<ShrinkCandidate> {
-  const unchanged = JSON.stringify(candidate);
-  for (const simplify of simplifications) {
-    const simpler = simplify(candidate);
-    if (JSON.stringify(simpler) !== unchanged) yield simpler;
-  }
-}
-
-/** Removes the operations that the failure does not need. */
-async function minimizeOperations(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  const withOperations = (operations: PlannedOperation[]) => ({ ...candidate, operations });
-  const fails = async (operations: PlannedOperation[], upcoming: Iterable<PlannedOperation[]>) =>
-    operations.length > 0 &&
-    (await tester.fails(withOperations(operations), mapLazily(upcoming, withOperations))) !== undefined;
-  return withOperations(await ddminAsync(candidate.operations, fails));
-}
-
-/** Tries a network without randomness: constant delay, immediate consumption, and no faults on messages. */
-async function removeRandomness(
-  candidate: ShrinkCandidate,
-  tester: CandidateTester,
-): Promise<ShrinkCandidate | undefined> {
-  for (const faults of [[], selectNodeFaults(candidate.faults)]) {
-    for (const network of [{ inbox: '0ms' }, { delay: '1ms', inbox: '0ms' }]) {
-      const quiet = { ...candidate, network, faults, seed: 1 };
-      if (await tester.fails(quiet)) return quiet;
-    }
-  }
-  return await tester.search({ ...candidate, network: { ...candidate.network, inbox: '0ms' } }, MANY_SEEDS);
+  const tester = remembersResults ? withoutRepeatedRuns(plainTester) : plainTester;
+  const first = await findFirstCandidate(failure, tester, guess);
+  return first && applyPasses(passes, first, tester, createCleaner);
 }

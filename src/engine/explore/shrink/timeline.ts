@@ -1,6 +1,6 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
+import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import type { History } from '../../../history/history.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
@@ -11,7 +11,6 @@ import {
   type ShrinkCandidate,
 } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
-import { workloadStartTime } from './freeze.js';
 
 /** What a failing candidate did up to its violation. Times are in ns from the start of the workload. */
 export interface FailureTimeline {
@@ -40,6 +39,22 @@ export interface TimedFault {
   /** When the fault first began, and when it last ended. */
   from: number;
   to: number;
+}
+
+/** One activation of a fault. `begin` and `end` are indexes of events. */
+export interface FaultPeriod {
+  /** The position among the scenario's `faults`, from 1. The faults of steps and generators follow those. */
+  number: number;
+  kind: string;
+  /** The options with their actual targets. */
+  options: ScenarioFields;
+  /** The fault in the syntax of a scenario file, if a step or a generator began it. */
+  entry: ScenarioFields | undefined;
+  /** Whether it hit a single message, and so ended at once. */
+  isStrike: boolean;
+  begin: number;
+  /** Undefined if the run ended first. */
+  end: number | undefined;
 }
 
 /** Leaves out the operations and faults that began after the violation, or never. They cannot have caused it. */
@@ -87,17 +102,47 @@ function readFaults(
   last: number,
   timeOf: (row: number) => number,
 ): TimedFault[] {
-  const rowsByNumber = (...kinds: string[]) =>
-    groupByKey(
-      kinds.flatMap((kind) => [...rowsOfKind(log, 'fault', kind)]),
-      (row) => log.seq[row]!,
-    );
-  const [begins, ends] = [rowsByNumber('begin', 'strike'), rowsByNumber('end', 'strike')];
+  const byNumber = groupByKey(readFaultPeriods(log), ({ number }) => number);
   return faults.flatMap((entry, i) => {
-    const first = begins.get(i + 1)?.[0];
+    const periods = byNumber.get(i + 1) ?? [];
+    const first = periods[0]?.begin;
     if (first === undefined || first > last) return [];
-    return [{ entry, from: timeOf(first), to: timeOf(ends.get(i + 1)?.at(-1) ?? last) }];
+    const lastEnd = periods.findLast(({ end }) => end !== undefined)?.end;
+    return [{ entry, from: timeOf(first), to: timeOf(lastEnd ?? last) }];
   });
+}
+
+/** Returns every activation of a fault, in order. */
+export function readFaultPeriods(log: History): FaultPeriod[] {
+  return faultInstancesOf(log).map(({ fault, kind, options, begin, end }) => ({
+    number: fault,
+    kind,
+    options,
+    entry: log.body(begin).entry as ScenarioFields | undefined,
+    isStrike: begin === end,
+    begin,
+    end: end < log.length ? end : undefined,
+  }));
+}
+
+/** Returns the time in ns from the last client event of the workload until faults were healed. */
+export function measureTailNs(history: History): number {
+  const { kind, kinds, time } = history;
+  const healed = kind.lastIndexOf(history.kindOf('run', 'healed'));
+  const last = kind.findLastIndex((eventKind, row) => row < healed && kinds[eventKind]!.v === 'client');
+  return last < 0 ? 0 : time[healed]! - time[last]!;
+}
+
+/** The workload starts when the last node becomes ready. */
+export function workloadStartTime(history: History): number {
+  const ready = history.kindOf('run', 'ready');
+  const nodes = new Set<string>();
+  for (let row = 0; row < history.length; row++) {
+    if (history.kind[row] !== ready) continue;
+    nodes.add(history.processes[history.process[row]!]!.participant);
+    if (nodes.size === history.header.nodes.length) return history.time[row]!;
+  }
+  return 0;
 }
 
 /** Converts a timeline to a candidate whose faults are not healed before the violation is due. */

@@ -1,28 +1,40 @@
+/**
+ * The passes for runs that take seconds, such as those of a cluster. They follow the violation's evidence in order to need
+ * few runs. They keep the nodes, their settings and the seed, and so their startup.
+ */
+
 import { isUpdate } from '../../../history/updates.js';
-import { mapLazily } from '../../../support/collections.js';
-import { ddminAsync } from '../../../support/ddmin.js';
 import { countParts, type PlannedOperation, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester, FailingRun } from './candidate-tester.js';
 import { cutAfterEvidence, cutRun, listEvidenceCuts, readFailureEvidence, tailUntil } from './evidence-cuts.js';
+import { minimizeFaults, minimizeOperations } from './minimize.js';
 import { renumberClients } from './simplify.js';
 import { reduceStalls } from './stalls.js';
+import { applyPasses, type ShrinkPass, type ShrinkStrategy } from './strategy.js';
 
-/** Different passes often arrive at the same candidate, and a run of a cluster is too slow to repeat. */
-export function withoutRepeatedRuns(tester: CandidateTester): CandidateTester {
-  const passed = new Set<string>();
-  return {
-    ...tester,
-    async fails(candidate, upcoming) {
-      const key = JSON.stringify(candidate);
-      const run = passed.has(key) ? undefined : await tester.fails(candidate, upcoming);
-      if (run === undefined) passed.add(key);
-      return run;
-    },
-  };
-}
+const ROUND: readonly ShrinkPass[] = [
+  repeatCuts,
+  halveParts,
+  (candidate, tester) => reduceStalls(candidate, tester, 0),
+  minimizeFaults,
+  (candidate, tester) => minimizeOperations(candidate, tester, withOperations),
+  simplifyTimes,
+];
+
+export const EVIDENCE_STRATEGY: ShrinkStrategy = {
+  guess: cutToEvidence,
+  passes: [
+    ...ROUND,
+    // With its rounded times, a failure that resisted every removal is another run, which may not.
+    async (candidate, tester, createCleaner) =>
+      hasFewParts(candidate) || tester.isExhausted() ? undefined : applyPasses(ROUND, candidate, tester, createCleaner),
+  ],
+  remembersResults: true,
+  alwaysShortensWaits: false,
+};
 
 /** Returns the first guess of evidence-cuts.ts that is smaller than the candidate and fails. `run` is the candidate's. */
-export async function cutToEvidence(
+async function cutToEvidence(
   candidate: ShrinkCandidate,
   run: FailingRun,
   tester: CandidateTester,
@@ -34,26 +46,14 @@ export async function cutToEvidence(
   return findFailing(cuts, tester);
 }
 
-/** Shrinks a failure of a cluster in few runs. It keeps the members, their settings and the seed, and so their startup. */
-export async function reduceClusterFailure(
+async function simplifyTimes(
   candidate: ShrinkCandidate,
   tester: CandidateTester,
-  cleaner: CandidateTester,
+  createCleaner: () => CandidateTester,
 ): Promise<ShrinkCandidate> {
-  const first = await reduceOnce(candidate, tester, cleaner);
-  // With its rounded times, a failure that resisted every removal is another run, which may not.
-  return hasFewParts(first) || tester.isExhausted() ? first : reduceOnce(first, tester, cleaner);
-}
-
-async function reduceOnce(
-  candidate: ShrinkCandidate,
-  tester: CandidateTester,
-  cleaner: CandidateTester,
-): Promise<ShrinkCandidate> {
-  const halved = await halveParts(await repeatCuts(candidate, tester), tester);
-  const small = await removeParts((await reduceStalls(halved, tester, 0)) ?? halved, tester);
-  const run = await tester.fails(small);
-  return roundTimes((run && (await moveToStart(small, run, cleaner))) ?? small, cleaner);
+  const cleaner = createCleaner();
+  const run = await tester.fails(candidate);
+  return roundTimes((run && (await moveToStart(candidate, run, cleaner))) ?? candidate, cleaner);
 }
 
 /** Removes the idle time at the start, and gives each fault its actual time and targets. */
@@ -127,21 +127,6 @@ async function halveParts(candidate: ShrinkCandidate, tester: CandidateTester): 
     }
   }
   return best === candidate ? best : halveParts(best, tester);
-}
-
-async function removeParts(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
-  let best = candidate;
-  async function minimize<Part>(parts: readonly Part[], build: (kept: Part[]) => ShrinkCandidate): Promise<void> {
-    await ddminAsync(parts, async (kept, upcoming) => {
-      const smaller = build(kept);
-      if (await tester.fails(smaller, mapLazily(upcoming, build))) best = smaller;
-      return best === smaller;
-    });
-  }
-  await minimize(candidate.faults, (faults) => ({ ...candidate, faults }));
-  const calmer = best;
-  await minimize(calmer.operations, (operations) => withOperations(calmer, operations));
-  return best;
 }
 
 /** The workload must not end before its faults or its violation because the last operation is gone. */
