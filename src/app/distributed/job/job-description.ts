@@ -50,6 +50,17 @@ const FILES = { type: 'object', additionalProperties: TEXT };
 
 const AMOUNT = { type: 'number', minimum: 0, maximum: 1e9 };
 
+const FACTOR = { type: 'number', minimum: 0.1, maximum: 1000 };
+const FACTORS = { type: 'array', minItems: 1, items: FACTOR };
+const RUN_SHAPE = {
+  type: 'object',
+  properties: {
+    scaleFactors: FACTORS,
+    storm: { type: 'object', properties: { min: FACTOR, choices: FACTORS, maxMs: AMOUNT } },
+    load: { type: 'object', properties: { minClients: FACTOR } },
+  },
+};
+
 /** What the generator makes of this data is parsed like any scenario, so only the sizes of its loops need checking here. */
 const GENERATOR = closedRecord(
   {
@@ -81,6 +92,7 @@ const GENERATOR = closedRecord(
         timersMs: { type: 'array', maxItems: 100, items: AMOUNT },
         idleStepsPerSecond: AMOUNT,
         retryStepsPerSecond: AMOUNT,
+        shape: RUN_SHAPE,
       },
     },
   },

@@ -3,7 +3,6 @@ import { traitsOf } from '../../../history/traits.js';
 import { BUSIEST } from '../../../runtime/faults/dynamic-targets.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { hasStallableNodes } from '../user-programs.js';
 import { AIMED_FAULTS } from './aimed-faults.js';
 import { BACKGROUNDS } from './backgrounds.js';
 import { createDraws, toDuration } from './draws.js';
@@ -29,19 +28,20 @@ export interface ScenarioSpace {
 export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
   return isContentionSeed(space, seed)
     ? generateContention(space, seed)
-    : generateStorm(space, seed, { mayHavePrelude: space.profile.members === undefined });
+    : generateStorm(space, seed, { mayHavePrelude: space.profile.shape.hasPreludes });
 }
 
-function isContentionSeed({ pilot, profile }: ScenarioSpace, seed: number): boolean {
-  // A search of servers has few seeds, and chance could leave it without any.
-  if (profile.members === 'simulated') return seed % MEMBERS_CONTENTION_INTERVAL === 1;
-  const hasStalls = profile.members === undefined && hasStallableNodes(pilot);
-  return createDraws(seed, 'contention').chance(CONTENTION_SHARES[hasStalls ? 'goroutines' : 'otherwise']);
+function isContentionSeed({ profile }: ScenarioSpace, seed: number): boolean {
+  const { contention } = profile.shape;
+  return 'every' in contention
+    ? seed % contention.every === 1
+    : createDraws(seed, 'contention').chance(contention.share);
 }
 
 /** Generates a run with faults: possibly a prelude, then a storm of short faults, and then the calm phase. */
 export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelude = false } = {}): Scenario {
   const { pilot, profile } = space;
+  const { hasBaseDelay, stallShare = 0 } = profile.shape;
   const draw = createDraws(seed, 'plan');
   const setup = drawSetup(space, seed);
   const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
@@ -73,10 +73,9 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     seed,
     config: setup.config,
     workload: { ...workload, duration: toDuration(duration), ...(periods.length > 0 && { periods }) },
-    ...(profile.members === undefined && { network: { delay: { exponential: toDuration(meanDelay) } } }),
+    ...(hasBaseDelay && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
-    ...(profile.members === 'simulated' &&
-      createDraws(seed, 'stalls').chance(STORM_STALL_SHARE) && { stalls: 'random' }),
+    ...(createDraws(seed, 'stalls').chance(stallShare) && { stalls: 'random' }),
     ...chooseRequirements(space, duration, timeout),
   });
 }
@@ -84,8 +83,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
 /** Returns how long the workload outlasts the storm. */
 function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): number {
   if (!hasFinalRead(pilot) || isFragile(profile)) return scale * RECOVERY_LENGTH;
-  // No pilot has shown whether servers get anything done under faults.
-  return profile.members === 'simulated' ? Math.max(scale, Math.min(4 * scale, MEMBERS_RECOVERY_MS)) : scale;
+  return Math.max(scale, Math.min(4 * scale, profile.shape.recoveryMs));
 }
 
 /**
@@ -137,7 +135,7 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
     config: setup.config,
     workload: { ...workload, clients, think, operations: CONTENTION_OPERATIONS },
     network: { delay: { exponential: '1ms' } },
-    ...(profile.members === 'simulated' && { stalls: 'random' }),
+    ...(profile.shape.stallShare !== undefined && { stalls: 'random' }),
     ...chooseRequirements(space, duration),
   });
 }
@@ -177,8 +175,7 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
   const { spec, limits: stated } = pilot.definition;
   const { scaleMs, ignoresRequests } = profile;
   const patience = stated?.patience ?? `${choosePatience(profile, durationMs) / 1000}s`;
-  // Timeouts that follow the time scale would make a run of members much longer.
-  if (profile.members !== undefined) return { limits: { patience, ...stated } };
+  if (!profile.shape.scalesTimeouts) return { limits: { patience, ...stated } };
   // Where no reply is owed, a longer wait would prove nothing.
   const patientTimeout = traitsOf(spec).toleratesErrors ? toDuration(Math.max(1000, 10 * scaleMs)) : patience;
   const limits = {
@@ -189,15 +186,11 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
   return { limits: { ...limits, ...stated }, ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }) };
 }
 
-const CONTENTION_SHARES = { goroutines: 0.4, otherwise: 0.03 };
-const MEMBERS_CONTENTION_INTERVAL = 4;
-const STORM_STALL_SHARE = 0.1;
 const CONTENTION_OPERATIONS = 200;
 const FRAGILE_SPARSENESS = 1.7;
 
 /** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */
 const RECOVERY_LENGTH = 6;
-const MEMBERS_RECOVERY_MS = 6000;
 /** The mean delay of a message, as a share of `maxDelayMs`. A longer time scale does not raise it, because the nodes' timeouts still apply. */
 const DELAYS = [0.075, 0.375, 0.375, 1];
 /** The simulator's own delays for an inbox and a sync. */

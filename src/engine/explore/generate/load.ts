@@ -9,13 +9,6 @@ import type { SystemProfile } from './profile.js';
 /** An entry of a workload's `periods`. */
 export type PeriodEntry = Readonly<Record<string, unknown>>;
 
-/** The load on a system that answers at once. */
-const OPERATIONS_PER_SCALE = [4, 8, 16];
-/** In real time, a run costs its length and not its operations. */
-const REAL_TIME_OPERATIONS_PER_SCALE = [200, 400, 800];
-const MIN_CLIENTS_OF_MEMBERS = 6;
-/** A simulated server's operation costs several ms. So does its idle time, so slow servers still get several per second. */
-const SIMULATED_SERVER_LOAD = { operationsPerScale: [10, 20, 50], longestScaleMs: 3000 };
 /** Nodes that reject most requests, as followers may, get up to this many times as many. */
 const MAX_EXTRA_LOAD = 3;
 /**
@@ -29,10 +22,11 @@ const READ_ONLY_CALM_SHARE = 0.3;
  * successor, so there are several per node.
  */
 export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, scale: number) {
-  const hasMembers = profile.members !== undefined;
-  const perNode = draw.pick(profile.failoverMessages.length > 0 || hasMembers ? [2, 3, 4] : [1, 2, 3]);
-  const clients = Math.max(setup.nodes * perNode, hasMembers ? MIN_CLIENTS_OF_MEMBERS : 1);
-  const operations = draw.pick(listLoads(profile, scale)) * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
+  const { operationsPerScale, longestScaleMs = Infinity, minClients, assumesFailover } = profile.shape.load;
+  const perNode = draw.pick(profile.failoverMessages.length > 0 || assumesFailover ? [2, 3, 4] : [1, 2, 3]);
+  const clients = Math.max(setup.nodes * perNode, minClients);
+  const usual = draw.pick(operationsPerScale) * Math.max(1, scale / longestScaleMs);
+  const operations = usual * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
   const weights = setup.mix ?? pilot.workload!.mix;
   return {
     clients,
@@ -42,14 +36,6 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
     route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
     calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
   };
-}
-
-/** Returns the choices for the number of operations per time scale. */
-function listLoads({ members }: SystemProfile, scale: number): number[] {
-  if (members === undefined) return OPERATIONS_PER_SCALE;
-  if (members === 'real') return REAL_TIME_OPERATIONS_PER_SCALE;
-  const { operationsPerScale, longestScaleMs } = SIMULATED_SERVER_LOAD;
-  return operationsPerScale.map((count) => count * Math.max(1, scale / longestScaleMs));
 }
 
 export function hasFinalRead({ definition: { finalRead, spec } }: Scenario): boolean {

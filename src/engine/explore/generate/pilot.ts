@@ -18,6 +18,7 @@ import {
   type SystemProfile,
   summarizeTimers,
 } from './profile.js';
+import { shapeNodeRuns } from './run-shape.js';
 import { deriveScenario } from './setups.js';
 import { affordableMs, LONGEST_HIDDEN_TIMEOUT_MS } from './time-scales.js';
 
@@ -54,6 +55,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
     ignoresRequests: false,
     answeredShareInFaults: 1,
     features: findCommonFeatures(calm.log),
+    shape: shapeNodeRuns(pilot),
   };
   // The search will report this failure, and further runs would only repeat it.
   if (calm.broken !== undefined) return unscaled;

@@ -7,6 +7,7 @@ import type { History } from '../../../history/history.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import type { DiskCall } from '../../../runtime/node-api/machine-faults.js';
 import { groupByKey } from '../../../support/collections.js';
+import { type RunShape, shapeRealServerRuns, shapeSimulatedServerRuns } from './run-shape.js';
 
 /** What pilot runs have shown about a system's nodes. It is all that the generator knows about them. */
 export interface SystemProfile {
@@ -41,8 +42,7 @@ export interface SystemProfile {
   serviceRequests: Record<string, number>;
   events: Record<string, number>;
   diskCalls: Partial<Record<DiskCall, number>>;
-  /** Where the members of a cluster run. Their runs cost seconds, so they are shorter and have more operations per time scale. */
-  members?: 'real' | 'simulated';
+  shape: RunShape;
   /** The only kinds of fault that the host can inject. The default is all. */
   faultKinds?: string[];
 }
@@ -69,7 +69,7 @@ export function assumeMemberProfile(hasLeader: boolean, faultKinds: string[], is
     answeredShareInFaults: 1,
     ignoresRequests: false,
     features: [],
-    members: isSimulated ? 'simulated' : 'real',
+    shape: isSimulated ? shapeSimulatedServerRuns() : shapeRealServerRuns(),
     faultKinds,
   };
 }

@@ -1,0 +1,84 @@
+import type { Scenario } from '../../scenario/scenario.js';
+import { hasStallableNodes } from '../user-programs.js';
+
+/** The length, load and mix of generated runs. They follow from what a run costs on its host, and from what a pilot can see there. */
+export interface RunShape {
+  /** A run's time scale is the measured one times one of these. By default it is drawn from the nodes' timers. */
+  scaleFactors?: number[];
+  /**
+   * How long faults go on, in time scales: one of `choices` if that fits into `maxMs`, and at least `min`. By default, `maxMs`
+   * follows from the nodes' idle work.
+   */
+  storm: { min: number; choices?: number[]; maxMs?: number };
+  /** The workload outlasts the storm by one time scale, or by up to four if they fit into this many ms. */
+  recoveryMs: number;
+  /** The seeds that have concurrent requests instead of faults: a random share, or every nth. */
+  contention: { share: number } | { every: number };
+  /** The share of the storms that ask for stalls, as all runs of concurrent requests then do. By default no scenario mentions them. */
+  stallShare?: number;
+  /** Whether a storm may follow a prelude. */
+  hasPreludes: boolean;
+  /** Whether a storm has a delay on all messages. */
+  hasBaseDelay: boolean;
+  /** Whether the clients' timeouts follow the time scale. Otherwise they are the system's. */
+  scalesTimeouts: boolean;
+  /** The patience, unless ten time scales are longer. By default it grows with the nodes' timers and the run's length. */
+  patienceMs?: number;
+  load: {
+    /** The choices for the number of operations per time scale, on a system that answers at once. */
+    operationsPerScale: number[];
+    /** A longer time scale gets more operations in proportion. */
+    longestScaleMs?: number;
+    minClients: number;
+    /** Whether the clients are those for nodes that fail over, even if no pilot has seen a failover. */
+    assumesFailover: boolean;
+  };
+}
+
+const STORM_LENGTHS = [12, 18, 24];
+
+export function shapeNodeRuns(pilot: Scenario): RunShape {
+  return {
+    storm: { min: 8, choices: STORM_LENGTHS },
+    recoveryMs: 0,
+    contention: { share: hasStallableNodes(pilot) ? 0.4 : 0.03 },
+    hasPreludes: true,
+    hasBaseDelay: true,
+    scalesTimeouts: true,
+    load: { operationsPerScale: [4, 8, 16], minClients: 1, assumesFailover: false },
+  };
+}
+
+export function shapeRealServerRuns(): RunShape {
+  return {
+    // The reaction time of servers is known only roughly, so outages must be both shorter and longer than it.
+    scaleFactors: [0.5, 1, 1, 1.5],
+    storm: { min: 5 },
+    recoveryMs: 0,
+    contention: { share: 0.03 },
+    hasPreludes: false,
+    hasBaseDelay: false,
+    // Timeouts that follow the time scale would make a run much longer.
+    scalesTimeouts: false,
+    // The faults of servers end only when they have recovered.
+    patienceMs: 30_000,
+    // In real time, a run costs its length and not its operations.
+    load: { operationsPerScale: [200, 400, 800], minClients: 6, assumesFailover: true },
+  };
+}
+
+export function shapeSimulatedServerRuns(): RunShape {
+  const real = shapeRealServerRuns();
+  return {
+    ...real,
+    // Simulated servers take CPU time even to start and to recover, so a run should have many faults.
+    storm: { ...real.storm, choices: STORM_LENGTHS, maxMs: 12_000 },
+    // No pilot has shown whether servers get anything done under faults.
+    recoveryMs: 6000,
+    // A search of servers has few seeds, and chance could leave it without any.
+    contention: { every: 4 },
+    stallShare: 0.1,
+    // An operation costs several ms. So does idle time, so slow servers still get several per second.
+    load: { ...real.load, operationsPerScale: [10, 20, 50], longestScaleMs: 3000 },
+  };
+}
