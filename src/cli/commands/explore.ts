@@ -55,7 +55,7 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     'generate',
     declareOption(
       'seeds',
-      `the number of seeds to run (default: ${DEFAULT_EXPLORE_SEEDS.sim}, or ${DEFAULT_EXPLORE_SEEDS.nats} with --nats)`,
+      `the number of seeds to run (default: ${DEFAULT_EXPLORE_SEEDS.sim}, or ${DEFAULT_EXPLORE_SEEDS.nats} in real time: with --nats, and for members without --sim)`,
     ),
     'firstSeed',
     'for',
@@ -124,7 +124,7 @@ on at least one seed, because a bug may need an unlucky schedule, and must never
 nodes' output are saved for the first seeds that violate each rule.
 
 Some seeds are repeated to confirm that the nodes are deterministic. The exploration ends at once if a node is not (exit
-code 1), cannot be simulated (2) or hangs (4).
+code 1, or 4 in the native simulator), cannot be simulated (2) or hangs (4).
 
 With --shard, --seeds is the total of all shards. A shard exits with 0 even if an expected violation did not occur in it,
 so always merge. Give the merge the same system or scenario, programs, --nats, --black-box and --min-ok as the shards. Its result
