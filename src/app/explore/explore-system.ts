@@ -1,30 +1,23 @@
 import { DISK_FAULT_KINDS } from '../../engine/explore/generate/fault-model.js';
-import { measureMemberProfile } from '../../engine/explore/generate/member-pilot.js';
-import { measureProfile } from '../../engine/explore/generate/pilot.js';
-import { assumeMemberProfile } from '../../engine/explore/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
-import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
-import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
-import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
-import { hasLeaderHook } from '../../runtime/members/adapter/adapter-process.js';
-import { usesStdio } from '../../runtime/node-api/transport.js';
+import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { SearchSetup, System } from '../../systems/api/system.js';
 import { type AppContext, createSilentContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
-import type { HostChoice } from '../run/host-choice.js';
 import { withNativeFallback } from '../run/native-fallback.js';
-import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { saveScenarioDocument } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
-import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
-import { listInjectableFaults, parseFaultChoice, refuseFaultKinds } from './fault-choice.js';
+import { type ExploredScenario, type ExploreHooks, explorePlanned, type NeedsFinder } from './explore-scenario.js';
+import { findFailureNeeds } from './failure-needs.js';
+import { parseFaultChoice, refuseFaultKinds } from './fault-choice.js';
+import { runMemberPilot, runNodePilot, runNodePilotOnce } from './pilots.js';
 
 /**
  * Explores a system with one generated scenario per seed. By default it stops at the first failure and shrinks it. Throws
@@ -47,7 +40,7 @@ async function exploreGenerated(
   context: AppContext,
   hooks: ExploreHooks,
 ): Promise<ExploredScenario> {
-  const { repeatsRuns, showsMessages } = searchHostOf(system, given.sim === true);
+  const { repeatsRuns, showsMessages, hasCostlyRuns } = searchHostOf(system, given.sim === true);
   if (repeatsRuns) ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
   const faults = parseFaultChoice(given);
@@ -57,32 +50,23 @@ async function exploreGenerated(
     withMutant({ ...createPilotScenario(system, setup, faults, repeatsRuns), file: nameOrPath }, given.mutant);
   const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
-  if (!showsMessages) return exploreMembers({ ...given, ...defaults });
-  refuseFaultKinds(faults, ['reset-connections'], 'only members have connections');
-  const { pilot, hostChoice, request, stop } = await chooseTransport(unplanned, { ...given, ...defaults }, context);
-
-  async function exploreMembers(completed: RunRequest): Promise<ExploredScenario> {
-    const planned = planExploration(unplanned, completed, context);
-    const kinds = listInjectableFaults(
-      unplanned,
-      { ...faults, ...(isAlone && { partition: false }) },
-      context.onNotice,
-    );
-    const hasLeader = await hasLeaderHook(system.cluster!.adapter).catch((error: Error) => {
-      throw new UsageError(`${error.message}.`);
-    });
-    const assumed = assumeMemberProfile(hasLeader, kinds, repeatsRuns);
-    const profile = repeatsRuns ? measureMemberProfile(planned.scenario, assumed, context.onNotice) : assumed;
-    const generator = { setups, profile, faults };
-    return explorePlanned({ ...planned, scenario: { ...planned.scenario, generator } }, completed, context, hooks);
-  }
+  const runPilot = showsMessages ? runNodePilot : runMemberPilot;
+  const { pilot, hostChoice, request, stop, measure } = await runPilot(
+    unplanned,
+    { faults, isAlone },
+    { ...given, ...defaults },
+    context,
+  );
+  const findNeeds: NeedsFinder = (report, rules, signal) => findFailureNeeds(report, rules, planSingleNode, signal);
 
   function planSingleNode(): ScenarioSource | undefined {
+    // Another pilot and several whole runs would take longer than all other reruns may.
+    if (hasCostlyRuns) return undefined;
     try {
       const small = restrictSetups(system, { ...request, nodes: '1' });
-      const run = runPilot(createPilot(small[0]!), request, createSilentContext(context));
+      const run = runNodePilotOnce(createPilot(small[0]!), faults, request, createSilentContext(context));
       if (run.stop !== undefined || faults.partition) return undefined;
-      return { ...run.pilot, generator: { setups: small, profile: measureProfile(run.pilot, faults), faults } };
+      return { ...run.pilot, generator: { setups: small, profile: run.measure(), faults } };
     } catch (error) {
       if ([UsageError, ScenarioError, NotSimulableError].some((type) => error instanceof type)) return undefined;
       throw error;
@@ -95,71 +79,19 @@ async function exploreGenerated(
     const name = `the pilot run of ${system.name}, without faults`;
     const seeds = { firstSeed: pilot.seed, seeds: 1, for: undefined };
     const planned = { scenario: { ...pilot, name, file }, hostChoice };
-    return explorePlanned(planned, { ...request, ...seeds }, context, { ...hooks, search: undefined }, planSingleNode);
+    return explorePlanned(planned, { ...request, ...seeds }, context, { ...hooks, search: undefined }, findNeeds);
   }
 
   if (stop?.reason === 'not-simulable')
     throw stop.runsInRealTime === false ? new UsageError(stop.message) : notSimulableError(stop.message);
   if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure')) return reportPilot();
-  const profile = measureProfile(pilot, faults);
+  const profile = measure();
   if (Object.keys(profile.diskCalls).length === 0)
     refuseFaultKinds(faults, DISK_FAULT_KINDS, 'the nodes did not use their disks in the pilot runs');
   const source = { ...pilot, generator: { setups, profile, faults } };
-  const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks, planSingleNode);
+  const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks, findNeeds);
   const hidesFailure = stop !== undefined && (explored.code === EXIT.asExpected || explored.code === EXIT.undecided);
   return hidesFailure && explored.error === undefined ? reportPilot() : explored;
-}
-
-/** Runs the pilot. A program that cannot start on NATS may be written for stdio, so that is tried unless the user has chosen. */
-async function chooseTransport(unplanned: Scenario, request: RunRequest, context: AppContext): Promise<PilotRun> {
-  const isChosen = request.node === undefined || request.transport !== undefined;
-  if (isChosen || createScenarioOverride(request)(unplanned).nodes.some(({ run }) => usesStdio(run)))
-    return runPilot(unplanned, request, context);
-  try {
-    const first = runPilot(unplanned, request, context);
-    return first.hasStarted ? first : ((await tryStdio(unplanned, request, context)) ?? first);
-  } catch (error) {
-    const second = error instanceof NotSimulableError && (await tryStdio(unplanned, request, context));
-    if (!second) throw error;
-    return second;
-  }
-}
-
-/** Returns the pilot run on stdio, unless the node does not start there. */
-async function tryStdio(unplanned: Scenario, request: RunRequest, context: AppContext): Promise<PilotRun | undefined> {
-  const transport = 'stdio';
-  const notices: string[] = [];
-  const deferring = { ...context, onNotice: (notice: string) => void notices.push(notice) };
-  const onStdio: RunRequest = { ...request, transport, flags: { ...request.flags, transport } };
-  try {
-    const run = await withNativeFallback(onStdio, deferring, (chosen) => runPilot(unplanned, chosen, deferring));
-    if (!run.hasStarted) return undefined;
-    notices.push(
-      'Note: the node starts only on stdio, so the search uses that. Other commands need --transport stdio.',
-    );
-    for (const notice of notices) context.onNotice(notice);
-    return run;
-  } catch (error) {
-    if (error instanceof NotSimulableError) return undefined;
-    throw error;
-  }
-}
-
-interface PilotRun {
-  pilot: Scenario;
-  hostChoice: HostChoice;
-  request: RunRequest;
-  /** Set if the run failed or cannot be explored. */
-  stop: SearchStop | undefined;
-  hasStarted: boolean;
-}
-
-function runPilot(unplanned: Scenario, request: RunRequest, context: AppContext): PilotRun {
-  const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
-  const { stop, tally } = trySeeds(() => pilot, pilot.seed, 1, undefined, undefined, { failFast: true });
-  if (stop?.reason === 'not-simulable' && stop.linkLimit !== undefined && isAutomaticSimulator(pilot))
-    throw new LinkLimitError(stop.message, stop.linkLimit);
-  return { pilot, hostChoice, request, stop, hasStarted: tally.covered.operations > 0 };
 }
 
 const WAY_OUT = 'explore a scenario file instead, or run conform';

@@ -37,7 +37,9 @@ export async function findFailureNeeds(
     if (seed === undefined || isOutOfTime()) continue;
     const file = shrunk.find((one) => one.rule === rule);
     const failing = file && 'shrunk' in file ? file.shrunk.evidence.scenario : scenarioOfSeed(scenario, seed);
-    const found = (await findNeededFaults(failing, rule, limits)).map(describeNeededFault);
+    const found = (await findNeededFaults(failing, rule, limits, scenario.generator?.profile.faultKinds)).map(
+      describeNeededFault,
+    );
     if (failing.nodes.length > 1 && !isOutOfTime()) {
       singleNode ??= await trySingleNode(planSingleNode(), seed, rule, limits);
       found.push(...singleNode);

@@ -45,3 +45,8 @@ export function searchHostOf({ cluster }: System, wantsSimulation: boolean): Hos
   if (cluster === undefined) return SIMULATOR;
   return wantsSimulation ? SIMULATED_SERVERS : REAL_SERVERS;
 }
+
+/** Whether a search of the system is simulated without `--sim`, so that it takes `--nats` to run in real time. */
+export function isSimulatedByDefault(system: System): boolean {
+  return searchHostOf(system, false).repeatsRuns;
+}

@@ -136,6 +136,13 @@ testNatively('a search generates a fault that only the simulator has', async () 
   expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
 });
 
+testNatively('a member that never syncs fails only with power loss', async () => {
+  const faults = ['--without-faults', 'all', '--with-faults', 'power-loss'];
+  const seeds = ['--first-seed', '2', '--seeds', '1', '--jobs', '1'];
+  const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
+  expect(output).toMatch(/needs set\/lost fails only with power loss: 5 reruns passed without/);
+});
+
 testNatively('the pilot notes that a search may test no failover', async () => {
   const notesAfter = (prefix: string) => {
     const command = `${prefix}; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;

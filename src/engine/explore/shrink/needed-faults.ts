@@ -16,7 +16,7 @@ export interface NeededFault {
 
 interface Removal {
   kind: FaultKind;
-  changesTiming?: true;
+  changesTiming?(scenario: Scenario): boolean;
   isPresent(scenario: Scenario): boolean;
   remove(scenario: Scenario): Scenario;
 }
@@ -25,15 +25,23 @@ interface Removal {
 const REMOVALS: readonly Removal[] = [
   {
     kind: 'power-loss',
+    // The peers of a machine without power get no answer, but those of a crashed process get a reset.
+    changesTiming: ({ faults }) => faults.some(({ fault }) => fault === 'power-loss'),
     // The durability check demands syncs even in a run without a crash.
     isPresent: (scenario) =>
       faultModelOf(scenario).powerLoss !== false &&
       (conditionsOf(scenario).crashes || scenario.checks.some(({ name }) => name === 'durability')),
-    remove: (scenario) => ({ ...scenario, tolerates: { ...scenario.tolerates, powerLoss: false } }),
+    remove: (scenario) => ({
+      ...scenario,
+      tolerates: { ...scenario.tolerates, powerLoss: false },
+      faults: scenario.faults.map((planned) =>
+        planned.fault === 'power-loss' ? { ...planned, fault: 'crash' } : planned,
+      ),
+    }),
   },
   {
     kind: 'reorder',
-    changesTiming: true,
+    changesTiming: () => true,
     isPresent: (scenario) => conditionsOf(scenario).reordering,
     remove: (scenario) => ({
       ...scenario,
@@ -48,7 +56,7 @@ const REMOVALS: readonly Removal[] = [
   },
   {
     kind: 'duplicate',
-    changesTiming: true,
+    changesTiming: () => true,
     isPresent: (scenario) => conditionsOf(scenario).duplication,
     remove: (scenario) => withoutKind(scenario, 'duplicate'),
   },
@@ -56,8 +64,16 @@ const REMOVALS: readonly Removal[] = [
 
 const OTHER_SEEDS = 4;
 
-/** Reruns a generated or shrunk scenario that violates `rule` without each kind of fault in `REMOVALS`. */
-export async function findNeededFaults(failing: Scenario, rule: string, limits: TrialLimits): Promise<NeededFault[]> {
+/**
+ * Reruns a generated or shrunk scenario that violates `rule` without each kind of fault in `REMOVALS`. `hostKinds` are the
+ * only kinds that the host can inject, and the default is all.
+ */
+export async function findNeededFaults(
+  failing: Scenario,
+  rule: string,
+  limits: TrialLimits,
+  hostKinds?: readonly string[],
+): Promise<NeededFault[]> {
   async function run(scenario: Scenario, offset: number) {
     // A simulation blocks the event loop, so an abort can arrive only here.
     await setImmediate();
@@ -72,14 +88,16 @@ export async function findNeededFaults(failing: Scenario, rule: string, limits: 
 
   const needed: NeededFault[] = [];
   let otherFailures: number | undefined;
-  for (const { kind, changesTiming, remove } of REMOVALS.filter(({ isPresent }) => isPresent(failing))) {
+  for (const { kind, changesTiming, isPresent, remove } of REMOVALS) {
+    if (hostKinds?.includes(kind) === false || !isPresent(failing)) continue;
     const without = remove(failing);
     if ((await run(without, 0)) !== 'pass') continue;
     const others = await runOtherSeeds(without);
     if (others.includes('fail')) continue;
-    if (changesTiming) otherFailures ??= (await runOtherSeeds(failing)).filter((result) => result === 'fail').length;
+    const isRetimed = changesTiming?.(failing) === true;
+    if (isRetimed) otherFailures ??= (await runOtherSeeds(failing)).filter((result) => result === 'fail').length;
     const reruns = 1 + others.filter((result) => result === 'pass').length;
-    needed.push({ kind, reruns, isConclusive: !changesTiming || 2 * otherFailures! >= OTHER_SEEDS });
+    needed.push({ kind, reruns, isConclusive: !isRetimed || 2 * otherFailures! >= OTHER_SEEDS });
   }
   return needed;
 }

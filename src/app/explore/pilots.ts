@@ -1,0 +1,123 @@
+import type { FaultChoice } from '../../engine/explore/generate/fault-model.js';
+import { measureMemberProfile } from '../../engine/explore/generate/member-pilot.js';
+import { measureProfile } from '../../engine/explore/generate/pilot.js';
+import type { SystemProfile } from '../../engine/explore/generate/profile.js';
+import { assumeMemberProfile } from '../../engine/explore/generate/profile.js';
+import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
+import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import { hasLeaderHook } from '../../runtime/members/adapter/adapter-process.js';
+import { usesStdio } from '../../runtime/node-api/transport.js';
+import type { AppContext } from '../context.js';
+import type { RunRequest } from '../options/run-request.js';
+import type { HostChoice } from '../run/host-choice.js';
+import { withNativeFallback } from '../run/native-fallback.js';
+import { createScenarioOverride } from '../run/scenario-overrides.js';
+import { UsageError } from '../usage-error.js';
+import { listInjectableFaults, refuseFaultKinds } from './fault-choice.js';
+import { planExploration } from './plan-exploration.js';
+
+/** Chooses the programs and the host of a search, and learns what its generator needs. Throws UsageError or ScenarioError. */
+type Pilot = (
+  unplanned: Scenario,
+  search: { faults: FaultChoice; isAlone: boolean },
+  request: RunRequest,
+  context: AppContext,
+) => Promise<PilotRun>;
+
+interface PilotRun {
+  pilot: Scenario;
+  hostChoice: HostChoice;
+  /** The request, with what the pilot has chosen. */
+  request: RunRequest;
+  /** Set if a checked run without faults failed or cannot be explored. */
+  stop?: SearchStop | undefined;
+  /** Measures the system, which may take further runs. */
+  measure(): SystemProfile;
+}
+
+interface NodePilotRun extends PilotRun {
+  hasStarted: boolean;
+}
+
+/** The pilot of nodes, whose messages and timers can be measured. */
+export const runNodePilot: Pilot = (unplanned, { faults }, request, context) => {
+  refuseFaultKinds(faults, ['reset-connections'], 'only members have connections');
+  return chooseTransport(unplanned, faults, request, context);
+};
+
+/** The pilot of members. It checks no run, because that takes seconds and the first seed shows the same failures. */
+export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, request, context) => {
+  const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
+  const kinds = listInjectableFaults(unplanned, { ...faults, ...(isAlone && { partition: false }) }, context.onNotice);
+  const hasLeader = await hasLeaderHook(pilot.definition.cluster!.adapter).catch((error: Error) => {
+    throw new UsageError(`${error.message}.`);
+  });
+  const isSimulated = hostChoice.kind === 'sim';
+  const assumed = assumeMemberProfile(hasLeader, kinds, isSimulated);
+  const measure = () => (isSimulated ? measureMemberProfile(pilot, assumed, context.onNotice) : assumed);
+  return { pilot, hostChoice, request, measure };
+};
+
+/** Runs the pilot. A program that cannot start on NATS may be written for stdio, so that is tried unless the user has chosen. */
+async function chooseTransport(
+  unplanned: Scenario,
+  faults: FaultChoice,
+  request: RunRequest,
+  context: AppContext,
+): Promise<NodePilotRun> {
+  const isChosen = request.node === undefined || request.transport !== undefined;
+  if (isChosen || createScenarioOverride(request)(unplanned).nodes.some(({ run }) => usesStdio(run)))
+    return runNodePilotOnce(unplanned, faults, request, context);
+  try {
+    const first = runNodePilotOnce(unplanned, faults, request, context);
+    return first.hasStarted ? first : ((await tryStdio(unplanned, faults, request, context)) ?? first);
+  } catch (error) {
+    const second = error instanceof NotSimulableError && (await tryStdio(unplanned, faults, request, context));
+    if (!second) throw error;
+    return second;
+  }
+}
+
+/** Returns the pilot run on stdio, unless the node does not start there. */
+async function tryStdio(
+  unplanned: Scenario,
+  faults: FaultChoice,
+  request: RunRequest,
+  context: AppContext,
+): Promise<NodePilotRun | undefined> {
+  const transport = 'stdio';
+  const notices: string[] = [];
+  const deferring = { ...context, onNotice: (notice: string) => void notices.push(notice) };
+  const onStdio: RunRequest = { ...request, transport, flags: { ...request.flags, transport } };
+  try {
+    const run = await withNativeFallback(onStdio, deferring, (chosen) =>
+      runNodePilotOnce(unplanned, faults, chosen, deferring),
+    );
+    if (!run.hasStarted) return undefined;
+    notices.push(
+      'Note: the node starts only on stdio, so the search uses that. Other commands need --transport stdio.',
+    );
+    for (const notice of notices) context.onNotice(notice);
+    return run;
+  } catch (error) {
+    if (error instanceof NotSimulableError) return undefined;
+    throw error;
+  }
+}
+
+/** Runs the pilot of nodes on the transport that the request names. */
+export function runNodePilotOnce(
+  unplanned: Scenario,
+  faults: FaultChoice,
+  request: RunRequest,
+  context: AppContext,
+): NodePilotRun {
+  const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
+  const { stop, tally } = trySeeds(() => pilot, pilot.seed, 1, undefined, undefined, { failFast: true });
+  if (stop?.reason === 'not-simulable' && stop.linkLimit !== undefined && isAutomaticSimulator(pilot))
+    throw new LinkLimitError(stop.message, stop.linkLimit);
+  const measure = () => measureProfile(pilot, faults);
+  return { pilot, hostChoice, request, stop, measure, hasStarted: tally.covered.operations > 0 };
+}

@@ -1,0 +1,71 @@
+import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
+import { CHECKERS } from '../../../checkers/registry.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
+import { ownCheckersOf } from '../../engine/run/open-system.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { AppContext } from '../context.js';
+import type { RunRequest } from '../options/run-request.js';
+import { ensureDirectoryWritable } from '../reports/output-paths.js';
+import { type PlannedRun, planRuns } from '../run/plan-runs.js';
+import { UsageError, unknownValueError } from '../usage-error.js';
+
+/** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
+export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
+  const { repeatsRuns } = searchHostOf(scenario.definition, request.sim === true || scenario.host === 'sim');
+  if (request.saveFailures !== undefined) {
+    if (!repeatsRuns || request.nats !== undefined)
+      throw new UsageError(
+        (nameOf) =>
+          `a run in real time cannot be repeated exactly, so it cannot be kept as a test. Remove ${nameOf('--save-failures')}.`,
+      );
+    ensureDirectoryWritable(request.saveFailures, '--save-failures');
+  }
+  if (!repeatsRuns && request.shrink === true)
+    throw new UsageError(
+      (nameOf) =>
+        `a run of real servers cannot be repeated exactly, so it cannot be shrunk. Remove ${nameOf('--shrink')}, or add ${nameOf('--sim')}.`,
+    );
+  const sim = request.sim === true || (request.nats === undefined && repeatsRuns);
+  if (sim && scenario.host === 'nats')
+    throw new UsageError(
+      (nameOf) =>
+        `${scenario.file} sets host: nats, so it cannot be simulated. Add ${nameOf('--nats')} to explore on brokers.`,
+    );
+  const [planned] = planRuns([scenario], { ...request, sim }, context, { mayWriteNothing: true });
+  validateShrinking(scenario, request);
+  return planned;
+}
+
+function validateShrinking({ checks, definition }: Scenario, { shrink, rules, shrinkTimeout, nats }: RunRequest): void {
+  if (shrink !== true) {
+    if (rules !== undefined)
+      throw new UsageError(
+        (nameOf) => `${nameOf('--rule')} selects what to shrink, so it requires ${nameOf('--shrink')}.`,
+      );
+    if (shrinkTimeout !== undefined)
+      throw new UsageError((nameOf) =>
+        shrink === false
+          ? `${nameOf('--shrink-timeout')} has no effect, because shrinking is turned off. Remove one of the two.`
+          : `${nameOf('--shrink-timeout')} requires ${nameOf('--shrink')}.`,
+      );
+    return;
+  }
+  if (nats !== undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--shrink')} cannot be combined with ${nameOf('--nats')}, because a run on a broker cannot be repeated exactly.`,
+    );
+  const checkerOf = (name: string) => ownCheckersOf(definition).get(name) ?? CHECKERS[name]!;
+  const knownRules = withInvariantsCheck(checks).flatMap(({ name }) =>
+    Object.keys(checkerOf(name).rules).map((rule) => `${name}/${rule}`),
+  );
+  const unknownRule = rules?.find((rule) => !knownRules.includes(ruleOfFinding(rule)));
+  if (unknownRule !== undefined)
+    throw unknownValueError(
+      'rule',
+      unknownRule,
+      knownRules,
+      (nameOf) => ` Put the scenario before ${nameOf('--rule')}.`,
+    );
+}
