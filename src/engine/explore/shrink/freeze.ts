@@ -5,7 +5,7 @@ import { FAULTS } from '../../../runtime/faults/registry.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { formatScenarioDuration, type PlannedOperation, type ScenarioFields } from './candidate.js';
-import { type FaultPeriod, readFaultPeriods, workloadStartTime } from './timeline.js';
+import { type ActiveFault, readFaultPeriods, workloadStartTime } from './timeline.js';
 
 /** Returns the client operations invoked before event `end`, each with its start time. */
 export function extractOperations(history: History, end = history.length): PlannedOperation[] {
@@ -45,7 +45,7 @@ export function freezeBegunFaults(
   history: History,
   before: number,
 ): ScenarioFields[] {
-  const hasBegun = ({ begin, isStrike, entry }: FaultPeriod) => begin < before && !isStrike && entry === undefined;
+  const hasBegun = ({ begin, isStrike, entry }: ActiveFault) => begin < before && !isStrike && entry === undefined;
   const declared = freezeDeclaredFaults(faults, history, (periods) => periods.some(hasBegun));
   return [...declared, ...listUndeclaredFaults(history, before, 0)];
 }
@@ -54,7 +54,7 @@ export function freezeBegunFaults(
 function freezeDeclaredFaults(
   faults: readonly ScenarioFields[],
   history: History,
-  keeps: (periods: readonly FaultPeriod[]) => boolean,
+  keeps: (periods: readonly ActiveFault[]) => boolean,
 ): ScenarioFields[] {
   const byNumber = groupByKey(readFaultPeriods(history), ({ number }) => number);
   return faults.flatMap((fault, i) => {
@@ -79,7 +79,7 @@ function listUndeclaredFaults(history: History, before: number, laterNs: number)
 }
 
 /** The end of a workload cuts a fault short, but the end of the steps that replace it may not. */
-function withActualDuration(fault: ScenarioFields, periods: readonly FaultPeriod[], history: History): ScenarioFields {
+function withActualDuration(fault: ScenarioFields, periods: readonly ActiveFault[], history: History): ScenarioFields {
   const ended = periods.filter(({ end, isStrike }) => end !== undefined && !isStrike);
   if (fault.for === undefined || ended.length !== 1) return fault;
   const calm = history.time[rowsOfKind(history, 'run', 'calm')[0]] ?? Infinity;

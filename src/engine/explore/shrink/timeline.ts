@@ -42,7 +42,7 @@ export interface TimedFault {
 }
 
 /** One activation of a fault. `begin` and `end` are indexes of events. */
-export interface FaultPeriod {
+export interface ActiveFault {
   /** The position among the scenario's `faults`, from 1. The faults of steps and generators follow those. */
   number: number;
   kind: string;
@@ -113,7 +113,7 @@ function readFaults(
 }
 
 /** Returns every activation of a fault, in order. */
-export function readFaultPeriods(log: History): FaultPeriod[] {
+export function readFaultPeriods(log: History): ActiveFault[] {
   return faultInstancesOf(log).map(({ fault, kind, options, begin, end }) => ({
     number: fault,
     kind,
