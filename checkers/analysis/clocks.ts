@@ -55,5 +55,6 @@ export function formatNodeEvent(history: History, row: number): string {
   const actor = formatIncarnation(history, history.process[row]);
   const { v, k } = history.kinds[history.kind[row]];
   if (v !== 'relay') return `${actor}'s "${k}" event`;
-  return `${actor}'s ${history.types[history.type[row]] ?? 'message'} to ${history.participants[history.to[row]]}`;
+  if (k === 'deliver') return `${actor}'s receipt of ${formatNodeEvent(history, history.ref[row])}`;
+  return `${actor}'s ${history.types[history.type[row]] ?? 'message'} to ${history.participants[history.to[row]] ?? 'all'}`;
 }

@@ -3,6 +3,8 @@ import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
 const INCARNATION_END_KINDS = ['exit', 'crash', 'stop'];
+/** These end a process only in the view that member-view.ts creates. */
+const MEMBER_END_KINDS = ['member-loss', 'member-exit'];
 
 /** Returns the ids of the event kinds that end an incarnation. */
 export function incarnationEndKindsOf(history: History): ReadonlySet<number> {
@@ -13,9 +15,9 @@ export function incarnationEndKindsOf(history: History): ReadonlySet<number> {
 export const runMilestonesOf = oncePerHistory((history) => {
   /** For each process: the event that ended it, or -1. */
   const ended = new Int32Array(history.processes.length).fill(-1);
-  for (const k of INCARNATION_END_KINDS)
+  for (const k of [...INCARNATION_END_KINDS, ...MEMBER_END_KINDS])
     for (const row of rowsOfKind(history, 'run', k))
-      ended[history.process[row]] = Math.max(ended[history.process[row]], row);
+      if (history.process[row] >= 0) ended[history.process[row]] = Math.max(ended[history.process[row]], row);
   const lastOf = (k: string) => rowsOfKind(history, 'run', k).at(-1) ?? -1;
   /** The last event of each kind, or -1. Only the later of `settled` and `unsettled` is set. */
   const last = {
@@ -41,7 +43,8 @@ export function isAlive(history: History, process: number, row = runMilestonesOf
 /** Returns the nodes that were alive when the system settled. */
 export function liveNodesOf(history: History): string[] {
   const live = history.processes.filter(({ role }, process) => role === 'node' && isAlive(history, process));
-  return live.map(({ participant }) => participant);
+  // A member has the same name as its adapter.
+  return [...new Set(live.map(({ participant }) => participant))];
 }
 
 /** Returns the name of the participant that the event belongs to. */

@@ -3,20 +3,37 @@ import { parseExactJson } from '../../src/history/json/exact-json.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
-/** What a member of a cluster has written to its event file. */
+/** What a member of a cluster has written to its event file, or printed. */
 export interface MemberEvent {
   row: number;
   member: string;
   life: number;
   /** Undefined if the event could not be read. The row's `why` then has the reason. */
   body: Record<string, unknown> | undefined;
+  /** The earliest time at which its action may have happened, in ns. */
+  notBefore: number;
+  /** Whether it is a line that matched a pattern of `members.prints`. */
+  isPrinted: boolean;
 }
+
+/** In real time, an event that has no `notBefore` is assumed to be at most this many ns late. */
+const MAX_POLL_GAP = 1e9;
 
 export const memberEventsOf = oncePerHistory((history: History): MemberEvent[] =>
   Array.from(rowsOfKind(history, 'run', 'member-event'), (row) => {
-    const { member, life, event } = Object(parseExactJson(history.bodyText(row) || '{}'));
+    const { member, life, event, notBefore, printed } = Object(parseExactJson(history.bodyText(row) || '{}'));
     const isValid = typeof member === 'string' && Number.isInteger(life) && typeof event?.kind === 'string';
-    return { row, member: typeof member === 'string' ? member : 'a member', life, body: isValid ? event : undefined };
+    return {
+      row,
+      member: typeof member === 'string' ? member : 'a member',
+      life,
+      body: isValid ? event : undefined,
+      notBefore:
+        typeof notBefore === 'number'
+          ? notBefore
+          : history.time[row] - (history.header.host === 'sim' ? 0 : MAX_POLL_GAP),
+      isPrinted: printed === true,
+    };
   }),
 );
 

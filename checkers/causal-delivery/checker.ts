@@ -31,7 +31,7 @@ function check(history: History): Findings {
   if (delivery === undefined) {
     return unsupportedFindings(causalDelivery, `the spec of ${name} does not define a delivery order`);
   }
-  const findings = createFindings(history);
+  const findings = createFindings(history, ['fifo', 'causal', 'total']);
   const deliveries = readApplicationDeliveries(history, delivery, findings);
   if (deliveries === undefined) {
     const why = `the spec of ${name} names a delivery event but no fields that identify a message`;

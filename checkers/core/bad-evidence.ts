@@ -1,13 +1,14 @@
 import { harnessOf } from '../../src/history/event.js';
 import type { History, Kind } from '../../src/history/history.js';
+import { memberEvidenceOf } from '../analysis/member-order.js';
 import { missingEventsOf } from '../analysis/missing-events.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
-import { invariants } from '../invariants/checker.js';
 import { findIncompleteReply, protocol, unreadablePublicationsOf } from '../protocol/checker.js';
 import type { Checker, Findings } from './checker.js';
 import { truncateMessage, uncheckedFindings } from './findings.js';
+import { findMemberDefects } from './member-evidence.js';
 
 /** Rules that need no local events, only replies to `dump`. */
 export const FINAL_READ_RULES = ['money-conservation/total', 'money-conservation/grand-total'];
@@ -24,10 +25,10 @@ export function checkOnSoundEvidence(
   history: History,
   check: (history: History) => Findings,
 ): Findings {
-  const incomplete = checker.needsCompleteResults && hasContract(history) ? findIncompleteReply(history) : undefined;
+  const incomplete =
+    checker.needsCompleteResults && hasContract(history) ? findIncompleteReply(recordedOf(history)) : undefined;
   if (incomplete !== undefined) return uncheckedFindings(checker, 'bad-evidence', incomplete);
-  // These two validate what they read themselves.
-  const bad = checker === protocol || checker === invariants ? undefined : badEvidenceOf(history);
+  const bad = checker.readsRecordedEvents ? undefined : badEvidenceOf(history);
   if (bad === undefined) return check(history);
   let why: string | undefined;
   const onRead = (reason: string | undefined) => {
@@ -60,6 +61,10 @@ interface BadEvidence {
   indefinite: Set<number>;
 }
 
+function recordedOf(history: History): History {
+  return memberEvidenceOf(history)?.recorded ?? history;
+}
+
 /** A spec that does not ask for the protocol check, such as that of an imported log, need not list every name. */
 function hasContract(history: History): boolean {
   return history.header.spec.checks.includes(protocol.name);
@@ -68,7 +73,11 @@ function hasContract(history: History): boolean {
 const badEvidenceOf = oncePerHistory((history): BadEvidence | undefined => {
   if (!hasContract(history)) return undefined;
   // An unreadable event also looks like a missing one. In reverse order, the first and better reason is the one kept.
-  const defects = [...unreadablePublicationsOf(history), ...missingEventsOf(history)].reverse();
+  const defects = [
+    ...unreadablePublicationsOf(recordedOf(history)),
+    ...findMemberDefects(history),
+    ...missingEventsOf(history),
+  ].reverse();
   if (defects.length === 0) return undefined;
   const reasonsBy = <Key>(keysOf: (defect: (typeof defects)[number]) => readonly Key[] | undefined) =>
     new Map(defects.flatMap((defect) => (keysOf(defect) ?? []).map((key) => [key, defect.why] as const)));

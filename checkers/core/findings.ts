@@ -1,6 +1,7 @@
 import type { EventSourceName } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { truncateText } from '../../src/support/format-text.js';
+import { whyOrderIsUncertain } from '../analysis/member-order.js';
 import type { Checker, Findings } from './checker.js';
 import { formatFindingId, type NamedRule } from './finding-id.js';
 import type {
@@ -95,13 +96,27 @@ export function extendFindings<State extends object>(findings: FindingsBuilder, 
   return Object.assign({}, findings, state);
 }
 
-/** Creates a collector for a checker's findings. Violations may be added in any order; `done` sorts them. */
-export function createFindings(history: History) {
+/**
+ * Creates a collector for a checker's findings. Violations may be added in any order; `done` sorts them. A violation of one of
+ * `orderRules` rests on the order in which a node's cited events happened, so it counts only if that order is certain.
+ */
+export function createFindings(history: History, orderRules: readonly string[] = []) {
   const violations: Violation[] = [];
   const perRule = new Map<string, number>();
   const unjudged: UncheckedRule[] = [];
   const warnings: string[] = [];
   const facts: CoverageFacts = {};
+
+  function markUnjudged(
+    rules: string | readonly string[],
+    reason: UnknownReason,
+    why: string,
+    code?: UncheckedCode,
+  ): void {
+    for (const rule of [rules].flat())
+      if (!unjudged.some((u) => u.rule === rule && u.reason === reason))
+        unjudged.push({ rule, reason, why: truncateMessage(why), ...(code && { code }) });
+  }
 
   function lazyViolation(
     rule: string | NamedRule,
@@ -119,6 +134,11 @@ export function createFindings(history: History) {
       .filter(({ why }) => why !== '')
       .map(({ why, events, isFailing }) => ({ why: truncateMessage(why), events, ...(isFailing && { isFailing }) }));
     const events = sortedRows(steps.flatMap((one) => one.events));
+    const doubt = orderRules.includes(named.rule) ? whyOrderIsUncertain(history, events) : undefined;
+    if (doubt !== undefined) {
+      perRule.set(id, count - 1);
+      return markUnjudged(named.rule, 'ambiguous', doubt);
+    }
     const details = describe?.(events);
     violations.push({
       ...named,
@@ -143,11 +163,7 @@ export function createFindings(history: History) {
     /** Like `violation`, but builds the text lazily: `explain` and `describe` are not called for unlisted violations. */
     lazyViolation,
     /** Marks rules as not checked. If called again with the same rule and reason, the first `why` is kept. */
-    unjudged(rules: string | readonly string[], reason: UnknownReason, why: string, code?: UncheckedCode): void {
-      for (const rule of [rules].flat())
-        if (!unjudged.some((u) => u.rule === rule && u.reason === reason))
-          unjudged.push({ rule, reason, why: truncateMessage(why), ...(code && { code }) });
-    },
+    unjudged: markUnjudged,
     /** Adds a warning, which does not affect the verdict. Duplicates are ignored. `stated` is its content as data. */
     warn(warning: string, stated?: CoverageFacts): void {
       Object.assign(facts, stated);

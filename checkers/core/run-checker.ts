@@ -7,6 +7,7 @@ import { checkWithMapping } from '../analysis/mapping.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
+import { checkWithMemberEvents } from './member-evidence.js';
 import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
 
 /**
@@ -19,8 +20,10 @@ export function runChecker(
   options: Record<string, unknown> = {},
   budget?: TimeBudget,
 ): Verdict {
-  const findings = checkOnSoundEvidence(checker, history, (sound) =>
-    checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
+  const findings = checkWithMemberEvents(checker, history, (whole) =>
+    checkOnSoundEvidence(checker, whole, (sound) =>
+      checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
+    ),
   );
   const { counts, warnings = [], unjudged = [], facts, certificate } = findings;
   // Lost state is no reason for a malformed message.

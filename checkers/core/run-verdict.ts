@@ -9,6 +9,7 @@ import { measureExercise, type RunExercise } from './exercise/exercise.js';
 import { asksForEffects, type ExerciseGap, findExerciseGaps } from './exercise/gaps.js';
 import { violatedRules } from './expected-verdict.js';
 import { endSentence } from './findings.js';
+import { warnUnusedMemberEvents } from './member-evidence.js';
 import { HISTORY_TRUNCATED, REMEDY_BY_REASON, UNTOLERATED_FAULT_REMEDY } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
 import type { UncheckedRule, Verdict } from './verdict.js';
@@ -84,7 +85,14 @@ export function computeRunVerdict(
   const grouped = runWarnings.flatMap(({ text, groups }) => (groups ? [[text, groups] as const] : []));
   const common = {
     notExercised,
-    remarks: [...runWarnings.map(({ text }) => text), ...warnings],
+    remarks: [
+      ...runWarnings.map(({ text }) => text),
+      ...warnings,
+      ...warnUnusedMemberEvents(
+        history,
+        checks.map(({ by }) => by),
+      ),
+    ],
     ...(grouped.length > 0 && { remarkGroups: Object.fromEntries(grouped) }),
     onTrust: [],
     exercise,

@@ -34,6 +34,7 @@ export const invariants: Checker = {
   }),
   needs: { invariants: 'an agree, monotonic or assert event' },
   evidence: 'nodes report agree, monotonic or assert events (see docs/own-system.md)',
+  readsRecordedEvents: true,
   check,
 };
 

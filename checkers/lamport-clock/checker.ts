@@ -5,7 +5,8 @@ import { createConsumptionCursor } from '../analysis/consumption.js';
 import { localEventMask } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { createFindings, step, unsupportedFindings } from '../core/findings.js';
+import { createFindings, step, uncheckedFindings, unsupportedFindings } from '../core/findings.js';
+import { checkEarlyReceipts, createMemberExemptions, findMessageClocksInReceipts } from './members.js';
 
 /**
  * Checks the clock condition of Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978): if e
@@ -41,13 +42,17 @@ function check(history: History): Findings {
   }
   const state = createState(history, spec.lamportClock);
   const { findings, incarnations, counts, jumps } = state;
+  const mistake = findMessageClocksInReceipts(history);
+  if (mistake !== undefined) return uncheckedFindings(lamportClock, 'bad-evidence', mistake);
+  counts.receives += checkEarlyReceipts(findings);
   const isStamped = createClockFilter(history, 'clock', spec.lamportClock.ticks);
   const inbox = createConsumptionCursor(history, (process, delivery, certain) =>
     onMessage(state, incarnations[process], delivery, certain),
   );
+  const isExempt = createMemberExemptions(history, state.mayShareTick);
   for (let row = 0; row < history.length; row++) {
     inbox.step(row);
-    if (history.position[row] < 0) continue;
+    if (history.position[row] < 0 || isExempt(row)) continue;
     const process = history.process[row];
     const incarnation = incarnations[process];
     if (!Number.isNaN(history.clock[row])) onClaim(state, incarnation, row);
@@ -85,7 +90,7 @@ type State = ReturnType<typeof createState>;
 function createState(history: History, { ticks, receives = [], restart, broadcast }: LamportClockSpec) {
   return {
     history,
-    findings: createFindings(history),
+    findings: createFindings(history, ['program-order', 'receive']),
     counts: { steps: 0, receives: 0, clocks: 0 },
     incarnations: history.processes.map(createIncarnation),
     continuesBroadcast: createBroadcastTracker(history),
@@ -206,7 +211,7 @@ function reportReceive({ history, findings }: State, incarnation: Incarnation, r
   findings.lazyViolation('receive', () => [
     `${receiver} consumed a message with clock ${highestReceived} and then reported clock ${clock}. Expected more than ${highestReceived}.`,
     step(`${formatNodeEvent(history, message)} has clock ${highestReceived}`, message),
-    step(`${receiver} receives the message with clock ${highestReceived}`, delivery),
+    step(`${receiver} receives the message with clock ${highestReceived}`, delivery === row ? -1 : delivery),
     step(`${formatNodeEvent(history, row)} has clock ${clock} instead of at least ${highestReceived + 1}`, row),
   ]);
   incarnation.highestReceived = Number.NEGATIVE_INFINITY;

@@ -6,11 +6,13 @@ import { getOrCreate } from '../../src/support/collections.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { warnStillActive } from '../analysis/member-order.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
 import { createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
+import { formatPrintHint, mayHaveEntered, showsAllCausality, wasReleasedBy, whyOverlapIsUncertain } from './members.js';
 import { createReplyTracker } from './replies.js';
 import { type CriticalSection, createSectionReader, findUnreportedSectionEvents } from './sections.js';
 
@@ -65,7 +67,12 @@ function check(history: History): Findings {
     }
     if (history.position[row] >= 0) checkGuardedWork(state, row);
   }
-  for (const { first, second } of state.overlaps) reportPhysicalOverlap(state, first, second);
+  for (const { first, second } of state.overlaps) {
+    if (wasReleasedBy(history, first, second)) continue;
+    const doubt = whyOverlapIsUncertain(history, first, second);
+    if (doubt === undefined) reportPhysicalOverlap(state, first, second);
+    else state.unjudged('physical-overlap', 'ambiguous', doubt);
+  }
   const why = whySectionsAreHidden(history, spec.mutualExclusion, state.reporting, silent);
   if (why !== undefined) state.unjudged(Object.keys(mutualExclusion.rules), 'unsupported', why);
   for (const type of spec.mutualExclusion.guards?.messages ?? [])
@@ -82,7 +89,7 @@ function check(history: History): Findings {
 type State = ReturnType<typeof createState>;
 
 function createState(history: History, spec: MutualExclusionSpec) {
-  const findings = createFindings(history);
+  const findings = createFindings(history, ['request-enter-leave', 'outside']);
   const unreported = findUnreportedSectionEvents(findings, spec);
   const { messages = [], events = [], answers = [] } = spec.guards ?? {};
   const isOrderExact =
@@ -148,6 +155,7 @@ function checkExclusion(state: State, second: CriticalSection, holders: Readonly
     .sort((a, b) => b.entered! - a.entered!);
   const inside = others.find(({ left, process }) => left === undefined && isAlive(history, process, second.entered));
   if (inside !== undefined) return void state.overlaps.push({ first: inside, second });
+  if (!showsAllCausality(history, second)) return;
   const knows = (order: typeof must, { left, process }: CriticalSection) =>
     left !== undefined && order.knows(second.process, process, history.position[left]);
   // A system that tolerates crashes must take the lock away from a holder that has crashed.
@@ -196,7 +204,7 @@ function reportPhysicalOverlap(
 ): void {
   const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
   lazyViolation('physical-overlap', () => [
-    `${a} and ${b} were in the critical section${formatLock(second)} at the same time.`,
+    `${a} and ${b} were in the critical section${formatLock(second)} at the same time.${formatPrintHint(history, first)}`,
     ...requestSteps(history, first, second),
     step(`${a} enters`, first.entered),
     step(`${b} enters while ${a} is still inside`, second.entered),
@@ -233,7 +241,7 @@ function checkGuardedWork(state: State, row: number): void {
       step(`${name} leaves the critical section`, last?.left),
       step(`${name} ${does}`, row),
     ]);
-  } else if (since !== undefined && !(last !== undefined && last.entered! > since)) {
+  } else if (since !== undefined && !(last !== undefined && last.entered! > since) && !mayHaveEntered(history, row)) {
     const what = tx >= 0 ? history.txName(tx) : `"${history.types[history.type[since]]}"`;
     lazyViolation('outside', () => [
       `${name} ${tx >= 0 ? 'decided' : 'completed'} ${what} without entering the critical section for it.`,
@@ -274,7 +282,7 @@ function isAfter(a: CriticalSection, b: CriticalSection): boolean {
 /**
  * After the system settles, no live node may be waiting or inside. Returns the number of requests that never finished.
  */
-function checkStuck({ history, reader, unreported, lazyViolation, unjudged }: State): number {
+function checkStuck({ history, reader, unreported, lazyViolation, unjudged, warn }: State): number {
   const { settled } = runMilestonesOf(history);
   const outstanding = reader.sections.filter(
     ({ node, entered, left }) => left === undefined && !(entered !== undefined && unreported.leave.has(node)),
@@ -284,12 +292,15 @@ function checkStuck({ history, reader, unreported, lazyViolation, unjudged }: St
   for (const { process, requested, entered, request } of notFinal === undefined ? outstanding : []) {
     if ((entered ?? requested!) > settled || !isAlive(history, process)) continue;
     const node = formatIncarnation(history, process);
-    lazyViolation('stuck', () => [
-      `${node} ${entered === undefined ? 'requested the critical section but never entered it' : 'entered the critical section but never left it'}.`,
-      step(`${node} makes request ${request}`, requested),
-      step(`${node} enters`, entered),
-      step('the system settles', settled),
-    ]);
+    const warning = warnStillActive(history, settled, 'a member wanted or held the lock');
+    if (warning !== undefined) warn(warning);
+    else
+      lazyViolation('stuck', () => [
+        `${node} ${entered === undefined ? 'requested the critical section but never entered it' : 'entered the critical section but never left it'}.`,
+        step(`${node} makes request ${request}`, requested),
+        step(`${node} enters`, entered),
+        step('the system settles', settled),
+      ]);
   }
   return outstanding.length;
 }

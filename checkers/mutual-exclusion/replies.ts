@@ -3,6 +3,7 @@ import { getOrCreate } from '../../src/support/collections.js';
 import { consumptionOf, createConsumptionCursor } from '../analysis/consumption.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
+import { mayMissReceipts } from './members.js';
 import type { CriticalSection } from './sections.js';
 
 /** A request for the critical section, with the nodes that have certainly or possibly replied to it. */
@@ -62,7 +63,10 @@ export function createReplyTracker(
         exact[p] === 0 && isLater(received[p].get(node)?.highest ?? Number.NaN, node, pending);
       const unsure = history.header.nodes.filter((node) => node !== section.node && !pending.certain.has(node));
       const never = unsure.filter((node) => !pending.possible.has(node) && !mayHave(node));
-      if (never.length > 0) {
+      if (never.length > 0 && mayMissReceipts(history, section)) {
+        const why = `${name} may have printed a receipt late, or not at all, so its replies at event ${section.entered} are unknown`;
+        unjudged('stale-reply', 'ambiguous', why);
+      } else if (never.length > 0) {
         lazyViolation('stale-reply', () => [
           `${name} entered the critical section without a reply to its current request from ${never.join(' and ')}.`,
           step(`${name} requests the critical section at clock ${section.clock}`, section.requested),

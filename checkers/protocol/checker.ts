@@ -49,6 +49,7 @@ export const protocol: Checker = {
   }),
   needs: { publications: 'a message or local event from a node' },
   evidence: "the schemas in the system's spec are valid",
+  readsRecordedEvents: true,
   check: (history) => scanOf(history).findings,
 };
 

@@ -5,6 +5,7 @@ import { createFieldScanner, type FieldScanner } from '../../src/history/json/fi
 import { createNameInterner } from '../../src/history/json/interner.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { memberEvidenceOf } from '../analysis/member-order.js';
 import { nodesOmittingEvent, reportingNodes } from '../analysis/omitted-events.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { formatTransferTerms } from '../analysis/transfer-requests.js';
@@ -33,6 +34,8 @@ function findMarkerConsumers(history: History, { marker }: SnapshotSpec): Set<st
 function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec) {
   const { nodes, accounts } = history.header;
   const { exact } = consumptionOf(history);
+  // The processes of members follow those of their adapters, which consume no transfer.
+  const adapters = memberEvidenceOf(history)?.recorded.processes.length ?? 0;
   const omittingRecord = nodesOmittingEvent(history, spec.record, { sent: [spec.marker] });
   const omittingChannel = nodesOmittingEvent(history, spec.channel, { sent: [spec.marker], received: [spec.marker] });
   const consumers = omittingChannel.size === 0 ? undefined : findMarkerConsumers(history, spec);
@@ -42,7 +45,7 @@ function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec)
     /** The node's index in the header's list of nodes. */
     at,
     /** True if the node reports exactly when it consumes each message. */
-    isExact: !history.processes.some(({ participant }, p) => participant === name && exact[p] === 0),
+    isExact: !history.processes.some(({ participant }, p) => participant === name && exact[p] === 0 && p >= adapters),
     /** True if the node emits `recv` events, which means that it may leave delivered messages waiting. */
     defersMessages: false,
     /** True if it is unknown what the node records. */

@@ -15,6 +15,7 @@ import {
   transfersCrossingCut,
 } from './analysis.js';
 import { checkCollected, checkSnapshotTotal, readCollected } from './collected.js';
+import { setAsideUncertainProblems } from './members.js';
 import { readSnapshots } from './read-snapshots.js';
 import { checkChannelStates, checkRecordedStates, checkRecordTiming, checkSnapshotCompletes } from './recorded.js';
 import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
@@ -115,6 +116,7 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
   checkChannelStates(context);
   checkRecordedStates(context);
   checkCollected(context);
+  setAsideUncertainProblems(context);
   if (!isComplete && !members.some((part) => mayHaveEnded(analysis, snapshot, part))) checkSnapshotCompletes(context);
   // A node that does not report joining counts as a member, so a snapshot from before it joined never looks complete.
   const unplaced = members.find(({ node, record }) => node.omitsJoin && record === undefined)?.node;

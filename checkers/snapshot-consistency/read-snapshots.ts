@@ -202,7 +202,8 @@ function onMarkerConsumed(
 
 function onRecord(analysis: SnapshotAnalysis, row: number): void {
   const { channels, recorded, nodes } = analysis;
-  const node = analysis.nodeOf[analysis.history.process[row]]!;
+  const node = analysis.nodeOf[analysis.history.process[row]];
+  if (node === undefined) return;
   const snapshot = snapshotNamedAt(analysis, row, recorded);
   if (snapshot === undefined) return noteMalformed(analysis, node, row);
   analysis.counts.records++;
@@ -236,7 +237,8 @@ const END_OF_LIST = 93;
 
 function onChannel(analysis: SnapshotAnalysis, row: number): void {
   const { closed, senders, senderNodes, nodes } = analysis;
-  const node = analysis.nodeOf[analysis.history.process[row]]!;
+  const node = analysis.nodeOf[analysis.history.process[row]];
+  if (node === undefined) return;
   const snapshot = snapshotNamedAt(analysis, row, closed);
   const sender = closed.offsets[1] < 0 ? -1 : senders.at(closed.bytes(), closed.offsets[1]);
   const from = (senderNodes[sender] ??= nodes[analysis.history.header.nodes.indexOf(senders.list[sender])]);

@@ -2,6 +2,7 @@ import { parseValueAt } from '../../src/history/json/field-scanner.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
+import { memberEvidenceOf, warnStillActive } from '../analysis/member-order.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
 import { formatTransfer } from '../analysis/transfer-requests.js';
 import { nameCause, nameLikelyCause, step } from '../core/findings.js';
@@ -230,7 +231,7 @@ function whyNotInChannel(
  * marker arrives, and must not send or consume a transfer in between.
  */
 export function checkRecordTiming(
-  { snapshot, report }: SnapshotContext,
+  { analysis: { history }, snapshot, report }: SnapshotContext,
   { node, record, requested, firstMarker }: SnapshotPart,
 ): void {
   const { row, transferCount } = record!;
@@ -241,7 +242,12 @@ export function checkRecordTiming(
     const summary = `${node.name} ${what} before any client had requested that snapshot.`;
     return report('initiation', summary, recorded);
   }
-  if (!node.isExact) return;
+  // Only its adapter shows that a member was asked to begin, and not when the request reached the member.
+  if (
+    !node.isExact ||
+    (memberEvidenceOf(history) !== undefined && history.participants[history.to[begun]] === node.name)
+  )
+    return;
   const [marker, request] = [firstMarker, requested].map((moment) =>
     moment && moment.row <= row ? moment : undefined,
   );
@@ -344,6 +350,8 @@ export function checkSnapshotCompletes({
     const why = `snapshot ${name} did not complete, and ${NOT_SETTLED}`;
     return findings.unjudged('complete', 'incomplete-history', why);
   }
+  const warning = warnStillActive(analysis.history, settled, `snapshot ${name} was incomplete`);
+  if (warning !== undefined) return findings.warn(warning);
   // A marker violation already explains why a channel's recording never ended.
   if (problems.some(({ rule }) => rule === 'marker')) return;
   // A node may leave messages waiting until a client commands it to consume them.

@@ -60,7 +60,7 @@ function createState(history: History) {
   const others = new Set(history.participants.filter((name) => !nodes.includes(name)));
   return {
     history,
-    findings: createFindings(history),
+    findings: createFindings(history, ['own', 'too-little', 'too-much']),
     counts: { claims: 0, steps: 0, receives: 0 },
     reader: createCountReader(nodes, others),
     fields: createFieldScanner(history, ['vclock']),
@@ -113,7 +113,8 @@ function onMessage(
   if (isCertain && nodeOf[history.process[sent]] >= 0) mergeCertain(incarnation, claims.data, from, sent);
   else mergePossible(incarnation, claims.data.subarray(from));
   incarnation.received++;
-  if (!isCertain) return;
+  // A member's message without a receiver goes to all others.
+  if (!isCertain || history.to[sent] < 0) return;
   claims.release(claimSlots[sent]);
   claimSlots[sent] = -1;
 }

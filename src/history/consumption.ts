@@ -77,7 +77,9 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
     if (kind[row] === deliver) {
       inbox[starts[p]! + deliveredCount[p]!++] = row;
       if (omitsSeen[p] === 1 && ref[row]! >= 0) recordFirstDelivery(row, p);
-    } else if (position[row]! >= 0) handleOwnEvent(row, p);
+    }
+    // A delivery that a member reports is also one of its own events.
+    if (position[row]! >= 0) handleOwnEvent(row, p);
   }
   return { count, at: at.subarray(0, count), delivery: delivery.subarray(0, count), exact };
 

@@ -179,9 +179,10 @@ export interface SystemSpec {
   roles?: Record<string, RoleSpec>;
   /**
    * Set if each node is the adapter of a real server with the same name, on which the faults act. `count` is the default number
-   * of nodes, and `others` names the servers that have no clients. `shards` has the nodes of each shard.
+   * of nodes, and `others` names the servers that have no clients. `shards` has the nodes of each shard, and `ids` what the
+   * members' events call each node.
    */
-  members?: { count: number; others: string[]; shards?: Record<string, string[]> };
+  members?: { count: number; others: string[]; shards?: Record<string, string[]>; ids?: (string | number)[] };
 }
 
 /** The read operations that guarantee how recent their result is. Recency is measured by account versions. */

@@ -3,7 +3,7 @@ import type { History } from './history.js';
 /** The line in a member's log at which a fault ended an incarnation. */
 export const KILL_MARKER = '[touchstone killed this member]';
 
-/** The body of a `member-loss` event: what was interrupted when a simulated member went down. */
+/** The body of a `member-loss` event: what was interrupted when a member went down. In real time, its lists are empty. */
 export interface MemberLoss {
   member: string;
   cause: 'crash' | 'power-loss' | 'disk-error';

@@ -1,5 +1,6 @@
 import type { MemberLoss } from '../../history/member-losses.js';
 import type { MemberChannel, MemberFault } from '../members/api/members.js';
+import type { PacketExchanges } from '../network/streams/exchanges.js';
 
 /**
  * The part of a host that runs the servers of a cluster, and a process of their adapter. It makes no decision:
@@ -33,6 +34,8 @@ export interface MemberHost {
   pollAdapters?(): string[];
   /** Yields what the members have added to the files of MEMBER_EVENT_VARIABLES since the last call. */
   pollEvents(): Iterable<MemberLine>;
+  /** Only the simulator sees packets. */
+  exchanges?: Pick<PacketExchanges, 'restart' | 'startOf'>;
   /** Returns the members that listen on one of their TCP ports, as far as that can be seen without connecting. */
   listListening(): string[];
   /** Returns the files that each member executed at `finishStartup`. */
@@ -49,6 +52,8 @@ export interface MemberLine {
   /** The member's incarnation, from 1. */
   life: number;
   text: string;
+  /** Set if `text` is the event for a line that the member printed. */
+  isPrinted?: boolean;
   /** Set if the file cannot be read. It completes a sentence whose subject is the member. */
   problem?: string;
 }
@@ -56,8 +61,8 @@ export interface MemberLine {
 export interface MemberListener {
   /** A member has exited by itself. `why` has its status and its last output. */
   exited(member: string, why: string): void;
-  /** A fault has ended a member. Only the simulator reports that. */
-  wentDown?(loss: MemberLoss): void;
+  /** A fault ends a member. Only the simulator knows what that interrupts. */
+  wentDown(loss: MemberLoss): void;
   /** `pollEvents` has new lines. Only the simulator reports that, so that events have their exact times. */
   wroteEvents?(): void;
   /** The adapter's process has written a line. See AdapterOutput. */

@@ -1,15 +1,27 @@
 import { type EventLine, INVARIANT_KINDS } from '../../../history/event.js';
+import { MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
 import type { MemberLine } from '../../../runtime/hosts/member-host.js';
 import { MAX_MEMBER_EVENT_LENGTH } from '../../../runtime/members/api/members.js';
 import { scanPayload } from '../../../runtime/network/payload.js';
 import { truncateText } from '../../../support/format-text.js';
 import { translateAntithesisLine } from './antithesis.js';
+import type { EventTiming } from './event-timing.js';
 
 export interface MemberEventPorts {
   record(event: EventLine): void;
   /** The kinds of event that the system declares. */
   ownKinds?: readonly string[];
   onRoleChange(member: string, isLeader: boolean): void;
+  earliestOf?: EventTiming['earliestOf'];
+  /** Takes the local events and messages of one poll, and returns those that can be recorded now. */
+  order?(events: readonly PendingEvent[]): PendingEvent[];
+}
+
+export interface PendingEvent {
+  member: string;
+  fields: Record<string, unknown>;
+  /** The body of the history's event. */
+  body: string;
 }
 
 const MAX_LINES = 500_000;
@@ -17,20 +29,34 @@ const MAX_TOTAL_LENGTH = 64 * 2 ** 20;
 const MAX_QUOTED_LENGTH = 80;
 
 /**
- * Returns a function that records what members have written to their event files. These are not local events: the node with a
- * member's name is its adapter, which never restarts, and the members of groups have no node.
+ * Returns a function that records the events of members. They are stored as events of the run, because the node with a
+ * member's name is its adapter. checkers/analysis/member-view.ts turns them into local events.
  */
 export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterable<MemberLine>) => void {
   let [lineCount, totalLength] = [0, 0];
-  const kinds = new Set([...INVARIANT_KINDS, 'lead', 'resign', ...(ports.ownKinds ?? [])]);
+  const localKinds = new Set([...MEMBER_MESSAGE_KINDS, ...(ports.ownKinds ?? [])]);
+  const kinds = new Set([...INVARIANT_KINDS, 'lead', 'resign', ...localKinds]);
+  const unordered: PendingEvent[] = [];
   const isFull = () => lineCount > MAX_LINES || totalLength > MAX_TOTAL_LENGTH;
+  const record = (body: string) => ports.record({ v: 'run', k: 'member-event', body });
 
   function recordProblem({ member, life }: MemberLine, why: string): void {
     ports.record({ v: 'run', k: 'member-event', why, body: JSON.stringify({ member, life }) });
   }
 
+  function recordEvent(line: MemberLine, text: string, fields: { kind: string }): void {
+    const { member, life, isPrinted } = line;
+    const isLocal = localKinds.has(fields.kind);
+    const notBefore = isLocal ? ports.earliestOf?.(line, fields.kind) : undefined;
+    const envelope = JSON.stringify({ member, life, notBefore, printed: isPrinted });
+    // The text is embedded as it is, so that large integers stay exact.
+    const body = `${envelope.slice(0, -1)},"event":${text}}`;
+    if (isLocal && ports.order !== undefined) unordered.push({ member, fields, body });
+    else record(body);
+  }
+
   function readLine(line: MemberLine): void {
-    const { member, life, text } = line;
+    const { member, text } = line;
     const events = parseEvents(text);
     if (events === undefined)
       return recordProblem(
@@ -38,21 +64,19 @@ export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterab
         `wrote \`${truncateText(text, MAX_QUOTED_LENGTH)}\`, but each line must be a JSON object with a "kind", of at most ${MAX_MEMBER_EVENT_LENGTH} characters`,
       );
     for (const event of events) {
-      const { kind } = JSON.parse(event);
+      const fields = JSON.parse(event);
+      const { kind } = fields;
       if (kind === 'lead' || kind === 'resign') ports.onRoleChange(member, kind === 'lead');
-      else if (!kinds.has(kind))
+      else if (kinds.has(kind)) recordEvent(line, event, fields);
+      else
         recordProblem(
           line,
           `reported the unknown kind "${truncateText(kind, MAX_QUOTED_LENGTH)}" instead of one of ${[...kinds].join(', ')}`,
         );
-      // The text is embedded as it is, so that large integers stay exact.
-      else
-        ports.record({ v: 'run', k: 'member-event', body: `{"member":"${member}","life":${life},"event":${event}}` });
     }
   }
 
-  return (lines) => {
-    if (isFull()) return;
+  function readLines(lines: Iterable<MemberLine>): void {
     for (const line of lines) {
       lineCount++;
       totalLength += line.text.length;
@@ -60,6 +84,11 @@ export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterab
       if (line.problem !== undefined) recordProblem(line, line.problem);
       else if (line.text.trim() !== '') readLine(line);
     }
+  }
+
+  return (lines) => {
+    if (!isFull()) readLines(lines);
+    for (const { body } of ports.order?.(unordered.splice(0)) ?? []) record(body);
   };
 }
 

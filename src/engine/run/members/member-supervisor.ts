@@ -11,6 +11,8 @@ import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { createAdapterCalls } from './adapter-calls.js';
+import { createEventOrder } from './event-order.js';
+import { createEventTiming, type EventTiming } from './event-timing.js';
 import { createLeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
@@ -29,6 +31,9 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   watchLeaders(): void;
   /** Counts a packet of the simulated network, and aborts the run if the members flood it. */
   countPacket(route: { from: string; to: string }): void;
+  stalled: EventTiming['stalled'];
+  /** Called before an adapter's reply is recorded. As with a node, the events that led to it must come first. */
+  beforeReply(): void;
   /** Reads the members' last events, and aborts the run if its requests have shown a mistake in the adapter. */
   reviewAdapter(): void;
 }
@@ -99,14 +104,23 @@ export function createMemberSupervisor(
     );
   const floodLimit = createFloodLimit(memberCount, now, stopFlood, packetLimitsOf(memberCount));
 
+  const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
+  const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
+  const isRealTime = run.host.kind !== 'sim';
   const readEvents = createMemberEventReader({
+    earliestOf: timing.earliestOf,
+    ...(isRealTime && { order: createEventOrder(run.header) }),
     record: run.record,
     ownKinds: Object.keys(run.header.spec.events),
     onRoleChange(member, isLeader) {
       if (!hooks.leader) for (const leader of leaders) leader.claim(member, isLeader);
     },
   });
-  const pollEvents = () => readEvents(host.pollEvents());
+
+  function pollEvents(): void {
+    timing.beginPoll();
+    readEvents(host.pollEvents());
+  }
 
   function keepReadingEvents(): void {
     pollEvents();
@@ -299,7 +313,13 @@ export function createMemberSupervisor(
         watch();
       }
     },
+    stalled: timing.stalled,
+    beforeReply() {
+      if (isRealTime && reportsLocalEvents && !isOver()) pollEvents();
+    },
     reviewAdapter() {
+      pollEvents();
+      // The second poll records the receipts that still wait for their sends.
       pollEvents();
       pollAdapters();
       const text = adapter.findPersistentError();

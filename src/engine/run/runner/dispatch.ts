@@ -57,6 +57,7 @@ export function createHostListener(
     published(from, incarnation, to, payload, order) {
       const { run, components } = current();
       components.detector?.heardFrom(from);
+      components.members?.beforeReply();
       if (!components.quota.admitPublication(from, incarnation, payloadSize(payload))) return;
       if (!components.clientProcesses.has(from)) components.relay.publish(from, incarnation, to, payload, order);
       else handleClientPublication(run, components, { from, incarnation, to, payload, order });
@@ -86,13 +87,14 @@ export function createHostListener(
     stalled(node, incarnation, stall) {
       const { run, components } = current();
       // The history has no incarnations of members.
-      if (components.members?.has(node))
+      if (components.members?.has(node)) {
+        components.members.stalled(node, stall.length);
         run.record({
           v: 'run',
           k: 'member-stall',
           body: JSON.stringify({ member: node, life: incarnation, ...stall }),
         });
-      else run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
+      } else run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
     },
     packetSent(packet) {
       const { members, relay } = current().components;

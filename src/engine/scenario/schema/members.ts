@@ -88,6 +88,12 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
       ],
       examples: ['3', '{east: [n1, n2], west: [n3, n4]}'],
     },
+    ids: {
+      ...listSchema({ type: ['string', 'integer'] }),
+      description:
+        'What the program calls the members that serve clients, in order, where an event names one. By default, `n2` and `2` both mean the member n2.',
+      examples: ['[A, B, C]', '[0, 1, 2]'],
+    },
     startOrder: {
       ...listSchema({ type: 'string' }),
       description:

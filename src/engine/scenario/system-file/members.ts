@@ -62,7 +62,7 @@ export function compileMembers(
   const nodes = Array.from({ length: count }, (_, i) => `n${traitsOf(spec).firstNodeNumber + i}`);
   const shards = compileShards(source, members, nodes);
   validateStartOrder(source, members, [...nodes, ...others]);
-  spec.members = { count, others, ...(shards && { shards }) };
+  spec.members = { count, others, ...(shards && { shards }), ...(members.ids && { ids: members.ids }) };
   spec.roles = { ...spec.roles, leader: { gained: 'lead', lost: 'resign' } };
   spec.events = { ...LEADER_EVENTS, ...spec.events };
   return {

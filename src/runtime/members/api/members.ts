@@ -25,6 +25,8 @@ export interface MembersSection extends MemberGroupSection {
   shards?: number | Record<string, string[]>;
   /** Groups and single members. Each starts once those before it listen. */
   startOrder?: string[];
+  /** What the program calls each member that serves clients, in its events. */
+  ids?: (string | number)[];
 }
 
 /** Everything that is needed to start a system's cluster. Paths are absolute. */

@@ -40,6 +40,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   let adapter: AdapterProcess;
   let disks: Map<string, LossyDisk>;
   let onExit: MemberListener['exited'];
+  let onLoss: MemberListener['wentDown'];
   let clock = () => 0;
 
   const indexOf = (member: string) => machines.servers.findIndex(({ name }) => name === member);
@@ -83,6 +84,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
     attach: (dispatch, now) => ({
       open(listener) {
         clock = now;
+        onLoss = listener.wentDown;
         onExit = (member, why) => dispatch(() => listener.exited(member, why));
         const onLine = (line: string) => dispatch(() => listener.adapterWrote(line));
         adapter = startAdapterProcess(options.logFolder, machines.forAdapters, onLine, options.onFailure);
@@ -96,11 +98,13 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
           if (!closing.signal.aborted) disks = await machines.mountDisks();
         }),
       start: (member) => change([member], () => serverOf(member).setState('running')),
-      end: (member, how) =>
+      end(member, cause) {
+        onLoss({ member, cause, dropped: [], calls: [], peers: [] });
         change([member], async () => {
           await serverOf(member).setState('down');
-          if (how === 'power-loss') writtenBytes.set(member, await disks.get(member)!.discardUnsynced());
-        }),
+          if (cause === 'power-loss') writtenBytes.set(member, await disks.get(member)!.discardUnsynced());
+        });
+      },
       pause: (member, paused) => change([member], () => serverOf(member).setState(paused ? 'paused' : 'running')),
       cut: (channels) =>
         change([NETWORK], () => machines.network.cut(channels.map(([from, to]) => [hostOf(from), hostOf(to)]))),

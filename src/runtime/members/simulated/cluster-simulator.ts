@@ -48,7 +48,7 @@ export function createClusterSimulator(
       onEvent(line) {
         if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
       },
-      onLoss: (loss) => memberListener.wentDown?.(loss),
+      onLoss: (loss) => memberListener.wentDown(loss),
       onExit: (why) => memberListener.exited(setup.scope.member.name, why),
     }),
   );
@@ -111,6 +111,7 @@ export function createClusterSimulator(
       };
     },
     sendToAdapter: (line) => send(Buffer.from(`${line}\n`)),
+    exchanges: simulator.network.exchanges,
     pollEvents: () => events.splice(0),
     listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),
     executables: () => Object.fromEntries(all.map((member) => [member.name, member.listExecutables()])),

@@ -9,6 +9,7 @@
 import type { RouteTraffic } from '../../../history/traffic-events.js';
 import type { MemberChannel } from '../../members/api/members.js';
 import { type ConnectionPorts, createTcpConnection } from './connection.js';
+import { createPacketExchanges, type PacketExchanges } from './exchanges.js';
 import { createMachineKernel, type MachineKernel } from './kernel.js';
 import {
   isLocalhost,
@@ -35,6 +36,7 @@ export interface StreamNetworkOptions extends RoutePorts {
 
 export interface StreamNetwork {
   readonly layout: NetworkLayout;
+  readonly exchanges: PacketExchanges;
   /** Connects a program that has started. `receive` is never called during a call to the network. */
   attach(machine: string, receive: (input: SocketInput) => void): void;
   send(machine: string, output: SocketOutput): void;
@@ -66,6 +68,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
   const routes = new Map<string, MachineRoute>();
   const retries: (() => void)[] = [];
   const meter = createTrafficMeter(options, options.onTraffic);
+  const exchanges = createPacketExchanges(now);
   const ports: ConnectionPorts = { now, schedule, routeOf, meter, awaitChange: (retry) => retries.push(retry) };
 
   function kernelOf(machine: string): MachineKernel {
@@ -114,14 +117,19 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
 
   return {
     layout,
+    exchanges,
     attach(machine, receive) {
       const kernel = kernelOf(machine);
-      kernel.receive = receive;
+      kernel.receive = (input) => {
+        exchanges.received(machine);
+        receive(input);
+      };
       kernel.hasPower = true;
       announceChange();
     },
     send(machine, output) {
       const kernel = kernelOf(machine);
+      if (output.kind === 'data' || output.kind === 'datagram' || output.kind === 'fin') exchanges.sent(machine);
       if (output.kind === 'listen') kernel.listening[output.protocol].set(output.at.port, output.at);
       else if (output.kind === 'datagram') sendDatagram(kernel, output);
       else if (output.kind === 'connect') connect(kernel, output);
@@ -131,7 +139,10 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
         kernel.ends.get(id)?.send(segment);
       }
     },
-    pause: (machine, isPaused) => void (kernelOf(machine).isPaused = isPaused),
+    pause(machine, isPaused) {
+      kernelOf(machine).isPaused = isPaused;
+      if (!isPaused) exchanges.received(machine);
+    },
     detach(machine, losesPower) {
       const kernel = kernelOf(machine);
       kernel.receive = undefined;

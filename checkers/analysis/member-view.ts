@@ -1,0 +1,179 @@
+import type { History, Kind, Process } from '../../src/history/history.js';
+import { createMemberNamer, createMessageMatcher, MEMBER_MESSAGE_KINDS } from '../../src/history/member-messages.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { rowsOfKind } from './event-index.js';
+import { type MemberEvent, memberEventsOf } from './member-events.js';
+import type { MemberEvidence, MemberView } from './member-order.js';
+import { oncePerHistory } from './once-per-history.js';
+
+type Fields = Record<string, unknown>;
+type ReadableEvent = MemberEvent & { body: Fields };
+
+/**
+ * Returns the history as checkers see it: each incarnation of a member is a process, and what it reported are its local
+ * events, sends and deliveries. Every event keeps its index. The adapter of a member remains a process of its own, because
+ * its replies are not in the member's program order. Returns undefined if the members reported only invariants.
+ */
+export const memberViewOf = oncePerHistory((history): MemberView | undefined => {
+  const { events: declared } = history.header.spec;
+  const isLocal = (kind: string) => Object.hasOwn(declared, kind) || MEMBER_MESSAGE_KINDS.includes(kind);
+  const events = memberEventsOf(history).filter((one): one is ReadableEvent => isLocal(String(one.body?.kind)));
+  if (events.length === 0) return undefined;
+  const builder = createViewBuilder(history);
+  const { paired, unpaired } = pairMessages(history, events);
+  for (const event of events) {
+    if (event.body.kind === 'send') addSend(builder, event);
+    else if (event.body.kind !== 'recv') addLocalEvent(builder, event);
+    else if (paired.has(event.row)) addDelivery(builder, event, paired.get(event.row)!);
+  }
+  endIncarnations(builder, events);
+  return assembleView(builder, { events: new Map(events.map((event) => [event.row, event])), unpaired });
+});
+
+/** A delivery must follow its send. One that was reported first is paired only so that their clocks can be compared. */
+function pairMessages({ header }: History, events: readonly ReadableEvent[]) {
+  const matcher = createMessageMatcher<ReadableEvent>(header);
+  for (const event of events) if (event.body.kind === 'send') matcher.send(event.member, event.body, event);
+  const paired = new Map<number, number>();
+  const unpaired: MemberEvidence['unpaired'][number][] = [];
+  for (const receipt of events.filter(({ body }) => body.kind === 'recv')) {
+    const send = matcher.receive(receipt.member, receipt.body);
+    if (send !== undefined && send.row < receipt.row) paired.set(receipt.row, send.row);
+    else unpaired.push({ receipt, send });
+  }
+  return { paired, unpaired };
+}
+
+type ViewBuilder = ReturnType<typeof createViewBuilder>;
+
+function createViewBuilder(base: History) {
+  const txKeys = new Map([...new Set(base.tx)].filter((key) => key >= 0).map((key) => [base.txName(key), key]));
+  return {
+    base,
+    nameOf: createMemberNamer(base.header),
+    kinds: [...base.kinds] as Kind[],
+    processes: [...base.processes] as Process[],
+    types: [...base.types],
+    participants: [...new Set([...base.participants, ...(base.header.spec.members?.others ?? [])])],
+    columns: {
+      kind: base.kind.slice(),
+      process: base.process.slice(),
+      position: base.position.slice(),
+      seq: base.seq.slice(),
+      seen: base.seen.slice(),
+      ref: base.ref.slice(),
+      type: base.type.slice(),
+      to: base.to.slice(),
+      clock: base.clock.slice(),
+      tx: base.tx.slice(),
+    },
+    bodies: new Map<number, Fields>(),
+    incarnations: new Map<string, { process: number; events: number; published: number; delivered: number }>(),
+    txKeys,
+    /** The keys of transactions that only members name begin here. */
+    firstOwnTx: [...txKeys.values()].reduce((max, key) => Math.max(max, key), 0) + 1,
+    ownTxNames: [] as string[],
+  };
+}
+
+/** Returns the index of the first element that `fits`. If there is none, it appends `element`. */
+function intern<Element>(list: Element[], element: Element, fits = (one: Element) => one === element): number {
+  const index = list.findIndex(fits);
+  return index >= 0 ? index : list.push(element) - 1;
+}
+
+/** Makes the event the next one in the program order of its member. */
+function addOwnEvent(builder: ViewBuilder, { row, member, life }: MemberEvent, kind: Kind, body: Fields): void {
+  const { columns, processes } = builder;
+  const incarnation = getOrCreate(builder.incarnations, `${member} ${life}`, () => ({
+    process: processes.push({ participant: member, life, role: 'node' }) - 1,
+    ...{ events: 0, published: 0, delivered: 0 },
+  }));
+  const isDelivery = kind.v === 'relay' && kind.k === 'deliver';
+  columns.kind[row] = intern(builder.kinds, kind, ({ v, k }) => v === kind.v && k === kind.k);
+  columns.process[row] = incarnation.process;
+  columns.position[row] = incarnation.events++;
+  columns.seq[row] = isDelivery ? ++incarnation.delivered : ++incarnation.published;
+  columns.seen[row] = incarnation.delivered;
+  if (Number.isSafeInteger(body.clock)) columns.clock[row] = body.clock as number;
+  if (!isDelivery && typeof body.tx === 'string') {
+    const { tx } = body;
+    columns.tx[row] = getOrCreate(builder.txKeys, tx, () => builder.firstOwnTx + builder.ownTxNames.push(tx) - 1);
+  }
+  builder.bodies.set(row, body);
+}
+
+function addLocalEvent(builder: ViewBuilder, event: ReadableEvent): void {
+  const { events, snapshots, transit } = builder.base.header.spec;
+  const kind = String(event.body.kind);
+  const body = withTextFields(event.body, events[kind].fields);
+  // Money in transit belongs to accounts that have the names of the members.
+  const field = kind === snapshots?.channel ? 'from' : transit === undefined ? undefined : 'account';
+  if (field !== undefined && field in body) body[field] = builder.nameOf(body[field]) ?? body[field];
+  addOwnEvent(builder, event, { v: 'node', k: kind }, body);
+}
+
+function addSend(builder: ViewBuilder, event: ReadableEvent): void {
+  const { kind, to, type = 'message', ...fields } = event.body;
+  const { messages } = builder.base.header.spec;
+  const name = String(type);
+  const body = withTextFields({ type: name, ...fields }, Object.hasOwn(messages, name) ? messages[name].body : {});
+  addOwnEvent(builder, event, { v: 'relay', k: 'send' }, body);
+  builder.columns.type[event.row] = intern(builder.types, name);
+  builder.columns.to[event.row] = builder.participants.indexOf(builder.nameOf(to) ?? '');
+}
+
+/** Unlike a node's delivery, this is an event of the member itself, and may have its clock after the message. */
+function addDelivery(builder: ViewBuilder, event: ReadableEvent, send: number): void {
+  addOwnEvent(builder, event, { v: 'relay', k: 'deliver' }, event.body);
+  builder.columns.ref[event.row] = send;
+}
+
+/** A printed line has no types, so an ID such as 7 arrives as a number. */
+function withTextFields(
+  body: Fields,
+  { properties = {} }: { properties?: Record<string, { type?: unknown }> },
+): Fields {
+  const isText = (name: string) => name === 'tx' || properties[name]?.type === 'string';
+  return Object.fromEntries(
+    Object.entries(body).map(([name, value]) => [name, typeof value === 'number' && isText(name) ? `${value}` : value]),
+  );
+}
+
+/** An incarnation ends when its member next goes down. Its last events may be recorded after that. */
+function endIncarnations({ base, incarnations, columns }: ViewBuilder, events: readonly MemberEvent[]): void {
+  const ends = [...rowsOfKind(base, 'run', 'member-loss'), ...rowsOfKind(base, 'run', 'member-exit')]
+    .sort((a, b) => a - b)
+    .map((row) => ({ row, member: base.body(row).member }));
+  const open = new Map(incarnations);
+  for (const { member, life, notBefore } of events) {
+    const { process } = open.get(`${member} ${life}`) ?? {};
+    if (process === undefined) continue;
+    open.delete(`${member} ${life}`);
+    const end = ends.find(
+      (one) => one.member === member && columns.process[one.row] < 0 && base.time[one.row] >= notBefore,
+    );
+    if (end !== undefined) columns.process[end.row] = process;
+  }
+}
+
+function assembleView(builder: ViewBuilder, evidence: Omit<MemberEvidence, 'recorded'>): MemberView {
+  const { base, kinds, processes, types, participants, bodies, firstOwnTx, ownTxNames } = builder;
+  const texts = new Map([...bodies].map(([row, body]) => [row, Buffer.from(JSON.stringify(body))]));
+  return {
+    ...base,
+    ...builder.columns,
+    ...{ kinds, processes, types, participants },
+    readings: new Map(),
+    memberEvidence: { ...evidence, recorded: base },
+    kindOf: (v, k) => kinds.findIndex((kind) => kind.v === v && kind.k === k),
+    typeOf: (name) => types.indexOf(name),
+    participantOf: (name) => participants.indexOf(name),
+    txName: (key) => ownTxNames[key - firstOwnTx] ?? base.txName(key),
+    body: (row) => bodies.get(row) ?? base.body(row),
+    bodyText: (row) => texts.get(row)?.toString() ?? base.bodyText(row),
+    bodyBytes: (row) => texts.get(row) ?? base.bodyBytes(row),
+    bodyStart: (row) => (texts.has(row) ? 0 : base.bodyStart(row)),
+    bodyLength: (row) => texts.get(row)?.length ?? base.bodyLength(row),
+  };
+}

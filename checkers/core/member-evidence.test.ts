@@ -1,0 +1,198 @@
+import type { SystemSpec } from '../../src/history/header.js';
+import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { CHECKERS } from '../registry.js';
+import { adaptCustomChecker } from './custom-checker.js';
+import { warnUnusedMemberEvents } from './member-evidence.js';
+import { runChecker } from './run-checker.js';
+
+const MS = 1e6;
+const SECTIONS = {
+  mutualExclusion: { enter: 'enter', leave: 'leave' },
+  lamportClock: { ticks: [] },
+  delivery: { order: 'causal', messages: ['write'] },
+  transit: { message: 'pay', debit: 'debit', credit: 'credit' },
+  snapshots: { begin: 'snapshot', marker: 'marker', record: 'record', channel: 'channel' },
+} satisfies Partial<SystemSpec>;
+const RECORD = { required: ['snapshot', 'balance'], properties: { snapshot: { type: 'string' } } };
+
+/** An event at a time in ms. `printed` is how many ms before that its action may have happened. */
+type Report = [ms: number, member: string, kind: string, fields?: object, printed?: number];
+
+function historyOf(reports: readonly Report[], spec: Partial<SystemSpec> = {}, nodes = ['n1', 'n2', 'n3']) {
+  const lines = reports.map(([ms, member, kind, fields, printed]) => {
+    const t = ms * MS;
+    if (kind === 'crashes') return { t, v: 'run', k: 'member-loss', body: { member, cause: 'crash' } };
+    if (kind === 'settled') return { t, v: 'run', k: 'settled' };
+    if (kind === 'is asked')
+      return { t, v: 'relay', k: 'send', node: 'c1', to: member, type: 'snapshot', body: fields };
+    const timing = printed === undefined ? { notBefore: t } : { notBefore: t - printed * MS, printed: true };
+    return { t, v: 'run', k: 'member-event', body: { member, life: 1, ...timing, event: { kind, ...fields } } };
+  });
+  const kinds = { enter: {}, leave: {}, record: RECORD, channel: { properties: RECORD.properties }, other: {} };
+  const events = Object.fromEntries(Object.entries(kinds).map(([kind, fields]) => [kind, { says: kind, fields }]));
+  const members = { count: nodes.length, others: [] };
+  const full = { ...minimalHeader().spec, open: true, checks: ['protocol'], members, events, ...SECTIONS, ...spec };
+  const accounts = Object.fromEntries(nodes.map((node) => [node, 10]));
+  return historyFromEvents({ spec: full, nodes, clients: ['c1'], accounts, scenario: {} }, lines.map((line) => ({ ...line, body: JSON.stringify(line.body ?? {}) })) as never);
+}
+
+function check(checker: string, ...history: Parameters<typeof historyOf>): string {
+  const { verdict, violations, why, coverage } = runChecker(CHECKERS[checker], historyOf(...history));
+  return [verdict, ...violations.map(({ rule }) => rule), why, ...coverage.warnings].filter(Boolean).join(' ');
+}
+
+const section = (member: string, from: number, to: number, printed?: number): Report[] => [
+  [from, member, 'enter', {}, printed && 5],
+  [to, member, 'leave', {}, printed],
+];
+const inOrder = (...reports: Report[][]) => reports.flat().sort(([a], [b]) => a - b);
+const TOLERANT = { tolerates: { loss: true, duplication: true, reordering: true, crashes: true } };
+const RELEASES = { ...SECTIONS.mutualExclusion, messages: { request: 'request', reply: 'reply', release: 'release' } };
+
+test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
+  ['sections that time orders', inOrder(section('n1', 0, 10), section('n2', 11, 20)), /^pass/],
+  [
+    'an overlap of 1 ms in the event files',
+    inOrder(section('n1', 0, 10), section('n2', 9, 20)),
+    /^fail physical-overlap/,
+  ],
+  [
+    'a long overlap of printed lines',
+    inOrder(section('n1', 0, 900, 5), section('n2', 9, 990, 5)),
+    /^fail physical-overlap/,
+  ],
+  [
+    'a leave that may be printed late',
+    inOrder(section('n1', 0, 90, 40), section('n2', 60, 990, 5)),
+    /^unknown n1 printed/,
+  ],
+  [
+    'a leave that is printed long after the release message',
+    inOrder(section('n1', 0, 900, 5), [[50, 'n1', 'send', { to: 2, type: 'release' }, 5]], section('n2', 60, 990, 5)),
+    /^pass/,
+    { mutualExclusion: RELEASES },
+  ],
+  [
+    'a holder that crashed',
+    [...section('n3', 0, 1), [2, 'n1', 'enter'], [5, 'n1', 'crashes'], ...section('n2', 9, 20)],
+    /^pass/,
+    TOLERANT,
+  ],
+  [
+    'a holder at the end of an active run',
+    [...section('n2', 0, 5), [9, 'n1', 'enter'], [99, '', 'settled']],
+    /^pass.*still active/,
+  ],
+  ['a holder that never leaves', [...section('n2', 0, 5), [9, 'n1', 'enter'], [20_000, '', 'settled']], /^fail stuck/],
+])('mutual exclusion: %s', (_, reports, expected, spec) => {
+  expect(check('mutual-exclusion', reports, spec)).toMatch(expected);
+});
+
+const ping = (received: number, names: [to: unknown, from: unknown] = ['n2', 'n1']): Report[] => [
+  [0, 'n2', 'other', { clock: 1 }],
+  [10, 'n1', 'send', { to: names[0], type: 'ping', clock: 5 }],
+  [20, 'n2', 'recv', { from: names[1], type: 'ping', clock: received }],
+];
+const late = ([first, send, receipt]: Report[]): Report[] => [first, receipt, [30, send[1], send[2], send[3]]];
+const LETTERS = { members: { count: 3, others: [], ids: ['A', 'B', 'C'] } };
+
+test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
+  ['a merged clock', ping(6), /^pass/],
+  ['a clock that was not merged', ping(2), /^fail receive/],
+  ['members by number', ping(2, [2, 1]), /^fail receive/],
+  ['members by their own IDs', ping(2, ['B', 'A']), /^fail receive/, LETTERS],
+  ['a receiver that does not exist', ping(2, ['B', 'A']), /^unknown .*matches no "send"/],
+  ["the message's clock in every receipt", ping(5), /^unknown every "recv"/],
+  ['a receipt before its send', late(ping(2)), /^fail receive/],
+  ['a clock that goes back', [...ping(6), [90, 'n2', 'other', { clock: 3 }, 5]], /^fail/],
+  [
+    'a line that may be printed late',
+    [...ping(6), [21, 'n2', 'other', { clock: 2 }, 5]],
+    /^unknown n2 may have printed/,
+  ],
+  [
+    'a receipt in the middle of a broadcast',
+    [...ping(6), [30, 'n1', 'other', { clock: 8 }], [40, 'n1', 'send', { to: 'n3', type: 'ping', clock: 5 }]],
+    /^pass/,
+  ],
+])('Lamport clocks: %s', (_, reports, expected, spec) => {
+  expect(check('lamport-clock', reports, spec)).toMatch(expected);
+});
+
+const writes = (first: string, second: string, gap: number, printed?: number): Report[] => [
+  [0, 'n1', 'send', { id: 'a', type: 'write' }],
+  [10, 'n2', 'recv', { id: 'a' }],
+  [20, 'n2', 'send', { id: 'b', type: 'write' }],
+  [30, 'n3', 'recv', { id: first }, printed],
+  [30 + gap, 'n3', 'recv', { id: second }, printed],
+];
+
+test.each<[string, Report[], RegExp]>([
+  ['deliveries in causal order', writes('a', 'b', 1), /^pass/],
+  ['an effect before its cause', writes('b', 'a', 1), /^fail causal/],
+  ['the same in printed lines', writes('b', 'a', 50, 5), /^fail causal/],
+  ['lines that may be printed in the wrong order', writes('b', 'a', 1, 5), /^unknown n3 may have printed/],
+  ['a receipt without a send', writes('b', 'c', 1), /^unknown n3 received a message that matches no "send"/],
+])('causal order: %s', (_, reports, expected) => {
+  expect(check('causal-delivery', reports)).toMatch(expected);
+});
+
+/** n2 pays n1 3 while n1 begins a snapshot, so the payment is in the channel. */
+const snapshot = (inChannel: number, balance: unknown = 7, printed?: number): Report[] =>
+  (
+    [
+      ['n1', 'is asked', { snapshot: '1' }],
+      ['n1', 'record', { snapshot: 1, balance: 10 }],
+      ['n1', 'send', { to: 2, type: 'marker', snapshot: '1' }],
+      ['n2', 'send', { to: 1, type: 'pay', amount: 3 }],
+      ['n2', 'recv', { from: 1, type: 'marker' }],
+      ['n2', 'record', { snapshot: 1, balance }],
+      ['n2', 'channel', { snapshot: 1, from: 1, amount: 0 }],
+      ['n2', 'send', { to: 1, type: 'marker', snapshot: '1' }],
+      ['n1', 'recv', { from: 2, type: 'pay', amount: 3 }],
+      ['n1', 'recv', { from: 2, type: 'marker' }],
+      ['n1', 'channel', { snapshot: 1, from: 2, amount: inChannel }],
+    ] as const
+  ).map(([member, kind, fields], i) => [i, member, kind, fields, printed]);
+const withoutMessages = (reports: Report[]) => reports.filter(([, , kind]) => kind !== 'send' && kind !== 'recv');
+const recordingFirst = (reports: Report[]) => reports.toSpliced(4, 2, reports[5], [5, 'n2', 'recv', reports[4][3], 5]);
+
+test.each<[string, Report[], RegExp]>([
+  ['a correct snapshot', snapshot(3), /^pass/],
+  ['a payment that the channel lacks', snapshot(0), /^fail channel/],
+  ['the same in printed lines', snapshot(0, 7, 5), /^fail channel/],
+  ['the same without messages', withoutMessages(snapshot(0)), /^fail total/],
+  ['a right total without messages', withoutMessages(snapshot(3)), /^unknown the members did not report both/],
+  ['a state that is printed before its marker', recordingFirst(snapshot(3, 7, 5)), /^unknown .*right total/],
+  ['a state without a balance', snapshot(3).with(1, [1, 'n1', 'record', { snapshot: 1 }]), /^unknown .*'balance'/],
+])('snapshots: %s', (_, reports, expected) => {
+  expect(check('snapshot-consistency', reports, {}, ['n1', 'n2'])).toMatch(expected);
+});
+
+test.each([
+  ['node', 'enter'],
+  ['run', 'member-event'],
+] as const)("a user's checker finds a member's event under the kind %s %s", (v, k) => {
+  const checker = adaptCustomChecker(
+    {
+      name: 'own',
+      says: 'a member enters',
+      rules: { entered: { says: 'a member enters', kind: 'safety' } },
+      needs: { found: 'an event' },
+      check: (history: ReturnType<typeof historyOf>) => ({
+        violations: [],
+        counts: { found: history.kind.filter((kind) => kind === history.kindOf(v, k)).length },
+      }),
+    },
+    'own',
+  );
+  expect(runChecker(checker, historyOf([[0, 'n1', 'enter']])).verdict).toBe('pass');
+});
+
+test('names the events that no check reads', () => {
+  const history = historyOf([...section('n1', 0, 1), [2, 'n1', 'other']]);
+  expect(warnUnusedMemberEvents(history, [CHECKERS['mutual-exclusion']])).toEqual([
+    expect.stringContaining('events "other". '),
+  ]);
+  expect(warnUnusedMemberEvents(history, [])).toEqual([expect.stringContaining('"enter", "leave", "other"')]);
+});

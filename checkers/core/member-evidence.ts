@@ -1,0 +1,117 @@
+import type { SystemSpec } from '../../src/history/header.js';
+import type { History } from '../../src/history/history.js';
+import { createMemberNamer } from '../../src/history/member-messages.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { type MemberEvent, memberEventsOf } from '../analysis/member-events.js';
+import { memberEvidenceOf } from '../analysis/member-order.js';
+import { memberViewOf } from '../analysis/member-view.js';
+import type { EvidenceDefect } from '../analysis/missing-events.js';
+import { findBodyProblem, isUnreadableBody } from '../protocol/body-schema.js';
+import type { Checker, Findings } from './checker.js';
+import { createFindings } from './findings.js';
+
+/** Runs `check` on the history in which members' events are local events. */
+export function checkWithMemberEvents(checker: Checker, history: History, check: (history: History) => Findings) {
+  const view = checker.readsRecordedEvents ? undefined : memberViewOf(history);
+  if (view === undefined) return check(history);
+  if (!checker.mayAssumeEvents) return check(view);
+  // A user's checker may look for the events under the kind with which they are stored.
+  let wantsRecorded = false;
+  const kindOf: History['kindOf'] = (v, k) => {
+    wantsRecorded ||= v === 'run' && k === 'member-event';
+    return view.kindOf(v, k);
+  };
+  const findings = check({ ...view, readings: new Map(), kindOf });
+  return wantsRecorded ? check(history) : findings;
+}
+
+/**
+ * Finds the members' events that checkers would misread. Unlike a node, a member has not promised to follow a contract. The
+ * mistake may be in a pattern or a name of the system file, so these leave rules unchecked and accuse nobody.
+ */
+export function findMemberDefects(history: History): EvidenceDefect[] {
+  const evidence = memberEvidenceOf(history);
+  if (evidence === undefined) return [];
+  const { spec } = history.header;
+  const defects = new Map<string, EvidenceDefect>();
+  const note = ({ member, row }: MemberEvent, what: string, affected: Omit<EvidenceDefect, 'why'>) =>
+    getOrCreate(defects, JSON.stringify(affected), () => ({ why: `${member} ${what} (event ${row})`, ...affected }));
+  const messages = [...history.types, ...Object.keys(spec.messages)].filter((type) => isBetweenNodes(spec, type));
+  const unread = memberEventsOf(evidence.recorded).find(({ body }) => body === undefined);
+  if (unread !== undefined) note(unread, history.why(unread.row), { events: Object.keys(spec.events), messages });
+  for (const { receipt, send } of evidence.unpaired) {
+    const type = send?.body?.type ?? receipt.body?.type;
+    note(receipt, describeUnpaired(send), { messages: type === undefined ? messages : [String(type)] });
+  }
+  const findProblem = createProblemFinder(history);
+  for (const event of evidence.events.values()) {
+    const kind = String(event.body!.kind);
+    if (kind === 'recv') continue;
+    const type = history.types[history.type[event.row]];
+    const problem = findProblem(event, type);
+    if (problem !== undefined)
+      note(event, `reported "${type ?? kind}", but ${problem}`, type ? { messages: [type] } : { events: [kind] });
+  }
+  return [...defects.values()];
+}
+
+export function describeUnpaired(send: MemberEvent | undefined): string {
+  return send === undefined
+    ? 'received a message that matches no "send" event. A "recv" needs the "id" of its "send", or "from" and the same "type"'
+    : `received a message before ${send.member} reported it. Report "send" before the message leaves`;
+}
+
+function isBetweenNodes({ messages }: SystemSpec, type: string): boolean {
+  return !Object.hasOwn(messages, type) || (messages[type].from === 'node' && messages[type].to === 'node');
+}
+
+function createProblemFinder(history: History) {
+  const { spec } = history.header;
+  const findings = createFindings(history);
+  const nameOf = createMemberNamer(history.header);
+  const needsReceiver = [spec.transit?.message, spec.snapshots?.marker];
+  return ({ row, body }: MemberEvent, type: string | undefined): string | undefined => {
+    const { kind, to, clock } = body!;
+    if (clock !== undefined && !Number.isSafeInteger(clock)) return 'its "clock" is not an integer';
+    if (type !== undefined && (to !== undefined || needsReceiver.includes(type)) && nameOf(to) === undefined)
+      return `its "to" is ${JSON.stringify(to) ?? 'missing'}. Expected a member's name or number, or an entry of members.ids`;
+    if (type !== undefined && !Object.hasOwn(spec.messages, type)) return undefined;
+    const schema = type === undefined ? spec.events[String(kind)].fields : spec.messages[type].body;
+    const problem = findBodyProblem(findings, row, type ?? String(kind), schema);
+    return problem !== undefined && isUnreadableBody(history, row, schema) ? problem : undefined;
+  };
+}
+
+/** Returns a warning that names the kinds of event which members reported and no check looked for. */
+export function warnUnusedMemberEvents(history: History, checkers: readonly (Checker | undefined)[]): string[] {
+  const events = [...(memberViewOf(history)?.memberEvidence.events.values() ?? [])];
+  if (events.length === 0 || checkers.some((checker) => checker?.mayAssumeEvents)) return [];
+  const names = checkers.map((checker) => checker?.name);
+  const sections = Object.entries(SECTION_READERS).filter(([, readers]) => readers.some((one) => names.includes(one)));
+  const named = JSON.stringify(sections.map(([section]) => history.header.spec[section as keyof SystemSpec] ?? null));
+  const readsClocks = names.includes('lamport-clock') || names.includes('vector-clock');
+  const isUsed = ({ kind, clock, vclock }: Record<string, unknown>) =>
+    (readsClocks && (clock ?? vclock) !== undefined) ||
+    (kind === 'send' || kind === 'recv'
+      ? readsClocks || /"(messages?|marker)":/.test(named)
+      : named.includes(`"${kind}"`));
+  const used = new Set(events.filter(({ body }) => isUsed(body!)).map(({ body }) => body!.kind));
+  const unused = [...new Set(events.map(({ body }) => body!.kind))].filter((kind) => !used.has(kind));
+  if (unused.length === 0) return [];
+  const kinds = unused.map((kind) => `"${kind}"`).join(', ');
+  return [`no check reads the members' events ${kinds}. Name them in a section of the system file, and list its check`];
+}
+
+/** The checkers that read the events which each section of a spec names. */
+const SECTION_READERS: Partial<Record<keyof SystemSpec, readonly string[]>> = {
+  mutualExclusion: ['mutual-exclusion'],
+  lamportClock: ['lamport-clock'],
+  delivery: ['causal-delivery'],
+  snapshots: ['snapshot-consistency'],
+  transit: ['snapshot-consistency', 'money-conservation'],
+  postings: ['money-conservation', 'exactly-once', 'atomic-commit', 'lock-safety'],
+  hashChain: ['hash-chain', 'money-conservation', 'exactly-once'],
+  writeSets: ['money-conservation', 'exactly-once'],
+  consensus: ['consensus'],
+  migration: ['resharding'],
+};

@@ -1,0 +1,58 @@
+import type { History } from '../../src/history/history.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { memberEvidenceOf } from '../analysis/member-order.js';
+import { type FindingsBuilder, step } from '../core/findings.js';
+import { describeUnpaired } from '../core/member-evidence.js';
+
+/** What differs if the clocks are those of members. */
+
+/**
+ * Returns a function to call with each own event, in order. It returns true if the event says nothing about its node's clock:
+ * it is an adapter's, or continues a broadcast. A member may handle other messages in the middle of one.
+ */
+export function createMemberExemptions(history: History, mayShareTick: boolean): (row: number) => boolean {
+  const events = memberEvidenceOf(history)?.events;
+  if (events === undefined) return () => false;
+  const { process, type, clock, to } = history;
+  const broadcasts = new Map<string, { clock: number; receivers: Set<number> }>();
+  return (row) => {
+    if (!events.has(row)) return true;
+    if (type[row] < 0 || !mayShareTick) return false;
+    const key = `${process[row]} ${type[row]}`;
+    const last = broadcasts.get(key);
+    const continues = last?.clock === clock[row] && !last.receivers.has(to[row]);
+    if (continues) last.receivers.add(to[row]);
+    else broadcasts.set(key, { clock: clock[row], receivers: new Set([to[row]]) });
+    return continues;
+  };
+}
+
+/** Many programs print the timestamp of a message that they receive. A pattern may take that for their own clock. */
+export function findMessageClocksInReceipts(history: History): string | undefined {
+  const { clock, ref } = history;
+  const receipts = rowsOfKind(history, 'relay', 'deliver').filter((row) => !Number.isNaN(clock[row]));
+  if (receipts.length === 0 || receipts.some((row) => clock[row] !== clock[ref[row]])) return undefined;
+  return `every "recv" has the clock of its message, as in event ${receipts[0]}. Its "clock" must be the receiver's own, after the message`;
+}
+
+/** Compares the clocks of messages whose receipt was reported before their send. Returns how many it compared. */
+export function checkEarlyReceipts({ history, violation, unjudged }: FindingsBuilder): number {
+  let compared = 0;
+  for (const { receipt, send } of memberEvidenceOf(history)?.unpaired ?? []) {
+    const [received, sent] = [receipt.body?.clock, send?.body?.clock];
+    if (send !== undefined && sent === undefined) continue;
+    if (typeof received !== 'number' || typeof sent !== 'number') {
+      unjudged('receive', 'bad-evidence', `${receipt.member} ${describeUnpaired(send)} (event ${receipt.row})`);
+      continue;
+    }
+    compared++;
+    if (received <= sent)
+      violation(
+        'receive',
+        `${receipt.member} consumed a message with clock ${sent} and then reported clock ${received}. Expected more than ${sent}.`,
+        step(`${send!.member}'s message has clock ${sent}`, send!.row),
+        step(`${receipt.member} receives it and has clock ${received}`, receipt.row),
+      );
+  }
+  return compared;
+}

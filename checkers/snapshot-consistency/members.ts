@@ -1,0 +1,35 @@
+import { sum } from '../../src/support/numbers.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { runMilestonesOf } from '../analysis/incarnations.js';
+import { isPrintedEvent, memberEvidenceOf, warnStillActive } from '../analysis/member-order.js';
+import { oncePerHistory } from '../analysis/once-per-history.js';
+import type { SnapshotContext } from './analysis.js';
+
+/** The rules that compare what a node recorded with the order of its messages. */
+const MESSAGE_RULES = ['cut', 'state', 'channel', 'closing', 'marker', 'initiator', 'first-marker'];
+
+/** Leaves the problems unchecked that members may only seem to have, because of what or when they reported. */
+export function setAsideUncertainProblems(context: SnapshotContext): void {
+  const { analysis, problems, findings } = context;
+  const doubt = memberEvidenceOf(analysis.history) && findDoubt(context);
+  if (doubt === undefined) return;
+  const uncertain = problems.filter(({ rule }) => MESSAGE_RULES.includes(rule));
+  if (uncertain.length > 0) findings.unjudged(MESSAGE_RULES, 'ambiguous', doubt);
+  problems.splice(0, problems.length, ...problems.filter((problem) => !uncertain.includes(problem)));
+}
+
+const receivedTypesOf = oncePerHistory(
+  (history) => new Set(rowsOfKind(history, 'relay', 'deliver').map((row) => history.type[history.ref[row]])),
+);
+
+function findDoubt({ analysis, snapshot, members, channelStates, isComplete }: SnapshotContext): string | undefined {
+  const { history, marker, transfer } = analysis;
+  if (![marker, transfer].every((type) => receivedTypesOf(history).has(type)))
+    return 'the members did not report both "send" and "recv" for their markers and transfers';
+  if (!isComplete)
+    return warnStillActive(history, runMilestonesOf(history).settled, `snapshot ${snapshot.name} was incomplete`);
+  const total = sum(members.map(({ record }) => record!.balance)) + sum(channelStates.map(({ amount }) => amount));
+  if (total !== sum(members.map(({ node }) => history.header.accounts[node.name]))) return undefined;
+  if (!members.some(({ record }) => isPrintedEvent(history, record!.row))) return undefined;
+  return `snapshot ${snapshot.name} has the right total, but the printed lines do not show its steps in the required order. Print each line under the lock that guards its action`;
+}
