@@ -1,12 +1,13 @@
 import { ASKED_MEMBER } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { nodeAt } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /** In a cluster: the member that served each operation, by its invoke event and by the sends of its request and reply. An adapter may ask another one than its own. */
 export const askedMembersOf = oncePerHistory((history): ReadonlyMap<number, string> => {
   const asked = new Map<number, string>();
-  if (history.header.spec.members === undefined) return asked;
+  if (!traitsOf(history.header.spec).redirectsRequests) return asked;
   const { kind, process, ref } = history;
   const [invoke, send] = [history.kindOf('client', 'invoke'), history.kindOf('relay', 'send')];
   const [invokeOfClient, invokeOfRequest] = [new Map<number, number>(), new Map<number, number>()];

@@ -154,7 +154,7 @@ function onRunEvent({ history, violation, isProgram }: State, row: number, kind:
       step(`the harness detects the violation by ${node}`, row),
     );
   // In a cluster, a node is only an adapter. Its exit aborts the run, and says nothing about the servers.
-  if (kind === 'exit' && history.header.spec.members === undefined) onExit(node);
+  if (kind === 'exit' && traitsOf(history.header.spec).recordsTestedProcesses) onExit(node);
 
   function onExit(who: string): void {
     const end = summarizeExit(why);

@@ -62,7 +62,8 @@ function check(history: History): Findings {
     kind.last = i;
   }
   const { unsettled } = runMilestonesOf(history);
-  const mayBeAdapter = traitsOf(history.header.spec).hasMembers && unsettled >= 0 && history.why(unsettled) !== '';
+  const mayBeAdapter =
+    traitsOf(history.header.spec).hasAdapterErrors && unsettled >= 0 && history.why(unsettled) !== '';
   const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
   for (const [name, { attempts, ok, declined, undisturbed, last }] of kinds) {
     if (ok > 0 || (declined === attempts && (attempts < MIN_FAILED_COMPARISONS || !hasWritten))) continue;

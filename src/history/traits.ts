@@ -1,14 +1,31 @@
 import { HARNESS, MAELSTROM_HARNESS, MAELSTROM_SERVICES } from './event.js';
 import type { SystemSpec } from './header.js';
 
-/** What generic code needs to know about a system. Only this file knows which traits `open` and `maelstrom` imply. */
+/** What generic code needs to know about a system. Only this file knows which traits `open`, `maelstrom` and `members` imply. */
 export type SystemTraits = Readonly<
-  ReturnType<typeof protocolTraits> & ReturnType<typeof conventionTraits> & MemberTraits
+  ReturnType<typeof protocolTraits> & ReturnType<typeof conventionTraits> & ReturnType<typeof participantTraits>
 >;
 
-interface MemberTraits {
-  /** Whether the nodes are adapters of servers, whose messages to each other a history does not have. */
-  hasMembers: boolean;
+function participantTraits(hasMembers: boolean) {
+  return {
+    hasMembers,
+    /** Whether a history has the messages that the processes under test send each other. */
+    recordsPeerMessages: !hasMembers,
+    /** Whether the starts, crashes, exits and output of a node's process are those of the program under test, and not of an adapter. */
+    recordsTestedProcesses: !hasMembers,
+    /** Whether a request may be served by another server than the one that it names, which the reply then says. */
+    redirectsRequests: hasMembers,
+    /** Whether an error may come from an adapter's exception, and so say nothing about the system. */
+    hasAdapterErrors: hasMembers,
+    /** Whether only the operations of the workload are known to be implemented. */
+    mayLackUnusedOperations: hasMembers,
+    /** Whether a fault ends only when its targets have recovered. Otherwise a restarted node must still answer `init`. */
+    faultsAwaitRecovery: hasMembers,
+    /** Whether threads stall unless a scenario turns that off. Stalls make a large server several times slower. */
+    stallsByDefault: !hasMembers,
+    /** Whether a scenario's nodes may use a broker. Otherwise all of them use stdio. */
+    allowsBroker: !hasMembers,
+  };
 }
 
 function protocolTraits(isOpen: boolean) {
@@ -76,7 +93,7 @@ const TRAITS: readonly SystemTraits[] = [false, true]
   .flatMap((isMaelstrom) =>
     [false, true].map((isOpen) => ({ ...protocolTraits(isOpen), ...conventionTraits(isMaelstrom) })),
   )
-  .flatMap((traits) => [false, true].map((hasMembers) => ({ ...traits, hasMembers })));
+  .flatMap((traits) => [false, true].map((hasMembers) => ({ ...traits, ...participantTraits(hasMembers) })));
 
 /** Returns the traits of a system, or the default ones if the system is unknown. */
 export function traitsOf(spec: Pick<SystemSpec, 'open' | 'maelstrom' | 'members'> | undefined): SystemTraits {

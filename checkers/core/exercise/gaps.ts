@@ -1,5 +1,6 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
@@ -124,7 +125,7 @@ function mostFrequentFailureReason(
 
 /** An adapter's exception is a legal outcome, so a bug that affects only some requests would otherwise go unnoticed. */
 function findAdapterErrors(history: History): ExerciseGap[] {
-  if (history.header.spec.members === undefined) return [];
+  if (!traitsOf(history.header.spec).hasAdapterErrors) return [];
   const { end } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
   const isDisturbed = createFaultLookup(history);

@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { listMemberShards } from '../../../src/history/member-lists.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import type { FaultWarning } from './fault-gaps.js';
@@ -8,10 +9,7 @@ import { faultInstancesOf } from './faults.js';
 
 /** Returns the members of each shard, or of the whole cluster, and the events at which another one than before was seen to lead. */
 function findNewLeaders(history: History): { voters: string[]; leaders: number[] }[] {
-  const { nodes, spec } = history.header;
-  if (spec.members === undefined) return [];
-  const { shards, others } = spec.members;
-  return (shards ? Object.values(shards) : [[...nodes, ...others]]).flatMap((voters) => {
+  return listMemberShards(history.header).flatMap((voters) => {
     const rows = [...rowsOfKind(history, 'node', 'lead')].filter((row) => voters.includes(nodeAt(history, row)));
     const leaders = rows.filter((row, i) => i === 0 || nodeAt(history, row) !== nodeAt(history, rows[i - 1]));
     return leaders.length === 0 ? [] : { voters, leaders };

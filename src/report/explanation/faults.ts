@@ -20,7 +20,7 @@ export interface FaultSpan {
 export const faultSpansOf = oncePerHistory((history: History): FaultSpan[] => {
   const [begin, end] = [history.kindOf('fault', 'begin'), history.kindOf('fault', 'end')];
   const [crash, exit, start] = ['crash', 'exit', 'start'].map((k) => history.kindOf('run', k));
-  const { hasMembers } = traitsOf(history.header.spec);
+  const { recordsTestedProcesses } = traitsOf(history.header.spec);
   const spans: FaultSpan[] = [];
   const open = new Map<string | number | undefined, FaultSpan>();
   for (let row = 0; row < history.length; row++) {
@@ -34,7 +34,7 @@ export const faultSpansOf = oncePerHistory((history: History): FaultSpan[] => {
     if (kind === end || kind === start) continue;
     const { name, nodes } = kind === begin ? describeFaultEvent(history, row) : { name: 'down', nodes: [node ?? '?'] };
     // A node's own crash and restart say exactly when it was down, but a member has neither. The other two only generate faults.
-    if ((name === 'crash' && !hasMembers) || name === 'random' || name === 'nemesis') continue;
+    if ((name === 'crash' && recordsTestedProcesses) || name === 'random' || name === 'nemesis') continue;
     const span = { begin: row, end: Number.POSITIVE_INFINITY, name, nodes };
     spans.push(span);
     open.set(key, span);

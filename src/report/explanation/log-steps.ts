@@ -3,6 +3,7 @@ import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { parseExactJson, unwrapLargeIntegers } from '../../history/json/exact-json.js';
 import { KILL_MARKER } from '../../history/member-losses.js';
+import { traitsOf } from '../../history/traits.js';
 import { truncateText } from '../../support/format-text.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { witnessRowsOf } from '../violations.js';
@@ -54,7 +55,7 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
   for (const { process, from, to, lines: count, relevance } of windows) {
     for (const { file, member, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
       const { lines, times } = read();
-      const isAdapter = history.header.spec.members !== undefined && member === undefined;
+      const isAdapter = !traitsOf(history.header.spec).recordsTestedProcesses && member === undefined;
       const isInside = (time = Number.NaN) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
       const isPrinted = (line: string) => line.trim() !== '' && !line.includes(KILL_MARKER);
       const quoted = lines.flatMap((line, i) => (isInside(times[i]) && isPrinted(line) ? [i] : [])).slice(-count);

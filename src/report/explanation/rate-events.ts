@@ -60,7 +60,7 @@ export function rateEvents(history: History, selection: Selection): Map<number, 
     const nearer = faults.filter(({ name }) => name === span.name).indexOf(span);
     const isProminent = span.name === 'down' || (!isScripted && (span.nodes.length > 0 || span.name === 'partition'));
     // A history has no messages of members, which would otherwise show the fault.
-    const hasNoMessageNotes = span.nodes.length > 0 || traitsOf(history.header.spec).hasMembers;
+    const hasNoMessageNotes = span.nodes.length > 0 || !traitsOf(history.header.spec).recordsPeerMessages;
     const base = isProminent ? RELEVANCE.fault : hasNoMessageNotes ? NODE_FAULT_RELEVANCE : NETWORK_FAULT_RELEVANCE;
     const value = isScripted ? base - nearer : base / (1 + nearer);
     // A node's next action shows that it has restarted, but nothing else shows that a partition has ended.

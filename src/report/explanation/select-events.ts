@@ -142,9 +142,9 @@ function selectFaults(history: History, witness: readonly number[]): FaultSpan[]
     .filter(({ begin }) => begin <= last + FAULT_LOOKAHEAD)
     .sort((a, b) => distance(a.begin, a.end) - distance(b.begin, b.end));
   // A fault that hits any message, such as `loss`, shows on the arrows that it affects. Members have no arrows.
-  const { hasMembers } = traitsOf(history.header.spec);
+  const { recordsPeerMessages } = traitsOf(history.header.spec);
   const isSpecific = ({ begin }: FaultSpan) =>
-    hasMembers || labelFault(history, begin) !== describeFaultEvent(history, begin).name;
+    !recordsPeerMessages || labelFault(history, begin) !== describeFaultEvent(history, begin).name;
   const others = nearest.filter(({ name }) => name !== 'down').slice(0, 2 * MAX_OTHER_FAULTS);
   return [
     ...nearest.filter(({ name }) => name === 'down').slice(0, MAX_CRASHES),

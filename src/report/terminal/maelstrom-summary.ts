@@ -16,7 +16,7 @@ export function formatMaelstromSummary(history: History): string[] {
     `availability: ${Math.floor(availability * 10_000) / 100}% (${formatOutcomes(operations)}${compared})`,
     ...Object.entries(byOperation).map(([name, counts]) => `${name}: ${formatOutcomes(counts)}`),
   ];
-  if (messages !== undefined && !traitsOf(history.header.spec).hasMembers) {
+  if (messages !== undefined && traitsOf(history.header.spec).recordsPeerMessages) {
     const parts = Object.entries(messages).map(([name, { perOperation }]) => `${name} ${perOperation!.toFixed(2)}`);
     lines.push(`messages per operation: ${parts.join(', ')}`);
   }

@@ -247,7 +247,7 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
     ...(clusters.length === 0 ? [] : [escapeTerminal(clusters.join('; '))]),
     `${pluralize(stats.operations, 'operation')}${outcomes.length > 0 ? `: ${outcomes.join(', ')}` : ''}`,
     ...formatMigrationSummary(history).map((line) => escapeTerminal(line)),
-    ...(history.header.nodes.length === 0 || traitsOf(history.header.spec).hasMembers
+    ...(history.header.nodes.length === 0 || !traitsOf(history.header.spec).recordsPeerMessages
       ? []
       : [`${messages}, ${pluralize(stats.localEvents, 'local event')}`]),
     [...faultCounts, events, end].filter((part) => part !== '').join(', '),
