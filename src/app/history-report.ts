@@ -145,7 +145,7 @@ function titleOf(scenario: unknown): string | undefined {
 function isAllStdio({ scenario, nodes, spec }: History['header']): boolean {
   type Entry = { run?: { command?: unknown; transport?: string } };
   const recorded = (scenario as { nodes?: Entry & Record<string, Entry> } | null)?.nodes;
-  if (spec.members !== undefined) return true;
+  if (!traitsOf(spec).allowsBroker) return true;
   return nodes.every((id) => {
     const run = recorded?.[id]?.run ?? recorded?.run;
     return run?.transport === undefined

@@ -8,6 +8,7 @@ import type { Exploration, ExploreOptions } from '../../engine/explore/explorati
 import { type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { listFindingSeeds } from '../../engine/explore/tally.js';
 import { findFailureStop } from '../../engine/explore/try-seeds.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
 import { type AppContext, createSilentContext, withSignal } from '../context.js';
@@ -33,9 +34,10 @@ export async function exploreOnBrokers(
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<Exploration> {
-  const { outside, members } = planned.scenario;
+  const { outside, definition } = planned.scenario;
   // One cluster keeps several cores busy.
-  const defaultJobs = outside?.parallel === false || members !== undefined ? 1 : availableParallelism();
+  const defaultJobs =
+    outside?.parallel === false || searchHostOf(definition, false).hasCostlyRuns ? 1 : availableParallelism();
   const { firstSeed, seeds, jobs = defaultJobs, signal } = options;
   const collector = createExplorationCollector(options);
   // The exploration shows its own progress.

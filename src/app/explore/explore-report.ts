@@ -7,6 +7,7 @@ import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../en
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
+import { isSimulatedByDefault } from '../../engine/run/host-traits.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
@@ -64,7 +65,7 @@ export function formatExploreProgress({ generator, definition }: ScenarioSource,
       ? `${formatThousands(received)} of ${pluralize(seeds, 'seed')}`
       : `${pluralize(received, 'seed')} in ${formatThousands(Math.floor(seconds))} of ${formatThousands(Math.ceil(durationMs / 1000))} s`;
   // Nearly every generated scenario has a delivery order of its own, and the messages between members are not recorded.
-  const hasOrders = generator === undefined && !traitsOf(definition.spec).hasMembers;
+  const hasOrders = generator === undefined && traitsOf(definition.spec).recordsPeerMessages;
   const variety = hasOrders ? formatOrders(exploration) : formatBriefProgress(exploration);
   return `${done}, ${formatRate(received, seconds)}, ${variety}, ${rules}`;
 }
@@ -261,9 +262,9 @@ export function formatExploreCoverage({
   const { operations, deliveries, faults, events } = tally.covered;
   const counts = [
     pluralize(operations, 'operation'),
-    ...(traitsOf(scenario.definition.spec).hasMembers
-      ? []
-      : [pluralize(deliveries, 'message'), formatOrders(exploration)]),
+    ...(traitsOf(scenario.definition.spec).recordsPeerMessages
+      ? [pluralize(deliveries, 'message'), formatOrders(exploration)]
+      : []),
     ...(faults > 0 ? [pluralize(faults, 'fault')] : []),
     pluralize(events, 'event'),
   ];
@@ -305,10 +306,10 @@ export function rerunSeedCommand(report: ExploreReport, seed: number): string {
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
   const { scenario, hostChoice, flags, program } = report;
-  const hasMembers = scenario.members !== undefined;
-  const needsBroker = hostChoice.kind === 'nats' && !hasMembers;
+  const simulatesByDefault = isSimulatedByDefault(scenario.definition);
+  const needsBroker = hostChoice.kind === 'nats' && simulatesByDefault;
   const host = needsBroker ? ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'] : [];
-  if (hasMembers && hostChoice.kind === 'sim') host.push('--sim');
+  if (!simulatesByDefault && hostChoice.kind === 'sim') host.push('--sim');
   const seeds = ['--first-seed', String(first), '--seeds', String(count)];
   const search =
     scenario.generator === undefined

@@ -5,17 +5,17 @@ import { tryNearbySchedules } from '../../engine/explore/kept/try-nearby.js';
 import { scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
 import { findRuleViolation, listFaultsHit } from '../../engine/explore/variants/variant.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
 import { checkInSimulation } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { traitsOf } from '../../history/traits.js';
 import type { AppContext } from '../context.js';
 import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
 import type { ExploreReport } from './explore-report.js';
 
 /** A kept failure gets as many nearby schedules as it takes for `failures` to fail, so that a rare one gets more. */
 const SCHEDULES = { failures: 18, min: 60, max: 600 };
-/** A run of members takes seconds. */
-const MEMBER_SCHEDULES = { failures: 6, min: 10, max: 40 };
+/** For runs that take seconds. */
+const COSTLY_SCHEDULES = { failures: 6, min: 10, max: 40 };
 /** Limits the time that a kept failure with long runs adds to a test suite. */
 const MAX_EVENTS = 1_500_000;
 const FRAGILE_BELOW = 3;
@@ -50,7 +50,7 @@ export async function keepFailure(
   const { checks, log } = checkInSimulation(failing, Infinity, options.overrides);
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
-  const schedules = traitsOf(failing.definition.spec).hasMembers ? MEMBER_SCHEDULES : SCHEDULES;
+  const schedules = searchHostOf(failing.definition, true).hasCostlyRuns ? COSTLY_SCHEDULES : SCHEDULES;
   let [tried, failures, events] = [0, 0, 0];
   for await (const nearby of tryNearbySchedules(failing, schedules.max, options)) {
     tried = nearby.index;

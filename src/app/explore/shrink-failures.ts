@@ -2,8 +2,8 @@ import { availableParallelism } from 'node:os';
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scenario-file.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { traitsOf } from '../../history/traits.js';
 import type { AppContext } from '../context.js';
 import { parseTimeoutFlag } from '../options/numbers.js';
 import { DEFAULT_SHRINK_TIMEOUTS } from '../options/option-table.js';
@@ -28,8 +28,8 @@ export async function shrinkFailure(
   context: AppContext,
   observer: ShrinkObserver,
 ): Promise<ShrunkFile> {
-  const defaultTimeout =
-    DEFAULT_SHRINK_TIMEOUTS[traitsOf(failures[0]?.definition.spec).hasMembers ? 'members' : 'nodes'];
+  const hasCostlyRuns = failures.some(({ definition }) => searchHostOf(definition, true).hasCostlyRuns);
+  const defaultTimeout = DEFAULT_SHRINK_TIMEOUTS[hasCostlyRuns ? 'members' : 'nodes'];
   const { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', defaultTimeout) } = request;
   const progress = context.openProgress({ logIntervalMs: PROGRESS_INTERVAL_MS });
   observer.onShrinkStart?.(rule, String(request.flags.shrinkTimeout ?? defaultTimeout));

@@ -1,7 +1,7 @@
 import { parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
-import { traitsOf } from '../../history/traits.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatFailureScreen } from '../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
@@ -44,8 +44,7 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, {
     operations < originalOperations
       ? `from ${pluralize(originalOperations, 'operation')} to ${size}`
       : `no operation removed; it has ${size}`;
-  const hasThreads =
-    document.simulator === 'native' || traitsOf(file.shrunk.evidence.scenario.definition.spec).hasMembers;
+  const hasThreads = document.simulator === 'native' || hasNativeNodes(file.shrunk.evidence.scenario);
   // The faults are the first to go, because the explanation has them too.
   const yaml = [['steps', 'faults'], ['steps']]
     .map((keys) => Object.fromEntries(Object.entries(document).filter(([key]) => keys.includes(key))))

@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { RunResult } from '../../engine/run/result.js';
 import { ID_PATTERN } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { listAllMembers } from '../../history/member-lists.js';
 import type { NodeLog } from '../../report/node-log.js';
 import { MAX_LOG_BYTES } from '../../runtime/hosts/process/bounded-log.js';
 import { lineTimesPath, parseLineTimes } from '../../runtime/hosts/process/line-times.js';
@@ -25,8 +26,7 @@ export function readNodeLogs(path: string | undefined, { header, processes }: Hi
       ? endings.map((ending) => ({ file: `${participant}.${incarnation}.${ending}`, process }))
       : [],
   );
-  const members = header.spec.members === undefined ? [] : [...header.nodes, ...header.spec.members.others];
-  const ofMembers = members
+  const ofMembers = listAllMembers(header)
     .filter((member) => ID_PATTERN.test(member))
     .flatMap((member) => {
       // A member's adapter has one life, however often the server restarts.

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { nodeArgvOf } from '../../runtime/hosts/sim/lockstep/hosted/node-script.js';
 import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import { searchHostOf } from '../run/host-traits.js';
 import { toPortableScenario } from '../run/open-system.js';
 import { createExplorationCollector } from './collector.js';
 import { digestRun } from './determinism.js';
@@ -31,8 +32,9 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   };
   const commands = userCommandsOf(scenario);
   const hasUserCode = commands.length > 0 || scenario.definition.file !== undefined;
-  // A run of members can take minutes, for which this process could neither show progress nor handle an interrupt.
-  const mayEndAtOnce = scenario.definition.cluster === undefined && (hasUserCode || failFast === true || seeds === 1);
+  // A costly run can take minutes, for which this process could neither show progress nor handle an interrupt.
+  const { hasCostlyRuns } = searchHostOf(scenario.definition, true);
+  const mayEndAtOnce = !hasCostlyRuns && (hasUserCode || failFast === true || seeds === 1);
   /** The first seed, if it has run here and is not counted yet. */
   let pending = mayEndAtOnce ? runFirstSeed(scenario, firstSeed, options) : undefined;
   let hosting = hasHostablePrograms(scenario)

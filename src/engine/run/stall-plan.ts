@@ -11,8 +11,7 @@ const SHARE_OF_TIMEOUT = 1 / 25;
 
 export function planStalls(scenario: Scenario): LinkStalls {
   const { limits, definition, source } = scenario;
-  // Stalls make a large server several times slower, so members have them only on request.
-  const isOff = traitsOf(definition.spec).hasMembers && (source as { stalls?: unknown }).stalls === undefined;
+  const isOff = !traitsOf(definition.spec).stallsByDefault && (source as { stalls?: unknown }).stalls === undefined;
   const stalls = isOff ? [] : scenario.stalls;
   const shortestTimeout = Math.min(limits.quiet, limits.settle, limits.timeout, limits.start);
   return { longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT), ...(stalls && { listed: stalls }) };

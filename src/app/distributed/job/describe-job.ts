@@ -1,6 +1,6 @@
 import { createPilotScenario } from '../../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../../engine/explore/scenario-source.js';
-import { whyConfigUntrusted } from '../../../engine/run/members/foreign-config.js';
+import { hasConfigTemplates, whyConfigUntrusted } from '../../../engine/run/members/foreign-config.js';
 import { findUnsupportedFault } from '../../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../../engine/scenario/scenario.js';
 import { VERSION } from '../../../support/package-root.js';
@@ -50,7 +50,7 @@ export function whyNotDistributable(scenario: ScenarioSource): string | undefine
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
   const { definition, generator } = scenario;
   // Templates read the resolved configuration, in which one key may derive from another.
-  const setups = definition.cluster === undefined ? [] : (generator?.setups ?? []);
+  const setups = hasConfigTemplates(definition) ? (generator?.setups ?? []) : [];
   const configs = [scenario.config, ...setups.map((setup) => createPilotScenario(definition, setup).config)];
   const untrusted = configs.map((config) => whyConfigUntrusted(scenario, config)).find((why) => why !== undefined);
   if (untrusted !== undefined)

@@ -1,6 +1,7 @@
 import { parseDurationFlag } from '../../../app/bench/bench-flags.js';
 import { parseMapFlag } from '../../../app/options/deployment-settings.js';
 import { UsageError } from '../../../app/usage-error.js';
+import { type SystemTraits, traitsOf } from '../../../history/traits.js';
 import type { StartedFault } from '../deployment.js';
 import type { ShellSession } from '../session.js';
 import { type NamedNodes, parseNodeArguments, parsePartitionArguments } from './node-arguments.js';
@@ -121,13 +122,13 @@ async function startFault(session: ShellSession, fault: StartedFault['fault']): 
   session.faultCount++;
   const kind = nodeFaultKind(fault);
   // A killed node keeps running for a moment, in the simulator too, and could still answer the next command.
-  if (kind === 'crash' && !hasMembers(session))
+  if (kind === 'crash' && traitsOfSession(session).recordsTestedProcesses)
     await deployment.waitWhile(() => deployment.state.conditionOf(fault.crash as string) === 'up');
   screen.print(kind ? `${fault[kind]} ${PARTICIPLES[kind]}.` : `Started: ${formatStartedFault(fault)}`);
 }
 
-function hasMembers({ deployment }: ShellSession): boolean {
-  return deployment.plan.scenario.definition.spec.members !== undefined;
+function traitsOfSession({ deployment }: ShellSession): SystemTraits {
+  return traitsOf(deployment.plan.scenario.definition.spec);
 }
 
 async function endFault(session: ShellSession, { name, fault }: StartedFault): Promise<void> {
@@ -137,8 +138,9 @@ async function endFault(session: ShellSession, { name, fault }: StartedFault): P
   if (kind === undefined) return screen.print(`Ended: ${formatStartedFault(fault)}`);
   const node = fault[kind] as string;
   if (kind === 'pause') return screen.print(`${node} resumed.`);
-  // A member has recovered when its fault ends, and gets no "init".
-  const isReady = hasMembers(session) || (await deployment.execute({ until: { message: 'init_ok', from: node } }));
+  const isReady =
+    traitsOfSession(session).faultsAwaitRecovery ||
+    (await deployment.execute({ until: { message: 'init_ok', from: node } }));
   screen.print(isReady ? `${node} restarted.` : `${node} was restarted, but has not answered "init".`);
 }
 

@@ -1,6 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Scenario } from '../../scenario/scenario.js';
 
+/** Whether values of the configuration can become a part of commands or files. */
+export function hasConfigTemplates({ cluster }: Scenario['definition']): boolean {
+  return JSON.stringify(cluster?.members ?? []).includes('{config.');
+}
+
 /**
  * Returns why a scenario from a history or a queue must not start its members, as a clause. Its text would become a part of
  * their commands or files, and only the user's own system file may decide those.

@@ -66,15 +66,15 @@ function readUntilAgreed(
   let readings: Reading[] = [];
   let rounds = 0;
   let switches = 0;
-  const { hasMembers } = traitsOf(system.spec);
+  const { mayLackUnusedOperations } = traitsOf(system.spec);
   const fullRead = operations[0]!;
-  let isByAccount = byAccount !== undefined && hasMembers && system.defaultMix?.[fullRead] === undefined;
+  let isByAccount = byAccount !== undefined && mayLackUnusedOperations && system.defaultMix?.[fullRead] === undefined;
 
   /** An adapter may also throw at a request that it does not know. */
   function isOperationMissing(): boolean {
     const tried = isByAccount ? byAccount! : fullRead;
     const attempts = readings.filter(({ operation }) => operation === tried);
-    const isUnused = hasMembers && !scenario.workload?.mix[tried];
+    const isUnused = mayLackUnusedOperations && !scenario.workload?.mix[tried];
     return attempts.every((reading) => reading.isUnsupported || (isUnused && !('value' in reading)));
   }
 

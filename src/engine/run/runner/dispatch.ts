@@ -76,7 +76,8 @@ export function createHostListener(
       const { run, components } = current();
       const isUnexpected = components.supervisor.exited(id, incarnation, status);
       if (!isUnexpected || !components.nodes.has(id)) return;
-      if (components.members === undefined) return isMonitored(run) ? components.detector?.died(id) : undefined;
+      if (traitsOf(run.system.spec).recordsTestedProcesses)
+        return isMonitored(run) ? components.detector?.died(id) : undefined;
       const why = [status.signal ?? `code ${status.code}`, status.stderrTail ?? []].flat().join(': ');
       run.abort(`the adapter of ${id} exited (${summarizeExit(why)})`);
     },
@@ -132,7 +133,7 @@ export function deliverMessage(
   }
   const message = traitsOf(run.system.spec).hasExactIntegers ? decodeExactMessage(payload) : decodeMessage(payload);
   // The history has this field, but it is no part of the result.
-  if (run.host.members !== undefined) Reflect.deleteProperty(message.body, ASKED_MEMBER);
+  if (traitsOf(run.system.spec).redirectsRequests) Reflect.deleteProperty(message.body, ASKED_MEMBER);
   if (to !== harnessOf(run.header)) clients.sessions.get(to)?.receive(message);
   else if (message.body.type === 'init_ok') {
     const { src, body } = message;
