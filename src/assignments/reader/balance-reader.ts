@@ -1,26 +1,14 @@
+import { applyHeadings, expectsBalances, type Headings, isAwaited } from './balance-headings.js';
 import { type BalanceStatement, parseBalanceLine } from './balance-line.js';
 import { findMentions, findMentionTime, mentionsBalance } from './balance-mentions.js';
 import { collectBalanceTerms } from './balance-terms.js';
-import type { OutputFact, OutputSection, PrintedBalance, TokenizedLine } from './facts.js';
+import type { OutputFact, OutputSection, TokenizedLine } from './facts.js';
 import { isAccountList, isRoleLine } from './name-lines.js';
-import { type BalanceTable, parseTableHeader, parseTableRow } from './table.js';
+import { parseTableHeader, parseTableRow } from './table.js';
 import { isMarkToken, type OutputContext, type OutputToken } from './tokens.js';
 import { isKnownOutputWord, NARRATION_WORD, OUTPUT_WORDS } from './vocabulary.js';
 
 const CUT_OFF = /\b(?:\d+ more|truncated|omitted)\b|(?:^|,)\s*(?:\.{3}|…)[\s\]}]*$/i;
-
-/** What the lines so far say about the lines that follow. A heading is interrupted by a line that may be another heading. */
-interface Headings {
-  section?: OutputSection;
-  cluster?: number;
-  table?: BalanceTable;
-  /** `nodes` are those that have shown a balance under the heading. */
-  account?: { name: string; nodes: Set<number>; isInterrupted?: boolean; isGuess?: boolean };
-  /** `layout` is that of the lines under the heading. `isComplete`: its own line has the node's balances. */
-  node?: { number: number; indent: number; isComplete: boolean; layout?: string; isInterrupted?: boolean };
-  /** The wording of the last line with a balance. */
-  wording?: string;
-}
 
 /** How much of a line is understood. `narration` describes what the program is doing, and `wordy` has other unknown words. */
 export function styleOfLine(tokens: readonly OutputToken[]): 'plain' | 'wordy' | 'narration' {
@@ -53,10 +41,6 @@ export function createBalanceReader(context: OutputContext) {
   let headings: Headings = {};
   /** Like `headings.wording`, but it outlasts a prompt. */
   let lastWording: string | undefined;
-  const isAwaited = () => headings.section === 'balance' || headings.section === 'db' || headings.account !== undefined;
-
-  /** Whether a heading or an echoed command still waits for its balances. */
-  const expectsBalances = () => isAwaited() && headings.wording === undefined;
 
   /** Returns undefined if the line is neither a line of balances nor a heading. */
   function read(source: TokenizedLine): OutputFact[] | undefined {
@@ -66,7 +50,7 @@ export function createBalanceReader(context: OutputContext) {
     const wording = row === undefined ? source.wording : 'row';
     const table = row === undefined ? parseTableHeader(text, context) : undefined;
     // Below a print command, a column with an unknown name may have the balances.
-    if (table !== undefined && (table.hasBalances || !expectsBalances())) {
+    if (table !== undefined && (table.hasBalances || !expectsBalances(headings))) {
       headings.table = table;
       if (headings.account?.nodes.size !== 0) headings.account = undefined;
       return [];
@@ -77,7 +61,7 @@ export function createBalanceReader(context: OutputContext) {
     const cluster = tokens.find(({ kind }) => kind === 'cluster');
     if (cluster !== undefined && style === 'plain') [headings.cluster, headings.node] = [cluster.value, undefined];
     const statements = row ?? parseBalanceLine(tokens, headings.account?.name, context);
-    if (statements === undefined || !isPrint(statements, style, source)) return undefined;
+    if (statements === undefined || !isPrint(statements, style, source, headings, context)) return undefined;
     // A row that lacks a cell must not be read as if its columns had moved.
     if (
       row === undefined &&
@@ -88,7 +72,7 @@ export function createBalanceReader(context: OutputContext) {
     )
       return [{ kind: 'other', risk: 'broken', line, wording }];
     const isSure =
-      !CUT_OFF.test(text) && (style === 'plain' || (style === 'wordy' && isClearlyPrint(statements, tokens)));
+      !CUT_OFF.test(text) && (style === 'plain' || (style === 'wordy' && isClearlyPrint(statements, tokens, headings)));
     // In a node's list, "41:" is an entry without its balance, and not a heading.
     const [{ account, node, value }] = statements;
     if (
@@ -112,11 +96,11 @@ export function createBalanceReader(context: OutputContext) {
       // It may head the balances below it, unless they have a heading. Without any, it is not an empty database.
       const hasHeading = headings.node?.isComplete === false && headings.node.layout === undefined;
       if (hasHeading) return undefined;
-      applyHeadings(statements[0], source);
+      applyHeadings(statements[0], source, headings, context);
       return [{ kind: 'other', line, wording }];
     }
     const facts = statements.flatMap((statement): OutputFact[] => {
-      const balance = applyHeadings(statement, source);
+      const balance = applyHeadings(statement, source, headings, context);
       return balance === undefined
         ? []
         : [{ kind: 'balance', ...balance, isGuess: balance.isGuess || !isSure, line, wording }];
@@ -130,208 +114,9 @@ export function createBalanceReader(context: OutputContext) {
     return mayBeValue ? [...facts, { kind: 'other', risk: 'numbers', line, wording }] : facts;
   }
 
-  /** Whether a line shows balances, whatever its unknown words mean. */
-  function isClearlyPrint(statements: readonly BalanceStatement[], tokens: readonly OutputToken[]): boolean {
-    const isList = statements.length > 1 && statements[0].account !== undefined;
-    if (mentionsBalance(tokens)) return isAwaited() || (isList && statements[0].node !== undefined);
-    return isList && headings.section === 'db';
-  }
-
-  /** A line with unknown words counts only if its place or its content shows that it is about balances. */
-  function isPrint(statements: readonly BalanceStatement[], style: string, source: TokenizedLine): boolean {
-    const { tokens, text, wording } = source;
-    const [{ node, account, value }] = statements;
-    const isLabeled = mentionsBalance(tokens);
-    if (context.nodes === 0 && /\b(?:REQUEST|REPLY|RELEASE|ACK)\b/.test(text) && !isLabeled) return false;
-    // A ledger's prompts ask for a receiver and an amount.
-    if (
-      context.nodes === 0 &&
-      /\b(?:enter|amount|receiver|sender|to)\b/.test(wording) &&
-      !wording.includes('bal') &&
-      headings.section !== 'balance'
-    )
-      return false;
-    if (value === undefined) {
-      if (style === 'plain' && node !== undefined && account !== undefined) return true;
-      const isTitle =
-        /^\s*[-=*#]{2}|[:{[]\s*$/.test(text) ||
-        isLabeled ||
-        (headings.section === 'db' &&
-          tokens[0].kind === 'node' &&
-          (isMarkToken(tokens[1], '([') || OUTPUT_WORDS.table.has(tokens[1]?.text)));
-      // "Balance(41) = six" is not a heading.
-      const hasValue = /\d\W*[:=]\s*[\p{L}?]+\s*$/u.test(text) && style !== 'plain';
-      // Nor is "Received a reply from n2".
-      const words = wording.split(' ');
-      const isName = words.length <= 3 && !/\b(?:from|is|got|re[cp]\w+|connected)\b/.test(wording);
-      if (style === 'plain')
-        return (
-          isName ||
-          isTitle ||
-          words.some((word) => OUTPUT_WORDS.table.has(word) || OUTPUT_WORDS.read.has(word) || /ing$/.test(word))
-        );
-      return !hasValue && isTitle && (style === 'wordy' || isAwaited() || isLabeled);
-    }
-    // In "14: failed to connect", the number is an error code.
-    if (value === 'down' && node === undefined && style !== 'plain') return false;
-    if (typeof value !== 'number' && statements.length === 1)
-      return style === 'plain' || (style === 'wordy' && (isAwaited() || headings.wording !== undefined));
-    // The last number has its own label.
-    if (
-      node === undefined &&
-      value === tokens.findLast(({ kind }) => kind === 'number')?.value &&
-      !/\bbal\w*\W*\d/i.test(text) &&
-      /\b(?:timeout|error|leader|via|from)[ :=]+\d+\W*$/i.test(text)
-    )
-      return false;
-    const isBare = node === undefined && account === undefined;
-    // The order of a ledger's script shows which of these lines are answers.
-    if (context.nodes === 0)
-      return style === 'narration'
-        ? findMentionTime(wording.split(' ')) === undefined && statements.length > 1
-        : !isBare || isLabeled || wording === '' || isAwaited();
-    // In "Replicas: 3" and "Account ... 41", the number is no balance.
-    if (
-      isBare &&
-      (headings.table !== undefined || (!isLabeled && /replica|server|node|account|client|item/.test(wording)))
-    )
-      return false;
-    if (style === 'plain') return !isBare || isLabeled || isAwaited() || headings.node !== undefined;
-    const continues = isAwaited() && (headings.wording ?? wording) === wording;
-    const isList = statements.length > 1 && account !== undefined;
-    if (style === 'narration')
-      return (continues && !isBare) || (isList && statements[1].node !== node && !statements[0].isGuess);
-    return (continues && !isBare) || isLabeled || isList || (node !== undefined && account !== undefined);
-  }
-
-  function applyHeadings(statement: BalanceStatement, source: TokenizedLine): PrintedBalance | undefined {
-    const { value } = statement;
-    let { node, account } = statement;
-    const keys = Object.keys(statement);
-    const isAccountFirst = account !== undefined && keys.indexOf('account') < keys.indexOf('node');
-    const size = context.nodes / context.clusters;
-    // A program may number the nodes of every cluster from 1.
-    const isRenumbered = node !== undefined && node <= size && (headings.cluster ?? 1) > 1 && !isAccountFirst;
-    if (isRenumbered) node! += (headings.cluster! - 1) * size;
-    if (account !== undefined && (isAccountFirst || value === undefined)) {
-      if (headings.account?.name !== account || value === undefined)
-        headings.account = { name: account, nodes: new Set() };
-      if (!source.tokens.some(({ kind }) => kind === 'cluster')) headings.cluster = undefined;
-    } else if (account !== undefined && account !== headings.account?.name) headings.account = undefined;
-    if (node !== undefined) {
-      const above = headings.account;
-      const isPast =
-        above?.nodes.has(node) ||
-        (above !== undefined &&
-          above.nodes.size > 0 &&
-          (above.isInterrupted || value === undefined || source.role === 'typed') &&
-          !context.holdersOf(above.name).includes(node));
-      if (isPast && account === undefined) headings.account = undefined;
-      const isComplete = value !== undefined && !/[,{[]\s*$/.test(source.text);
-      headings.node = { number: node, indent: source.indent, isComplete };
-    } else if (continuesNode(value, source)) node = headings.node!.number;
-    else headings.node = undefined;
-    if (value === undefined && statement.node === undefined) return undefined;
-    const isNodeFirst = value === 'empty' || (account !== undefined && !isAccountFirst);
-    if (value !== 'empty') account ??= headings.account?.name;
-    if (node !== undefined && value !== undefined) headings.account?.nodes.add(node);
-    if (node === undefined) headings.account = undefined;
-    return {
-      node,
-      account,
-      value,
-      isNodeFirst,
-      isGuess:
-        isRenumbered ||
-        statement.isGuess === true ||
-        (statement.account === undefined && headings.account?.isGuess === true) ||
-        headings.node?.isInterrupted === true,
-    };
-  }
-
-  /** Whether a line without a node belongs to the node above it. Otherwise it may be the result of a read. */
-  function continuesNode(value: BalanceStatement['value'], { indent, wording }: TokenizedLine): boolean {
-    const { node } = headings;
-    if (node === undefined || (node.isComplete && indent <= node.indent)) return false;
-    if (typeof value !== 'number') return true;
-    node.layout ??= wording;
-    return node.layout === wording;
-  }
-
-  /** Describes a line that is not understood, and the balances that it seems to mention. */
-  function readOther(source: TokenizedLine): OutputFact[] {
-    const { tokens, text, line, wording } = source;
-    const style = styleOfLine(tokens);
-    // Below a PrintBalance, a node's line is about that account.
-    const asked = headings.section === 'balance' && style !== 'narration' ? headings.account?.name : undefined;
-    const mentions = findMentions(source, style === 'narration', context).map((mention) =>
-      asked !== undefined && mention.node !== undefined && mention.account === undefined
-        ? { ...mention, account: asked, isLabeled: true }
-        : mention,
-    );
-    const terms = collectBalanceTerms(tokens);
-    const count = (roles: string) => terms.filter(({ role }) => roles.includes(role)).length;
-    const hasAccount = terms.some(({ role, value }) => 'AX'.includes(role) && context.accounts.has(String(value)));
-    // A table of performance figures also has a column for each node.
-    const isInTable =
-      headings.table?.hasBalances === true && (headings.section !== 'other' || headings.wording !== undefined);
-    const isInPrint =
-      isInTable || (headings.node !== undefined && headings.section !== 'balance' && !wording.includes('need'));
-
-    const isRow = terms.some(({ role }, i) => role === 'N' && terms[i + 1] !== undefined && terms[i + 1].role !== 'N');
-    if (headings.account !== undefined && headings.account.nodes.size > 0 && terms.length === 0)
-      headings.account.isInterrupted = true;
-    if (headings.node !== undefined && terms[0]?.role === 'N' && terms[0].value !== headings.node.number)
-      headings.node.isInterrupted = true;
-    const shown = headings.account?.nodes.size;
-    const isUnfinished =
-      shown === 0
-        ? !headings.account!.isGuess && (headings.section === 'balance' || terms[0]?.role !== 'A')
-        : shown === 1 && terms[0]?.role !== 'A' && source.role !== 'typed';
-    // In "id? 41" and "lookup 41", the account may be the heading of the lines below.
-    if (
-      terms.length === 1 &&
-      hasAccount &&
-      context.nodes > 0 &&
-      style !== 'narration' &&
-      headings.section !== 'db' &&
-      !isUnfinished
-    )
-      headings.account = {
-        name: String(terms[0].value),
-        nodes: new Set(),
-        isGuess: terms[0].role !== 'A' && !expectsBalances() && source.role !== 'typed',
-      };
-    let risk: Extract<OutputFact, { kind: 'other' }>['risk'];
-    const isList =
-      style === 'plain'
-        ? isRow || (count('A') > 0 && mentionsBalance(tokens) && context.nodes > 0)
-        : style === 'wordy' && isRow && count('N') > 1;
-    if (
-      isList &&
-      (count('A') > 0 || count('N') < context.nodes) &&
-      ((mentions.length > 0 && count('N') !== 1) || (hasAccount && count('N') > 1 && headings.section !== 'other'))
-    )
-      risk = 'broken';
-    else if (
-      isInTable &&
-      tokens.find(({ kind }) => kind !== 'mark')?.kind === 'node' &&
-      style === 'plain' &&
-      count('BX') >= headings.table!.columns.length
-    )
-      risk = 'broken';
-    else if (isInPrint && (CUT_OFF.test(text) || (hasAccount && count('ABX') > 1))) risk = 'in-print';
-    else if (
-      style === 'narration' || headings.section === 'other' ? mentions.some(({ account }) => account) : count('BX') > 0
-    )
-      risk = 'numbers';
-    else if (mentionsBalance(tokens) && /\d.*[:=]\s*\S/.test(text) && style !== 'narration') risk = 'numbers';
-    return [{ kind: 'other', risk, line, wording }, ...mentions];
-  }
-
   return {
     read,
-    readOther,
+    readOther: (source: TokenizedLine) => readOther(source, headings, context),
     /** The numbers in a row may happen to be those of a transfer. */
     isTableRow: ({ text, wording }: TokenizedLine) =>
       headings.table?.hasBalances === true &&
@@ -343,9 +128,164 @@ export function createBalanceReader(context: OutputContext) {
       const isRepeat = section === 'balance' && headings.account?.nodes.size === 0;
       headings = { section, account: isRepeat ? headings.account : undefined };
     },
-    expectsBalances,
+    expectsBalances: () => expectsBalances(headings),
     /** Whether the last line was a node's heading in a table. */
     expectsRow: () =>
       headings.section === 'db' && headings.node?.isComplete === false && headings.node.layout === undefined,
   };
+}
+
+/** Whether a line shows balances, whatever its unknown words mean. */
+function isClearlyPrint(
+  statements: readonly BalanceStatement[],
+  tokens: readonly OutputToken[],
+  headings: Headings,
+): boolean {
+  const isList = statements.length > 1 && statements[0].account !== undefined;
+  if (mentionsBalance(tokens)) return isAwaited(headings) || (isList && statements[0].node !== undefined);
+  return isList && headings.section === 'db';
+}
+
+/** A line with unknown words counts only if its place or its content shows that it is about balances. */
+function isPrint(
+  statements: readonly BalanceStatement[],
+  style: string,
+  source: TokenizedLine,
+  headings: Headings,
+  context: OutputContext,
+): boolean {
+  const { tokens, text, wording } = source;
+  const [{ node, account, value }] = statements;
+  const isLabeled = mentionsBalance(tokens);
+  if (context.nodes === 0 && /\b(?:REQUEST|REPLY|RELEASE|ACK)\b/.test(text) && !isLabeled) return false;
+  // A ledger's prompts ask for a receiver and an amount.
+  if (
+    context.nodes === 0 &&
+    /\b(?:enter|amount|receiver|sender|to)\b/.test(wording) &&
+    !wording.includes('bal') &&
+    headings.section !== 'balance'
+  )
+    return false;
+  if (value === undefined) {
+    if (style === 'plain' && node !== undefined && account !== undefined) return true;
+    const isTitle =
+      /^\s*[-=*#]{2}|[:{[]\s*$/.test(text) ||
+      isLabeled ||
+      (headings.section === 'db' &&
+        tokens[0].kind === 'node' &&
+        (isMarkToken(tokens[1], '([') || OUTPUT_WORDS.table.has(tokens[1]?.text)));
+    // "Balance(41) = six" is not a heading.
+    const hasValue = /\d\W*[:=]\s*[\p{L}?]+\s*$/u.test(text) && style !== 'plain';
+    // Nor is "Received a reply from n2".
+    const words = wording.split(' ');
+    const isName = words.length <= 3 && !/\b(?:from|is|got|re[cp]\w+|connected)\b/.test(wording);
+    if (style === 'plain')
+      return (
+        isName ||
+        isTitle ||
+        words.some((word) => OUTPUT_WORDS.table.has(word) || OUTPUT_WORDS.read.has(word) || /ing$/.test(word))
+      );
+    return !hasValue && isTitle && (style === 'wordy' || isAwaited(headings) || isLabeled);
+  }
+  // In "14: failed to connect", the number is an error code.
+  if (value === 'down' && node === undefined && style !== 'plain') return false;
+  if (typeof value !== 'number' && statements.length === 1)
+    return style === 'plain' || (style === 'wordy' && (isAwaited(headings) || headings.wording !== undefined));
+  // The last number has its own label.
+  if (
+    node === undefined &&
+    value === tokens.findLast(({ kind }) => kind === 'number')?.value &&
+    !/\bbal\w*\W*\d/i.test(text) &&
+    /\b(?:timeout|error|leader|via|from)[ :=]+\d+\W*$/i.test(text)
+  )
+    return false;
+  const isBare = node === undefined && account === undefined;
+  // The order of a ledger's script shows which of these lines are answers.
+  if (context.nodes === 0)
+    return style === 'narration'
+      ? findMentionTime(wording.split(' ')) === undefined && statements.length > 1
+      : !isBare || isLabeled || wording === '' || isAwaited(headings);
+  // In "Replicas: 3" and "Account ... 41", the number is no balance.
+  if (
+    isBare &&
+    (headings.table !== undefined || (!isLabeled && /replica|server|node|account|client|item/.test(wording)))
+  )
+    return false;
+  if (style === 'plain') return !isBare || isLabeled || isAwaited(headings) || headings.node !== undefined;
+  const continues = isAwaited(headings) && (headings.wording ?? wording) === wording;
+  const isList = statements.length > 1 && account !== undefined;
+  if (style === 'narration')
+    return (continues && !isBare) || (isList && statements[1].node !== node && !statements[0].isGuess);
+  return (continues && !isBare) || isLabeled || isList || (node !== undefined && account !== undefined);
+}
+
+/** Describes a line that is not understood, and the balances that it seems to mention. */
+function readOther(source: TokenizedLine, headings: Headings, context: OutputContext): OutputFact[] {
+  const { tokens, text, line, wording } = source;
+  const style = styleOfLine(tokens);
+  // Below a PrintBalance, a node's line is about that account.
+  const asked = headings.section === 'balance' && style !== 'narration' ? headings.account?.name : undefined;
+  const mentions = findMentions(source, style === 'narration', context).map((mention) =>
+    asked !== undefined && mention.node !== undefined && mention.account === undefined
+      ? { ...mention, account: asked, isLabeled: true }
+      : mention,
+  );
+  const terms = collectBalanceTerms(tokens);
+  const count = (roles: string) => terms.filter(({ role }) => roles.includes(role)).length;
+  const hasAccount = terms.some(({ role, value }) => 'AX'.includes(role) && context.accounts.has(String(value)));
+  // A table of performance figures also has a column for each node.
+  const isInTable =
+    headings.table?.hasBalances === true && (headings.section !== 'other' || headings.wording !== undefined);
+  const isInPrint =
+    isInTable || (headings.node !== undefined && headings.section !== 'balance' && !wording.includes('need'));
+
+  const isRow = terms.some(({ role }, i) => role === 'N' && terms[i + 1] !== undefined && terms[i + 1].role !== 'N');
+  if (headings.account !== undefined && headings.account.nodes.size > 0 && terms.length === 0)
+    headings.account.isInterrupted = true;
+  if (headings.node !== undefined && terms[0]?.role === 'N' && terms[0].value !== headings.node.number)
+    headings.node.isInterrupted = true;
+  const shown = headings.account?.nodes.size;
+  const isUnfinished =
+    shown === 0
+      ? !headings.account!.isGuess && (headings.section === 'balance' || terms[0]?.role !== 'A')
+      : shown === 1 && terms[0]?.role !== 'A' && source.role !== 'typed';
+  // In "id? 41" and "lookup 41", the account may be the heading of the lines below.
+  if (
+    terms.length === 1 &&
+    hasAccount &&
+    context.nodes > 0 &&
+    style !== 'narration' &&
+    headings.section !== 'db' &&
+    !isUnfinished
+  )
+    headings.account = {
+      name: String(terms[0].value),
+      nodes: new Set(),
+      isGuess: terms[0].role !== 'A' && !expectsBalances(headings) && source.role !== 'typed',
+    };
+  let risk: Extract<OutputFact, { kind: 'other' }>['risk'];
+  const isList =
+    style === 'plain'
+      ? isRow || (count('A') > 0 && mentionsBalance(tokens) && context.nodes > 0)
+      : style === 'wordy' && isRow && count('N') > 1;
+  if (
+    isList &&
+    (count('A') > 0 || count('N') < context.nodes) &&
+    ((mentions.length > 0 && count('N') !== 1) || (hasAccount && count('N') > 1 && headings.section !== 'other'))
+  )
+    risk = 'broken';
+  else if (
+    isInTable &&
+    tokens.find(({ kind }) => kind !== 'mark')?.kind === 'node' &&
+    style === 'plain' &&
+    count('BX') >= headings.table!.columns.length
+  )
+    risk = 'broken';
+  else if (isInPrint && (CUT_OFF.test(text) || (hasAccount && count('ABX') > 1))) risk = 'in-print';
+  else if (
+    style === 'narration' || headings.section === 'other' ? mentions.some(({ account }) => account) : count('BX') > 0
+  )
+    risk = 'numbers';
+  else if (mentionsBalance(tokens) && /\d.*[:=]\s*\S/.test(text) && style !== 'narration') risk = 'numbers';
+  return [{ kind: 'other', risk, line, wording }, ...mentions];
 }
