@@ -21,7 +21,7 @@ import { acknowledgedFlags, type VersionIndex } from './version-index.js';
  *     4 was appended and never read          4 follows 3
  */
 export function indexListLog(transactions: Transactions): VersionIndex {
-  const { micro, key, keys, first, count, outcome, version, versions, keyOf } = transactions;
+  const { micro, key, keys, first, count, outcome, version, versions } = transactions;
   const list = transactions.list!;
   const lists = transactions.lists!;
   const { owner, ownBefore, overwritten, found } = computeTransactionStructure(transactions);
@@ -171,7 +171,7 @@ export function indexListLog(transactions: Transactions): VersionIndex {
    */
   function reportDivergence(op: number, longestRead: number, at: number): void {
     const [from, end] = [list[op]!, lengthOf(op)];
-    const repeatedVersion = findRepeated(from, end);
+    const repeatedVersion = findRepeated(lists, from, end);
     if (repeatedVersion >= 0) {
       anomalies.push(duplicateAnomaly(op, repeatedVersion));
       return;
@@ -182,20 +182,6 @@ export function indexListLog(transactions: Transactions): VersionIndex {
     if (!isValid || competingWrite < 0 || outcome[owner[competingWrite]!] === TX_OUTCOME.fail) return;
     const description = 'read a list that is incompatible with another read: neither is a prefix of the other';
     anomalies.push({ rule: 'incompatible-order', operations: [op, longestRead], description });
-  }
-
-  function futureReadAnomaly(read: number, write: number): DirectAnomaly {
-    return { rule: 'future-read', operations: [read, write], description: 'read an element before appending it' };
-  }
-
-  function findRepeated(from: number, length: number): number {
-    const seen = new Set<number>();
-    for (let i = 0; i < length; i++) {
-      const v = lists[from + i]!;
-      if (seen.has(v)) return v;
-      seen.add(v);
-    }
-    return -1;
   }
 
   const author = new Int32Array(versions).fill(-1);
@@ -211,46 +197,65 @@ export function indexListLog(transactions: Transactions): VersionIndex {
     writer,
     author,
     source,
-    ...layOutVersions(),
+    ...layOutVersions(transactions, { writer, author, overwritten, position }, length),
     position,
     shownBy: longest,
     anomalies,
     ambiguity: '',
   };
+}
 
-  /**
-   * Concatenates the version orders of all keys, and converts `position` from a per-key index to an index into `order`.
-   */
-  function layOutVersions(): Pick<VersionIndex, 'order' | 'first' | 'orderedEnd' | 'run'> {
-    const isUnordered = (v: number) => position[v]! < 0 && author[v]! >= 0 && overwritten[writer[v]!] === 0;
-    const from = new Int32Array(keys + 1);
-    for (let k = 0; k < keys; k++) from[k + 1] = length[k]!;
-    for (let v = 0; v < versions; v++) if (isUnordered(v)) from[keyOf[v]! + 1]!++;
-    for (let k = 0; k < keys; k++) from[k + 1]! += from[k]!;
-    const order = new Int32Array(from[keys]!);
-    const run = new Int32Array(from[keys]!);
-    const orderedEnd = new Int32Array(keys);
-    const next = new Int32Array(keys);
-    for (let k = 0; k < keys; k++) {
-      orderedEnd[k] = from[k]! + length[k]!;
-      next[k] = from[k]! + length[k]!;
-      run.fill(from[k]!, from[k]!, orderedEnd[k]!);
-    }
-    // Micro-operations are stored in the order in which their transactions completed.
-    for (let op = 0; op < micro.length; op++) {
-      if (micro[op] !== MICRO_OP.write) continue;
-      const v = version[op]!;
-      if (position[v]! >= 0 || !isUnordered(v)) continue;
-      const at = next[key[op]!]!++;
-      order[at] = v;
-      run[at] = at;
-    }
-    for (let v = 0; v < versions; v++) {
-      if (position[v]! < 0) continue;
-      position[v]! += from[keyOf[v]!]!;
-      order[position[v]!] = v;
-    }
-    for (let at = 0; at < order.length; at++) position[order[at]!] = at;
-    return { order, first: from, orderedEnd, run };
+/**
+ * Concatenates the version orders of all keys, and converts `position` from a per-key index to an index into `order`.
+ * `length` is the number of ordered versions of each key.
+ */
+function layOutVersions(
+  { micro, key, keys, version, versions, keyOf }: Transactions,
+  { writer, author, overwritten, position }: Pick<VersionIndex, 'writer' | 'author' | 'overwritten' | 'position'>,
+  length: Int32Array,
+): Pick<VersionIndex, 'order' | 'first' | 'orderedEnd' | 'run'> {
+  const isUnordered = (v: number) => position[v]! < 0 && author[v]! >= 0 && overwritten[writer[v]!] === 0;
+  const from = new Int32Array(keys + 1);
+  for (let k = 0; k < keys; k++) from[k + 1] = length[k]!;
+  for (let v = 0; v < versions; v++) if (isUnordered(v)) from[keyOf[v]! + 1]!++;
+  for (let k = 0; k < keys; k++) from[k + 1]! += from[k]!;
+  const order = new Int32Array(from[keys]!);
+  const run = new Int32Array(from[keys]!);
+  const orderedEnd = new Int32Array(keys);
+  const next = new Int32Array(keys);
+  for (let k = 0; k < keys; k++) {
+    orderedEnd[k] = from[k]! + length[k]!;
+    next[k] = from[k]! + length[k]!;
+    run.fill(from[k]!, from[k]!, orderedEnd[k]!);
   }
+  // Micro-operations are stored in the order in which their transactions completed.
+  for (let op = 0; op < micro.length; op++) {
+    if (micro[op] !== MICRO_OP.write) continue;
+    const v = version[op]!;
+    if (position[v]! >= 0 || !isUnordered(v)) continue;
+    const at = next[key[op]!]!++;
+    order[at] = v;
+    run[at] = at;
+  }
+  for (let v = 0; v < versions; v++) {
+    if (position[v]! < 0) continue;
+    position[v]! += from[keyOf[v]!]!;
+    order[position[v]!] = v;
+  }
+  for (let at = 0; at < order.length; at++) position[order[at]!] = at;
+  return { order, first: from, orderedEnd, run };
+}
+
+function futureReadAnomaly(read: number, write: number): DirectAnomaly {
+  return { rule: 'future-read', operations: [read, write], description: 'read an element before appending it' };
+}
+
+function findRepeated(lists: ArrayLike<number>, from: number, length: number): number {
+  const seen = new Set<number>();
+  for (let i = 0; i < length; i++) {
+    const v = lists[from + i]!;
+    if (seen.has(v)) return v;
+    seen.add(v);
+  }
+  return -1;
 }
