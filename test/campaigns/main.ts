@@ -20,6 +20,7 @@ const program = new Command('npm run campaign --')
   .option('--seeds <n>', 'number of seeds per case', parseIntegerOption)
   .option('--percent <n>', 'run only this percentage of the seeds, as CI does', Number)
   .option('--only <text>', 'run only the cases whose name contains this text; implies --dry')
+  .option('--jobs <n>', 'number of worker processes (default: one per core)', parseIntegerOption)
   .option('--sim', 'run the simulated variant of the campaign, NAME-sim')
   .option('--dry', 'do not write a results file')
   .addHelpText('after', describeCampaigns)
@@ -31,6 +32,7 @@ interface Options {
   seeds?: number;
   percent?: number;
   only?: string;
+  jobs?: number;
   sim?: boolean;
   dry?: boolean;
 }
@@ -53,12 +55,14 @@ async function run(given: string, options: Options): Promise<void> {
   );
   const commit = currentCommit();
   const startedAt = performance.now();
-  const tallies = await runCampaignSeeds(name, cases, firstSeed, seeds, (runs) => {
+  const tallies = await runCampaignSeeds(name, cases, firstSeed, seeds, options.jobs, (runs) => {
     if (process.stderr.isTTY) process.stderr.write(`\r${runs} of ${planned} runs `);
   });
   const seconds = (performance.now() - startedAt) / 1000;
   const analyses =
-    campaign.analyze === undefined ? new Map<string, CampaignAnalysis>() : await analyzeCampaignCases(name, tallies);
+    campaign.analyze === undefined
+      ? new Map<string, CampaignAnalysis>()
+      : await analyzeCampaignCases(name, tallies, options.jobs);
   const summary = campaign.summarize?.(tallies);
   const problems = [...tallies].flatMap(([name, tally]) => [
     ...problemsOf(campaign, name, tally),

@@ -7,12 +7,13 @@ import type { SeedBatch } from './seed-worker.js';
 
 const SEEDS_PER_BATCH = 10;
 
-/** Runs the seeds of all cases on all cores. `onProgress` receives the number of finished runs. */
+/** Runs the seeds of all cases, by default on all cores. `onProgress` receives the number of finished runs. */
 export async function runCampaignSeeds(
   campaign: string,
   cases: readonly string[],
   first: number,
   seeds: number,
+  jobs: number | undefined,
   onProgress: (runs: number) => void,
 ): Promise<Map<string, SeedTally>> {
   const tallies = new Map(cases.map((name) => [name, createSeedTally()]));
@@ -23,6 +24,7 @@ export async function runCampaignSeeds(
   const isDone = (name: string) => CAMPAIGNS[campaign]!.isDone?.(name, tallies.get(name)!) ?? false;
   await runWorkerPool<SeedBatch, { name: string; tally: SeedTally }>({
     entry: 'test/campaigns/seed-worker.ts',
+    jobs,
     next() {
       let batch = batches.shift();
       while (batch !== undefined && isDone(batch.name)) batch = batches.shift();
@@ -37,15 +39,17 @@ export async function runCampaignSeeds(
   return tallies;
 }
 
-/** Runs the campaign's `analyze` for every case, on all cores. */
+/** Runs the campaign's `analyze` for every case, by default on all cores. */
 export async function analyzeCampaignCases(
   campaign: string,
   tallies: ReadonlyMap<string, SeedTally>,
+  jobs: number | undefined,
 ): Promise<Map<string, CampaignAnalysis>> {
   const cases = [...tallies];
   const analyses = new Map<string, CampaignAnalysis>();
   await runWorkerPool<FinishedCase, { name: string; analysis: CampaignAnalysis }>({
     entry: 'test/campaigns/analysis-worker.ts',
+    jobs,
     next() {
       const [name, tally] = cases.shift() ?? [];
       return name === undefined ? undefined : { campaign, name, tally: tally! };

@@ -1,24 +1,34 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { load } from 'js-yaml';
 import { openSystemFile } from '../../src/engine/run/open-system.js';
+import { discardPooledProcesses } from '../../src/runtime/hosts/sim/lockstep/pool.js';
 import { findMissingServer, whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { testUnlessMissing } from '../support/external-programs.js';
+import { probeNativeLink } from '../support/native-link.js';
+import { sample } from '../support/sample.js';
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'databases-'))));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(discardPooledProcesses);
 
 /** A missing server fails in CI. What the kernel forbids cannot be installed, so that skips everywhere. */
 function testWith(database: string, forbidden: string | undefined, name: string, body: () => Promise<void>): void {
   if (forbidden !== undefined) return void test.skip(`${name} (${forbidden})`, () => {});
-  const system = openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', database, 'system.yaml'));
-  testUnlessMissing(findMissingServer(system.cluster!))(name, body);
+  testUnlessMissing(findMissing(database))(name, body);
+}
+
+function findMissing(database: string): string | undefined {
+  return findMissingServer(
+    openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', database, 'system.yaml')).cluster!,
+  );
 }
 
 async function initialize(database: string, scenario: string): Promise<string[]> {
@@ -27,30 +37,72 @@ async function initialize(database: string, scenario: string): Promise<string[]>
   return ['run', join(folder, 'scenarios', `${scenario}.yaml`), '--out', join(folder, 'runs')];
 }
 
-for (const [database, scenario, verdict, findForbidden] of [
+/** Runs the scenario, and returns the arguments and the output of its last run. */
+async function expectVerdict(firstArgs: string[], verdict: RegExp): Promise<{ args: string[]; out: string }> {
+  let args = firstArgs;
+  let result = await runCli(args);
+  // An anomaly depends on timing, so it may need another run. A correct configuration gets one.
+  for (const seed of ['2', '3']) {
+    if (!verdict.source.startsWith('^FAIL') || result.code !== 0) break;
+    args = [...firstArgs, '--seed', seed];
+    result = await runCli(args);
+  }
+  expect(result.out + result.err).toMatch(verdict);
+  if (result.out.startsWith('FAIL')) expect(result.out.trimEnd().split('\n').length).toBeLessThanOrEqual(35);
+  return { args, out: result.out };
+}
+
+type Case = [database: string, scenario: string, verdict: RegExp, findForbidden?: typeof whyNoNamespaces];
+
+const ETCD_CASES: Case[] = [
   ['etcd', 'correct', /^PASS.* leader change/s, whyNoNamespaces],
   ['etcd', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
   ['etcd', 'power-loss', /^PASS/, whyNoLossyDisk],
   ['etcd', 'power-loss-no-fsync', /^FAIL +linearizability/, whyNoLossyDisk],
-  ['postgresql', 'correct', /^PASS/, undefined],
-  ['postgresql', 'anomaly', /^FAIL +serializability.*write-skew/s, undefined],
-  ['mariadb', 'correct', /^PASS/, undefined],
-  ['mariadb', 'anomaly', /^FAIL +serializability.*lost-update/s, undefined],
+];
+
+const SIMULATED_CASES: Case[] = [
+  ['postgresql', 'correct', /^PASS/],
+  ['postgresql', 'anomaly', /^FAIL +serializability.*write-skew/s],
+  ['mariadb', 'correct', /^PASS/],
+  ['mariadb', 'anomaly', /^FAIL +serializability.*lost-update/s],
   ['redis', 'correct', /^PASS/, whyNoNamespaces],
   ['redis', 'anomaly', /^FAIL +set\/lost/, whyNoNamespaces],
   ['redis-cluster', 'anomaly', /^FAIL +set\/lost/, whyNoNamespaces],
   ['nats', 'correct', /^PASS/, whyNoNamespaces],
   ['nats', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
-] as const)
+];
+
+for (const [database, scenario, verdict, findForbidden] of sample(ETCD_CASES, [...ETCD_CASES, ...SIMULATED_CASES]))
   testWith(database, findForbidden?.({}), `${database} gets its verdict for ${scenario}`, async () => {
-    const args = await initialize(database, scenario);
-    let result = await runCli(args);
-    // An anomaly depends on real timing, so it may need another run. A correct configuration gets one.
-    for (const seed of ['2', '3'])
-      if (verdict.source.startsWith('^FAIL') && result.code === 0) result = await runCli([...args, '--seed', seed]);
-    expect(result.out + result.err).toMatch(verdict);
-    if (result.out.startsWith('FAIL')) expect(result.out.trimEnd().split('\n').length).toBeLessThanOrEqual(35);
+    await expectVerdict(await initialize(database, scenario), verdict);
   });
+
+/** These run twice. Each has a crash or a partition. */
+const REPEATED_CASES = ['postgresql correct', 'redis anomaly', 'nats anomaly'];
+
+/** In the simulator, waiting is free and requests are not, so the same faults get fewer requests. */
+function thinWorkload(file: string): void {
+  const scenario = load(readFileSync(file, 'utf8')) as { workload: object };
+  const thinner = 'operations' in scenario.workload ? { operations: 200 } : { think: '200ms' };
+  writeFileSync(file, JSON.stringify({ ...scenario, workload: { ...scenario.workload, ...thinner } }));
+}
+
+const readHistory = (out: string) => readFileSync(/history\s+(\S+\.jsonl)/.exec(out)![1]!, 'utf8').split('\n');
+
+for (const [database, scenario, verdict] of SIMULATED_CASES) {
+  const repeats = REPEATED_CASES.includes(`${database} ${scenario}`);
+  const name = `simulated ${database} gets its verdict for ${scenario}${repeats ? ', and repeats exactly' : ''}`;
+  testUnlessMissing(probeNativeLink(), findMissing(database))(name, async () => {
+    const run = await initialize(database, scenario);
+    thinWorkload(run[1]!);
+    const { args, out } = await expectVerdict([...run, '--sim'], verdict);
+    if (!repeats) return;
+    const first = readHistory(out);
+    discardPooledProcesses();
+    expect(readHistory((await runCli(args)).out)).toEqual(first);
+  });
+}
 
 for (const signal of ['SIGINT', 'SIGKILL'] as const)
   testWith('etcd', whyNoNamespaces({}), `nothing of a cluster remains after ${signal}`, async () => {

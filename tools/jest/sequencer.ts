@@ -5,8 +5,9 @@ type Sequencer = InstanceType<typeof sequencer.default>;
 // Jest loads this file as CommonJS, where the default import is the class itself.
 const JestSequencer = sequencer as unknown as typeof sequencer.default;
 
-/** The slowest suites, which start many processes. */
-const LONG = /\/(example-nodes|pages|misbehaving-nodes|tarball|system|examples)\.test\.js$/;
+/** The slowest suites, most of which start many processes. One that began late would leave the other cores idle. */
+const LONG =
+  /\/(databases|example-nodes|examples|go|languages|matrix|members|misbehaving-nodes|pages|styles|system|tarball)\.test\.js$/;
 
 /**
  * Starts the slowest suites first. Jest does that by itself once it has timings, but in a fresh clone it sorts by file

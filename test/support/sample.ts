@@ -1,0 +1,7 @@
+/**
+ * Chooses between a sample of a test's cases and all of them. Only `.ci/run` without `--full` asks for the sample, so
+ * `npm run test:full` and `npx jest PATTERN` run everything.
+ */
+export function sample<T>(few: T, all: T): T {
+  return process.env.TOUCHSTONE_TEST_SAMPLE === 'true' ? few : all;
+}
