@@ -14,7 +14,7 @@ import type { OrderClaims } from './publication.js';
 import { createReceivers, type ReceiverOptions, type Receivers } from './receivers.js';
 import { createRoleTracker } from './roles.js';
 import { createPacketRouter } from './router.js';
-import { startService } from './services/service-host.js';
+import { startService } from './services.js';
 import { createPacketFaults } from './streams/packet-faults.js';
 
 export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'services'> {
