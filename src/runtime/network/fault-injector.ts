@@ -2,26 +2,25 @@ import type { EventLine } from '../../history/event.js';
 import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
 import type { TriggerParticipants } from '../faults/dynamic-targets.js';
 import {
-  type FaultCondition,
   type FaultGenerator,
   type FaultStartContext,
   type FaultTargets,
   type GeneratedFault,
   type MessageInfo,
-  type MessagePattern,
   matchesEvent,
-  matchesMessage,
   type NodeAction,
   type PlannedFault,
 } from '../faults/fault.js';
 import { findMemberFault } from '../faults/member-fault.js';
-import type { EndOutsideFault, MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
+import type { MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
 import { FAULTS } from '../faults/registry.js';
 import type { DiskCall } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
-import { type KeyedRandom, keyedRandom } from '../node-api/random.js';
+import { createFaultDecider, isLasting, type KeyedFault } from './fault-decisions.js';
+import { createFaultTriggers } from './fault-triggers.js';
 import type { AttributedDecision } from './message-outcome.js';
 import type { RoleTracker } from './roles.js';
+import { createSlowFaults } from './slow-faults.js';
 
 export interface FaultInjectorPorts {
   now(): number;
@@ -65,14 +64,6 @@ export interface FaultInjector {
   onDiskCall(node: string, call: DiskCall): void;
 }
 
-/** A fault from the scenario, or a generated one. */
-interface KeyedFault extends PlannedFault {
-  /** Seeds the fault's random choices. */
-  key: string;
-  /** For a message fault in `faults`: when its `for` will have passed. It is 0 once the fault has hit a message. */
-  endsAt?: number;
-}
-
 /** Begins and ends a scenario's faults as their triggers fire, and applies the active ones to messages. */
 export function createFaultInjector(
   planned: readonly PlannedFault[],
@@ -82,38 +73,23 @@ export function createFaultInjector(
   const plans: KeyedFault[] = planned.map(withKey);
   /** The active faults, with their options as bound when they began. */
   const active = new Map<KeyedFault, unknown>();
-  const matchCounts = new Map<KeyedFault, number>();
   const startCounts = new Map<KeyedFault, number>();
   /** Faults that are due but wait for a node to hold their role. */
   const awaitingRole = new Set<KeyedFault>();
-  /** Faults whose step has run, and which wait for a match of their `when`. */
-  const armed = new Set<KeyedFault>();
-  /** Faults that have been triggered, and wait for the `after` of their `when`. */
-  const postponed = new Map<KeyedFault, Timer>();
-  /** The outside faults from their `begin` event to their `end` event. */
-  const outsideEnds = new Map<KeyedFault, EndOutsideFault>();
-  const steadyWaiters: (() => void)[] = [];
-  /** How many outside faults are beginning or ending. */
-  let changing = 0;
-  const randoms = new Map<string, KeyedRandom>();
   const nodes = new Set(ports.targets.nodes);
-  const clients = new Set(ports.targets.clients);
-  const isService = (name: string) => ports.services?.includes(name) === true;
+  const { appliesTo, decide, randomFor } = createFaultDecider(seed, ports.targets, ports.services);
+  const triggers = createFaultTriggers(plans, {
+    now: ports.now,
+    schedule: ports.schedule,
+    appliesTo,
+    isActive: (plan) => active.has(plan),
+    begin: (plan, participants) => begin(plan, true, participants),
+  });
+  const { armed, postponed } = triggers;
+  // A duration counts from when the fault is in effect, and the fault explains timeouts until the system has recovered.
+  const slowFaults = createSlowFaults({ begun: scheduleEnd, ended: recordEnd });
   let generatedCount = 0;
-  let startTime: number | undefined;
   let isHealed = false;
-
-  /** Begins a fault whose `when` has matched, now or after its delay. */
-  function fire(plan: KeyedFault, { after }: FaultCondition, participants: TriggerParticipants): void {
-    if (after === undefined) return begin(plan, true, participants);
-    if (active.has(plan) || postponed.has(plan)) return;
-    armed.delete(plan);
-    const timer = ports.schedule(ports.now() + after, () => {
-      postponed.delete(plan);
-      begin(plan, true, participants);
-    });
-    postponed.set(plan, timer);
-  }
 
   function resolveNode(name: string, participants: TriggerParticipants): string | undefined {
     if (nodes.has(name)) return name;
@@ -122,7 +98,7 @@ export function createFaultInjector(
   }
 
   function begin(plan: KeyedFault, immediately: boolean, participants: TriggerParticipants = {}): void {
-    if (isHealed || active.has(plan) || outsideEnds.has(plan)) return;
+    if (isHealed || active.has(plan) || slowFaults.has(plan)) return;
     const fault = FAULTS[plan.fault]!;
     const count = (startCounts.get(plan) ?? 0) + 1;
     startCounts.set(plan, count);
@@ -142,14 +118,14 @@ export function createFaultInjector(
     active.set(plan, options);
     ports.record({ v: 'fault', k: 'begin', fault: plan.number, body: describe(plan, options) });
     const onMembers = ports.members && findMemberFault(fault, options, ports.targets.nodes);
-    if (onMembers !== undefined) beginOutside(plan, (onBegun) => ports.members!.begin(onMembers, onBegun));
+    if (onMembers !== undefined) slowFaults.begin(plan, (onBegun) => ports.members!.begin(onMembers, onBegun));
     for (const action of actionsOf(plan, options, 'begin')) {
       // The process takes a moment to exit, and the next step must not find it still holding a role.
       if (action.do === 'kill' && 'step' in plan.trigger) ports.roles.nodeStopped(action.node);
       ports.apply(action, immediately, plan.lasts === undefined);
     }
     const outside = fault.outside?.(options);
-    if (outside !== undefined) beginOutside(plan, (onBegun) => ports.outside!.begin(outside, onBegun));
+    if (outside !== undefined) slowFaults.begin(plan, (onBegun) => ports.outside!.begin(outside, onBegun));
     else if (onMembers === undefined) scheduleEnd(plan);
     if (fault.generator !== undefined) scheduleGenerated(plan, fault.generator, count, 1);
   }
@@ -167,33 +143,10 @@ export function createFaultInjector(
     });
   }
 
-  /** The duration counts from when the fault is in effect. */
-  function beginOutside(plan: KeyedFault, start: (onBegun: () => void) => EndOutsideFault): void {
-    changing++;
-    const finish = start(() => {
-      scheduleEnd(plan);
-      finishChange();
-    });
-    outsideEnds.set(plan, finish);
-  }
-
-  /** The end is recorded only when the system has recovered, because the fault explains timeouts until then. */
-  function endOutside(plan: KeyedFault): void {
-    changing++;
-    outsideEnds.get(plan)!((hits) => {
-      outsideEnds.delete(plan);
-      if (hits === 0)
-        recordMissed(
-          plan,
-          FAULTS[plan.fault]!.outside ? 'it affected no connection' : 'it affected no packet, data or process',
-        );
-      ports.record({ v: 'fault', k: 'end', fault: plan.number, ...(hits && { body: JSON.stringify({ hits }) }) });
-      finishChange();
-    });
-  }
-
-  function finishChange(): void {
-    if (--changing === 0) for (const then of steadyWaiters.splice(0)) then();
+  function recordEnd(plan: KeyedFault, hits?: number): void {
+    const nothing = FAULTS[plan.fault]!.outside ? 'no connection' : 'no packet, data or process';
+    if (hits === 0) recordMissed(plan, `it affected ${nothing}`);
+    ports.record({ v: 'fault', k: 'end', fault: plan.number, ...(hits && { body: JSON.stringify({ hits }) }) });
   }
 
   function recordMissed(plan: KeyedFault, why = 'no node holds the role'): void {
@@ -227,45 +180,10 @@ export function createFaultInjector(
     const options = active.get(plan);
     active.delete(plan);
     if (plan.entry !== undefined) plans.splice(plans.indexOf(plan), 1);
-    if (outsideEnds.has(plan)) endOutside(plan);
-    else ports.record({ v: 'fault', k: 'end', fault: plan.number });
+    if (slowFaults.has(plan)) slowFaults.end(plan);
+    else recordEnd(plan);
     for (const action of actionsOf(plan, options, 'end')) ports.apply(action, false, false);
     ports.onFaultEnd();
-  }
-
-  function actionsOf(plan: KeyedFault, options: unknown, when: 'begin' | 'end'): NodeAction[] {
-    return FAULTS[plan.fault]!.actions?.(options)[when] ?? [];
-  }
-
-  function randomFor(plan: KeyedFault, purpose: string, owner: string): KeyedRandom {
-    const key = `${plan.key} ${purpose} ${owner}`;
-    let cached = randoms.get(key);
-    if (cached === undefined) randoms.set(key, (cached = keyedRandom(seed, `fault ${plan.key} ${purpose}`, owner)));
-    return cached;
-  }
-
-  function decide(plan: KeyedFault, options: unknown, message: MessageInfo): AttributedDecision[] {
-    const random = (purpose: string) => randomFor(plan, purpose, `${message.from}->${message.to}`)(message.nth);
-    const decision = FAULTS[plan.fault]!.decide(options, message, random);
-    if (decision !== undefined) plan.endsAt = 0;
-    // After a leading spread, V8 would give each object a hidden class of its own.
-    return decision === undefined ? [] : [{ why: plan.fault, ...decision }];
-  }
-
-  /**
-   * A lasting fault, such as a partition, selects its own channels. Other faults affect a client's messages only if the
-   * pattern names that client or the message type. No fault affects a service unless the pattern names it.
-   */
-  function appliesTo(plan: KeyedFault, pattern: MessagePattern | undefined, message: MessageInfo): boolean {
-    if (!matchesMessage(pattern, message)) return false;
-    if (isService(message.from)) return pattern?.from === message.from;
-    if (isService(message.to)) return pattern?.to === message.to;
-    if (isLasting(plan)) return true;
-    const isTargeted = (end: 'from' | 'to') =>
-      nodes.has(message[end]) ||
-      pattern?.[end] === message[end] ||
-      (pattern?.message !== undefined && clients.has(message[end]));
-    return isTargeted('from') && isTargeted('to');
   }
 
   function fireOnce(plan: KeyedFault, message: MessageInfo): AttributedDecision[] {
@@ -274,18 +192,6 @@ export function createFaultInjector(
       ports.record({ v: 'fault', k: 'strike', fault: plan.number, body: describe(plan, plan.options, message) });
     }
     return decisions;
-  }
-
-  /** Returns whether the message matches the fault's `when`, and counts the match. */
-  function isTriggeredBy(plan: KeyedFault, when: FaultCondition, message: MessageInfo): boolean {
-    if (isHealed || 'event' in when || 'disk' in when) return false;
-    return appliesTo(plan, when, message) && countMatch(plan, when);
-  }
-
-  /** Returns the pattern that would trigger the fault now. That of a step applies from that step until it has fired. */
-  function pendingTrigger(plan: KeyedFault): FaultCondition | undefined {
-    const { trigger } = plan;
-    return 'at' in trigger || ('step' in trigger && !armed.has(plan)) ? undefined : trigger.when;
   }
 
   function beginStep(plan: KeyedFault, aliases: NodeAliases): void {
@@ -305,16 +211,10 @@ export function createFaultInjector(
     } else end(plan);
   }
 
-  function countMatch(plan: KeyedFault, { nth, since }: FaultCondition): boolean {
-    if (since !== undefined && ports.now() < (startTime ?? Infinity) + since) return false;
-    const count = (matchCounts.get(plan) ?? 0) + 1;
-    matchCounts.set(plan, count);
-    return nth === undefined || nth === count;
-  }
-
   return {
     start() {
-      startTime = ports.now();
+      const startTime = ports.now();
+      triggers.start();
       for (const plan of plans) {
         const { trigger } = plan;
         if (!('at' in trigger)) continue;
@@ -335,21 +235,22 @@ export function createFaultInjector(
       if (what === 'begin') beginStep(plan, aliases);
       else cancel(plan);
     },
-    whenSteady: (then) => (changing === 0 ? then() : void steadyWaiters.push(then)),
+    whenSteady: slowFaults.whenSteady,
     isAnyActive: ({ orChanging } = { orChanging: true }) =>
-      (orChanging && changing > 0) || [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
+      (orChanging && slowFaults.isChanging()) ||
+      [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
     lastPlannedEnd: () => Math.max(0, ...[...active.keys()].map(({ endsAt = 0 }) => endsAt)),
     onSend(message) {
       // These two run for every message, and flatMap is several times slower than a loop.
       const decisions: AttributedDecision[] = [];
       for (const plan of plans) {
-        const when = pendingTrigger(plan);
-        if (when !== undefined && isTriggeredBy(plan, when, message)) {
+        const when = isHealed ? undefined : triggers.matchMessage(plan, message);
+        if (when !== undefined) {
           if (!isLasting(plan) && plan.lasts === undefined && !armed.has(plan)) {
             decisions.push(...fireOnce(plan, message));
             continue;
           }
-          fire(plan, when, { sender: message.from, receiver: message.to });
+          triggers.fire(plan, when, { sender: message.from, receiver: message.to });
         }
         if (active.has(plan) && appliesTo(plan, plan.only, message))
           decisions.push(...decide(plan, active.get(plan), message));
@@ -369,19 +270,10 @@ export function createFaultInjector(
       if (isHealed) return;
       for (const plan of [...active.keys()]) if (plan.until && matchesEvent(plan.until, node, kind)) end(plan);
       for (const plan of [...awaitingRole]) begin(plan, true);
-      for (const plan of plans) {
-        const when = pendingTrigger(plan);
-        if (when !== undefined && matchesEvent(when, node, kind) && countMatch(plan, when))
-          fire(plan, when, { sender: node });
-      }
+      triggers.onReport(node, kind);
     },
     onDiskCall(node, call) {
-      if (startTime === undefined || isHealed) return;
-      for (const plan of plans) {
-        const when = pendingTrigger(plan);
-        const isMatch = when !== undefined && 'disk' in when && when.disk === call && (when.node ?? node) === node;
-        if (isMatch && countMatch(plan, when)) fire(plan, when, { sender: node });
-      }
+      if (!isHealed) triggers.onDiskCall(node, call);
     },
   };
 }
@@ -390,8 +282,8 @@ function withKey(plan: PlannedFault): KeyedFault {
   return { ...plan, key: String(plan.stream ?? plan.number) };
 }
 
-function isLasting(plan: KeyedFault): boolean {
-  return FAULTS[plan.fault]!.lasting;
+function actionsOf(plan: KeyedFault, options: unknown, when: 'begin' | 'end'): NodeAction[] {
+  return FAULTS[plan.fault]!.actions?.(options)[when] ?? [];
 }
 
 function describe({ fault, entry }: KeyedFault, options: unknown, message?: MessageInfo): string {
