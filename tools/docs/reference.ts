@@ -12,6 +12,7 @@ import { GENERATOR_WORDS } from '../../src/engine/scenario/system-file/generator
 import { systemEditorSchema } from '../../src/engine/scenario/system-file/schema.js';
 import { FAULTS } from '../../src/runtime/faults/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { describeFaultsByHost } from './fault-hosts.js';
 import { asSentence, inlineCode, markdownTable } from './markdown.js';
 import { type DocumentedSchema, describeValue, schemaTable } from './schema-table.js';
 
@@ -210,6 +211,7 @@ function faultsPage(): string[] {
       '[Scenarios](../scenarios.md#faults) has examples, and the value types are in the ' +
       '[scenario reference](scenario.md#value-types).',
     schemaTable({ properties: FAULT_TIMING_SCHEMAS }, { root }),
+    ...describeFaultsByHost(),
     ...sections,
   ];
 }

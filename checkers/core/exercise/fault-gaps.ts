@@ -1,8 +1,8 @@
+import { FAULT_KINDS, type FaultTarget, findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
-import { FAULT_TARGETS, type FaultTarget } from './fault-touch.js';
 import { faultImpactOf, type ScenarioFault, scenarioFaultsOf } from './faults.js';
 
 /** A warning about faults. `groups` has each fault by itself, for a summary of many runs. */
@@ -12,20 +12,18 @@ export interface FaultWarning {
 }
 
 /** The outcome of a fault that touched nothing. A proxy's faults are reported by their options instead. */
-const MISSES: Readonly<Record<Exclude<FaultTarget, 'connection'>, string>> = {
+const MISSES: Readonly<Partial<Record<FaultTarget, string>>> = {
   message: 'did not affect any message',
   disk: 'did not affect any write or sync',
   process: 'hit only adapters, and not the outside system',
 };
 
 /** The same in a cluster, by the kind of fault. */
-const MEMBER_MISSES: Readonly<Record<string, string>> = {
-  partition: 'dropped no packet, because the separated members sent each other nothing',
-  'power-loss': 'acted only as a crash, because nothing was written to the disk. A member must keep its data in {dir}',
-  'reset-connections': 'found no open connection between members',
-  crash: 'found no running member to kill',
-  pause: 'found no running member to pause',
-};
+const MEMBER_MISSES: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries(FAULT_KINDS).flatMap(([kind, { memberMiss }]) =>
+    memberMiss === undefined ? [] : [[kind, memberMiss]],
+  ),
+);
 
 export function warnAboutFaults(history: History): FaultWarning[] {
   const faults = findUntouchedFaults(history);
@@ -60,7 +58,7 @@ function findUntouchedFaults(history: History) {
   return [...groupByKey(faultImpactOf(history).faults, ({ fault }) => fault)].flatMap(([fault, kinds]) => {
     if (fault > planned.length || kinds.some(({ touched }) => touched > 0)) return [];
     const [{ kind, fired }] = kinds;
-    const target: FaultTarget | undefined = FAULT_TARGETS[kind];
+    const target = findFaultKind(kind)?.target;
     return { name: formatFault(history, planned, fault, fired > 0), hasFired: fired > 0, kind, target };
   });
 }
@@ -109,9 +107,7 @@ function warnProxyMisses(history: History): string[] {
     [...rowsOfKind(history, 'fault', kind)].flatMap((row) => {
       const { name, options } = history.body(row) as { name?: string; options?: { name?: unknown; after?: unknown } };
       const after = options?.after === undefined ? '' : `, after: ${options.after}`;
-      return FAULT_TARGETS[name!] === 'connection' && !(name! in MEMBER_MISSES)
-        ? [`${name}: ${options?.name}${after}`]
-        : [];
+      return findFaultKind(name)?.target === 'proxy' ? [`${name}: ${options?.name}${after}`] : [];
     });
   const missed = labelsOf('missed');
   if (missed.length === 0) return [];

@@ -1,4 +1,5 @@
 import type { EventSourceName } from '../../../src/history/event.js';
+import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { readTrafficRoutes, TRAFFIC_PERIOD } from '../../../src/history/traffic-events.js';
 import { firstAbove } from '../../../src/support/numbers.js';
@@ -19,43 +20,6 @@ export interface FaultInstance {
   /** True if the fault was measured, at a proxy or in a cluster, and affected nothing. */
   hasMissed?: boolean;
 }
-
-export type FaultTarget = 'message' | 'process' | 'disk' | 'connection';
-
-/** What each kind of fault acts on. The effect of any other kind, such as a user's command, cannot be observed. */
-export const FAULT_TARGETS: Readonly<Record<string, FaultTarget>> = {
-  partition: 'message',
-  loss: 'message',
-  delay: 'message',
-  duplicate: 'message',
-  reorder: 'message',
-  crash: 'process',
-  pause: 'process',
-  'power-loss': 'process',
-  skew: 'process',
-  broker: 'process',
-  'torn-write': 'disk',
-  'bit-flip': 'disk',
-  'failed-sync': 'disk',
-  'slow-sync': 'disk',
-  'disk-full': 'disk',
-  cut: 'connection',
-  stall: 'connection',
-  'lose-reply': 'connection',
-  'reset-connections': 'connection',
-};
-
-/** The faults that act on the servers of a cluster, whose messages a history does not have. */
-const MEMBER_FAULTS = ['partition', 'crash', 'pause', 'power-loss', 'skew'];
-
-/** The disk event by which each disk fault shows. */
-export const DISK_FAULT_EVENTS: Readonly<Record<string, string>> = {
-  'torn-write': 'torn',
-  'bit-flip': 'flipped',
-  'failed-sync': 'failed',
-  'slow-sync': 'sync',
-  'disk-full': 'nospace',
-};
 
 /** Returns a test for whether a fault affected the system under test. One whose effect cannot be observed passes it. */
 export function createTouchTest(history: History): (instance: FaultInstance) => boolean {
@@ -111,18 +75,18 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
   return (instance) => {
     const { kind, options, begin, end, hasMissed } = instance;
     if (begin === end) return true;
-    // Clients are cut off in the relay, so the members' network does not count their packets.
-    if (history.header.spec.members !== undefined && (MEMBER_FAULTS.includes(kind) || kind in DISK_FAULT_EVENTS))
+    const { target, diskEvent, memberMiss } = findFaultKind(kind) ?? {};
+    // A history does not have the messages and disk events of members, so their host counts the hits. That leaves out the
+    // clients, which are cut off in the relay.
+    if (history.header.spec.members !== undefined && (memberMiss ?? diskEvent) !== undefined)
       return hasMissed !== true || (kind === 'partition' && hasStoppedMessage(instance));
-    switch (FAULT_TARGETS[kind]) {
+    switch (target) {
       case 'message':
         return hasAffectedMessage(instance) || hasAffectedPacket(instance);
       case 'process':
         return !areNodesAdapters(history);
       case 'disk':
-        return occurs('disk', DISK_FAULT_EVENTS[kind], instance, (row) =>
-          [options.nodes].flat().includes(nodeAt(history, row)),
-        );
+        return occurs('disk', diskEvent!, instance, (row) => [options.nodes].flat().includes(nodeAt(history, row)));
       default:
         return hasMissed !== true;
     }

@@ -1,8 +1,9 @@
+import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { createTouchTest, FAULT_TARGETS, type FaultInstance } from './fault-touch.js';
+import { createTouchTest, type FaultInstance } from './fault-touch.js';
 
 /** What one fault of the scenario did. `random` has one of these for each kind of fault that it injected. */
 export interface FaultExercise {
@@ -25,18 +26,13 @@ export interface ScenarioFault {
   step?: number;
 }
 
-const GENERATORS = ['random', 'nemesis'];
-
-/** One key of a fault's entry is its kind. The others are options, or say when it fires. */
-const KINDS = [...Object.keys(FAULT_TARGETS), 'command', ...GENERATORS];
-
 /** Returns the faults of the recorded scenario, in the order of their numbers. */
 export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
   const { faults, steps } = (header.scenario ?? {}) as { faults?: unknown; steps?: unknown };
   const listIn = (value: unknown): (Fields | null)[] => (Array.isArray(value) ? value : []);
   const withKind = (value: unknown) => {
     const entry = (value ?? {}) as Fields;
-    return { kind: Object.keys(entry).find((key) => KINDS.includes(key)) ?? 'unknown', entry };
+    return { kind: Object.keys(entry).find(findFaultKind) ?? 'unknown', entry };
   };
   return [
     ...listIn(faults).map(withKind),
@@ -52,12 +48,12 @@ export const faultImpactOf = oncePerHistory((history: History) => {
   const planned = scenarioFaultsOf(history);
   const instances = faultInstancesOf(history);
   const hasTouched = createTouchTest(history);
-  const generators = instances.filter(({ kind }) => GENERATORS.includes(kind));
+  const generators = instances.filter(({ kind }) => isFaultGenerator(kind));
   const byFault = new Map<string, FaultExercise>();
   let [firstEnd, lastEnd] = [-1, -1];
   for (const instance of instances) {
     const { fault: number, kind, end } = instance;
-    if (GENERATORS.includes(kind)) continue;
+    if (isFaultGenerator(kind)) continue;
     const isTouched = hasTouched(instance);
     const parents = number > planned.length ? generators.filter((one) => mayHaveGenerated(one, instance)) : [];
     for (const { fault } of parents.length > 0 ? parents : [instance]) {

@@ -1,6 +1,6 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
-import { FAULT_KINDS, withPrerequisites } from '../../engine/explore/generate/fault-model.js';
+import { GENERATED_FAULT_KINDS, withPrerequisites } from '../../engine/explore/generate/fault-model.js';
 import { generateScenario } from '../../engine/explore/generate/generate.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
@@ -31,7 +31,7 @@ function generatedKinds(withFaults: string[], withoutFaults: string[]): Set<stri
 }
 
 // Only members have connections.
-test.each(FAULT_KINDS.filter((kind) => kind !== 'reset-connections'))(
+test.each(GENERATED_FAULT_KINDS.filter((kind) => kind !== 'reset-connections'))(
   '%s can be left out, or generated alone',
   (kind) => {
     expect(generatedKinds([], [kind])).not.toContain(kind);

@@ -1,8 +1,8 @@
 import {
   FAULT_KIND_LABELS,
-  FAULT_KINDS,
   type FaultChoice,
   type FaultKind,
+  GENERATED_FAULT_KINDS,
   listOmittedFaults,
   TOLERATES_KEYS,
   withPrerequisites,
@@ -23,7 +23,7 @@ export function parseFaultChoice({
   const removedNames = splitNames(withoutFaults);
   const removed = removedNames.filter((name) => name !== 'all').map((name) => parseKind('--without-faults', name));
   const choice: FaultChoice = {};
-  for (const kind of FAULT_KINDS) {
+  for (const kind of GENERATED_FAULT_KINDS) {
     const addedBy = added.find((other) => withPrerequisites(other).includes(kind));
     const removedBy = withPrerequisites(kind).find((other) => removed.includes(other));
     if (addedBy !== undefined && removedBy !== undefined) throw contradictionError(addedBy, removedBy);
@@ -38,13 +38,13 @@ function splitNames(lists: readonly string[]): string[] {
 }
 
 function parseKind(flag: string, name: string): FaultKind {
-  const kind = FAULT_KINDS.find((one) => one === name || TOLERATES_KEYS[one] === name);
+  const kind = GENERATED_FAULT_KINDS.find((one) => one === name || TOLERATES_KEYS[one] === name);
   if (kind !== undefined) return kind;
   if (!Object.hasOwn(FAULTS, name))
-    throw unknownValueError('fault', name, FAULT_KINDS, (nameOf) => ` Correct ${nameOf(flag)}.`);
+    throw unknownValueError('fault', name, GENERATED_FAULT_KINDS, (nameOf) => ` Correct ${nameOf(flag)}.`);
   throw new UsageError(
     (nameOf) =>
-      `the fault ${name} is never generated, and only a scenario file can inject it. ${nameOf(flag)} accepts ${FAULT_KINDS.join(', ')}.`,
+      `the fault ${name} is never generated, and only a scenario file can inject it. ${nameOf(flag)} accepts ${GENERATED_FAULT_KINDS.join(', ')}.`,
   );
 }
 
@@ -72,14 +72,14 @@ export function listInjectableFaults(
   onNotice: (text: string) => void,
 ): FaultKind[] {
   const { faults } = searchHostOf(definition, host === 'sim');
-  if (faults === undefined) return FAULT_KINDS;
-  const foreign = FAULT_KINDS.filter((kind) => !(kind in faults));
+  if (faults === undefined) return GENERATED_FAULT_KINDS;
+  const foreign = GENERATED_FAULT_KINDS.filter((kind) => !(kind in faults));
   refuseFaultKinds(
     choice,
     foreign,
     `a search of ${host === 'sim' ? 'simulated' : 'real'} servers has only ${Object.keys(faults).join(', ')}`,
   );
-  return FAULT_KINDS.filter((kind) => {
+  return GENERATED_FAULT_KINDS.filter((kind) => {
     if (foreign.includes(kind) || choice[kind] === false) return false;
     const why = faults[kind]!({ outside, members });
     if (why === undefined) return true;

@@ -1,5 +1,5 @@
-import { FAULT_TARGETS } from '../../../checkers/core/exercise/fault-touch.js';
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { findFaultKind } from '../../history/fault-kinds.js';
 import type { ScenarioExpectation } from '../scenario/scenario.js';
 import { listViolatedRules, type SeedTally } from './tally.js';
 
@@ -82,15 +82,12 @@ function whyTooLittleExercise(tally: SeedTally): string | undefined {
   return `${tally.starvedRuns} of ${tally.runs} runs exercised too little to show a bug. Find out why so few operations succeed, raise limits.timeout in a system file, or leave out kinds of fault with --without-faults`;
 }
 
-/** A delay affects any message that is sent, so only these faults show that the nodes cope with an unreachable peer. */
-const CUTTING_FAULTS = ['partition', 'loss'];
-
 /** Nodes that send each other nothing are immune to faults on messages, so those need no effect. */
 function whyFaultsMissed({ fired, talkingRuns }: SeedTally): string | undefined {
   const planned = Object.keys(fired)
-    .filter((kind) => talkingRuns > 0 || FAULT_TARGETS[kind] !== 'message')
+    .filter((kind) => talkingRuns > 0 || findFaultKind(kind)?.target !== 'message')
     .sort();
-  const missed = [planned, planned.filter((kind) => CUTTING_FAULTS.includes(kind))].find(
+  const missed = [planned, planned.filter((kind) => findFaultKind(kind)?.cutsOffPeers)].find(
     (kinds) => kinds.length > 0 && kinds.every((kind) => fired[kind] === 0),
   );
   if (missed === undefined) return undefined;

@@ -209,7 +209,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       for (const id of nodes.keys()) start(id);
     },
     applyFault(action, immediately) {
-      if (stopping || action.do === 'reset') return;
+      if (stopping || action.do === 'machine') return;
       if (action.do === 'cut') return disconnectAll();
       if (action.do === 'clock') return host.setClock?.(action.node, action.skew);
       if (action.do === 'disk') return host.setDisk?.(action.node, action.faults);
@@ -229,7 +229,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
         if (what === 'kill') {
           node.killed = true;
           node.ready = false;
-          host.end(id, node.incarnation, immediately ? 'kill' : 'kill soon');
+          host.end(id, node.incarnation, immediately ? 'kill' : 'kill soon', action.losesPower);
         } else host.pause(id, node.incarnation, what === 'pause');
         if (what === 'resume' && !node.ready) awaitReady(id);
       }

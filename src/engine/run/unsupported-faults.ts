@@ -1,5 +1,6 @@
 import { traitsOf } from '../../history/traits.js';
 import type { UnsupportedHosts } from '../../runtime/faults/fault.js';
+import { findUnsupportedHosts } from '../../runtime/faults/host-support.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import { findUnsupportedMemberFault } from '../../runtime/members/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -28,7 +29,7 @@ export function findUnsupportedFault(host: keyof UnsupportedHosts, scenario: Hos
     const why =
       hasDiskTrigger && host === 'nats'
         ? 'only a simulated disk can trigger a fault'
-        : FAULTS[fault]!.unsupported?.(options)[host];
+        : findUnsupportedHosts(FAULTS[fault]!, options, { hasMembers: members !== undefined })[host];
     if (why === undefined) continue;
     return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
   }

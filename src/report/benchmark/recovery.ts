@@ -1,3 +1,4 @@
+import { isFaultGenerator } from '../../history/fault-kinds.js';
 import type { History } from '../../history/history.js';
 import { findFirstIndex } from '../../support/numbers.js';
 import { createDisturbanceTest, learnBaseline, type TimedOutcome } from './baseline.js';
@@ -93,7 +94,7 @@ function findFaults(history: History, period: MeasuredPeriod): RecordedFault[] {
     }
     const { name, options } = history.body(row) as { name?: string; options?: { nodes?: unknown } };
     // The faults that `random` generates have their own events.
-    if (name === 'random' || name === 'nemesis' || (k === 'strike' && time < period.start)) continue;
+    if (isFaultGenerator(name) || (k === 'strike' && time < period.start)) continue;
     const targets = Array.isArray(options?.nodes) ? ` ${options.nodes.join(', ')}` : '';
     faults.push({ label: `${name}${targets}`, start: time, isLasting: k === 'begin' });
     if (k === 'begin') active.set(number, faults.at(-1)!);

@@ -1,4 +1,5 @@
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { findFaultKind, isFaultGenerator } from '../../history/fault-kinds.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
 import { findUnrepairedTruncation } from './crash-label.js';
@@ -33,8 +34,8 @@ export const faultSpansOf = oncePerHistory((history: History): FaultSpan[] => {
     open.delete(key);
     if (kind === end || kind === start) continue;
     const { name, nodes } = kind === begin ? describeFaultEvent(history, row) : { name: 'down', nodes: [node ?? '?'] };
-    // A node's own crash and restart say exactly when it was down, but a member has neither. The other two only generate faults.
-    if ((name === 'crash' && recordsTestedProcesses) || name === 'random' || name === 'nemesis') continue;
+    // A node's own crash and restart say exactly when it was down, but a member has neither.
+    if ((findFaultKind(name)?.stops === 'kill' && recordsTestedProcesses) || isFaultGenerator(name)) continue;
     const span = { begin: row, end: Number.POSITIVE_INFINITY, name, nodes };
     spans.push(span);
     open.set(key, span);

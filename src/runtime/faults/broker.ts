@@ -10,9 +10,6 @@ export const brokerRestart: Fault<Record<string, never>> = {
   sample: () => ({ broker: 'restart' }),
   decide: () => undefined,
   actions: () => ({ begin: [{ do: 'cut' }], end: [] }),
-  unsupported: () => ({
-    sim: 'the simulator has no broker',
-    server: 'Touchstone can only restart its embedded broker',
-  }),
+  unsupported: () => ({ server: 'Touchstone can only restart its embedded broker' }),
   breaks: () => ({ crashes: true }),
 };

@@ -1,9 +1,11 @@
+import type { FaultKind } from '../../history/fault-kinds.js';
 import { UserError } from '../../support/user-error.js';
+import type { MachineChange } from '../members/api/members.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
 
 /**
- * The interface that every fault implements. Each fault has its own file and an entry in registry.ts. Faults are pure:
- * they return decisions and actions, and the relay applies them.
+ * The interface that every fault implements. Each fault has an entry in registry.ts and a row in FAULT_KINDS. Faults are
+ * pure: they return decisions and actions, and the relay applies them.
  */
 
 /** The properties of an in-flight message that a fault can see. */
@@ -36,7 +38,7 @@ export interface FaultDecision {
 
 /** One kind of fault. `Options` is its parsed configuration, which is also recorded in the history. */
 export interface Fault<Options = unknown> {
-  name: string;
+  name: FaultKind;
   /** A one-line description of the fault and its options, for `touchstone list` and the reference manual. */
   says: string;
   /** JSON Schema of the value under the fault's name in a scenario. */
@@ -60,7 +62,7 @@ export interface Fault<Options = unknown> {
   outside?(options: Options): OutsideAction;
   /** Returns whether the fault cuts a channel. It is asked for the members of a cluster, whose traffic bypasses the relay. */
   cuts?(options: Options, from: string, to: string): boolean;
-  /** Returns the hosts that cannot inject the fault. Omitted if every host can. */
+  /** Returns the hosts that cannot inject the fault, beyond those that its row in FAULT_KINDS rules out. */
   unsupported?(options: Options): UnsupportedHosts;
   /** Returns a random instance as a scenario entry, such as `{crash: 'n2'}`. `random` and `nemesis` require this. */
   sample?(targets: FaultTargets, random: (purpose: string) => number): Record<string, unknown>;
@@ -114,10 +116,9 @@ export interface GeneratedFault {
  * and `start` also apply to clients.
  */
 export type NodeAction =
-  /** With `losesPower`, a killed member of a cluster keeps only the writes that it has synced. */
+  /** With `losesPower`, the disk loses unsynced writes, whatever the system tolerates. */
   | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string; losesPower?: true }
-  /** Resets a member's connections to the other members. */
-  | { do: 'reset'; node: string }
+  | ({ do: 'machine' } & MachineChange)
   /** An undefined `skew` restores the correct time. */
   | { do: 'clock'; node: string; skew: ClockSkew | undefined }
   | { do: 'disk'; node: string; faults: DiskFaults }

@@ -1,8 +1,9 @@
+import { FAULT_KINDS } from '../../history/fault-kinds.js';
 import { parseDuration } from '../node-api/duration.js';
 import { integerIn } from '../node-api/random.js';
 import { type BrokenGuarantees, type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
+import { findUnsupportedHosts, resolveFaultEntry } from './host-support.js';
 import { lessThanAThird } from './partition-shapes.js';
-import { resolveFaultEntry } from './random.js';
 
 interface NemesisOptions {
   /** The name of the fault to inject. */
@@ -56,7 +57,7 @@ export function createNemesisFault(registry: Readonly<Record<string, Fault>>): F
         of: fault.name,
         interval,
         breaks: fault.breaks(options),
-        impossible: fault.unsupported?.(options) ?? {},
+        impossible: findUnsupportedHosts(fault, options, targets),
       };
     },
     decide: () => undefined,
@@ -84,7 +85,7 @@ function sampleEntry(fault: Fault, targets: FaultTargets, random: Random): Recor
     .sort((a, b) => a.rank - b.rank)
     .map(({ node }) => node);
   if (fault.name === 'partition') return { partition: samplePartition(nodes, random), drop: true };
-  if (!['crash', 'pause', 'power-loss'].includes(fault.name)) return fault.sample!(targets, random);
+  if (FAULT_KINDS[fault.name].stops === undefined) return fault.sample!(targets, random);
   const majority = Math.floor(nodes.length / 2) + 1;
   const counts = [1, Math.max(1, nodes.length - majority), majority, nodes.length];
   return { [fault.name]: nodes.slice(0, pick(counts, random('count'))) };

@@ -1,5 +1,7 @@
+import { FAULT_KINDS } from '../../history/fault-kinds.js';
 import { keyedRandom, randomSequence } from '../node-api/random.js';
 import type { FaultStartContext } from './fault.js';
+import { findUnsupportedHosts, resolveFaultEntry } from './host-support.js';
 import { FAULTS } from './registry.js';
 
 const targets = {
@@ -85,23 +87,39 @@ test('every fault accepts its own random samples', () => {
   }
 });
 
-test('faults name the hosts that do not support them', () => {
-  const hosts = Object.values(FAULTS).flatMap((fault) => {
-    if (fault.sample === undefined) return [];
-    const { [fault.name]: value, ...siblings } = fault.sample(targets, () => 0.3);
-    const where = Object.keys(fault.unsupported?.(fault.resolve(value, siblings, withMembers)) ?? {});
-    return where.length === 0 ? [] : [`${fault.name}: ${where.join(', ')}`];
-  });
-  expect(hosts.sort()).toEqual([
-    'bit-flip: nats',
-    'broker: sim, server',
-    'disk-full: nats',
-    'failed-sync: nats',
-    'reset-connections: nats',
-    'skew: nats',
-    'slow-sync: nats',
-    'torn-write: nats',
-  ]);
+test.each([
+  ['crash', targets, []],
+  ['broker', targets, ['sim', 'server']],
+  ['skew', withMembers, ['nats']],
+  ['torn-write', targets, ['nats']],
+  ['power-loss', targets, ['nats']],
+  ['power-loss', withMembers, []],
+  ['reset-connections', withMembers, ['nats']],
+])('%s names the hosts that do not support it', (name, system, hosts) => {
+  const fault = FAULTS[name]!;
+  const options = resolveFaultEntry(
+    fault,
+    fault.sample!(system, () => 0.3),
+    system,
+  );
+  expect(Object.keys(findUnsupportedHosts(fault, options, system))).toEqual(hosts);
+});
+
+test('a fault that no host has for nodes is rejected, also inside a generator', () => {
+  const message = 'reset-connections is not supported on nodes: only members have connections';
+  expect(() => resolveFaultEntry(FAULTS['reset-connections']!, { 'reset-connections': 'n1' }, targets)).toThrow(
+    message,
+  );
+  expect(() => resolveFaultEntry(FAULTS.nemesis!, { nemesis: 'reset-connections' }, targets)).toThrow(message);
+});
+
+test('every fault is registered under its name, and its row has what its target needs', () => {
+  for (const [kind, { target, diskEvent, memberMiss, hosts, search }] of Object.entries(FAULT_KINDS)) {
+    expect(FAULTS[kind]!.name).toBe(kind);
+    expect([kind, diskEvent !== undefined]).toEqual([kind, target === 'disk']);
+    if (target === 'machine') expect([kind, memberMiss]).toEqual([kind, expect.any(String)]);
+    for (const host of search?.hosts ?? []) expect([kind, host, hosts[host]]).toEqual([kind, host, 'yes']);
+  }
 });
 
 describe('random faults', () => {

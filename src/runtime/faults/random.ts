@@ -14,6 +14,7 @@ import {
   type GeneratedFault,
   type UnsupportedHosts,
 } from './fault.js';
+import { findUnsupportedHosts, resolveFaultEntry } from './host-support.js';
 
 interface RandomOptions {
   /** Time between the starts of consecutive faults. */
@@ -26,7 +27,7 @@ interface RandomOptions {
   lasts: DurationDistribution;
   /** The union of `breaks` over the faults in `of`. */
   breaks: BrokenGuarantees;
-  /** The union of `unsupported` over the faults in `of`. The history records it under this key. */
+  /** The union of the unsupported hosts of the faults in `of`. The history records it under this key. */
   impossible: UnsupportedHosts;
 }
 
@@ -134,7 +135,8 @@ function resolve(
     of[name] = (of[name] ?? 0) + weight;
     for (const [what, broken] of Object.entries(fault.breaks(options)))
       if (broken) breaks[what as keyof BrokenGuarantees] = true;
-    for (const [host, why] of Object.entries(fault.unsupported?.(options) ?? {})) impossible[host as 'sim'] ??= why;
+    for (const [host, why] of Object.entries(findUnsupportedHosts(fault, options, targets)))
+      impossible[host as 'sim'] ??= why;
   }
   const lasts = parsePositiveDistribution(config.for, 'for');
   return {
@@ -159,12 +161,6 @@ function locateErrors(path: (string | number)[], resolveOne: () => WeightedFault
     if (!(error instanceof FaultError)) throw error;
     throw new FaultError(error.message, path, error.unknown);
   }
-}
-
-/** Parses a scenario entry of this fault into its options. */
-export function resolveFaultEntry(fault: Fault, entry: Record<string, unknown>, targets: FaultTargets): unknown {
-  const { [fault.name]: value, ...siblings } = entry;
-  return fault.resolve(value, siblings, targets);
 }
 
 function parseInterval({ rate, every }: RandomConfig): DurationDistribution {

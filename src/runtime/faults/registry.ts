@@ -1,12 +1,12 @@
-import { bitFlip } from './bit-flip.js';
+import type { FaultKind, FaultKindOn } from '../../history/fault-kinds.js';
 import { brokerRestart } from './broker.js';
 import { crash } from './crash.js';
 import { delay } from './delay.js';
-import { diskFull } from './disk-full.js';
+import { bitFlip, diskFull, failedSync, slowSync, tornWrite } from './disk-fault.js';
 import { duplicate } from './duplicate.js';
-import { failedSync } from './failed-sync.js';
 import type { Fault } from './fault.js';
 import { loss } from './loss.js';
+import { resetConnections } from './machine-fault.js';
 import { createNemesisFault } from './nemesis.js';
 import { outsideCommand, proxyCut, proxyLoseReply, proxyStall } from './outside.js';
 import { partition } from './partition.js';
@@ -14,10 +14,7 @@ import { pause } from './pause.js';
 import { powerLoss } from './power-loss.js';
 import { createRandomFault } from './random.js';
 import { reorder } from './reorder.js';
-import { resetConnections } from './reset-connections.js';
 import { skew } from './skew.js';
-import { slowSync } from './slow-sync.js';
-import { tornWrite } from './torn-write.js';
 
 const BASIC_FAULTS = {
   broker: brokerRestart,
@@ -40,7 +37,7 @@ const BASIC_FAULTS = {
   cut: proxyCut,
   stall: proxyStall,
   'lose-reply': proxyLoseReply,
-};
+} satisfies Record<Exclude<FaultKind, FaultKindOn<'generator'>>, Fault>;
 
 /** All faults, by the name used in scenarios. */
 export const FAULTS: Readonly<Record<string, Fault>> = {

@@ -51,9 +51,6 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
     begin: nodes.map((node) => ({ do: 'clock', node, skew })),
     end: nodes.map((node) => ({ do: 'clock', node, skew: undefined })),
   }),
-  unsupported: () => ({
-    nats: "all processes on a machine share one clock, so a single node's clock cannot be changed",
-  }),
   breaks: () => ({}),
 };
 

@@ -28,11 +28,12 @@ export interface Host {
   /**
    * Ends an incarnation; the listener's `exited` follows. `stop` requests a clean exit and kills the node after two
    * seconds. `kill` crashes it at exactly this point in its execution, and `kill soon` at some point shortly after.
+   * With `losesPower`, a simulated disk loses unsynced writes even if the system does not tolerate that.
    */
-  end(node: string, incarnation: number, how: 'stop' | 'kill' | 'kill soon'): void;
+  end(node: string, incarnation: number, how: 'stop' | 'kill' | 'kill soon', losesPower?: boolean): void;
   /** Suspends or resumes an incarnation. It keeps all its state. */
   pause(node: string, incarnation: number, paused: boolean): void;
-  /** Skews a node's clock, or restores it. This method and the next two are optional: see Fault.unsupported. */
+  /** Skews a node's clock, or restores it. This method and the next two are optional: see FAULT_KINDS. */
   setClock?(node: string, skew: ClockSkew | undefined): void;
   /** Changes the faults of a node's disk. */
   setDisk?(node: string, faults: DiskFaults): void;

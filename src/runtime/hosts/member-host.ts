@@ -1,5 +1,5 @@
 import type { MemberLoss } from '../../history/member-losses.js';
-import type { MemberChannel, MemberFault } from '../members/api/members.js';
+import type { MachineChange, MemberChannel, MemberFault } from '../members/api/members.js';
 import type { PacketExchanges } from '../network/streams/exchanges.js';
 
 /**
@@ -18,8 +18,8 @@ export interface MemberHost {
   /** Kills a member, if it is running. After a crash it keeps all its writes, and after a power loss only the synced ones. */
   end(member: string, how: 'crash' | 'power-loss'): void;
   pause(member: string, paused: boolean): void;
-  /** Resets a member's connections to the other members. Only the simulator can. */
-  resetConnections?(member: string): void;
+  /** Begins or ends a fault on a member's machine. Only the simulator can. */
+  changeMachine?(change: MachineChange): void;
   /** Cuts exactly these channels, and restores all others. */
   cut(channels: readonly MemberChannel[]): void;
   /** Called once the members serve requests. Makes their writes so far durable, and runs `outside.setup`. */

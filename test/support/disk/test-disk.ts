@@ -22,7 +22,7 @@ export function createTestDisk(seed: number) {
 
   function crash(): void {
     incarnation++;
-    disk.crash();
+    disk.end('prefix');
   }
 
   /** Syncs a handle and waits. Returns false if the sync failed or the incarnation has ended. */

@@ -26,7 +26,7 @@ export const FAULT_KIND_LABELS = {
 
 export type FaultKind = keyof typeof FAULT_KIND_LABELS;
 
-export const FAULT_KINDS = Object.keys(FAULT_KIND_LABELS) as FaultKind[];
+export const GENERATED_FAULT_KINDS = Object.keys(FAULT_KIND_LABELS) as FaultKind[];
 export const DISK_FAULT_KINDS: readonly FaultKind[] = ['torn-write', 'failed-sync', 'slow-sync', 'disk-full'];
 
 /** The kinds that the user has turned on or off. The system decides about the others. */
@@ -55,7 +55,7 @@ export function withPrerequisites(kind: FaultKind): FaultKind[] {
  */
 export function stateFaultChoice(choice: FaultChoice): { tolerates?: Partial<FaultModel> } {
   const tolerates: Partial<FaultModel> = {};
-  for (const kind of FAULT_KINDS) {
+  for (const kind of GENERATED_FAULT_KINDS) {
     const [key, isOn] = [TOLERATES_KEYS[kind], choice[kind]];
     if (key === undefined || isOn === undefined) continue;
     if (isOn || kind === 'reorder' || kind === 'power-loss') tolerates[key] = isOn;
@@ -97,7 +97,7 @@ export function selectFaultKinds(
     skew: skew ?? setup.skew === true,
     ...faults,
     ...Object.fromEntries(
-      FAULT_KINDS.filter((kind) => profile.faultKinds?.includes(kind) === false).map((kind) => [kind, false]),
+      GENERATED_FAULT_KINDS.filter((kind) => profile.faultKinds?.includes(kind) === false).map((kind) => [kind, false]),
     ),
   };
 }
@@ -136,7 +136,7 @@ export function listOmittedFaults(
     DISK_FAULT_KINDS.includes(kind)
       ? isNonEmpty(space.profile.diskCalls)
       : kind !== 'reset-connections' || traitsOf(system.spec).hasMembers;
-  return FAULT_KINDS.filter((kind) => isRelevant(kind) && !selections.some((isOn) => isOn[kind]));
+  return GENERATED_FAULT_KINDS.filter((kind) => isRelevant(kind) && !selections.some((isOn) => isOn[kind]));
 }
 
 export function isAllowedFault(fault: FaultEntry, { excluded }: Tolerances): boolean {
@@ -144,5 +144,7 @@ export function isAllowedFault(fault: FaultEntry, { excluded }: Tolerances): boo
 }
 
 export function labelFaultKinds(faults: readonly FaultEntry[]): string[] {
-  return FAULT_KINDS.filter((kind) => faults.some((fault) => kind in fault)).map((kind) => FAULT_KIND_LABELS[kind]);
+  return GENERATED_FAULT_KINDS.filter((kind) => faults.some((fault) => kind in fault)).map(
+    (kind) => FAULT_KIND_LABELS[kind],
+  );
 }

@@ -18,7 +18,7 @@ export interface MemberStates {
  * the given members listen, unless `isWanted` has become false.
  */
 export function createMemberStates(
-  host: Pick<MemberHost, 'start' | 'end' | 'pause' | 'resetConnections'>,
+  host: Pick<MemberHost, 'start' | 'end' | 'pause' | 'changeMachine'>,
   stages: readonly (readonly string[])[],
   whenListening: (members: string[], isWanted: () => boolean, then: () => void) => void,
 ): MemberStates {
@@ -57,8 +57,8 @@ export function createMemberStates(
         host.end(name, action.losesPower ? 'power-loss' : 'crash');
       } else if (action.do === 'start') {
         if (--member.crashes === 0) start(name, member);
-      } else if (action.do === 'reset') {
-        host.resetConnections?.(name);
+      } else if (action.do === 'machine') {
+        host.changeMachine?.(action);
       } else if (action.do === 'pause' || action.do === 'resume') {
         const hasChanged = action.do === 'pause' ? ++member.pauses === 1 : --member.pauses === 0;
         if (hasChanged && member.state === 'running') host.pause(name, member.pauses > 0);

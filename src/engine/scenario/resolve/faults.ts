@@ -1,5 +1,6 @@
 import { BUSIEST, FOLLOWER } from '../../../runtime/faults/dynamic-targets.js';
 import { type Fault, FaultError, type PlannedFault } from '../../../runtime/faults/fault.js';
+import { findUnsupportedHosts, resolveFaultEntry } from '../../../runtime/faults/host-support.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
@@ -78,7 +79,7 @@ function resolveFault(
       : resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']);
   const options = resolveOptions(document, fault, name, entry, withDynamicTargets(names, entry), path);
   if (trigger === undefined || options === undefined) return undefined;
-  const why = fault.unsupported?.(options.value)[names.host as 'sim'];
+  const why = findUnsupportedHosts(fault, options.value, names)[names.host as 'sim'];
   if (why !== undefined) {
     const message = `${name} is not supported on host: ${names.host}: ${why}`;
     document.report({ path: [...path, name], key: true, message, expected: 'another fault, or another host' });
@@ -143,10 +144,10 @@ function resolveOptions(
 ): { value: unknown } | undefined {
   if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
   if (!document.isValid([...path, name])) return undefined;
-  const siblings = Object.entries(entry).filter(([key]) => key !== name && !Object.hasOwn(FAULT_TIMING_SCHEMAS, key));
+  const withoutTiming = Object.entries(entry).filter(([key]) => !Object.hasOwn(FAULT_TIMING_SCHEMAS, key));
   try {
     return {
-      value: fault.resolve(entry[name], Object.fromEntries(siblings), {
+      value: resolveFaultEntry(fault, Object.fromEntries(withoutTiming), {
         nodes,
         clients,
         roles,

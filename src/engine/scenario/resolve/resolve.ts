@@ -5,7 +5,6 @@ import { traitsOf } from '../../../history/traits.js';
 import { accountsByCluster } from '../../../runtime/clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
-import { powerLoss } from '../../../runtime/faults/power-loss.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import type { ConfigError, System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
@@ -75,10 +74,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       names.roles,
       names.messages,
       names.events,
-      // The faults of an outside system or a cluster reserve their names only in scenarios that have one.
-      Object.values(registries.faults).flatMap((fault) =>
-        (fault.outside && !plans.outside) || (fault === powerLoss && !members) ? [] : fault.name,
-      ),
+      // The faults of an outside system reserve their names only in scenarios that have one.
+      Object.values(registries.faults).flatMap((fault) => (fault.outside && !plans.outside ? [] : fault.name)),
       names.outside?.faults ?? [],
       names.outside?.proxies ?? [],
     ].flat(),

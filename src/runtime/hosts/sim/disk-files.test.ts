@@ -142,7 +142,7 @@ test('a process that exits loses nothing, and a bit can flip in any file', () =>
     const files = mount();
     put(files, 'a', 'xx');
     put(files, 'b', 'xx');
-    disk.close();
+    disk.end('none', 'exit');
     disk.faults.flip = 1;
     crash();
     const changed = Object.keys(read()).filter((path) => read()[path] !== 'xx');

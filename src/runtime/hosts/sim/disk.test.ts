@@ -22,7 +22,7 @@ function setup(faults: DiskFaults = {}, seed = 1) {
   };
   const crash = () => {
     incarnation++;
-    simulated.crash();
+    simulated.end('prefix');
   };
   const run = () => {
     while (queue.step());

@@ -1,13 +1,27 @@
 import type { Disk } from '../../node-api/disk.js';
 import { type DurationDistribution, sampleDuration } from '../../node-api/duration.js';
-import type { DiskCall } from '../../node-api/machine-faults.js';
-import { DEFAULT_TEAR_PROBABILITY, type DiskFaults } from '../../node-api/machine-faults.js';
-import { integerIn, keyedRandom } from '../../node-api/random.js';
-import { createDiskContents, type DiskContents, tearPointsOf } from './disk-contents.js';
+import type { DiskCall, DiskFaults } from '../../node-api/machine-faults.js';
+import { keyedRandom } from '../../node-api/random.js';
+import { createDiskContents } from './disk-contents.js';
+import { createDiskDamage, type FileInode } from './disk-damage.js';
 import { createDiskTree, type DiskEntry, type Inode } from './disk-tree.js';
 import type { EventQueue } from './event-queue.js';
 
-/** A node's simulated disk, which persists across its incarnations. specs/README.md states what a crash may lose. */
+/**
+ * What a disk loses when its machine's process ends. Synced changes always survive.
+ *
+ * - `none`: every change survives. A node's changes become durable. A member's stay in the cache, where a later power
+ *   loss finds them. This is an exit, the crash of a member, and that of a node whose system has `powerLoss: false`.
+ * - `prefix`: a random prefix survives of each file's unsynced writes, and of the unsynced directory changes. The next
+ *   write may be torn. This is every other crash of a node. specs/README.md states it for the authors of nodes.
+ * - `all`: every unsynced write is lost, and all directory changes survive, as on the lossy disk of a real member. This is
+ *   the power loss of a member. While `torn-write` is active, it becomes `prefix`.
+ *
+ * While `bit-flip` is active, a crash also flips bits of what survives. A failed sync loses data at once: see `markSyncFailed`.
+ */
+export type DiskLoss = 'none' | 'prefix' | 'all';
+
+/** The simulated disk of a node or a member, which persists across its incarnations. */
 export interface SimulatedDisk {
   /**
    * Returns an incarnation's access to the disk. A change or sync is skipped if `allowCall` returns false. Sync callbacks
@@ -24,19 +38,10 @@ export interface SimulatedDisk {
   readonly faults: DiskFaults;
   /** Predicts the latency, in ns, and the outcome of the sync after the next `skipped`, given the current faults. */
   predictSync(skipped: number): { latency: number; fails: boolean };
-  /**
-   * Simulates a crash. After a power loss, which is the default, only a prefix survives of each file's unsynced writes and of
-   * the unsynced directory changes. Otherwise they all do.
-   */
-  crash(isPowerLoss?: boolean): void;
-  /** Ends an incarnation, and leaves its unsynced changes in the cache, where a later power loss finds them. */
-  detach(): void;
+  /** Ends an incarnation. `how` is `exit` if the process ended by itself or on request, which corrupts nothing. */
+  end(loss: DiskLoss, how?: 'crash' | 'exit'): void;
   /** Makes all changes so far durable. */
   writeBack(): void;
-  /** Undoes every unsynced write of a detached disk, but keeps all directory changes. */
-  dropUnsyncedWrites(): void;
-  /** Simulates a process exit. The machine keeps running, so all unsynced changes eventually reach the disk. */
-  close(): void;
 }
 
 export interface FileAttributes {
@@ -77,8 +82,6 @@ const SYNC_LATENCY: DurationDistribution = { uniform: [50_000, 2_000_000] };
 const MAX_FILE_MIB = 256;
 const MAX_LENGTH_TIB = 1;
 
-type FileInode = Inode & { contents: DiskContents };
-
 export function createSimulatedDisk(
   node: string,
   seed: number,
@@ -86,8 +89,8 @@ export function createSimulatedDisk(
   recordEvent: DiskEventRecorder,
   /** Called at the end of each call, when a crash would find the disk in a consistent state. A sync has then only begun. */
   afterCall: (call: DiskCall) => void = () => {},
-  /** See `markSyncFailed`. */
-  writesWholePages = false,
+  /** True for a member's disk. See SimulatorOptions.keepsCache. */
+  keepsCache = false,
 ): SimulatedDisk {
   const tree = createDiskTree();
   const unnamed: FileInode = { number: 0, path: '', contents: createDiskContents(), lastChange: 0 };
@@ -102,6 +105,13 @@ export function createSimulatedDisk(
   const waiting = new Map<Inode, SyncCallback[]>();
 
   const allFiles = () => [unnamed, ...new Set(tree.list().map(({ inode }) => inode))].filter(isFile);
+  const damage = createDiskDamage({
+    tree,
+    faults,
+    allFiles,
+    randomFor,
+    record: (kind, fields, file = unnamed) => record(kind, file, fields),
+  });
 
   function record(kind: string, inode: Inode, fields: Record<string, unknown> = {}): void {
     recordEvent(incarnation, kind, inode === unnamed ? fields : { file: inode.path, inode: inode.number, ...fields });
@@ -148,48 +158,10 @@ export function createSimulatedDisk(
         contents?.markSynced(writes);
         const changes = tree.markSynced(lastChange);
         record('sync', inode, changes > 0 ? { writes, changes } : { writes });
-      } else record('failed', inode, { writes, lost: contents?.markSyncFailed(writes, writesWholePages) ?? 0 });
+      } else record('failed', inode, { writes, lost: contents?.markSyncFailed(writes, keepsCache) ?? 0 });
       if (next.length > 0) startSync(inode, next);
       for (const done of batch) done(error);
     });
-  }
-
-  function loseDirectoryChanges(): void {
-    const unsynced = tree.countUnsynced();
-    const kept = integerIn(randomFor('journal')(crashes), 0, unsynced);
-    tree.rollBack(kept);
-    if (kept < unsynced) recordEvent(incarnation, 'undone', { changes: unsynced - kept });
-  }
-
-  /** Keeps a random number of a file's unsynced writes whole, and possibly a part of the next one. */
-  function loseWrites(file: FileInode): void {
-    const { unsynced } = file.contents;
-    const sample = (purpose: string) => randomFor(purpose, file)(crashes);
-    const tear = sample('torn') < (faults.tear ?? DEFAULT_TEAR_PROBABILITY);
-    const whole = integerIn(
-      sample('kept'),
-      0,
-      unsynced.length - (tear && tearPointsOf(unsynced.at(-1)).count > 0 ? 1 : 0),
-    );
-    const [next, writes] = [unsynced[whole], unsynced.length - whole];
-    const points = tearPointsOf(next);
-    const part = tear && points.count > 0 ? points.nth(integerIn(sample('part'), 0, points.count - 1)) : 0;
-    const bytes = file.contents.rollBack(whole, part);
-    if (writes > 0) record('lost', file, { writes, bytes });
-    if (part > 0 && next?.kind === 'write') record('torn', file, { at: next.at, bytes: part });
-  }
-
-  /** Every stored bit is equally likely to flip. */
-  function flipBits(files: readonly FileInode[]): void {
-    const bitsOf = ({ contents }: FileInode) => contents.length() * 8;
-    const total = files.reduce((sum, file) => sum + bitsOf(file), 0);
-    for (let nth = 0; nth < (faults.flip ?? 0) && total > 0; nth++) {
-      let bit = integerIn(randomFor('flip')(crashes * 64 + nth), 0, total - 1);
-      let index = 0;
-      while (bit >= bitsOf(files[index]!)) bit -= bitsOf(files[index++]!);
-      files[index]!.contents.flip(bit);
-      record('flipped', files[index]!, { at: Math.floor(bit / 8), bit: bit % 8 });
-    }
   }
 
   function writeBack(): void {
@@ -197,7 +169,15 @@ export function createSimulatedDisk(
     for (const { contents } of allFiles()) contents.markSynced(contents.unsynced.length);
   }
 
-  function detach(): void {
+  function end(loss: DiskLoss, how: 'crash' | 'exit' = 'crash'): void {
+    const isTorn = loss === 'prefix' || (loss === 'all' && faults.tear === 1);
+    const isCorrupted = how === 'crash' && Boolean(faults.flip);
+    // The count keys the random choices, so recorded runs depend on which ends advance it.
+    if (isTorn || isCorrupted || (how === 'crash' && !keepsCache)) crashes++;
+    if (isTorn) damage.keepPrefix(crashes);
+    else if (loss === 'all') damage.dropAllWrites();
+    else if (isCorrupted || !keepsCache) writeBack();
+    if (isCorrupted) damage.flipBits(crashes);
     waiting.clear();
     incarnation = 0;
   }
@@ -286,29 +266,8 @@ export function createSimulatedDisk(
       latency: latencyOf(syncCount + skipped + 1),
       fails: isFailure(syncCount + skipped + 1),
     }),
-    crash(isPowerLoss = true) {
-      crashes++;
-      if (isPowerLoss) {
-        loseDirectoryChanges();
-        for (const file of allFiles()) loseWrites(file);
-      } else writeBack();
-      flipBits(allFiles());
-      detach();
-    },
-    detach,
+    end,
     writeBack,
-    dropUnsyncedWrites() {
-      tree.markSynced(Number.POSITIVE_INFINITY);
-      for (const file of allFiles()) {
-        const writes = file.contents.unsynced.length;
-        const bytes = file.contents.rollBack(0, 0);
-        if (writes > 0) record('lost', file, { writes, bytes });
-      }
-    },
-    close() {
-      writeBack();
-      detach();
-    },
   };
 }
 

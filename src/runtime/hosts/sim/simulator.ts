@@ -27,7 +27,7 @@ export interface SimulatorOptions {
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
   /**
-   * Whether an exit after a disk error leaves unsynced writes in the cache, where a later power loss finds them. The next
+   * Whether the end of a process leaves unsynced writes in the cache, where a later power loss finds them. The next
    * incarnation may then write to the same pages, so the cache is modelled in whole pages.
    */
   keepsCache?: boolean;
@@ -42,7 +42,7 @@ export interface Simulator extends Host {
   kind: 'sim';
   readonly network: StreamNetwork;
   machineOf(node: string): Readonly<Machine>;
-  /** Ends a machine's program, if it has one, without notifying the listener. The caller decides what the disk loses. */
+  /** Crashes a member's program, if it has one, without notifying the listener. A power loss drops all unsynced writes. */
   halt(node: string, losesPower: boolean): void;
   /** Advances virtual time until `done()` returns true or no actions are left. Throws NotSimulableError. */
   run(done: () => boolean): void;
@@ -204,19 +204,20 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     if (!remove(node, instance)) return;
     const machine = machineOf(node);
     if (!instance.hasDiskError) {
-      machine.disk.close();
+      machine.disk.end('none', 'exit');
       return listener.exited(node, instance.incarnation, status);
     }
-    if (options.keepsCache) machine.disk.detach();
-    else machine.disk.crash(options.powerLoss);
+    if (options.keepsCache) machine.disk.end('none', 'exit');
+    else machine.disk.end(options.powerLoss === false ? 'none' : 'prefix');
     machine.bootedAt = queue.now() + REBOOT_TIME;
     listener.exited(node, instance.incarnation, { ...status, afterDiskError: true });
   }
 
   /** Ends an incarnation without warning. */
   function crash(node: string, instance: SimulatedNode): void {
-    if (!remove(node, instance, options.powerLoss !== false)) return;
-    machineOf(node).disk.crash(options.powerLoss);
+    const losesPower = options.powerLoss !== false || instance.losesPower === true;
+    if (!remove(node, instance, losesPower)) return;
+    machineOf(node).disk.end(losesPower ? 'prefix' : 'none');
     const status = { code: null, signal: 'SIGKILL', planned: true };
     queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
   }
@@ -240,15 +241,16 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       const instance = running.get(node);
       if (instance !== undefined) remove(node, instance, losesPower);
       else network.detach(node, losesPower);
-      machineOf(node).disk.detach();
+      machineOf(node).disk.end(losesPower ? 'all' : 'none');
     },
-    end(node, incarnation, how) {
+    end(node, incarnation, how, losesPower) {
       const instance = running.get(node);
       if (instance?.incarnation !== incarnation) return;
+      instance.losesPower ||= losesPower;
       if (how === 'kill') return crash(node, instance);
       if (how === 'kill soon') return crashSoon(node, instance);
       remove(node, instance);
-      machineOf(node).disk.close();
+      machineOf(node).disk.end('none', 'exit');
       const status = { code: null, signal: 'SIGTERM', planned: true };
       queue.schedule(queue.now(), () => listener.exited(node, incarnation, status));
     },
@@ -307,4 +309,6 @@ interface SimulatedNode {
   /** The time at which the latest delivery will be consumed. */
   busyUntil: number;
   hasDiskError: boolean;
+  /** Set once a power loss has been ordered. The crash may follow a few calls later. */
+  losesPower?: boolean | undefined;
 }

@@ -1,3 +1,4 @@
+import type { FaultKind, FaultKindOn } from '../../../history/fault-kinds.js';
 import { parseDuration } from '../../node-api/duration.js';
 
 /** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
@@ -106,9 +107,16 @@ export type MemberChannel = readonly [from: string, to: string];
 
 /** What one fault acts on in a cluster. */
 export interface MemberFault {
-  /** The fault's name, such as `power-loss`. */
-  kind: string;
+  kind: FaultKind;
   members: readonly string[];
   /** The channels that it cuts. */
   channels: readonly MemberChannel[];
+}
+
+/** The beginning or the end of a fault on the simulated machine of one member. */
+export interface MachineChange {
+  node: string;
+  kind: FaultKindOn<'machine'>;
+  phase: 'begin' | 'end';
+  options: Record<string, unknown>;
 }

@@ -13,7 +13,7 @@ import { assembleCluster, planMembers } from '../cluster-layout.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';
 import { ADAPTER_MACHINE, createAdapterNodes } from './adapter-nodes.js';
-import { startCountingHits } from './fault-hits.js';
+import { MACHINE_EFFECTS, startCountingHits } from './fault-effects.js';
 import { formatMemberExit } from './install.js';
 import { createSimulatedMember } from './member.js';
 import { createAdapterProgram, type MemberSetup } from './programs.js';
@@ -78,6 +78,7 @@ export function createClusterSimulator(
     },
   );
   const soon = (action: () => void) => void simulator.schedule(simulator.now(), action);
+  const effectContext = { simulator, members: [...byName.keys()] };
 
   const members: MemberHost = {
     open(given) {
@@ -93,7 +94,8 @@ export function createClusterSimulator(
     start: (name) => byName.get(name)!.start(),
     end: (name, how) => byName.get(name)!.end(how === 'power-loss'),
     pause: (name, paused) => byName.get(name)!.pause(paused),
-    resetConnections: (name) => simulator.network.resetConnections(name, [...byName.keys()]),
+    changeMachine: ({ node, kind, phase, options }) =>
+      MACHINE_EFFECTS[kind][phase]?.(byName.get(node)!, effectContext, options),
     cut: simulator.network.cut,
     finishStartup() {
       for (const member of all) member.finishStartup();
@@ -103,7 +105,7 @@ export function createClusterSimulator(
       const count = startCountingHits(
         fault,
         fault.members.map((name) => byName.get(name)!),
-        simulator.network,
+        effectContext,
       );
       return (then) => {
         const hits = count();

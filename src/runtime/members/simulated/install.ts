@@ -91,7 +91,8 @@ function writeFiles(disk: SimulatedDisk, files: MemberFiles): void {
     mounted.write(0, 0, Buffer.from(text));
   }
   disk.attributes.set('.', { modifiedAt: EPOCH_SECONDS, mode: constants.S_IFDIR | 0o700 });
-  disk.close();
+  disk.writeBack();
+  disk.end('none', 'exit');
 }
 
 function copyDisk(source: SimulatedDisk, disk: SimulatedDisk): void {
@@ -109,5 +110,6 @@ function copyDisk(source: SimulatedDisk, disk: SimulatedDisk): void {
     firstNames.set(inode, path);
   }
   for (const [path, { mode }] of source.attributes) disk.attributes.set(path, { modifiedAt: EPOCH_SECONDS, mode });
-  disk.close();
+  disk.writeBack();
+  disk.end('none', 'exit');
 }

@@ -68,13 +68,6 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     if (isPaused) simulator().pause(name, incarnation, true);
   }
 
-  function damageDisk(losesPower: boolean): void {
-    const { disk } = machine();
-    if (losesPower && disk.faults.tear === 1) return disk.crash();
-    if (losesPower) disk.dropUnsyncedWrites();
-    if (disk.faults.flip) disk.crash(false);
-  }
-
   return {
     name,
     diskTrace,
@@ -93,7 +86,6 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       restart?.cancel();
       const peers = simulator().network.listPeers(name);
       simulator().halt(name, losesPower);
-      damageDisk(losesPower);
       ports.onLoss({ member: name, cause: losesPower ? 'power-loss' : 'crash', ...diskTrace.take(), peers });
     },
     pause(paused) {

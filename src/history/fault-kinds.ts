@@ -1,0 +1,300 @@
+import type { FaultModel } from './header.js';
+
+/** One row for each kind of fault. Checkers, reports, the search and the reference manual read their facts from here. */
+
+/** The name of a fault in a scenario. Each needs a row in `ROWS`, and an entry in src/runtime/faults/registry.ts. */
+export type FaultKind =
+  | 'partition'
+  | 'pause'
+  | 'delay'
+  | 'loss'
+  | 'reorder'
+  | 'duplicate'
+  | 'reset-connections'
+  | 'crash'
+  | 'power-loss'
+  | 'torn-write'
+  | 'failed-sync'
+  | 'slow-sync'
+  | 'disk-full'
+  | 'skew'
+  | 'bit-flip'
+  | 'broker'
+  | 'command'
+  | 'cut'
+  | 'stall'
+  | 'lose-reply'
+  | 'random'
+  | 'nemesis';
+
+/**
+ * What a fault acts on, which decides how a history shows that it had an effect. `machine` is the simulated machine of a
+ * member, and `proxy` one under `outside`. The effect of `unknown` cannot be observed. A `generator` only injects other faults.
+ */
+export type FaultTarget = 'message' | 'process' | 'disk' | 'machine' | 'proxy' | 'unknown' | 'generator';
+
+export type FaultHost = 'simulatedNodes' | 'realNodes' | 'simulatedMembers' | 'realMembers';
+
+/**
+ * `adapters` means that the host accepts the fault, but that it reaches only the clients and adapters, and no member.
+ * `refusal` is why the host rejects it, as a lowercase clause.
+ */
+export type HostSupport = 'yes' | 'adapters' | { refusal: string };
+
+export interface FaultKindRow {
+  /** What a report calls faults of this kind. */
+  label: string;
+  target: FaultTarget;
+  hosts: Readonly<Record<FaultHost, HostSupport>>;
+  /** For the target `disk`: the disk event that shows its effect. */
+  diskEvent?: string;
+  /** Completes the warning "fault 1 of the scenario ...", for a fault whose hits on members are counted and were 0. */
+  memberMiss?: string;
+  /** How it stops a process until it ends. */
+  stops?: 'kill' | 'pause';
+  /** It takes a node or its connections out of service, so shrinking keeps the operations just before it. */
+  isOutage?: true;
+  /** It shows that nodes cope with an unreachable peer. A search is undecided if none of these had an effect. */
+  cutsOffPeers?: true;
+  /** A request may never get a reply, so the clients of a generated scenario must time out. */
+  losesRequests?: true;
+  /** Absent if only a scenario file can inject the fault. */
+  search?: FaultSearch;
+}
+
+/** How `explore` generates a kind of fault. An ingredient in src/engine/explore/generate creates the entries. */
+export interface FaultSearch {
+  hosts: readonly FaultHost[];
+  /** Returns whether it is generated if neither `--with-faults` nor `--without-faults` names it. */
+  isDefault(system: SearchedSystem): boolean;
+  /** The key of `tolerates` that `--with-faults` sets. */
+  tolerates?: keyof FaultModel;
+  /** All kinds that it cannot occur without. */
+  prerequisites?: readonly FaultKind[];
+  /** The simulator causes it even without a fault entry, so `--without-faults` must clear the key of `tolerates`. */
+  occursUnasked?: true;
+  /** Ingredients use it without asking. If it is off, the generator removes it from what they create. */
+  isAssumed?: true;
+}
+
+export interface SearchedSystem {
+  tolerates: FaultModel;
+  /** Whether the pilot runs saw calls to a disk. */
+  usesDisk: boolean;
+  /** See SystemTraits. */
+  assumesOnlyPartitions: boolean;
+  /** Whether its state can be expected to outlive a process, even if no pilot run saw it use a disk. */
+  isServer: boolean;
+  /** Returns whether another kind is on, by a flag or by default. */
+  isOn(kind: FaultKind): boolean;
+}
+
+const EVERYWHERE = { simulatedNodes: 'yes', realNodes: 'yes', simulatedMembers: 'yes', realMembers: 'yes' } as const;
+/** The traffic between real members does not pass through the relay. */
+const ON_MESSAGES = { ...EVERYWHERE, realMembers: 'adapters' } as const;
+const onlySimulated = (refusal: string) => ({ ...EVERYWHERE, realNodes: { refusal }, realMembers: { refusal } });
+const onlyReal = (refusal: string) => ({ ...EVERYWHERE, simulatedNodes: { refusal }, simulatedMembers: { refusal } });
+const notOnNodes = (refusal: string) => ({ simulatedNodes: { refusal }, realNodes: { refusal } });
+const ON_DISKS = onlySimulated(
+  'Touchstone cannot inject faults into a real disk, and killing a process loses no writes',
+);
+const OUTSIDE = onlyReal('an outside system runs in real time');
+
+const SIMULATORS: readonly FaultHost[] = ['simulatedNodes', 'simulatedMembers'];
+const ALL_SEARCHES: readonly FaultHost[] = [...SIMULATORS, 'realMembers'];
+
+/** Messages and the titles of generated scenarios list kinds in this order. */
+const ROWS = {
+  partition: {
+    label: 'partitions',
+    target: 'message',
+    hosts: EVERYWHERE,
+    memberMiss: 'dropped no packet, because the separated members sent each other nothing',
+    isOutage: true,
+    cutsOffPeers: true,
+    search: { hosts: ALL_SEARCHES, isDefault: () => true, isAssumed: true },
+  },
+  pause: {
+    label: 'pauses',
+    target: 'process',
+    hosts: EVERYWHERE,
+    memberMiss: 'found no running member to pause',
+    stops: 'pause',
+    isOutage: true,
+    search: { hosts: ALL_SEARCHES, isDefault: () => true, isAssumed: true },
+  },
+  delay: {
+    label: 'delays',
+    target: 'message',
+    hosts: ON_MESSAGES,
+    search: { hosts: SIMULATORS, isDefault: () => true, isAssumed: true },
+  },
+  loss: {
+    label: 'message loss',
+    target: 'message',
+    hosts: ON_MESSAGES,
+    cutsOffPeers: true,
+    losesRequests: true,
+    search: { hosts: ['simulatedNodes'], isDefault: ({ tolerates }) => tolerates.loss, tolerates: 'loss' },
+  },
+  reorder: {
+    label: 'reordering',
+    target: 'message',
+    hosts: ON_MESSAGES,
+    search: {
+      hosts: ['simulatedNodes'],
+      isDefault: ({ tolerates }) => tolerates.reordering,
+      tolerates: 'reordering',
+      occursUnasked: true,
+    },
+  },
+  duplicate: {
+    label: 'duplicates',
+    target: 'message',
+    hosts: ON_MESSAGES,
+    search: {
+      hosts: ['simulatedNodes'],
+      isDefault: ({ tolerates, assumesOnlyPartitions }) => tolerates.duplication && !assumesOnlyPartitions,
+      tolerates: 'duplication',
+    },
+  },
+  'reset-connections': {
+    label: 'connection resets',
+    target: 'machine',
+    hosts: {
+      ...onlySimulated('only simulated connections can be reset'),
+      ...notOnNodes('only members have connections (for nodes, use loss)'),
+    },
+    memberMiss: 'found no open connection between members',
+    isOutage: true,
+    search: {
+      hosts: ['simulatedMembers'],
+      // A server that need not survive the crash of a peer may never reconnect.
+      isDefault: ({ isOn }) => isOn('loss') && isOn('crash'),
+      tolerates: 'loss',
+    },
+  },
+  crash: {
+    label: 'crashes',
+    target: 'process',
+    hosts: EVERYWHERE,
+    memberMiss: 'found no running member to kill',
+    stops: 'kill',
+    isOutage: true,
+    losesRequests: true,
+    search: {
+      hosts: ALL_SEARCHES,
+      isDefault: ({ tolerates, usesDisk, isServer, assumesOnlyPartitions }) =>
+        tolerates.crashes && (usesDisk || isServer || !assumesOnlyPartitions),
+      tolerates: 'crashes',
+    },
+  },
+  'power-loss': {
+    label: 'power loss',
+    target: 'process',
+    hosts: {
+      ...EVERYWHERE,
+      realNodes: { refusal: 'a node uses a real disk, and killing its process loses no writes' },
+    },
+    memberMiss: 'acted only as a crash, because nothing was written to the disk. A member must keep its data in {dir}',
+    stops: 'kill',
+    isOutage: true,
+    losesRequests: true,
+    search: {
+      hosts: ALL_SEARCHES,
+      isDefault: ({ tolerates, isOn }) => isOn('crash') && tolerates.powerLoss !== false,
+      tolerates: 'powerLoss',
+      prerequisites: ['crash'],
+      occursUnasked: true,
+    },
+  },
+  'torn-write': {
+    label: 'torn writes',
+    target: 'disk',
+    hosts: ON_DISKS,
+    diskEvent: 'torn',
+    search: {
+      hosts: SIMULATORS,
+      isDefault: ({ usesDisk, isOn }) => usesDisk && isOn('power-loss'),
+      prerequisites: ['power-loss', 'crash'],
+      isAssumed: true,
+    },
+  },
+  'failed-sync': {
+    label: 'failed syncs',
+    target: 'disk',
+    hosts: ON_DISKS,
+    diskEvent: 'failed',
+    losesRequests: true,
+    search: {
+      hosts: SIMULATORS,
+      isDefault: ({ usesDisk, isOn }) => usesDisk && isOn('power-loss'),
+      // A failed sync drops written data, as only a power loss may.
+      prerequisites: ['power-loss', 'crash'],
+    },
+  },
+  'slow-sync': {
+    label: 'slow syncs',
+    target: 'disk',
+    hosts: ON_DISKS,
+    diskEvent: 'sync',
+    search: {
+      hosts: SIMULATORS,
+      isDefault: ({ tolerates, usesDisk, isOn }) => usesDisk && (tolerates.crashes || isOn('crash')),
+    },
+  },
+  'disk-full': {
+    label: 'full disks',
+    target: 'disk',
+    hosts: ON_DISKS,
+    diskEvent: 'nospace',
+    losesRequests: true,
+    // A node may answer a full disk by exiting, which counts as a crash.
+    search: { hosts: SIMULATORS, isDefault: () => false, prerequisites: ['crash'] },
+  },
+  skew: {
+    label: 'wrong clocks',
+    target: 'process',
+    hosts: onlySimulated("all processes on a machine share one clock, so a single node's clock cannot be changed"),
+    memberMiss: 'found no running member to read the clock',
+    search: { hosts: SIMULATORS, isDefault: ({ tolerates }) => tolerates.skew === true, tolerates: 'skew' },
+  },
+  'bit-flip': { label: 'bit flips', target: 'disk', hosts: ON_DISKS, diskEvent: 'flipped' },
+  broker: {
+    label: 'broker restarts',
+    target: 'process',
+    hosts: { ...onlyReal('the simulator has no broker'), realMembers: 'adapters' },
+  },
+  command: { label: 'command faults', target: 'unknown', hosts: OUTSIDE },
+  cut: { label: 'cut proxies', target: 'proxy', hosts: OUTSIDE },
+  stall: { label: 'stalled proxies', target: 'proxy', hosts: OUTSIDE },
+  'lose-reply': { label: 'lost replies', target: 'proxy', hosts: OUTSIDE },
+  random: { label: 'random faults', target: 'generator', hosts: EVERYWHERE },
+  nemesis: { label: 'nemesis faults', target: 'generator', hosts: EVERYWHERE },
+} satisfies Record<FaultKind, FaultKindRow>;
+
+export const FAULT_KINDS: Readonly<Record<FaultKind, FaultKindRow>> = ROWS;
+
+/** The kinds that have this target. */
+export type FaultKindOn<Target extends FaultTarget> = {
+  [Kind in FaultKind]: (typeof ROWS)[Kind]['target'] extends Target ? Kind : never;
+}[FaultKind];
+
+/** Returns the row of a name from a history or a scenario, which may be that of no fault. */
+export function findFaultKind(name: unknown): FaultKindRow | undefined {
+  return typeof name === 'string' && Object.hasOwn(ROWS, name) ? FAULT_KINDS[name as FaultKind] : undefined;
+}
+
+export function listFaultKinds(matches: (row: FaultKindRow) => unknown = () => true): FaultKind[] {
+  return (Object.keys(ROWS) as FaultKind[]).filter((kind) => matches(FAULT_KINDS[kind]));
+}
+
+/** Returns the row of a scenario's fault entry. One key of an entry is its kind, and the others are options or its timing. */
+export function faultKindOfEntry(entry: object): FaultKindRow | undefined {
+  return findFaultKind(Object.keys(entry).find(findFaultKind));
+}
+
+/** Returns whether the fault of this name only injects other faults. */
+export function isFaultGenerator(name: unknown): boolean {
+  return findFaultKind(name)?.target === 'generator';
+}

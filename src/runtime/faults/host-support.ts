@@ -1,0 +1,38 @@
+import { FAULT_KINDS, type FaultKind } from '../../history/fault-kinds.js';
+import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
+
+/** Applies the column `hosts` of FAULT_KINDS to a system with nodes, or to one with members. */
+
+type SystemKind = Pick<FaultTargets, 'hasMembers'>;
+
+/** Returns why each host cannot inject a fault with these options. */
+export function findUnsupportedHosts(fault: Fault, options: unknown, system: SystemKind): UnsupportedHosts {
+  return { ...findRefusals(fault.name, system), ...fault.unsupported?.(options) };
+}
+
+/** Returns why a system can have this kind of fault neither in the simulator nor in real time. */
+export function whyNoHostHas(kind: FaultKind, system: SystemKind): string | undefined {
+  const { sim, nats } = findRefusals(kind, system);
+  return nats === undefined ? undefined : sim;
+}
+
+/** Parses a scenario entry of this fault, without its timing, into its options. Throws FaultError. */
+export function resolveFaultEntry(fault: Fault, entry: Record<string, unknown>, targets: FaultTargets): unknown {
+  const { name } = fault;
+  const why = whyNoHostHas(name, targets);
+  if (why !== undefined)
+    throw new FaultError(`${name} is not supported on ${targets.hasMembers ? 'members' : 'nodes'}: ${why}`, [name]);
+  const { [name]: value, ...siblings } = entry;
+  return fault.resolve(value, siblings, targets);
+}
+
+function findRefusals(kind: FaultKind, { hasMembers }: SystemKind): UnsupportedHosts {
+  const { hosts } = FAULT_KINDS[kind];
+  const [sim, nats] = hasMembers
+    ? [hosts.simulatedMembers, hosts.realMembers]
+    : [hosts.simulatedNodes, hosts.realNodes];
+  return {
+    ...(typeof sim === 'object' && { sim: sim.refusal }),
+    ...(typeof nats === 'object' && { nats: nats.refusal }),
+  };
+}

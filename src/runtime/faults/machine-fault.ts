@@ -1,0 +1,32 @@
+import type { FaultKindOn } from '../../history/fault-kinds.js';
+import type { Fault } from './fault.js';
+import { bindNodes, NODES_SCHEMA, parseNodeList, randomNode } from './node-list.js';
+
+/** The faults that act on the simulated machines of members. MACHINE_EFFECTS performs them. */
+
+/** What a firewall or a proxy does when it restarts. Unlike a partition, it loses data and leaves all members reachable. */
+export const resetConnections = createMachineFault({
+  name: 'reset-connections',
+  says: 'resets the TCP connections between the given members of a cluster (n2, [n1, n2], all or a role) and the other members when it begins, and discards the data in flight',
+  breaks: () => ({ loss: true }),
+});
+
+/** The fault's value names the members. The values of its `siblings` are passed to its effect as `options`. */
+function createMachineFault(
+  definition: Pick<Fault, 'says' | 'siblings' | 'breaks'> & { name: FaultKindOn<'machine'> },
+): Fault<{ nodes: string[] }> {
+  const { name } = definition;
+  return {
+    ...definition,
+    schema: NODES_SCHEMA,
+    lasting: true,
+    resolve: (value, siblings, targets) => ({ nodes: parseNodeList(value, name, targets), ...siblings }),
+    bind: bindNodes,
+    sample: (targets, random) => ({ [name]: randomNode(targets, random) }),
+    decide: () => undefined,
+    actions: ({ nodes, ...options }) => ({
+      begin: nodes.map((node) => ({ do: 'machine', node, kind: name, phase: 'begin', options })),
+      end: nodes.map((node) => ({ do: 'machine', node, kind: name, phase: 'end', options })),
+    }),
+  };
+}
