@@ -33,7 +33,14 @@ export type FaultKind =
  */
 export type FaultTarget = 'message' | 'process' | 'disk' | 'machine' | 'proxy' | 'unknown' | 'generator';
 
-export type FaultHost = 'simulatedNodes' | 'realNodes' | 'simulatedMembers' | 'realMembers';
+export const FAULT_HOST_NAMES = {
+  simulatedNodes: 'simulated nodes',
+  realNodes: 'nodes in real time',
+  simulatedMembers: 'simulated members',
+  realMembers: 'members in real time',
+};
+
+export type FaultHost = keyof typeof FAULT_HOST_NAMES;
 
 /**
  * `adapters` means that the host accepts the fault, but that it reaches only the clients and adapters, and no member.
@@ -297,4 +304,9 @@ export function faultKindOfEntry(entry: object): FaultKindRow | undefined {
 /** Returns whether the fault of this name only injects other faults. */
 export function isFaultGenerator(name: unknown): boolean {
   return findFaultKind(name)?.target === 'generator';
+}
+
+/** Returns the kinds that a search can generate on a host, or by default on any. */
+export function listGeneratedKinds(host?: FaultHost): FaultKind[] {
+  return listFaultKinds(({ search }) => search !== undefined && (host === undefined || search.hosts.includes(host)));
 }

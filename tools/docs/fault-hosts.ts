@@ -1,16 +1,15 @@
-import { FAULT_KINDS, type FaultHost, type FaultKindRow, listFaultKinds } from '../../src/history/fault-kinds.js';
+import {
+  FAULT_HOST_NAMES,
+  FAULT_KINDS,
+  type FaultHost,
+  type FaultKindRow,
+  listFaultKinds,
+} from '../../src/history/fault-kinds.js';
 import { inlineCode, markdownTable } from './markdown.js';
-
-const HEADINGS: Readonly<Record<FaultHost, string>> = {
-  simulatedNodes: 'Simulated nodes',
-  realNodes: 'Nodes in real time',
-  simulatedMembers: 'Simulated members',
-  realMembers: 'Members in real time',
-};
 
 /** Returns the section of the reference that shows which host has which fault. */
 export function describeFaultsByHost(): string[] {
-  const hosts = Object.keys(HEADINGS) as FaultHost[];
+  const hosts = Object.keys(FAULT_HOST_NAMES) as FaultHost[];
   const rows = listFaultKinds(({ target }) => target !== 'generator').map((kind) => [
     `[${inlineCode(kind)}](#${kind})`,
     ...hosts.map((host) => describeSupport(FAULT_KINDS[kind], host)),
@@ -18,7 +17,7 @@ export function describeFaultsByHost(): string[] {
   ]);
   return [
     '## Faults by host',
-    markdownTable(['Fault', ...Object.values(HEADINGS), '`--with-faults` also adds'], rows),
+    markdownTable(['Fault', ...hosts.map((host) => `On ${FAULT_HOST_NAMES[host]}`), '`--with-faults` also adds'], rows),
     [
       '- **yes**: a scenario can inject the fault.',
       '- **generated**: a scenario can inject it, and `explore SYSTEM` can generate it.',

@@ -1,4 +1,4 @@
-import { DISK_FAULT_KINDS } from '../../engine/explore/generate/fault-model.js';
+import { listFaultKinds } from '../../history/fault-kinds.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
@@ -16,7 +16,7 @@ import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, type NeedsFinder } from './explore-scenario.js';
 import { findFailureNeeds } from './failure-needs.js';
-import { parseFaultChoice, refuseFaultKinds } from './fault-choice.js';
+import { parseFaultChoice, refuseFaultKinds, refuseForeignKinds } from './fault-choice.js';
 import { runMemberPilot, runNodePilot, runNodePilotOnce } from './pilots.js';
 
 /**
@@ -44,6 +44,7 @@ async function exploreGenerated(
   if (repeatsRuns) ensureGenerable(system, given);
   const setups = restrictSetups(system, given);
   const faults = parseFaultChoice(given);
+  refuseForeignKinds(faults, system, given.sim === true);
   const isAlone = setups.every(({ nodes }) => nodes === 1) && !system.spec.members?.others.length;
   if (isAlone) refuseFaultKinds(faults, ['partition'], 'there is only one node');
   const createPilot = (setup: SearchSetup) =>
@@ -87,13 +88,18 @@ async function exploreGenerated(
   if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure')) return reportPilot();
   const profile = measure();
   if (Object.keys(profile.diskCalls).length === 0)
-    refuseFaultKinds(faults, DISK_FAULT_KINDS, 'the nodes did not use their disks in the pilot runs');
+    refuseFaultKinds(
+      faults,
+DISK_KINDS,
+      'the nodes did not use their disks in the pilot runs',
+    );
   const source = { ...pilot, generator: { setups, profile, faults } };
   const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks, findNeeds);
   const hidesFailure = stop !== undefined && (explored.code === EXIT.asExpected || explored.code === EXIT.undecided);
   return hidesFailure && explored.error === undefined ? reportPilot() : explored;
 }
 
+const DISK_KINDS = listFaultKinds(({ target }) => target === 'disk');
 const WAY_OUT = 'explore a scenario file instead, or run conform';
 
 function ensureGenerable({ name, outside }: System, { nats }: RunRequest): void {

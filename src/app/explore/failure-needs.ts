@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
-import { FAULT_KIND_LABELS, TOLERATES_KEYS } from '../../engine/explore/generate/fault-model.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { formatSeedRange } from '../../engine/explore/seed-range.js';
 import { runTrial, type TrialLimits } from '../../engine/explore/shrink/necessity.js';
 import { findNeededFaults, type NeededFault } from '../../engine/explore/shrink/needed-faults.js';
 import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
+import { FAULT_KINDS } from '../../history/fault-kinds.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { FailureNeed } from './exploration-progress.js';
 import type { ExploreReport } from './explore-report.js';
@@ -50,11 +50,12 @@ export async function findFailureNeeds(
 }
 
 function describeNeededFault({ kind, reruns, isConclusive }: NeededFault): FailureNeed {
-  const [label, count] = [FAULT_KIND_LABELS[kind], pluralize(reruns, 'rerun')];
+  const { label, search } = FAULT_KINDS[kind];
+  const count = pluralize(reruns, 'rerun');
   const finding = isConclusive
     ? `fails only with ${label}: ${count} passed without`
     : `passes without ${label} in ${count}, but also depends on timing`;
-  const setting = `--without-faults ${kind}, or tolerates: {${TOLERATES_KEYS[kind]}: false} in a system file`;
+  const setting = `--without-faults ${kind}, or tolerates: {${search?.tolerates}: false} in a system file`;
   return { kind, reruns, conclusive: isConclusive, summary: `${finding}. To rule that out, use ${setting}` };
 }
 

@@ -1,13 +1,13 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
-import { GENERATED_FAULT_KINDS, withPrerequisites } from '../../engine/explore/generate/fault-model.js';
 import { generateScenario } from '../../engine/explore/generate/generate.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import { checkInSimulation } from '../../engine/run/simulate.js';
 import { conditionsOf, faultModelOf } from '../../engine/scenario/conditions.js';
-import { parseFaultChoice } from './fault-choice.js';
+import { FAULT_KINDS, listGeneratedKinds } from '../../history/fault-kinds.js';
+import { parseFaultChoice, refuseForeignKinds } from './fault-choice.js';
 
 const system = SYSTEMS.bank!;
 const setup = { nodes: 3 };
@@ -30,14 +30,10 @@ function generatedKinds(withFaults: string[], withoutFaults: string[]): Set<stri
   return kinds;
 }
 
-// Only members have connections.
-test.each(GENERATED_FAULT_KINDS.filter((kind) => kind !== 'reset-connections'))(
-  '%s can be left out, or generated alone',
-  (kind) => {
-    expect(generatedKinds([], [kind])).not.toContain(kind);
-    expect(generatedKinds([kind], ['all'])).toEqual(new Set(withPrerequisites(kind)));
-  },
-);
+test.each(listGeneratedKinds('simulatedNodes'))('%s can be left out, or generated alone', (kind) => {
+  expect(generatedKinds([], [kind])).not.toContain(kind);
+  expect(generatedKinds([kind], ['all'])).toEqual(new Set([kind, ...(FAULT_KINDS[kind].search!.prerequisites ?? [])]));
+});
 
 test('the pilot finds an election without a partition', () => {
   expect(profile.failoverMessages).toContain('request_vote');
@@ -50,6 +46,12 @@ test.each([
   ['torn-write', 'powerLoss', 'torn-write needs power-loss'],
 ])('refuses to add %s and remove %s', (added, removed, message) => {
   expect(() => parseFaultChoice({ withFaults: [added], withoutFaults: [removed] })).toThrow(message);
+});
+
+test('refuses a kind that the host never generates', () => {
+  expect(() => refuseForeignKinds({ 'reset-connections': true }, system, true)).toThrow(
+    'only members have connections',
+  );
 });
 
 test('a vote needs no sync without power loss', () => {

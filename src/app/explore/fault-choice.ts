@@ -1,16 +1,18 @@
-import {
-  FAULT_KIND_LABELS,
-  type FaultChoice,
-  type FaultKind,
-  GENERATED_FAULT_KINDS,
-  listOmittedFaults,
-  TOLERATES_KEYS,
-  withPrerequisites,
-} from '../../engine/explore/generate/fault-model.js';
+import { type FaultChoice, listOmittedFaults } from '../../engine/explore/generate/fault-model.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { FAULTS } from '../../runtime/faults/registry.js';
+import {
+  FAULT_HOST_NAMES,
+  FAULT_KINDS,
+  type FaultKind,
+  findFaultKind,
+  listGeneratedKinds,
+} from '../../history/fault-kinds.js';
+import { traitsOf } from '../../history/traits.js';
+import { whyNoHostHas } from '../../runtime/faults/host-support.js';
+import { whyNotInjectable } from '../../runtime/members/requirements.js';
+import type { System } from '../../systems/api/system.js';
 import type { RunRequest } from '../options/run-request.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
 
@@ -23,7 +25,7 @@ export function parseFaultChoice({
   const removedNames = splitNames(withoutFaults);
   const removed = removedNames.filter((name) => name !== 'all').map((name) => parseKind('--without-faults', name));
   const choice: FaultChoice = {};
-  for (const kind of GENERATED_FAULT_KINDS) {
+  for (const kind of listGeneratedKinds()) {
     const addedBy = added.find((other) => withPrerequisites(other).includes(kind));
     const removedBy = withPrerequisites(kind).find((other) => removed.includes(other));
     if (addedBy !== undefined && removedBy !== undefined) throw contradictionError(addedBy, removedBy);
@@ -33,18 +35,23 @@ export function parseFaultChoice({
   return choice;
 }
 
+function withPrerequisites(kind: FaultKind): FaultKind[] {
+  return [kind, ...(FAULT_KINDS[kind].search?.prerequisites ?? [])];
+}
+
 function splitNames(lists: readonly string[]): string[] {
   return lists.flatMap((list) => list.split(',')).map((name) => name.trim());
 }
 
 function parseKind(flag: string, name: string): FaultKind {
-  const kind = GENERATED_FAULT_KINDS.find((one) => one === name || TOLERATES_KEYS[one] === name);
+  const kinds = listGeneratedKinds();
+  const kind = kinds.find((one) => one === name || FAULT_KINDS[one].search!.tolerates === name);
   if (kind !== undefined) return kind;
-  if (!Object.hasOwn(FAULTS, name))
-    throw unknownValueError('fault', name, GENERATED_FAULT_KINDS, (nameOf) => ` Correct ${nameOf(flag)}.`);
+  if (findFaultKind(name) === undefined)
+    throw unknownValueError('fault', name, kinds, (nameOf) => ` Correct ${nameOf(flag)}.`);
   throw new UsageError(
     (nameOf) =>
-      `the fault ${name} is never generated, and only a scenario file can inject it. ${nameOf(flag)} accepts ${GENERATED_FAULT_KINDS.join(', ')}.`,
+      `the fault ${name} is never generated, and only a scenario file can inject it. ${nameOf(flag)} accepts ${kinds.join(', ')}.`,
   );
 }
 
@@ -65,23 +72,28 @@ export function refuseFaultKinds(choice: FaultChoice, kinds: readonly FaultKind[
     );
 }
 
+/** Throws UsageError if the user has asked for a kind that a search on this host never generates. */
+export function refuseForeignKinds(choice: FaultChoice, system: System, wantsSimulation: boolean): void {
+  const { faultHost } = searchHostOf(system, wantsSimulation);
+  const own = listGeneratedKinds(faultHost);
+  for (const kind of listGeneratedKinds().filter((one) => !own.includes(one))) {
+    const why =
+      whyNoHostHas(kind, traitsOf(system.spec)) ??
+      `a search of ${FAULT_HOST_NAMES[faultHost]} has only ${own.join(', ')}`;
+    refuseFaultKinds(choice, [kind], why);
+  }
+}
+
 /** Returns the kinds that the host can inject on this machine. It notes the others, because a pass says nothing about them. */
 export function listInjectableFaults(
-  { definition, outside, members, host }: Scenario,
+  scenario: Scenario,
   choice: FaultChoice,
   onNotice: (text: string) => void,
 ): FaultKind[] {
-  const { faults } = searchHostOf(definition, host === 'sim');
-  if (faults === undefined) return GENERATED_FAULT_KINDS;
-  const foreign = GENERATED_FAULT_KINDS.filter((kind) => !(kind in faults));
-  refuseFaultKinds(
-    choice,
-    foreign,
-    `a search of ${host === 'sim' ? 'simulated' : 'real'} servers has only ${Object.keys(faults).join(', ')}`,
-  );
-  return GENERATED_FAULT_KINDS.filter((kind) => {
-    if (foreign.includes(kind) || choice[kind] === false) return false;
-    const why = faults[kind]!({ outside, members });
+  const { faultHost } = searchHostOf(scenario.definition, scenario.host === 'sim');
+  return listGeneratedKinds(faultHost).filter((kind) => {
+    if (choice[kind] === false) return false;
+    const why = faultHost === 'realMembers' ? whyNotInjectable(kind, scenario) : undefined;
     if (why === undefined) return true;
     refuseFaultKinds(choice, [kind], why);
     onNotice(`Note: the search leaves out ${kind}, because ${why}.`);
@@ -92,8 +104,8 @@ export function listInjectableFaults(
 /** Returns the kinds of fault that a search leaves out. */
 export function omittedFaultsOf({ definition, generator, host }: ScenarioSource): FaultKind[] {
   if (generator === undefined) return [];
-  const { faults } = searchHostOf(definition, host === 'sim');
-  return listOmittedFaults(definition, generator).filter((kind) => faults === undefined || kind in faults);
+  const own = listGeneratedKinds(searchHostOf(definition, host === 'sim').faultHost);
+  return listOmittedFaults(definition, generator).filter((kind) => own.includes(kind));
 }
 
 export function formatOmittedFaults(source: ScenarioSource): string[] {
@@ -103,7 +115,7 @@ export function formatOmittedFaults(source: ScenarioSource): string[] {
     (kind) => faults?.[kind] === false || profile?.faultKinds?.includes(kind) !== false,
   );
   if (kinds.length === 0) return [];
-  const labels = kinds.map((kind) => FAULT_KIND_LABELS[kind]).join(', ');
+  const labels = kinds.map((kind) => FAULT_KINDS[kind].label).join(', ');
   return [
     `${labels}. If the system tolerates ${kinds.length === 1 ? 'that' : 'them'}, use --with-faults ${kinds.join(',')}`,
   ];

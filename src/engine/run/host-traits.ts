@@ -1,4 +1,4 @@
-import { type RealTimePlan, whyNoLossyDisk, whyNoPartitions } from '../../runtime/members/requirements.js';
+import type { FaultHost } from '../../history/fault-kinds.js';
 import type { System } from '../../systems/api/system.js';
 
 /** What a search needs to know about the host of its runs. */
@@ -9,35 +9,24 @@ export interface HostTraits {
   showsMessages: boolean;
   /** Whether a run takes seconds, so that there is time for dozens of runs and not for thousands. */
   hasCostlyRuns: boolean;
-  /** The kinds of fault that the host has, each with a test for why this machine cannot inject it. The default is all. */
-  faults?: Readonly<Record<string, (plan: RealTimePlan) => string | undefined>>;
+  /** Its column in FAULT_KINDS. */
+  faultHost: FaultHost;
 }
 
-const SIMULATOR: HostTraits = { repeatsRuns: true, showsMessages: true, hasCostlyRuns: false };
+const SIMULATOR: HostTraits = { repeatsRuns: true, showsMessages: true, hasCostlyRuns: false, faultHost: 'simulatedNodes' };
 
 const REAL_SERVERS: HostTraits = {
   repeatsRuns: false,
   showsMessages: false,
   hasCostlyRuns: true,
-  faults: { pause: () => undefined, partition: whyNoPartitions, crash: () => undefined, 'power-loss': whyNoLossyDisk },
+  faultHost: 'realMembers',
 };
 
 const SIMULATED_SERVERS: HostTraits = {
   repeatsRuns: true,
   showsMessages: false,
   hasCostlyRuns: true,
-  faults: Object.fromEntries(
-    [
-      ...Object.keys(REAL_SERVERS.faults!),
-      'delay',
-      'reset-connections',
-      'skew',
-      'torn-write',
-      'failed-sync',
-      'slow-sync',
-      'disk-full',
-    ].map((kind) => [kind, () => undefined]),
-  ),
+  faultHost: 'simulatedMembers',
 };
 
 /** Returns the traits of the host on which a system is explored, unless the user names a broker. Members are simulated only on request. */

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { type FaultKind, listFaultKinds } from '../../history/fault-kinds.js';
 import { utilityOptions } from '../../support/child-processes.js';
 import type { PlannedFault } from '../faults/fault.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
@@ -50,7 +51,7 @@ export function whyNoNamespaces({ outside }: RealTimePlan): string | undefined {
 }
 
 /** Returns why the members of a plan cannot be partitioned, if they cannot. */
-export function whyNoPartitions(plan: RealTimePlan): string | undefined {
+function whyNoPartitions(plan: RealTimePlan): string | undefined {
   if (plan.members?.members.network !== 'shared') return whyNoNamespaces(plan);
   return 'the members share one address. Remove "network: shared", and let each listen on {host}';
 }
@@ -98,14 +99,22 @@ export function injectsFault({ fault, options }: PlannedFault, kind: string): bo
   return fault === kind || of === kind || Object.hasOwn(Object(of), kind);
 }
 
+/** The kinds of fault that real members can suffer only on some machines. */
+const FAULT_REQUIREMENTS: Partial<Record<FaultKind, (plan: RealTimePlan) => string | undefined>> = {
+  partition: whyNoPartitions,
+  'power-loss': whyNoLossyDisk,
+};
+
+/** Returns why this machine cannot inject a kind of fault into real members, if it cannot. */
+export function whyNotInjectable(kind: FaultKind, plan: RealTimePlan): string | undefined {
+  return FAULT_REQUIREMENTS[kind]?.(plan);
+}
+
 /** Returns an error message for a fault that the members of a plan cannot suffer on this machine. */
 export function findUnsupportedMemberFault(plan: RealTimePlan, faults: readonly PlannedFault[]): string | undefined {
-  for (const [kind, findProblem] of [
-    ['partition', whyNoPartitions],
-    ['power-loss', whyNoLossyDisk],
-  ] as const) {
+  for (const kind of listFaultKinds()) {
     const fault = faults.find((one) => injectsFault(one, kind));
-    const why = fault && findProblem(plan);
+    const why = fault && whyNotInjectable(kind, plan);
     if (why !== undefined)
       return `fault ${fault!.number} (${kind}) cannot act on the members, because ${why}. Crashes and pauses work without that.`;
   }

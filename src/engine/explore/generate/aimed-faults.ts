@@ -7,6 +7,7 @@ import {
   isNonEmpty,
   pickRare,
   pickServiceRequest,
+  usesDisk,
 } from './ingredient.js';
 
 /** Faults that wait for the nodes to do something. They join the outages, which provoke the rare messages and events. */
@@ -32,12 +33,12 @@ export const AIMED_FAULTS: readonly Ingredient[] = [
     weight: 6,
     applies: ({ profile }) => isNonEmpty(profile.serviceRequests),
     create(context) {
-      const { draw, scale, tolerates } = context;
+      const { draw, scale, allows } = context;
       const request = pickServiceRequest(context);
       const disturb = draw.pick([
         pauseOf,
         ...(hasPeers(context) ? [cutOff, cutOff] : []),
-        ...(tolerates.crashes ? [restart] : []),
+        ...(allows('crash') ? [restart] : []),
       ]);
       return drawTimes(context, 1).flatMap((since) => {
         const when = { ...request, since: toDuration(since), nth: draw.pick([1, 1, 2]) };
@@ -51,24 +52,28 @@ export const AIMED_FAULTS: readonly Ingredient[] = [
   },
   {
     name: 'restarts after an event',
-    applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.events),
+    needs: ['crash'],
+    applies: ({ profile }) => isNonEmpty(profile.events),
     create: trigger('event', (context) => restart(context, 'sender'), 1),
   },
   {
     name: 'resets after an event',
-    applies: (context) => hasPeers(context) && context.tolerates.resets && isNonEmpty(context.profile.events),
+    needs: ['reset-connections'],
+    applies: (context) => hasPeers(context) && isNonEmpty(context.profile.events),
     create: trigger('event', () => resetConnectionsOf('sender'), 1),
   },
   {
     name: 'restarts after a message',
     weight: 3,
-    applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.messages),
+    needs: ['crash'],
+    applies: ({ profile }) => isNonEmpty(profile.messages),
     create: trigger('message', (context) => restart(context, 'sender'), 0.5),
   },
   {
     name: 'crashes between disk calls',
     weight: 4,
-    applies: ({ tolerates }) => tolerates.diskFaults,
+    needs: ['crash'],
+    applies: usesDisk,
     create: (context) => [
       ...(context.draw.chance(0.5) ? [{ ...wholeStorm(context), 'torn-write': context.nodes }] : []),
       ...trigger('disk', () => restart(context, context.draw.chance(0.25) ? context.nodes : 'sender'), 0.6)(context),

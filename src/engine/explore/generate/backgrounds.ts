@@ -7,6 +7,7 @@ import {
   isNonEmpty,
   pickRare,
   pickServiceRequest,
+  usesDisk,
 } from './ingredient.js';
 
 /** Conditions that last for the whole run, and that the nodes should be able to work under. */
@@ -14,7 +15,7 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   {
     name: 'late messages',
     weight: 3,
-    applies: ({ tolerates }) => tolerates.reordering,
+    needs: ['reorder'],
     create: throughout(({ draw, scale }) => ({
       reorder: draw.pick([0.03, 0.1, 0.25]),
       by: { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 2, 4]))] },
@@ -23,7 +24,8 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   {
     name: 'a late message type',
     weight: 3,
-    applies: ({ tolerates, profile }) => tolerates.reordering && isNonEmpty(profile.messages),
+    needs: ['reorder'],
+    applies: ({ profile }) => isNonEmpty(profile.messages),
     create: throughout(({ draw, scale, profile }) => ({
       reorder: draw.pick([0.3, 0.7]),
       by: { uniform: ['0ms', toDuration(scale * draw.pick([1, 2, 4]))] },
@@ -61,14 +63,14 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   },
   {
     name: 'duplicates',
-    applies: ({ tolerates }) => tolerates.duplication,
+    needs: ['duplicate'],
     create: throughout(({ draw }) => ({ duplicate: draw.pick([0.1, 0.3, 0.7]) })),
   },
   {
     // The originals arrive in time, so the nodes keep working while old messages reach them.
     name: 'late duplicates',
     weight: 4,
-    applies: ({ tolerates }) => tolerates.duplication && tolerates.reordering,
+    needs: ['duplicate', 'reorder'],
     create: throughout(({ draw, scale, profile }) => {
       const by = { uniform: ['0ms', toDuration(scale * draw.pick([2, 5, 10]))] };
       return isNonEmpty(profile.messages) && draw.chance(0.6)
@@ -79,20 +81,21 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   {
     // To a node, a duplicate of a request is a retry.
     name: 'retried requests',
-    applies: ({ tolerates }) => tolerates.retries.length > 0,
-    create: throughout(({ draw, tolerates }) => ({
+    applies: ({ retries }) => retries.length > 0,
+    create: throughout(({ draw, retries }) => ({
       duplicate: draw.pick([0.3, 1]),
-      only: { message: draw.pick(tolerates.retries) },
+      only: { message: draw.pick(retries) },
     })),
   },
   {
     name: 'loss',
-    applies: ({ tolerates }) => tolerates.loss,
+    needs: ['loss'],
     create: throughout(({ draw }) => ({ loss: draw.pick([0.03, 0.15]) })),
   },
   {
     name: 'a lossy message type',
-    applies: ({ tolerates, profile }) => tolerates.loss && isNonEmpty(profile.messages),
+    needs: ['loss'],
+    applies: ({ profile }) => isNonEmpty(profile.messages),
     create: throughout(({ draw, profile }) => ({
       loss: draw.pick([0.3, 0.6]),
       only: { message: pickRare(draw, profile.messages) },
@@ -100,7 +103,8 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   },
   {
     name: 'slow disks',
-    applies: ({ tolerates }) => tolerates.diskFaults,
+    needs: ['slow-sync'],
+    applies: usesDisk,
     create: throughout(({ draw, scale, nodes }) => ({
       'slow-sync': nodes,
       by: { uniform: ['0ms', toDuration(scale * draw.pick([0.03, 0.1]))] },
@@ -108,7 +112,8 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   },
   {
     name: 'a failing disk',
-    applies: ({ tolerates }) => tolerates.diskFaults,
+    needs: ['failed-sync'],
+    applies: usesDisk,
     create: throughout(({ draw, nodes }) => ({
       'failed-sync': draw.sample(nodes, draw.integer(1, nodes.length)),
       probability: draw.pick([0.005, 0.02]),
@@ -116,7 +121,7 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   },
   {
     name: 'a wrong clock',
-    applies: ({ tolerates }) => tolerates.skew,
+    needs: ['skew'],
     create: throughout((context) => clockStep(context, context.draw.pick(context.nodes))),
   },
 ];

@@ -24,11 +24,11 @@ export function drawReaction({ draw, hop }: FaultContext, atLeast = 0): { after?
 
 /** A partition that lasts long enough for the other side to react. */
 export function cut(
-  { draw, scale, tolerates }: FaultContext,
+  { draw, scale, allows }: FaultContext,
   shape: unknown,
   length = scale * draw.between(1.3, 3.3),
 ): FaultEntry {
-  return { for: toDuration(length), partition: shape, drop: tolerates.loss && draw.chance(0.8) };
+  return { for: toDuration(length), partition: shape, drop: allows('loss') && draw.chance(0.8) };
 }
 
 /** Separates a node from a majority, alone or with as many others as a minority can have. */
@@ -50,8 +50,8 @@ export function drawShape({ draw, nodes }: FaultContext): unknown {
 }
 
 /** A crash that is over before the other nodes can notice it. */
-export function restart({ draw, scale, tolerates }: FaultContext, target: unknown): FaultEntry {
-  const kind = tolerates.powerLoss && draw.chance(0.5) ? 'power-loss' : 'crash';
+export function restart({ draw, scale, allows, crashKeepsWrites }: FaultContext, target: unknown): FaultEntry {
+  const kind = crashKeepsWrites && allows('power-loss') && draw.chance(0.5) ? 'power-loss' : 'crash';
   return { for: toDuration(scale * draw.magnitude(0.005, 0.3)), [kind]: target };
 }
 

@@ -1,3 +1,4 @@
+import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import { rolesOf } from '../../../history/groups.js';
 import { traitsOf } from '../../../history/traits.js';
 import { BUSIEST } from '../../../runtime/faults/dynamic-targets.js';
@@ -6,7 +7,7 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { AIMED_FAULTS } from './aimed-faults.js';
 import { BACKGROUNDS } from './backgrounds.js';
 import { createDraws, toDuration } from './draws.js';
-import { type FaultChoice, isAllowedFault, labelFaultKinds, tolerancesOf } from './fault-model.js';
+import { type FaultChoice, isAllowedFault, labelFaultKinds, listRemovedKinds, permissionsOf } from './fault-model.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty } from './ingredient.js';
 import { drawBursts, drawWorkload, hasFinalRead, thinkTimeFor } from './load.js';
 import { OUTAGES } from './outages.js';
@@ -54,7 +55,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     ...{ earliest: 0, start: profile.startupMs, end: profile.startupMs + length },
   };
   const drawn = mayHavePrelude ? drawPrelude({ ...fromStartup, draw: createDraws(seed, 'prelude') }) : undefined;
-  const prelude = drawn?.faults.every((fault) => isAllowedFault(fault, fromStartup.tolerates)) ? drawn : undefined;
+  const prelude = drawn?.faults.every((fault) => isAllowedFault(fault, fromStartup)) ? drawn : undefined;
   const context = {
     ...fromStartup,
     ...(prelude && { earliest: prelude.end, start: prelude.end, end: prelude.end + length / 2 }),
@@ -91,16 +92,17 @@ function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): num
  * done to go wrong.
  */
 function drawStorm(context: FaultContext, seed: number): { names: string[]; faults: FaultEntry[] } {
-  const { draw, profile, tolerates } = context;
+  const { draw, profile, allows } = context;
   function prepare({ name, create }: Ingredient, sparseness = 1) {
     const all = create({ ...context, draw: createDraws(seed, name), sparseness });
-    const faults = all.filter((fault) => isAllowedFault(fault, tolerates));
+    const faults = all.filter((fault) => isAllowedFault(fault, context));
     // An ingredient's name may describe the faults that were removed.
     return { names: faults.length === all.length ? [name] : labelFaultKinds(faults), faults };
   }
   const isUsable = (ingredient: Ingredient) =>
+    (ingredient.needs ?? []).every(allows) &&
     (ingredient.applies?.(context) ?? true) &&
-    (tolerates.excluded.length === 0 || prepare(ingredient).faults.length > 0);
+    (listRemovedKinds(context).length === 0 || prepare(ingredient).faults.length > 0);
   const choose = (ingredients: readonly Ingredient[], counts: readonly number[]) =>
     draw.sample(ingredients.filter(isUsable), draw.pick(counts), ({ weight = 1 }) => weight);
   const outages = [...choose(OUTAGES, OUTAGE_COUNTS), ...choose(AIMED_FAULTS, AIMED_COUNTS)];
@@ -111,8 +113,7 @@ function drawStorm(context: FaultContext, seed: number): { names: string[]; faul
 }
 
 function mayLoseRequests(fault: FaultEntry): boolean {
-  const kinds = ['loss', 'crash', 'power-loss', 'failed-sync', 'disk-full'];
-  return fault.drop === true || kinds.some((kind) => kind in fault);
+  return fault.drop === true || faultKindOfEntry(fault)?.losesRequests === true;
 }
 
 /**
@@ -166,7 +167,7 @@ function describeParticipants(
     nodes: [...nodes, ...(definition.spec.members?.others ?? [])],
     clients: Array.from({ length: clients }, (_, i) => `c${i + 1}`),
     ...findLeadership({ definition, config, nodes: nodes.map((id) => ({ id })) }, profile),
-    tolerates: tolerancesOf(definition, setup, { profile, faults }),
+    ...permissionsOf(definition, setup, { profile, faults }),
   };
 }
 

@@ -1,27 +1,24 @@
-import type { Conditions } from '../../../history/header.js';
+import type { FaultKind } from '../../../history/fault-kinds.js';
 import type { Draws } from './draws.js';
 import type { SystemProfile } from './profile.js';
 
 /** An entry of a scenario's `faults`. */
 export type FaultEntry = Readonly<Record<string, unknown>>;
 
-/** The faults under which a correct node must keep all its guarantees. */
-export interface Tolerances extends Conditions {
-  resets: boolean;
-  diskFaults: boolean;
-  fullDisks: boolean;
-  /** Whether `power-loss` is a fault of its own. For simulated nodes, it is a part of `crash`. */
-  powerLoss: boolean;
-  clientCrashes: boolean;
+/** What a generated scenario may do to a system. */
+export interface FaultPermissions {
+  /** Returns whether a correct system must keep all its guarantees under this kind of fault. */
+  allows(kind: FaultKind): boolean;
+  /** Whether it takes `power-loss` to lose unsynced writes. For simulated nodes, that is a part of `crash`. */
+  crashKeepsWrites: boolean;
+  /** Whether a client's crash would interrupt an operation of several requests. */
+  canCrashClients: boolean;
   /** The types of request that clients may repeat. */
   retries: readonly string[];
-  skew: boolean;
-  /** The kinds that are off although no field above says so. The generator removes them from what ingredients create. */
-  excluded: readonly string[];
 }
 
 /** What an ingredient knows about the scenario. Times are in ms from the start of the workload. */
-export interface FaultContext {
+export interface FaultContext extends FaultPermissions {
   draw: Draws;
   /** The unit of fault durations. See `drawTimeScale`. */
   scale: number;
@@ -39,7 +36,6 @@ export interface FaultContext {
   leaders: readonly string[];
   /** The signs of a new leader: an event that it reports, or else a message that it may receive last. */
   elections: readonly { event?: string; message?: string }[];
-  tolerates: Tolerances;
   profile: SystemProfile;
 }
 
@@ -49,6 +45,8 @@ export interface Ingredient {
   name: string;
   /** How often it is chosen. The default is 1. */
   weight?: number;
+  /** It is chosen only if the search allows all of these kinds. Those with `isAssumed` in FAULT_KINDS need no mention. */
+  needs?: readonly FaultKind[];
   applies?(context: FaultContext): boolean;
   create(context: FaultContext): FaultEntry[];
 }
@@ -60,6 +58,10 @@ export function pickRare(draw: Draws, counts: Readonly<Record<string, number>>):
 
 export function isNonEmpty(counts: object): boolean {
   return Object.keys(counts).length > 0;
+}
+
+export function usesDisk({ profile }: Pick<FaultContext, 'profile'>): boolean {
+  return isNonEmpty(profile.diskCalls);
 }
 
 /** Picks a pattern for one type of request to one service. */

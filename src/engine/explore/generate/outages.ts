@@ -68,11 +68,11 @@ export const OUTAGES: readonly Ingredient[] = [
     weight: 3,
     applies: ({ profile }) => profile.failoverMessages.length > 0,
     create(context) {
-      const { draw, scale, nodes, leaders, tolerates, profile } = context;
+      const { draw, scale, nodes, leaders, allows, profile } = context;
       const by = { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 1, 2]))] };
       const late = { ...wholeStorm(context), only: { message: draw.pick(profile.failoverMessages) } };
       const depose = () => [
-        tolerates.crashes
+        allows('crash')
           ? restart(context, draw.pick([nodes, draw.pick(leaders)]))
           : cutOff(context, draw.pick(leaders)),
         ...(nodes.length > 2 && draw.chance(0.6) ? [cut(context, { bridge: draw.pick(nodes) })] : []),
@@ -84,9 +84,9 @@ export const OUTAGES: readonly Ingredient[] = [
         crash: 'sender',
       });
       return [
-        tolerates.reordering ? { ...late, reorder: 0.5, by } : { ...late, delay: by },
+        allows('reorder') ? { ...late, reorder: 0.5, by } : { ...late, delay: by },
         ...repeat(depose, 1.2)(context),
-        ...(tolerates.crashes && draw.chance(0.7) ? drawTimes(context, 0.3).map(forget) : []),
+        ...(allows('crash') && draw.chance(0.7) ? drawTimes(context, 0.3).map(forget) : []),
       ];
     },
   },
@@ -96,17 +96,17 @@ export const OUTAGES: readonly Ingredient[] = [
     weight: 3,
     applies: (context) => context.nodes.length > 2 && isNonEmpty(context.profile.messages),
     create(context) {
-      const { draw, scale, nodes, leaders, tolerates, profile } = context;
+      const { draw, scale, nodes, leaders, allows, profile } = context;
       const all = Object.keys(profile.messages);
       const rare = all.filter(
         (type) => profile.failoverMessages.includes(type) || !Object.hasOwn(profile.routineMessages, type),
       );
       const types = rare.length > 0 && draw.chance(0.8) ? rare : all;
-      const restarts = tolerates.crashes && draw.chance(0.5);
+      const restarts = allows('crash') && draw.chance(0.5);
       return drawTimes(context, 1.4).flatMap((time) => {
         const [at, message] = [toDuration(time), draw.pick(types)];
         const when = { message, since: at, nth: 1 };
-        const held = { delay: toDuration(scale * draw.between(0.5, 2)), overtake: tolerates.reordering };
+        const held = { delay: toDuration(scale * draw.between(0.5, 2)), overtake: allows('reorder') };
         const length = scale * draw.between(0.5, 3);
         // A partition that holds messages keeps the receiver from acting on this one, and from telling others.
         const next = draw.chance(0.5)
@@ -128,7 +128,7 @@ export const OUTAGES: readonly Ingredient[] = [
   {
     name: 'clock steps',
     weight: 8,
-    applies: ({ tolerates }) => tolerates.skew,
+    needs: ['skew'],
     create: repeat((context) => {
       const { draw, scale, nodes, leaders } = context;
       const [leader, length] = [draw.pick(leaders), scale * draw.between(2, 4)];
@@ -139,10 +139,10 @@ export const OUTAGES: readonly Ingredient[] = [
   },
   {
     name: 'stopped leaders',
-    create: repeat(({ draw, scale, leaders, tolerates }) => [
+    create: repeat(({ draw, scale, leaders, allows }) => [
       {
         for: toDuration(scale * draw.between(1, 3)),
-        [tolerates.crashes && draw.chance(0.5) ? 'crash' : 'pause']: draw.pick(leaders),
+        [allows('crash') && draw.chance(0.5) ? 'crash' : 'pause']: draw.pick(leaders),
       },
     ]),
   },
@@ -162,7 +162,8 @@ export const OUTAGES: readonly Ingredient[] = [
   },
   {
     name: 'isolated leaders and restarts',
-    applies: (context) => hasPeers(context) && context.tolerates.crashes,
+    needs: ['crash'],
+    applies: hasPeers,
     create: repeat((context) => {
       const leader = context.draw.pick(context.leaders);
       return [
@@ -174,7 +175,7 @@ export const OUTAGES: readonly Ingredient[] = [
   {
     name: 'restarts',
     weight: 2,
-    applies: ({ tolerates }) => tolerates.crashes,
+    needs: ['crash'],
     create: repeat((context) => {
       const { draw, nodes } = context;
       return [restart(context, draw.sample(nodes, draw.pick([1, 1, 2, nodes.length])))];
@@ -184,7 +185,8 @@ export const OUTAGES: readonly Ingredient[] = [
     // The sender does not know how much has arrived, so it repeats some data and may skip some.
     name: 'connection resets',
     weight: 3,
-    applies: (context) => hasPeers(context) && context.tolerates.resets,
+    needs: ['reset-connections'],
+    applies: hasPeers,
     create(context) {
       const { draw, scale, nodes, leaders } = context;
       return drawTimes(context, 0.6).flatMap((at) => {
@@ -206,7 +208,8 @@ export const OUTAGES: readonly Ingredient[] = [
   },
   {
     name: 'client crashes',
-    applies: ({ tolerates }) => tolerates.clientCrashes,
+    needs: ['crash'],
+    applies: ({ canCrashClients }) => canCrashClients,
     create: (context) =>
       context.draw.sample(context.clients, 3).map((client) => ({
         when: { from: client, after: toDuration(context.draw.between(0, context.end)) },
@@ -217,7 +220,7 @@ export const OUTAGES: readonly Ingredient[] = [
     // It is generated only on request, so it gets a large share.
     name: 'full disks',
     weight: 6,
-    applies: ({ tolerates }) => tolerates.fullDisks,
+    needs: ['disk-full'],
     create: repeat(({ draw, scale, nodes }) => [
       {
         for: toDuration(scale * draw.between(0.2, 1.5)),

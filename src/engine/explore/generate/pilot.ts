@@ -183,10 +183,10 @@ function createIsolationScenario(
 function chooseIsolation(pilot: Scenario, profile: SystemProfile, faults: FaultChoice): object | undefined {
   if (pilot.nodes.length === 1) return undefined;
   const [leader] = findLeadership(pilot, profile).leaders;
-  const isOn = selectFaultKinds(pilot.definition, { nodes: pilot.nodes.length }, { profile, faults });
-  if (isOn.partition) return { partition: { isolate: leader }, drop: isOn.loss };
-  if (isOn.pause) return { pause: leader };
-  return isOn.crash ? { crash: leader } : undefined;
+  const allows = selectFaultKinds(pilot.definition, { nodes: pilot.nodes.length }, { profile, faults });
+  if (allows('partition')) return { partition: { isolate: leader }, drop: allows('loss') };
+  if (allows('pause')) return { pause: leader };
+  return allows('crash') ? { crash: leader } : undefined;
 }
 
 /** Returns the steps that perform a run's first operations at once. */

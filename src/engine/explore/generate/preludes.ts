@@ -33,7 +33,7 @@ export function drawPrelude(context: FaultContext): Prelude | undefined {
 
 /** Fills logs, segments, batches and caches. A node may miss it all and have to catch up, or restart and have to load it. */
 function createHeavyLoad(context: FaultContext): Prelude {
-  const { draw, start, hop, nodes, clients, profile, tolerates } = context;
+  const { draw, start, hop, nodes, clients, profile, allows } = context;
   const operations = draw.magnitude(350, 2800);
   const latency = profile.latencyMs + 3 * hop;
   // Clients think twice as long as they wait, so that conflicts leave most operations alone.
@@ -42,7 +42,7 @@ function createHeavyLoad(context: FaultContext): Prelude {
   const faults: FaultEntry[] = [];
   if (hasPeers(context) && length < affordableMs(profile, operations / 2) * MAX_OVERSPENDING && draw.chance(0.25))
     faults.push({ at: toDuration(start), ...cut(context, { isolate: draw.pick(nodes) }, length) });
-  if (tolerates.crashes && draw.chance(0.7))
+  if (allows('crash') && draw.chance(0.7))
     faults.push({ at: toDuration(end), ...restart(context, draw.pick([nodes, nodes, draw.pick(nodes)])) });
   const period = { at: toDuration(start), for: toDuration(length), think: thinkTimeFor(2 * latency) };
   return { name: 'heavy load', end, faults, periods: [period] };
@@ -65,12 +65,12 @@ function createLongOutage(context: FaultContext, length: number): Prelude {
 }
 
 function drawLongFault(context: FaultContext, at: number, length: number): FaultEntry {
-  const { draw, scale, nodes, leaders, profile, tolerates } = context;
+  const { draw, scale, nodes, leaders, profile, allows } = context;
   const { routineMessages } = profile;
   const stop = (target: string): FaultEntry =>
     hasPeers(context) && draw.chance(0.6)
       ? cutOff(context, target, length)
-      : { for: toDuration(length), [tolerates.crashes && draw.chance(0.5) ? 'crash' : 'pause']: target };
+      : { for: toDuration(length), [allows('crash') && draw.chance(0.5) ? 'crash' : 'pause']: target };
   if (!isNonEmpty(routineMessages) || draw.chance(0.25))
     return { at: toDuration(at), ...stop(draw.pick(draw.pick([nodes, leaders]))) };
   // A rare message might not be sent in time.
@@ -80,8 +80,8 @@ function drawLongFault(context: FaultContext, at: number, length: number): Fault
     return { when, ...stop(draw.pick(['sender', 'receiver'])) };
   }
   const effect =
-    tolerates.loss && draw.chance(0.5)
+    allows('loss') && draw.chance(0.5)
       ? { for: toDuration(length), loss: 1 }
-      : { for: toDuration(2 * scale), delay: toDuration(length), overtake: tolerates.reordering };
+      : { for: toDuration(2 * scale), delay: toDuration(length), overtake: allows('reorder') };
   return { at: toDuration(at), ...effect, only: { message } };
 }

@@ -5,6 +5,7 @@
 
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
+import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { isUpdate } from '../../../history/updates.js';
 import { replaceAliases } from '../../../runtime/faults/aliases.js';
@@ -45,7 +46,6 @@ const STRETCH = 3;
 const RECENT_OPERATIONS = 6;
 /** The operations of this many ns before a fault give it something to damage. */
 const LOAD_BEFORE_FAULT = 1e9;
-const OUTAGE_KINDS = ['partition', 'crash', 'power-loss', 'pause', 'reset-connections'];
 
 export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun): FailureEvidence {
   const { operations, witnessTimes, end, endedBy } = readFailureTimeline(candidate, run);
@@ -154,7 +154,7 @@ function* listDoublings(faults: readonly TimedFault[]): Generator<readonly Timed
 
 /** Sorts faults by their distance from the evidence. Outages come first, because the others often last the whole run. */
 function rankFaults(faults: readonly TimedFault[], moments: readonly number[]): TimedFault[] {
-  const isOutage = ({ entry }: TimedFault) => OUTAGE_KINDS.some((kind) => kind in entry);
+  const isOutage = ({ entry }: TimedFault) => faultKindOfEntry(entry)?.isOutage === true;
   const distanceOf = ({ from, to }: TimedFault) =>
     Math.min(...moments.map((time) => Math.max(0, from - time, time - to)));
   return faults.toSorted((a, b) => Number(isOutage(b)) - Number(isOutage(a)) || distanceOf(a) - distanceOf(b));

@@ -1,3 +1,4 @@
+import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
@@ -6,7 +7,6 @@ import { searchHostOf } from '../../run/host-traits.js';
 import type { RunResult } from '../../run/result.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { FAULT_KIND_LABELS, type FaultKind } from '../generate/fault-model.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
 import { findRuleViolation } from '../variants/variant.js';
 import { openVariantRunner } from '../variants/variant-runner.js';
@@ -232,7 +232,7 @@ export async function shrink(
 /** The original title may name faults that have been removed. */
 function formatTitle(rule: string, system: string, { faults, stalls = 'off' }: ShrinkCandidate): string {
   const kinds = new Set(faults.flatMap(Object.keys).filter((key) => Object.hasOwn(FAULTS, key)));
-  const labels = [...kinds].map((kind) => FAULT_KIND_LABELS[kind as FaultKind] ?? `${kind} faults`);
+  const labels = [...kinds].map((kind) => FAULT_KINDS[kind as FaultKind].label);
   if (stalls !== 'off') labels.push('stalls');
   return `${rule} from ${system}${labels.length === 0 ? '' : ` with ${labels.join(', ')}`}`.slice(0, 200);
 }
