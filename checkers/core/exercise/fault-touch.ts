@@ -60,7 +60,8 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
   function hasAffectedMessage(instance: FaultInstance): boolean {
     const { kind, begin, end, entry } = instance;
     if (hasStoppedMessage(instance)) return true;
-    if (kind === 'loss') return false;
+    // A fault that drops messages has no other effect.
+    if (findFaultKind(kind)?.losesRequests) return false;
     // A message in flight when a partition begins is held without a `hold` event, and is delivered after the end.
     if (kind === 'partition')
       return occurs('relay', 'deliver', { ...instance, begin: end, end: history.length }, (row) => ref[row] < begin);

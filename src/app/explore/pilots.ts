@@ -15,7 +15,7 @@ import type { HostChoice } from '../run/host-choice.js';
 import { withNativeFallback } from '../run/native-fallback.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { UsageError } from '../usage-error.js';
-import { listInjectableFaults, refuseFaultKinds } from './fault-choice.js';
+import { listInjectableFaults } from './fault-choice.js';
 import { planExploration } from './plan-exploration.js';
 
 /** Chooses the programs and the host of a search, and learns what its generator needs. Throws UsageError or ScenarioError. */
@@ -42,10 +42,8 @@ interface NodePilotRun extends PilotRun {
 }
 
 /** The pilot of nodes, whose messages and timers can be measured. */
-export const runNodePilot: Pilot = (unplanned, { faults }, request, context) => {
-  refuseFaultKinds(faults, ['reset-connections'], 'only members have connections');
-  return chooseTransport(unplanned, faults, request, context);
-};
+export const runNodePilot: Pilot = (unplanned, { faults }, request, context) =>
+  chooseTransport(unplanned, faults, request, context);
 
 /** The pilot of members. It checks no run, because that takes seconds and the first seed shows the same failures. */
 export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, request, context) => {

@@ -43,7 +43,7 @@ export interface SystemProfile {
   events: Record<string, number>;
   diskCalls: Partial<Record<DiskCall, number>>;
   shape: RunShape;
-  /** The only kinds of fault that the host can inject. The default is all. */
+  /** The only kinds of fault that the host can inject. The default is those of simulated nodes. */
   faultKinds?: string[];
 }
 

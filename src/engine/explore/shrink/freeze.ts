@@ -1,5 +1,6 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { harnessOf } from '../../../history/event.js';
+import { isFaultGenerator } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
@@ -59,7 +60,7 @@ function freezeDeclaredFaults(
   const byNumber = groupByKey(readFaultPeriods(history), ({ number }) => number);
   return faults.flatMap((fault, i) => {
     const periods = byNumber.get(i + 1) ?? [];
-    const isGenerator = 'random' in fault || 'nemesis' in fault;
+    const isGenerator = Object.keys(fault).some(isFaultGenerator);
     return isGenerator || !keeps(periods) ? [] : [withActualDuration(fault, periods, history)];
   });
 }
