@@ -13,11 +13,10 @@ export function describeFaultsByHost(): string[] {
   const rows = listFaultKinds(({ target }) => target !== 'generator').map((kind) => [
     `[${inlineCode(kind)}](#${kind})`,
     ...hosts.map((host) => describeSupport(FAULT_KINDS[kind], host)),
-    (FAULT_KINDS[kind].search?.prerequisites ?? []).map(inlineCode).join(', '),
   ]);
   return [
     '## Faults by host',
-    markdownTable(['Fault', ...hosts.map((host) => `On ${FAULT_HOST_NAMES[host]}`), '`--with-faults` also adds'], rows),
+    markdownTable(['Fault', ...hosts.map((host) => `On ${FAULT_HOST_NAMES[host]}`)], rows),
     [
       '- **yes**: a scenario can inject the fault.',
       '- **generated**: a scenario can inject it, and `explore SYSTEM` can generate it.',

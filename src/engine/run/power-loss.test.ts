@@ -14,7 +14,7 @@ system: paxos-bank
 tolerates: {powerLoss: ${powerLoss}}
 workload: {clients: 2, operations: 30, mix: {transfer: 1}}
 faults: [{when: {disk: sync, node: n2}, for: 10ms, ${kind}: n2}]`;
-  const { history } = runInSimulation(parseScenario(text, 'x.yaml', SCENARIO_CONTEXT));
-  expect(rowsOfKind(history, 'run', 'crash').length).toBeGreaterThan(0);
-  expect(rowsOfKind(history, 'disk', 'lost').length > 0).toBe(losesWrites);
+  const { log } = runInSimulation(parseScenario(text, 'x.yaml', SCENARIO_CONTEXT));
+  expect(rowsOfKind(log!, 'run', 'crash').length).toBeGreaterThan(0);
+  expect(rowsOfKind(log!, 'disk', 'lost').length > 0).toBe(losesWrites);
 });
