@@ -95,7 +95,8 @@ for (const [database, scenario, verdict] of SIMULATED_CASES) {
   const name = `simulated ${database} gets its verdict for ${scenario}${repeats ? ', and repeats exactly' : ''}`;
   testUnlessMissing(probeNativeLink(), findMissing(database))(name, async () => {
     const run = await initialize(database, scenario);
-    thinWorkload(run[1]!);
+    // A stale read needs a write and a read of one key during the partition, which fewer requests can miss.
+    if (`${database} ${scenario}` !== 'nats anomaly') thinWorkload(run[1]!);
     const { args, out } = await expectVerdict([...run, '--sim'], verdict);
     if (!repeats) return;
     const first = readHistory(out);
