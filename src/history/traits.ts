@@ -8,7 +8,6 @@ export type SystemTraits = Readonly<
 
 function participantTraits(hasMembers: boolean) {
   return {
-    hasMembers,
     /** Whether a history has the messages that the processes under test send each other. */
     recordsPeerMessages: !hasMembers,
     /** Whether the starts, crashes, exits and output of a node's process are those of the program under test, and not of an adapter. */
@@ -19,6 +18,22 @@ function participantTraits(hasMembers: boolean) {
     hasAdapterErrors: hasMembers,
     /** Whether only the operations of the workload are known to be implemented. */
     mayLackUnusedOperations: hasMembers,
+    /** The columns of FAULT_KINDS that apply in the simulator and in real time, and what messages call the faults' targets. */
+    faultHosts: hasMembers
+      ? ({ sim: 'simulatedMembers', nats: 'realMembers', targets: 'members' } as const)
+      : ({ sim: 'simulatedNodes', nats: 'realNodes', targets: 'nodes' } as const),
+    /** Whether the host counts what each fault affected, and records a miss. Otherwise the history must show it. */
+    recordsFaultMisses: hasMembers,
+    /** Whether unsynced writes survive a crash, so that only a power loss drops them. */
+    crashKeepsWrites: hasMembers,
+    /** Whether the state is expected to outlive a process, even if no run has shown the use of a disk. */
+    persistsState: hasMembers,
+    /** Whether the program under test can notice a client's crash. It cannot if an adapter owns the connection. */
+    noticesClientCrashes: !hasMembers,
+    /** Whether a system file can declare shards, each with a leader of its own. */
+    mayDeclareShards: hasMembers,
+    /** Whether clients time out early by default, so that they send several requests during one partition. */
+    hasShortTimeout: hasMembers,
     /** Whether a fault ends only when its targets have recovered. Otherwise a restarted node must still answer `init`. */
     faultsAwaitRecovery: hasMembers,
     /** Whether threads stall unless a scenario turns that off. Stalls make a large server several times slower. */

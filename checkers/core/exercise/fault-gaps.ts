@@ -1,5 +1,6 @@
 import { FAULT_KINDS, type FaultTarget, findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
@@ -28,14 +29,15 @@ const MEMBER_MISSES: Readonly<Record<string, string>> = Object.fromEntries(
 export function warnAboutFaults(history: History): FaultWarning[] {
   const faults = findUntouchedFaults(history);
   const never = faults.filter(({ hasFired }) => !hasFired);
-  const hasMembers = history.header.spec.members !== undefined;
+  const { recordsFaultMisses } = traitsOf(history.header.spec);
   return [
     ...nameInOneWarning(never, 'never fired'),
     ...(never.length > 0 ? warnMisspelledTriggers(history) : []).map((text) => ({ text })),
-    ...Object.entries(hasMembers ? { ...MISSES, ...MEMBER_MISSES } : MISSES).flatMap(([missed, outcome]) =>
+    ...Object.entries(recordsFaultMisses ? { ...MISSES, ...MEMBER_MISSES } : MISSES).flatMap(([missed, outcome]) =>
       nameInOneWarning(
         faults.filter(
-          ({ hasFired, kind, target }) => hasFired && missed === (hasMembers && kind in MEMBER_MISSES ? kind : target),
+          ({ hasFired, kind, target }) =>
+            hasFired && missed === (recordsFaultMisses && kind in MEMBER_MISSES ? kind : target),
         ),
         outcome,
       ),

@@ -2,6 +2,7 @@ import type { EventSourceName } from '../../../src/history/event.js';
 import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { readTrafficRoutes, TRAFFIC_PERIOD } from '../../../src/history/traffic-events.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { nodeAt } from '../../analysis/incarnations.js';
@@ -79,7 +80,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     const { target, diskEvent, memberMiss } = findFaultKind(kind) ?? {};
     // A history does not have the messages and disk events of members, so their host counts the hits. That leaves out the
     // clients, which are cut off in the relay.
-    if (history.header.spec.members !== undefined && (memberMiss ?? diskEvent) !== undefined)
+    if (traitsOf(history.header.spec).recordsFaultMisses && (memberMiss ?? diskEvent) !== undefined)
       return hasMissed !== true || (kind === 'partition' && hasStoppedMessage(instance));
     switch (target) {
       case 'message':

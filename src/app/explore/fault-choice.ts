@@ -78,7 +78,7 @@ export function refuseForeignKinds(choice: FaultChoice, system: System, wantsSim
   const own = listGeneratedKinds(faultHost);
   for (const kind of listGeneratedKinds().filter((one) => !own.includes(one))) {
     const why =
-      whyNoHostHas(kind, traitsOf(system.spec)) ??
+      whyNoHostHas(kind, { traits: traitsOf(system.spec) }) ??
       `a search of ${FAULT_HOST_NAMES[faultHost]} has only ${own.join(', ')}`;
     refuseFaultKinds(choice, [kind], why);
   }

@@ -11,7 +11,7 @@ type HostNeeds = Pick<Scenario, 'definition' | 'faults' | 'outside' | 'members' 
 export function needsRecordedCommands({ definition, outside, members }: HostNeeds, isSimulated: boolean): boolean {
   if (outside !== undefined) return true;
   // The stand-in for a history's system has members in its spec, but no plan for them.
-  return members === undefined ? traitsOf(definition.spec).hasMembers : !isSimulated;
+  return members === undefined ? definition.spec.members !== undefined : !isSimulated;
 }
 
 /** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */
@@ -29,7 +29,7 @@ export function findUnsupportedFault(host: keyof UnsupportedHosts, scenario: Hos
     const why =
       hasDiskTrigger && host === 'nats'
         ? 'only a simulated disk can trigger a fault'
-        : findUnsupportedHosts(FAULTS[fault]!, options, { hasMembers: members !== undefined })[host];
+        : findUnsupportedHosts(FAULTS[fault]!, options, { traits: traitsOf(scenario.definition.spec) })[host];
     if (why === undefined) continue;
     return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
   }

@@ -1,4 +1,5 @@
 import type { FaultKind } from '../../history/fault-kinds.js';
+import type { SystemTraits } from '../../history/traits.js';
 import { UserError } from '../../support/user-error.js';
 import type { MachineChange } from '../members/api/members.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
@@ -144,8 +145,8 @@ export interface FaultTargets {
   aliases?: readonly string[];
   /** The names under `outside.faults` and `outside.proxies`. */
   outside?: { faults: readonly string[]; proxies: readonly string[] } | undefined;
-  /** Whether the nodes are the members of a cluster. */
-  hasMembers?: boolean | undefined;
+  /** The default is the traits of a system with nodes. */
+  traits?: Pick<SystemTraits, 'faultHosts' | 'mayDeclareShards'> | undefined;
   /** Whether a partition drops messages by default, as Maelstrom's do. */
   partitionsDrop?: boolean | undefined;
 }

@@ -1,9 +1,10 @@
 import { FAULT_KINDS, type FaultKind } from '../../history/fault-kinds.js';
+import { traitsOf } from '../../history/traits.js';
 import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
 
 /** Applies the column `hosts` of FAULT_KINDS to a system with nodes, or to one with members. */
 
-type SystemKind = Pick<FaultTargets, 'hasMembers'>;
+type SystemKind = Pick<FaultTargets, 'traits'>;
 
 /** Returns why each host cannot inject a fault with these options. */
 export function findUnsupportedHosts(fault: Fault, options: unknown, system: SystemKind): UnsupportedHosts {
@@ -21,16 +22,19 @@ export function resolveFaultEntry(fault: Fault, entry: Record<string, unknown>, 
   const { name } = fault;
   const why = whyNoHostHas(name, targets);
   if (why !== undefined)
-    throw new FaultError(`${name} is not supported on ${targets.hasMembers ? 'members' : 'nodes'}: ${why}`, [name]);
+    throw new FaultError(`${name} is not supported on ${faultHostsOf(targets).targets}: ${why}`, [name]);
   const { [name]: value, ...siblings } = entry;
   return fault.resolve(value, siblings, targets);
 }
 
-function findRefusals(kind: FaultKind, { hasMembers }: SystemKind): UnsupportedHosts {
+function faultHostsOf({ traits = traitsOf(undefined) }: SystemKind) {
+  return traits.faultHosts;
+}
+
+function findRefusals(kind: FaultKind, system: SystemKind): UnsupportedHosts {
   const { hosts } = FAULT_KINDS[kind];
-  const [sim, nats] = hasMembers
-    ? [hosts.simulatedMembers, hosts.realMembers]
-    : [hosts.simulatedNodes, hosts.realNodes];
+  const columns = faultHostsOf(system);
+  const [sim, nats] = [hosts[columns.sim], hosts[columns.nats]];
   return {
     ...(typeof sim === 'object' && { sim: sim.refusal }),
     ...(typeof nats === 'object' && { nats: nats.refusal }),

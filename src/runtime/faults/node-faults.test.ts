@@ -1,4 +1,5 @@
 import { FAULT_KINDS } from '../../history/fault-kinds.js';
+import { traitsOf } from '../../history/traits.js';
 import { keyedRandom, randomSequence } from '../node-api/random.js';
 import type { FaultStartContext } from './fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from './host-support.js';
@@ -75,7 +76,7 @@ test.each<[string, unknown, object, object[], object[]]>([
   expect(actionsOf(name, value, siblings)).toEqual({ begin, end });
 });
 
-const withMembers = { ...targets, hasMembers: true };
+const withMembers = { ...targets, traits: traitsOf({ members: { count: 3, others: [] } }) };
 
 test('every fault accepts its own random samples', () => {
   const random = randomSequence(keyedRandom(1, 'test', ''));

@@ -32,12 +32,12 @@ export function parseNodeList(
 export function checkNodeName(
   name: string,
   path: (string | number)[],
-  { nodes, roles = [], aliases = [], hasMembers }: FaultTargets,
+  { nodes, roles = [], aliases = [], traits }: FaultTargets,
   clients: readonly string[] = [],
 ): void {
   const known = [...nodes, ...roles, ...aliases, ...clients];
   if (known.includes(name)) return;
-  if (hasMembers && name.startsWith('leader of ') && roles.includes('leader'))
+  if (traits?.mayDeclareShards && name.startsWith('leader of ') && roles.includes('leader'))
     throw new FaultError(
       `"${name}" needs shards. Declare them under "members" in the system file, as in "shards: 2"`,
       path,

@@ -100,7 +100,7 @@ export function createRelay(options: RelayOptions): Relay {
       nodes: targetNodes,
       clients,
       outside: options.outsideTargets,
-      hasMembers: traits.hasMembers,
+      traits,
       partitionsDrop: traits.partitionsDrop,
     },
     outside: options.outside,

@@ -65,12 +65,11 @@ const FAILURE_SCHEMA = closedRecord({
 });
 
 function summarySchema(scenario: Scenario) {
-  const { members } = scenario.definition.spec;
   // The node and the incarnation become the name of a file.
   const node = {
     enum: [
       ...scenarioProcesses(scenario).map(({ id }) => id),
-      ...(members ? [...members.others, ADAPTER_MACHINE] : []),
+      ...(scenario.definition.spec.members?.others.concat(ADAPTER_MACHINE) ?? []),
     ],
   };
   const file = { type: 'string', pattern: MEMBER_LOG_FILE };

@@ -102,8 +102,8 @@ function assembleScenario(job: JobDescription, programs: OwnPrograms): Scenario 
     seed: parsed.seed,
     definition,
     // The document has no such keys, so these come only from the worker's own system.
-    ...(parsed.outside && { outside: parsed.outside }),
-    ...(parsed.members && { members: parsed.members }),
+    outside: parsed.outside,
+    members: parsed.members,
     nodes: chooseNodePrograms(parsed, job, programs),
     ...(job.client && { client: { command: chooseCommand('client', job.client, clientCommands, programs) } }),
   };

@@ -43,12 +43,12 @@ export function selectFaultKinds(
   setup: SearchSetup,
   { profile, faults = {} }: ModelInputs,
 ): (kind: FaultKind) => boolean {
-  const { assumesOnlyPartitions, hasMembers } = traitsOf(spec);
+  const { assumesOnlyPartitions, persistsState } = traitsOf(spec);
   const system: SearchedSystem = {
     tolerates: { ...spec.tolerates, skew: spec.tolerates.skew ?? setup.skew === true },
     usesDisk: usesDisk({ profile }),
     assumesOnlyPartitions,
-    isServer: hasMembers,
+    isServer: persistsState,
     isOn: (kind) => faults[kind] ?? FAULT_KINDS[kind].search?.isDefault(system) === true,
   };
   const injectable: readonly string[] = profile.faultKinds ?? listGeneratedKinds('simulatedNodes');
@@ -56,12 +56,12 @@ export function selectFaultKinds(
 }
 
 export function permissionsOf(system: System, setup: SearchSetup, inputs: ModelInputs): FaultPermissions {
-  const { hasMembers } = traitsOf(system.spec);
+  const { crashKeepsWrites, noticesClientCrashes } = traitsOf(system.spec);
   return {
     allows: selectFaultKinds(system, setup, inputs),
-    crashKeepsWrites: hasMembers,
-    // A client's connection belongs to the adapter, so a member would not notice.
-    canCrashClients: !hasMembers && Object.values(system.operations).some((operation) => 'program' in operation),
+    crashKeepsWrites,
+    canCrashClients:
+      noticesClientCrashes && Object.values(system.operations).some((operation) => 'program' in operation),
     retries: inputs.faults?.duplicate === false ? [] : (setup.idempotent ?? []),
   };
 }

@@ -139,7 +139,7 @@ function resolveOptions(
   fault: Fault,
   name: string,
   entry: RawMap,
-  { nodes, clients, roles = [], aliases = [], outside, hasMembers, partitionsDrop, areRolesUnknown }: KnownNames,
+  { nodes, clients, roles = [], aliases = [], outside, traits, partitionsDrop, areRolesUnknown }: KnownNames,
   path: FieldPath,
 ): { value: unknown } | undefined {
   if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
@@ -153,7 +153,7 @@ function resolveOptions(
         roles,
         aliases,
         outside,
-        hasMembers,
+        traits,
         partitionsDrop,
       }),
     };

@@ -61,7 +61,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
     outside: outsideTargetsOf(plans.outside),
-    hasMembers: traits.hasMembers,
+    traits,
   };
   const features = findRequiredFeatures(document, system);
   const steps = resolveSteps(document, {
@@ -130,7 +130,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     expect: resolveExpectation(document, checks),
     ...(targets && { targets }),
     limits: document.isValid(['limits'])
-      ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), members !== undefined)
+      ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), traits.hasShortTimeout)
       : DEFAULT_LIMITS,
     ...(workloadRevision !== undefined && { workloadRevision }),
     ...(value.kept !== undefined && { kept: value.kept as Scenario['kept'] }),
@@ -141,7 +141,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
 const MAX_TITLE_LENGTH = 200;
 const DEFAULT_INBOX = 2e6;
 /** The clients of an isolated member must get to send several requests during one partition. */
-const MEMBER_TIMEOUT = 2e9;
+const SHORT_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
 
 /** Scenarios that were shrunk before the key `revision` existed can be recognized only by their title, `CHECKER/RULE from ...`. */
@@ -234,14 +234,14 @@ function resolveLimits(
   document: ScenarioDocument,
   ofSystem: System['limits'],
   maxIdleMs = 0,
-  hasMembers = false,
+  hasShortTimeout = false,
 ): ScenarioLimits {
   const raw = { ...ofSystem, ...(document.value.limits as System['limits']) };
   const maxIdle = maxIdleMs * 1e6;
   const patience = resolvePatience(document, raw.patience);
   const defaults = {
     ...DEFAULT_LIMITS,
-    ...(hasMembers && { timeout: MEMBER_TIMEOUT }),
+    ...(hasShortTimeout && { timeout: SHORT_TIMEOUT }),
     quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
     settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle, patience ?? 0),
   };

@@ -59,9 +59,9 @@ export function createBrokerRouter(
     for (const subscription of table.match(subject)) {
       if (subscription.queue === '') route.plain.push(subscription);
       else {
-        const members = byName.get(subscription.queue);
-        if (members === undefined) byName.set(subscription.queue, [subscription]);
-        else members.push(subscription);
+        const group = byName.get(subscription.queue);
+        if (group === undefined) byName.set(subscription.queue, [subscription]);
+        else group.push(subscription);
       }
     }
     for (const members of byName.values()) route.queues.push({ members, turn: 0 });
