@@ -3,7 +3,7 @@ import { CHECKERS } from '../../checkers/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { SLOW_TESTS } from '../jest/tiers.js';
 import { codeOnly } from './code-only.js';
-import { BANS, isInFileSet, PACKAGES, SCENARIO_INTERPRETERS, TOP_LEVEL } from './conventions.js';
+import { BANS, isInFileSet, PACKAGES, SCENARIO_INTERPRETERS, TEST_FOR_MEMBERS, TOP_LEVEL } from './conventions.js';
 import { forbiddenImports, importsOf, LAYERS, resolveImport } from './layers.js';
 import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-files.js';
 
@@ -67,6 +67,21 @@ test('no code uses a forbidden construct', () => {
       ),
     );
   expect(found).toEqual([]);
+});
+
+test.each([
+  ['if (history.header.spec.members === undefined) return;', true],
+  ["profile.members === 'simulated'", true],
+  ['const count = scenario.members ? 1 : 2;', true],
+  ['if (!scenario.definition.cluster) return;', true],
+  ['if (scenario.members) return;', true],
+  ['const isSlow = isLong && system.cluster;', true],
+  ['const { hasMembers } = traits;', true],
+  ['const others = spec.members?.others ?? [];', false],
+  ['if (!members.includes(node)) return;', false],
+  ['if (account.cluster === undefined) return;', false],
+])('whether `%s` counts as a test for members: %s', (code, isTest) => {
+  expect(TEST_FOR_MEMBERS.test(code)).toBe(isTest);
 });
 
 test('no file is longer than 400 lines', () => {

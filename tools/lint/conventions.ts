@@ -68,6 +68,43 @@ const WRITES_OWN_MESSAGES = {
   except: ['src/app/distributed/queue'],
 };
 
+/** The code that may ask whether a system has members. */
+const KNOWS_MEMBERS = [
+  // The members' own code.
+  'src/engine/run/members',
+  'src/history/member-lists.ts',
+  'src/runtime/members',
+  // The code that defines systems and traits.
+  'src/engine/run/host-traits.ts',
+  'src/engine/run/native-nodes.ts',
+  'src/engine/scenario/resolve/outside.ts',
+  'src/engine/scenario/system-file',
+  'src/history/traits.ts',
+  // The code that chooses a run's host, assembles its parts, and hands work to those that exist.
+  'src/app/run/host-choice.ts',
+  'src/app/run/simulated-programs.ts',
+  'src/engine/run/outside.ts',
+  'src/engine/run/runner/components.ts',
+  'src/engine/run/runner/phase-handlers.ts',
+  'src/engine/run/simulate.ts',
+  'src/engine/run/unsupported-faults.ts',
+  'src/runtime/network/fault-injector.ts',
+];
+
+/** `members` as a field or a variable, and a system's `cluster`. */
+const MEMBERS = String.raw`(\bmembers|\b(definition|system)[!?]?\.cluster)\b`;
+const PATH = String.raw`(\w+[!?]?\.)*`;
+
+/** Matches a test for whether there are members. Reading their data, as in `spec.members?.others ?? []`, is allowed. */
+export const TEST_FOR_MEMBERS = new RegExp(
+  [
+    String.raw`\b(hasMembers|isCluster)\b`,
+    String.raw`${MEMBERS}\s*([!=]==?|&&|\|\||\?(\s|$))`,
+    `!${PATH}${MEMBERS}(?![!?]?[.[(])`,
+    String.raw`(\bif \(|\bBoolean\(|&& |\|\| )${PATH}${MEMBERS}\s*([);]|$)`,
+  ].join('|'),
+);
+
 export const BANS: readonly Ban[] = [
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
   {
@@ -94,6 +131,11 @@ export const BANS: readonly Ban[] = [
     },
     words: /\bspec\s*\??\.\s*(maelstrom|open)\b/,
     instead: 'a named trait from traitsOf(spec)',
+  },
+  {
+    files: { paths: ['checkers', 'src'], except: KNOWS_MEMBERS },
+    words: TEST_FOR_MEMBERS,
+    instead: 'a trait that names what the code needs, from src/history/traits.ts or src/engine/run/host-traits.ts',
   },
   {
     files: WRITES_OWN_MESSAGES,
