@@ -26,6 +26,7 @@ typedef struct {
   const char *name;                   // NULL if the call is unsupported.
   Handler *handler;                   // NULL if the kernel runs it without a stop.
   Condition only_if[MAX_CONDITIONS];  // If there are any, the handler is needed only when one holds.
+  bool serves_terminal;               // The conditions do not apply to a program with a terminal.
 } CallEntry;
 extern const CallEntry call_table[CALL_COUNT];
 

@@ -38,6 +38,7 @@ int install_filter(void) {
   emit_load(offsetof(struct seccomp_data, nr));
   for (int number = 0; number < CALL_COUNT; number++) {
     const CallEntry *entry = &call_table[number];
+    if (entry->serves_terminal && settings.has_terminal) continue;
     if (entry->name && (!entry->handler || entry->only_if[0].test != NO_TEST)) emit_call(number, entry);
   }
   emit(BPF_RET, SECCOMP_RET_TRACE, 0);

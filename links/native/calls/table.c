@@ -13,6 +13,10 @@
 #define KERNEL(call) [SYS_##call] = {.name = #call}
 #define HANDLE(call, ...) [SYS_##call] = {.name = #call, .handler = __VA_ARGS__}
 
+static Outcome control_device(Thread *thread, const long *args) {
+  return (unsigned)args[1] >> 8 == SOCK_IOC_TYPE ? query_interface(thread, args) : control_terminal(thread, args);
+}
+
 const CallEntry call_table[CALL_COUNT] = {
     // Memory
     KERNEL(brk),
@@ -244,7 +248,7 @@ const CallEntry call_table[CALL_COUNT] = {
     HANDLE(getpeername, get_socket_address),
     HANDLE(setsockopt, set_socket_option),
     HANDLE(getsockopt, get_socket_option),
-    HANDLE(ioctl, query_interface, .only_if = {{HAS_SECOND_BYTE, 1, SOCK_IOC_TYPE}}),
+    HANDLE(ioctl, control_device, .only_if = {{HAS_SECOND_BYTE, 1, SOCK_IOC_TYPE}}, .serves_terminal = true),
 
     // These affect only speed. Linux promises no durability for sync_file_range.
     HANDLE(sched_setaffinity, ignore_call),

@@ -17,7 +17,7 @@ typedef struct Inode {
   } kind;
   const char *frame;  // That of an OUTPUT.
   long modified_at;   // By the wall clock, or 0 if the incarnation has not changed it.
-  bool is_listed;
+  bool is_listed, is_terminal;
   struct Inode *next_changed;
   struct Code *code;
   struct MappedFile *mapping;
@@ -65,6 +65,13 @@ Handler make_folder, remove_name, rename_file, link_file, make_symlink;
 // status.c
 void start_file_times(void);
 Handler get_status, set_file_times, get_file_system_status;
+
+// terminal.c
+void mark_as_terminal(int fd);
+void show_as_terminal(struct stat *status);
+// Writes one line to an empty pipe, because a read from a terminal never returns more.
+void type_next_line(Queue *input, int fd);
+Handler control_terminal;
 
 // listing.c
 Handler list_folder;

@@ -45,6 +45,13 @@ static int find_fixed_file(const char *path) {
   return -1;
 }
 
+// The frame has no effect on the machine, so it does not delay the others of its step.
+static void report_opened_output(const Inode *inode) {
+  long previous = last_frame_at;
+  send_frame("%s", inode->frame);
+  last_frame_at = previous;
+}
+
 static Outcome open_for_writing(Thread *thread, char path[PATH_MAX], int flags) {
   bool is_new = flags & O_CREAT && access(path, F_OK) < 0;
   bool is_stored = resolve_parent(path) && path_within(path, DATA_FOLDER);
@@ -55,6 +62,7 @@ static Outcome open_for_writing(Thread *thread, char path[PATH_MAX], int flags) 
   if (fd < 0) return DONE;
   struct stat status;
   Inode *inode = identify_anew(fd, &status);
+  if (inode->kind == OUTPUT && S_ISREG(status.st_mode)) report_opened_output(inode);
   if (is_new) report_scratch_file(path);
   if (is_new) mark_parent_changed(path);
   if (is_new || flags & O_TRUNC) mark_changed(inode, fd);
@@ -77,6 +85,8 @@ Outcome open_file(Thread *thread, const long *args) {
     perform_instead(thread, with_argument(thread, path_index, SHARED_PAGE_ADDRESS + offsetof(SharedPage, path)));
     return DONE;
   }
+  // This would be the user's terminal. Programs fall back on stdin.
+  if (settings.has_terminal && equals(path, "/dev/tty")) return finish(thread, -ENXIO);
   if (is_hidden(path)) return finish(thread, -ENOENT);
   if ((flags & O_ACCMODE) != O_WRONLY && !(flags & (O_TRUNC | O_EXCL))) refuse_lost_file(thread, folder, args[path_index]);
   bool may_change = flags & (O_ACCMODE | O_CREAT | O_TRUNC) && !(flags & O_PATH);

@@ -32,7 +32,7 @@ static bool has_real_time(const struct stat *status) {
   return !S_ISREG(status->st_mode) || (age <= 0 && age > -DAY);
 }
 
-static void normalize_status(struct stat *status) {
+static void normalize_status(struct stat *status, bool is_of_descriptor) {
   const Inode *inode = inode_at(status->st_dev, status->st_ino);
   if (has_real_time(status)) {
     long time = inode->modified_at != 0 ? inode->modified_at : shared->started_at + shared->wall_offset;
@@ -48,6 +48,9 @@ static void normalize_status(struct stat *status) {
   }
   status->st_blksize = BLOCK_BYTES;
   status->st_blocks = roundup(status->st_size, BLOCK_BYTES) / SECTOR_BYTES;
+  // glibc then writes each line of an output file at once. By its name, the file is still a regular one.
+  bool is_open_output_file = is_of_descriptor && inode->kind == OUTPUT && S_ISREG(status->st_mode);
+  if (inode->is_terminal || is_open_output_file) show_as_terminal(status);
 }
 
 Outcome get_status(Thread *thread, const long *args) {
@@ -56,7 +59,7 @@ Outcome get_status(Thread *thread, const long *args) {
   if (thread->call.number != SYS_fstat) refuse_lost_file(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder]);
   struct stat status;
   if (perform(thread) < 0 || !READ(thread, address, status)) return DONE;
-  normalize_status(&status);
+  normalize_status(&status, thread->call.number == SYS_fstat || (has_folder && args[3] & AT_EMPTY_PATH));
   WRITE(thread, address, status);
   return DONE;
 }

@@ -8,7 +8,10 @@
 static int stdin_pipe;
 static Queue unread_input;
 
-void refill_stdin(void) { write_queue(&unread_input, stdin_pipe); }
+void refill_stdin(void) {
+  if (settings.has_terminal) type_next_line(&unread_input, stdin_pipe);
+  else write_queue(&unread_input, stdin_pipe);
+}
 
 void append_to_stdin(const char *bytes, long size) {
   enqueue(&unread_input, bytes, size);
@@ -67,7 +70,8 @@ int launch_program(void) {
   MUST(fcntl(stdin_pipe, F_SETFL, O_NONBLOCK));
   int stdio[3] = {input[0]};
   stdio[1] = create_output_pipe("stdout");
-  stdio[2] = create_output_pipe("log");
+  stdio[2] = settings.has_terminal ? stdio[1] : create_output_pipe("log");
+  for (int fd = 0; fd < 3 && settings.has_terminal; fd++) mark_as_terminal(stdio[fd]);
   create_output_files();
   choose_first_pid();
   require(personality(ADDR_NO_RANDOMIZE), "ptrace", "personality");

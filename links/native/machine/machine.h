@@ -63,6 +63,7 @@ typedef struct {
 typedef struct {
   uint64_t seed;
   int cores, real_core;
+  bool has_terminal;
   const char *hostname, *address, *cwd;
   Strings arguments, environment, private_folders, files, outputs, lost_files, stalled_calls;
 } Settings;

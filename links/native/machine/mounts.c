@@ -68,6 +68,8 @@ void mount_file_systems(void) {
   mount_data_folder(data);
   mount_empty("/dev/shm");
   mount_empty("/sys");
+  // ttyname would search the host's terminals, which come and go.
+  if (settings.has_terminal && access("/dev/pts", F_OK) == 0) mount_empty("/dev/pts");
   for (int i = 0; i < settings.private_folders.count; i++) mount_private_copy(settings.private_folders.items[i], i);
   write_fixed_files();
 }

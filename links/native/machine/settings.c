@@ -13,6 +13,7 @@ static void apply_setting(const char *key, char *value) {
   if (equals(key, "seed")) settings.seed = parse_number(value);
   else if (equals(key, "cores")) settings.cores = (int)parse_number(value);
   else if (equals(key, "real-core")) settings.real_core = (int)parse_number(value);
+  else if (equals(key, "terminal")) settings.has_terminal = true;
   else if (equals(key, "hostname")) settings.hostname = value;
   else if (equals(key, "address")) settings.address = value;
   else if (equals(key, "cwd")) settings.cwd = value;

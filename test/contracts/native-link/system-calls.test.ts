@@ -6,6 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { HostListener } from '../../../src/runtime/hosts/host.js';
 import { createNativeLinkCommand } from '../../../src/runtime/hosts/sim/lockstep/environment.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import type { NativeServer } from '../../../src/runtime/hosts/sim/native/program.js';
 import { createSimulator, type Simulator } from '../../../src/runtime/hosts/sim/simulator.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
@@ -45,9 +46,15 @@ function runOnKernel(probe: string): string[] {
 }
 
 /** Returns what the last incarnation printed. Throws if the simulated disk differs from the real folder at the end. */
-function simulate(probe: string, seed = 1, plan: (host: Simulator) => void = () => {}): string[] {
+function simulate(
+  probe: string,
+  seed = 1,
+  plan: (host: Simulator) => void = () => {},
+  server?: NativeServer,
+): string[] {
   const listener: HostListener = { started() {}, published() {}, reported() {}, exited() {}, broken() {} };
-  const programs = { n1: createNativeLinkCommand([program, probe]) };
+  const asServer = server && { argv: [program, probe], cwd: '/run/data', variables: { TOUCHSTONE_DATA_DIR: '.' } };
+  const programs = { n1: { ...createNativeLinkCommand([program, probe], asServer), ...(server && { server }) } };
   const host = createSimulator({ seed, programs, inbox: 0 }, listener);
   try {
     host.start('n1', 1);
@@ -107,6 +114,21 @@ testNative('optional calls fail as on a kernel or file system without them', asy
 
 testNative('calls that only tune performance succeed', async () => {
   expect(new Set(resultsOf(simulate('tuning')))).toEqual(new Set(['0', 'done']));
+});
+
+testNative('a terminal has modes and a size, and is read and written in lines', async () => {
+  const type = (host: Simulator) => host.deliver('n1', 1, 1, Buffer.from('a\nbcd\n'));
+  expect(resultsOf(simulate('terminal', 1, type, { onTerminalOutput() {} }))).toEqual([
+    ...['3', '0', '1', '1', '0', '1000', 'Bad address', 'No such device or address'],
+    ...['2', '4', 'unflushed', 'done'],
+  ]);
+});
+
+testNative('stdio does not buffer the lines of an output file', async () => {
+  const writes: string[] = [];
+  const server: NativeServer = { outputs: ['/run/out'], onOutput: (_, bytes) => writes.push(`${bytes}`) };
+  expect(resultsOf(simulate('output_file', 1, undefined, server))).toEqual(['0', '1', '0', 'done']);
+  expect(writes).toEqual(['', 'first\n', '', 'second\n']);
 });
 
 testNative('a power loss keeps what was synced, and may keep the rest', async () => {

@@ -2,7 +2,9 @@
 #include "probe.h"
 #include <arpa/inet.h>
 #include <netdb.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <termios.h>
 
 PROBE(unknown_call) { syscall(1000); }
 
@@ -114,3 +116,32 @@ PROBE(other_machine) { connect_to("192.0.2.1"); }
 PROBE(host_service) { connect_to("127.0.0.1"); }
 
 PROBE(other_name) { gethostbyname("db.example"); }
+
+PROBE(terminal) {
+  struct termios modes;
+  struct winsize window;
+  struct stat status;
+  char line[16] = "";
+  SHOW(isatty(0) + isatty(1) + isatty(2));
+  SHOW(isatty(create_file("a", "")));
+  SHOW(fstat(1, &status) == 0 && S_ISCHR(status.st_mode));
+  SHOW(tcgetattr(0, &modes) == 0 && (modes.c_lflag & (ICANON | ECHO)) == ICANON);
+  modes.c_lflag = 0;
+  SHOW(tcsetattr(0, TCSADRAIN, &modes) + tcgetattr(1, &modes) + modes.c_lflag + tcdrain(1));
+  SHOW(ioctl(1, TIOCGWINSZ, &window) + window.ws_col);
+  CALL(ioctl, 0, TCGETS, BAD_ADDRESS);
+  CALL(open, "/dev/tty", O_RDWR);
+  CALL(read, 0, line, sizeof line);
+  CALL(read, 0, line, sizeof line);
+  printf("unflushed\n");
+}
+
+PROBE(output_file) {
+  struct stat status;
+  FILE *truncated = fopen("/run/out", "w");
+  CALL(ftruncate, fileno(truncated), 0);
+  fputs("first\n", truncated);
+  fputs("second\n", fopen("/run/out", "a"));
+  SHOW(stat("/run/out", &status) == 0 && S_ISREG(status.st_mode));
+  SHOW(isatty(1));
+}

@@ -36,8 +36,11 @@ export function createServerKind(node: LinkedNode, server: NativeServer): LinkKi
   const { context, output } = node;
   const machine = createMachine(node, () => ({
     ...createFrameTransport(node),
-    readStdout: ({ payload }) =>
-      server.onStdout ? server.onStdout(payload) : output.log.append(payload.toString(), context.now()),
+    readStdout({ payload }) {
+      if (server.onStdout) server.onStdout(payload);
+      else output.log.append(payload.toString(), context.now());
+      server.onTerminalOutput?.(payload);
+    },
   }));
   return {
     ...machine,

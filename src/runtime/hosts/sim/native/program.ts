@@ -19,9 +19,12 @@ export interface NativeServer {
   files?: Record<string, string>;
   /** The paths of files under /run whose contents go to `onOutput`. */
   outputs?: readonly string[];
+  /** The bytes are empty when the program opens the file. */
   onOutput?(index: number, bytes: Buffer): void;
   /** By default, stdout is a part of the log. */
   onStdout?(bytes: Buffer): void;
+  /** If set, stdin, stdout and stderr are a terminal. This receives its output, as the log does, and a delivery is typed. */
+  onTerminalOutput?: ((bytes: Buffer) => void) | undefined;
   /** Receives the path of each program and library that is loaded. */
   onCode?(path: string): void;
   canStall?: boolean;

@@ -60,6 +60,7 @@ export function encodeSettings(settings: MachineSettings): Buffer {
     ),
     ...Object.entries(server?.files ?? {}).map(([path, text]) => `file=${path}\n${text}`),
     ...(server?.outputs ?? []).map((path) => `output=${path}`),
+    ...(server?.onTerminalOutput ? ['terminal=1'] : []),
     ...settings.lostFiles.map((path) => `lost=${path}`),
     ...stallCalls.map((name) => `stall=${name}`),
   ];
@@ -77,6 +78,7 @@ function listVariables({ node, program, environment, server, natsVariables }: Ma
     ...Object.fromEntries(stable),
     ...program.variables,
     ...(!server && { ...ofTransport, TOUCHSTONE_NODE: node }),
+    ...(server?.onTerminalOutput && { TERM: 'dumb' }),
     PWD: program.cwd,
     TMPDIR: '/run/tmp',
     TZ: 'UTC',
