@@ -6,7 +6,7 @@ import { createPilotScenario } from '../../engine/explore/generate/setups.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import { checkInSimulation } from '../../engine/run/simulate.js';
 import { conditionsOf, faultModelOf } from '../../engine/scenario/conditions.js';
-import { FAULT_KINDS, listGeneratedKinds } from '../../history/fault-kinds.js';
+import { FAULT_KINDS, findFaultKind, listGeneratedKinds } from '../../history/fault-kinds.js';
 import { parseFaultChoice, refuseForeignKinds } from './fault-choice.js';
 
 const system = SYSTEMS.bank!;
@@ -22,8 +22,9 @@ function generatedKinds(withFaults: string[], withoutFaults: string[]): Set<stri
     const scenario = generateScenario(space, seed);
     const { loss, reordering, crashes } = conditionsOf(scenario);
     for (const { fault } of scenario.faults) kinds.add(fault);
-    if (loss) kinds.add('loss');
-    if (reordering) kinds.add('reorder');
+    const stated = scenario.faults.map(({ fault }) => findFaultKind(fault)?.search?.tolerates);
+    if (loss && !stated.includes('loss')) kinds.add('loss');
+    if (reordering && !stated.includes('reordering')) kinds.add('reorder');
     if (crashes && faultModelOf(scenario).powerLoss !== false) kinds.add('power-loss');
     if (faults.partition === false) expect(scenario.name).not.toMatch(/partition|isolat/);
   }

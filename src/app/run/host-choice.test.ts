@@ -1,9 +1,16 @@
+import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import { chooseHost, describeHostChoice, hostChoiceFlags } from './host-choice.js';
 
-type Given = Pick<Scenario, 'file' | 'host' | 'nodes' | 'faults'>;
-const any: Given = { file: 'x.yaml', host: 'any', nodes: [{ id: 'n1', run: { reference: true } }], faults: [] };
+type Given = Pick<Scenario, 'definition' | 'file' | 'host' | 'nodes' | 'faults'>;
+const any: Given = {
+  file: 'x.yaml',
+  definition: SYSTEMS.bank!,
+  host: 'any',
+  nodes: [{ id: 'n1', run: { reference: true } }],
+  faults: [],
+};
 const scenario = (change: object): Given => ({ ...any, ...change });
 const withFault = (fault: string, value: unknown) => {
   const cluster = { nodes: ['n1'], clients: [] };

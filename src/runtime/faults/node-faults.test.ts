@@ -1,11 +1,11 @@
 import { FAULT_KINDS } from '../../history/fault-kinds.js';
 import { traitsOf } from '../../history/traits.js';
 import { keyedRandom, randomSequence } from '../node-api/random.js';
-import type { FaultStartContext } from './fault.js';
+import type { FaultStartContext, FaultTargets } from './fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from './host-support.js';
 import { FAULTS } from './registry.js';
 
-const targets = {
+const targets: FaultTargets = {
   nodes: ['n1', 'n2', 'n3', 'n4'],
   clients: ['c1'],
   roles: ['holder'],
