@@ -1,4 +1,5 @@
 import { type AccountHolders, holdersOf } from '../../src/history/groups.js';
+import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
@@ -64,4 +65,13 @@ function readMoveEvents(history: History, { names }: AccountHolders) {
     if (addIfAbsent(seen, JSON.stringify([tx, account])) && to >= 0) reported.push({ row, account, to, tx });
   }
   return { reported, firstInvalidMove };
+}
+
+/** Whether two nodes should hold the same state, because no shard or cluster has only one of them. */
+export function areReplicas({ spec, groups }: Header, one: string, other: string): boolean {
+  const parts = [
+    ...Object.values(spec.members?.shards ?? {}),
+    ...Object.values(groups ?? {}).map(({ nodes }) => nodes),
+  ];
+  return parts.every((nodes) => nodes.includes(one) === nodes.includes(other));
 }

@@ -24,6 +24,8 @@ export interface Checker {
    * Such a checker is not run again without the events when some of them are bad.
    */
   mayAssumeEvents?: boolean;
+  /** True if a user wrote it. */
+  isCustom?: boolean;
   /** True if the checker validates the events itself. It gets the history as it was recorded, whatever is wrong with it. */
   readsRecordedEvents?: boolean;
   /** True if a result that omits one of its changes, such as a leg of a transfer, would cause false violations. */

@@ -36,6 +36,7 @@ export function adaptCustomChecker(candidate: unknown, label: string): Checker {
     rules,
     needs,
     mayAssumeEvents,
+    isCustom: true,
     ...(evidence !== undefined && { evidence }),
     check(history, options, budget) {
       try {

@@ -14,7 +14,7 @@ import { createFindings } from './findings.js';
 export function checkWithMemberEvents(checker: Checker, history: History, check: (history: History) => Findings) {
   const view = checker.readsRecordedEvents ? undefined : memberViewOf(history);
   if (view === undefined) return check(history);
-  if (!checker.mayAssumeEvents) return check(view);
+  if (!checker.isCustom) return check(view);
   // A user's checker may look for the events under the kind with which they are stored.
   let wantsRecorded = false;
   const kindOf: History['kindOf'] = (v, k) => {
@@ -85,7 +85,7 @@ function createProblemFinder(history: History) {
 /** Returns a warning that names the kinds of event which members reported and no check looked for. */
 export function warnUnusedMemberEvents(history: History, checkers: readonly (Checker | undefined)[]): string[] {
   const events = [...(memberViewOf(history)?.memberEvidence.events.values() ?? [])];
-  if (events.length === 0 || checkers.some((checker) => checker?.mayAssumeEvents)) return [];
+  if (events.length === 0 || checkers.some((checker) => checker?.isCustom)) return [];
   const names = checkers.map((checker) => checker?.name);
   const sections = Object.entries(SECTION_READERS).filter(([, readers]) => readers.some((one) => names.includes(one)));
   const named = JSON.stringify(sections.map(([section]) => history.header.spec[section as keyof SystemSpec] ?? null));

@@ -86,7 +86,7 @@ export const HISTORY_TRUNCATED = 'the history is truncated';
 
 /** Remedies for the reasons that more detailed reports from nodes would not fix. */
 export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
-  'incomplete-history': 'run again and let the run settle and end normally',
+  'incomplete-history': 'let the run settle and end normally; a longer limits.settle may help',
   precondition: 'to check this, run again without the fault or condition that caused it',
   budget: 'allow more time (check --budget 10m) or use a shorter history',
   'broken-checker': 'fix the checker and run it again',

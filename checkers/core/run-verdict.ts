@@ -9,9 +9,9 @@ import { measureExercise, type RunExercise } from './exercise/exercise.js';
 import { asksForEffects, type ExerciseGap, findExerciseGaps } from './exercise/gaps.js';
 import { violatedRules } from './expected-verdict.js';
 import { endSentence } from './findings.js';
-import { warnUnusedMemberEvents } from './member-evidence.js';
 import { HISTORY_TRUNCATED, REMEDY_BY_REASON, UNTOLERATED_FAULT_REMEDY } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
+import { findUnreadEvidence } from './unread-evidence.js';
 import type { UncheckedRule, Verdict } from './verdict.js';
 import { isLikelyRootCause, violationsInReportOrder } from './violation-order.js';
 
@@ -49,6 +49,7 @@ export interface RunVerdictOptions {
  * Combines the verdicts of a run's checks. `verdicts[i]` must be the result of `requests[i]`.
  *
  * The run fails if any check failed. Otherwise it is unknown if
+ * - final reads disagree or stay unavailable, and no check has judged that (see unread-evidence.ts),
  * - a check that was requested by name is unknown,
  * - it has a decisive gap in what it exercised (see exercise/gaps.ts),
  * - a property of the system was exercised but could not be checked,
@@ -81,18 +82,19 @@ export function computeRunVerdict(
   const { unchecked, warnings } = checkProperties(history, verdicts, promises);
   const exercise = measureExercise(history, planned);
   const gaps = findExerciseGaps(history, exercise);
-  const runWarnings = gaps.filter(({ isDecisive }) => !isDecisive);
+  const unread = findUnreadEvidence(
+    history,
+    checks.map(({ by }) => by),
+  );
+  const doubt = unread.find(({ isDecisive }) => isDecisive);
+  const runWarnings = [
+    ...unread.filter(({ isDecisive }) => !isDecisive).map(({ text, group }) => ({ text, groups: { [group]: text } })),
+    ...gaps.filter(({ isDecisive }) => !isDecisive),
+  ];
   const grouped = runWarnings.flatMap(({ text, groups }) => (groups ? [[text, groups] as const] : []));
   const common = {
     notExercised,
-    remarks: [
-      ...runWarnings.map(({ text }) => text),
-      ...warnings,
-      ...warnUnusedMemberEvents(
-        history,
-        checks.map(({ by }) => by),
-      ),
-    ],
+    remarks: [...runWarnings.map(({ text }) => text), ...warnings],
     ...(grouped.length > 0 && { remarkGroups: Object.fromEntries(grouped) }),
     onTrust: [],
     exercise,
@@ -111,6 +113,7 @@ export function computeRunVerdict(
   // That transfers were refused for insufficient funds says more than that they had no effect.
   const lacksFunds = unchecked.some((property) => property.lacksFunds);
   const reason =
+    (doubt && { because: doubt.text, groupKey: doubt.group }) ??
     formatUndecided(
       undecided.filter(({ reason }) => !blackBox || (reason !== 'unsupported' && reason !== 'bad-evidence')),
     ) ??

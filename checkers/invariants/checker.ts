@@ -1,3 +1,4 @@
+import { ADAPTER_NAME } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { addIfAbsent } from '../../src/support/collections.js';
@@ -5,9 +6,11 @@ import { findHandledDelivery, possibleConsumptionOf } from '../analysis/consumpt
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, formatLife, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { memberEventsOf } from '../analysis/member-events.js';
-import { type Checker, type Findings, safetyRules } from '../core/checker.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
 import {
   createFindings,
+  type Explanation,
+  endSentence,
   extendFindings,
   type FindingsBuilder,
   failingStep,
@@ -15,6 +18,7 @@ import {
   truncateMessage,
 } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
+import { checkConvergence } from './convergence.js';
 import { type InvariantClaim as Claim, type InvariantKind, invariantClaimsOf, isName } from './events.js';
 import { createNameLimiter, nameOfInvariantKey } from './names.js';
 import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
@@ -26,12 +30,18 @@ import { compareOrdered, formatDifference, formatReported, isOrdered } from './v
 export const invariants: Checker = {
   name: 'invariants',
   says: 'the invariants that nodes report in agree, monotonic and assert events hold',
-  rules: safetyRules({
-    agree: 'all agree events with the same key have the same value, on every node and at any time',
-    monotonic: "a node's value for a key never decreases, even across restarts unless it is volatile",
-    assert: 'ok is true in every assert event',
-    malformed: 'every agree, monotonic, assert and reached event has its required fields, with the right types',
-  }),
+  rules: {
+    ...safetyRules({
+      agree: 'all agree events with the same key have the same value, on every node and at any time',
+      monotonic: "a node's value for a key never decreases, even across restarts unless it is volatile",
+      assert: 'ok is true in every assert event',
+      malformed: 'every agree, monotonic, assert and reached event has its required fields, with the right types',
+    }),
+    ...livenessRules({
+      converges:
+        'after the faults, every running node reaches the highest monotonic value with converges that a replica had when the workload ended',
+    }),
+  },
   needs: { invariants: 'an agree, monotonic or assert event' },
   evidence: 'nodes report agree, monotonic or assert events (see docs/own-system.md)',
   readsRecordedEvents: true,
@@ -48,6 +58,7 @@ function check(history: History): Findings {
   checkAgree(findings, agreed);
   checkMonotonic(findings, monotonic);
   checkAssert(findings, asserted);
+  checkConvergence(findings, monotonic);
   const garbled = rowsOfKind(history, 'relay', 'garbled').find((row) => history.to[row] < 0);
   if (garbled !== undefined) {
     const why = `${nodeAt(history, garbled)} published a payload that cannot be parsed (event ${garbled}), which may have been an invariant`;
@@ -80,12 +91,14 @@ const KEY: FieldRule = {
   isValid: (key) => key !== undefined && key !== null,
 };
 const NAME: FieldRule = { field: 'name', expected: 'a string that is not empty', isValid: isName };
+const isFlag = (flag: unknown) => typeof (flag ?? false) === 'boolean';
 const FIELD_RULES: Record<InvariantKind, FieldRule[]> = {
   agree: [KEY, { field: 'value', expected: 'any JSON value', isValid: (value) => value !== undefined }],
   monotonic: [
     KEY,
     { field: 'value', expected: 'a number, or a list of numbers and strings', isValid: isOrdered },
-    { field: 'volatile', expected: 'true or false', isValid: (flag) => typeof (flag ?? false) === 'boolean' },
+    { field: 'volatile', expected: 'true or false', isValid: isFlag },
+    { field: 'converges', expected: 'true or false', isValid: isFlag },
   ],
   assert: [NAME, { field: 'ok', expected: 'true or false', isValid: (ok) => typeof ok === 'boolean' }],
   reached: [NAME],
@@ -185,6 +198,7 @@ function checkAssert(
     const { row, body } = claim;
     if (body.ok || !addIfAbsent(reportedKeys, `assert ${claim.node} ${body.name}`)) continue;
     lazyViolation(limitName({ rule: 'assert', name: truncateMessage(body.name as string) }), () => {
+      if (claim.node === ADAPTER_NAME && typeof body.thrown === 'string') return explainThrown(history, claim);
       const { kind, name, ok, ...others } = body;
       // Over stdio, an event carries its order evidence as a field.
       if (others.seen === history.seen[row]) delete others.seen;
@@ -197,6 +211,16 @@ function checkAssert(
       ];
     });
   }
+}
+
+/** Explains an assertion error in an adapter, whose name is its file and line. */
+function explainThrown(history: History, { row, body: { name, thrown, client } }: Claim): Explanation {
+  const isRequest = (invoke: number) => invoke < row && nodeAt(history, invoke) === client;
+  return [
+    `an assertion failed in the adapter (${name}): ${endSentence(String(thrown))}`,
+    step(`${client} sends its request`, rowsOfKind(history, 'client', 'invoke').findLast(isRequest)),
+    failingStep(`the adapter's assertion at ${name} fails`, row),
+  ];
 }
 
 /** Returns the steps of two conflicting reports: each report, the message before it, and a restart between them. */

@@ -2,6 +2,7 @@ import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
+import { finalDisagreementsOf } from '../analysis/final-disagreements.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { isOpenBank, openBankOf } from '../analysis/open-bank/calls.js';
@@ -27,6 +28,7 @@ export const replicaAgreement: Checker = {
       'missing-blocks': 'once the system settles, every live node has every block',
       'missing-writes': 'once the system settles, every live node has applied every write',
       'final-balances': 'once the system settles, all replicas of an account report the same balance',
+      'final-reads': "the final reads of a user's system return the same results at all replicas",
     }),
   },
   needs: { comparisons: 'a block, write or balance reported by two nodes' },
@@ -36,7 +38,16 @@ export const replicaAgreement: Checker = {
 
 function check(history: History): Findings {
   if (isOpenBank(history.header)) return checkBankConvergence(history);
-  const { spec } = history.header;
+  const { spec, custom } = history.header;
+  if (
+    custom !== undefined &&
+    spec.observation !== 'chain' &&
+    spec.transit === undefined &&
+    spec.writeSets === undefined
+  ) {
+    const findings = createFindings(history);
+    return findings.done({ comparisons: checkFinalReads(findings) });
+  }
   if (spec.transit !== undefined || (spec.observation !== 'chain' && spec.writeSets === undefined)) {
     const why =
       spec.transit === undefined
@@ -245,6 +256,21 @@ function checkFinalBalances(
   }
 }
 
+/** Compares the final reads that no other check knows, and returns how many pairs it compared. */
+function checkFinalReads({ history, violation, unjudged }: FindingsBuilder): number {
+  const { compared, disagreements } = finalDisagreementsOf(history);
+  const reason = whyNoFinalState(history);
+  if (reason !== undefined && compared > 0) unjudged('final-reads', ...reason);
+  // A checker of the user's may expect a difference. The run is undecided if none reads the results.
+  const isExpected = history.header.custom?.checkers.length !== 0 && isOpenBank(history.header);
+  for (const { text, reads, isLasting } of reason === undefined && !isExpected ? disagreements : []) {
+    const steps = reads.map(({ node, row }) => step(`${node} returns its result`, row));
+    if (isLasting) violation('final-reads', `the replicas did not converge: ${text}.`, ...steps);
+    else unjudged('final-reads', 'incomplete-history', `${text}, and the results were still changing`);
+  }
+  return compared;
+}
+
 /** Checks that an open bank converges: in the harness's last round of reads, all nodes return the same balances. */
 function checkBankConvergence(history: History): Findings {
   const findings = createFindings(history);
@@ -271,6 +297,7 @@ function checkBankConvergence(history: History): Findings {
       callStep(read),
     );
   }
+  checkFinalReads(findings);
   // A single node agrees with itself.
   return findings.done({ comparisons: transfers.length > 0 ? finalReads.length : 0 });
 }

@@ -58,6 +58,7 @@ export const EVENT_KINDS = {
     'unsettled',
     'calm',
     'healed',
+    'catch-up',
     'done',
     'misprint',
   ],
@@ -157,6 +158,9 @@ export interface EventLine {
 
 /** An event that is about to be recorded. A body from an in-process program need not be serialized yet. */
 export type NewEvent = Omit<EventLine, 'body'> & { body?: EventLine['body'] | LazyJson };
+
+/** The author of the events that the adapter of a cluster reports, and the name of its simulated machine. */
+export const ADAPTER_NAME = 'adapter';
 
 /** The field of an adapter's reply that names the member it asked, if that is not its own. */
 export const ASKED_MEMBER = 'asked_member';

@@ -53,6 +53,7 @@ const RUN_LABELS = new Map([
   ['unsettled', 'the system does not settle'],
   ['calm', 'the calm phase begins'],
   ['healed', 'all faults end'],
+  ['catch-up', 'the wait for the replicas ends,'],
   ['done', 'the run ends'],
 ]);
 

@@ -3,7 +3,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { scenarioProcesses } from '../../../engine/run/header.js';
 import type { RecordedSimulation } from '../../../engine/run/run.js';
 import type { Scenario } from '../../../engine/scenario/scenario.js';
-import { ADAPTER_MACHINE } from '../../../runtime/members/simulated/adapter-nodes.js';
+import { ADAPTER_NAME } from '../../../history/event.js';
 import { closedRecord } from '../../../support/closed-record.js';
 import { isCertainlyValid } from '../../../support/schema-fast-path.js';
 import { MAX_OBJECT_BYTES } from '../queue/job-objects.js';
@@ -69,7 +69,7 @@ function summarySchema(scenario: Scenario) {
   const node = {
     enum: [
       ...scenarioProcesses(scenario).map(({ id }) => id),
-      ...(scenario.definition.spec.members?.others.concat(ADAPTER_MACHINE) ?? []),
+      ...(scenario.definition.spec.members?.others.concat(ADAPTER_NAME) ?? []),
     ],
   };
   const file = { type: 'string', pattern: MEMBER_LOG_FILE };

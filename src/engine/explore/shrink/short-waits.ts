@@ -36,7 +36,12 @@ export function showsAfterHealing({ log, violation }: FailingRun): boolean {
 }
 
 function isAboutWaiting(rule: string): boolean {
-  return rule.startsWith('progress/') || rule.startsWith('stats/');
+  return (
+    rule.startsWith('progress/') ||
+    rule.startsWith('stats/') ||
+    rule.startsWith('invariants/converges') ||
+    rule === 'replica-agreement/final-reads'
+  );
 }
 
 /** Returns `limits` with the patience of `scenario`, which steps cannot inherit from a calm phase. */

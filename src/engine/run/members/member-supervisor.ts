@@ -27,6 +27,7 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   /** Calls `then` once the members serve requests, or else aborts the run. */
   startAll(then: () => void): void;
   hasStarted(): boolean;
+  listRunning(): string[];
   /** Reports the leaders from now on. */
   watchLeaders(): void;
   /** Counts a packet of the simulated network, and aborts the run if the members flood it. */
@@ -280,6 +281,7 @@ export function createMemberSupervisor(
     has: states.has,
     apply: states.apply,
     hasStarted: () => hasStarted,
+    listRunning: () => listStartStages(plan).flat().filter(states.isRunning),
     countPacket({ from, to }) {
       if (from !== to && states.has(to)) floodLimit(from, states.has(from));
     },

@@ -10,6 +10,7 @@ import { patienceOf } from '../patience.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { createRoundReader } from './agreed-reads.js';
+import type { CatchUpWait } from './catch-up-wait.js';
 import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
 import type { RunComponents } from './dispatch.js';
 import {
@@ -31,6 +32,7 @@ export interface ActiveRun {
   readonly components: RunComponents;
   readonly driver: ClientDriver;
   readonly recorder: Recorder;
+  readonly catchUp: CatchUpWait;
   /** Whether the driver has called `done`. */
   isDriverDone: boolean;
   /** Whether the system settled. It is written to the history's seal. */
@@ -106,11 +108,15 @@ function findLacking({ nodes, clientProcesses, supervisor }: RunComponents, feat
 const settling: PhaseHandler = {
   enter(active) {
     const { run } = active;
-    endFaults(active, 'healed', () => {
-      const { recovery } = run.scenario.limits;
-      if (recovery === undefined) settle(active);
-      else run.scheduleTimeout(run.host.now() + recovery, () => settle(active));
-    });
+    const { members, supervisor } = active.components;
+    const listRunning = members?.listRunning ?? (() => run.header.nodes.filter(supervisor.isAlive));
+    endFaults(active, 'healed', () =>
+      active.catchUp.wait(run, listRunning, () => {
+        const { recovery } = run.scenario.limits;
+        if (recovery === undefined) settle(active);
+        else run.scheduleTimeout(run.host.now() + recovery, () => settle(active));
+      }),
+    );
   },
   isWaitingFor(components, id) {
     const { supervisor } = components;

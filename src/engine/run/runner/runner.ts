@@ -8,6 +8,7 @@ import type { System } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { ClientDriver } from '../drivers/driver.js';
 import { createTimeoutScheduler } from '../timeouts.js';
+import { createCatchUpWait } from './catch-up-wait.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
 import { isPhaseBefore, type RunPhase } from './phase.js';
@@ -72,6 +73,7 @@ export function createRunner(options: RunnerOptions): Runner {
       host.schedule(host.now(), () => abort(error.message));
     });
     recorder.flush();
+    const catchUp = createCatchUpWait();
     const run: RunContext = {
       scenario,
       system,
@@ -80,7 +82,12 @@ export function createRunner(options: RunnerOptions): Runner {
       outside: options.outside,
       scheduleTimeout: createTimeoutScheduler(host),
       placement: createRunPlacement(holdersOf(header), header.nodes),
-      record: (event) => (phase === 'finished' ? -1 : recorder.record(event)),
+      record(event) {
+        if (phase === 'finished') return -1;
+        const row = recorder.record(event);
+        catchUp.observe(event, row);
+        return row;
+      },
       phase: () => phase,
       advanceTo,
       abort,
@@ -90,7 +97,17 @@ export function createRunner(options: RunnerOptions): Runner {
       onAllExited: () => PHASE_HANDLERS[phase].onAllExited?.(active!),
       onSilent: endEarly,
     });
-    active = { run, components, driver, recorder, isDriverDone: false, isSettled: false, hasTimedOut: false, onFinish };
+    active = {
+      run,
+      components,
+      driver,
+      recorder,
+      catchUp,
+      isDriverDone: false,
+      isSettled: false,
+      hasTimedOut: false,
+      onFinish,
+    };
     if (abortReason === undefined) PHASE_HANDLERS.starting.enter(active);
     else abort(abortReason);
   }

@@ -2,6 +2,7 @@ import { Console } from 'node:console';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
+import { stripVTControlCharacters } from 'node:util';
 import { getOrCreate } from '../../../support/collections.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
 import type { Message } from '../../node-api/message.js';
@@ -10,6 +11,7 @@ import type { Cluster } from '../api/members.js';
 import { listMemberSecrets } from '../secrets.js';
 import { type Adapter, createRequestHandler, describeAdapterError, isAdapterMistake } from './adapter.js';
 import { callAdapterHook } from './adapter-hooks.js';
+import { locateFailedAssertion } from './assertion-errors.js';
 import { createPortNameWatch } from './port-names.js';
 
 /**
@@ -29,6 +31,8 @@ export interface AdapterSettings {
   ownCodes: number[];
   /** Gets the notices of the processes that are nodes. */
   noticesFile?: string;
+  /** The adapter's event files, by their variables. */
+  eventFiles: Record<string, string>;
 }
 
 const writeLine = process.stdout.write.bind(process.stdout);
@@ -37,9 +41,13 @@ const send = (message: object) => void writeLine(`${JSON.stringify(message)}\n`)
 process.stdout.write = process.stderr.write.bind(process.stderr);
 globalThis.console = new Console(process.stderr);
 // Many drivers emit an unhandled error when a connection breaks. The request fails or times out anyway.
-process.on('uncaughtException', (error) => console.error('uncaught:', error));
+process.on('uncaughtException', (error) => {
+  console.error('uncaught:', error);
+  reportFailedAssertion(error);
+});
 
 const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
+Object.assign(process.env, settings.eventFiles);
 const portNames = createPortNameWatch();
 const cluster = portNames.watch(settings.cluster);
 const options = {
@@ -47,7 +55,16 @@ const options = {
   timeoutMs: settings.requestTimeoutMs,
   secrets: listMemberSecrets(cluster.password),
   notify,
+  onError: reportFailedAssertion,
 };
+
+function reportFailedAssertion(error: unknown, client?: string): void {
+  const name = locateFailedAssertion(error);
+  if (name === undefined) return;
+  const thrown = describeAdapterError({ message: stripVTControlCharacters((error as Error).message) }, options.secrets);
+  const event = { kind: 'assert', name, ok: false, thrown, client };
+  appendFileSync(settings.eventFiles.TOUCHSTONE_EVENTS!, `${JSON.stringify(event)}\n`);
+}
 
 function notify(notice: AdapterNotice): void {
   if (process.argv[2] === 'cluster') send(notice);

@@ -8,6 +8,7 @@ import { addIfAbsent } from '../../../support/collections.js';
 import { redactSecrets } from '../../../support/redact.js';
 import type { AdapterNotice } from '../api/adapter-protocol.js';
 import type { Cluster, Member } from '../api/members.js';
+import { isUsersFile, listStackFrames } from './assertion-errors.js';
 
 type Awaitable<Value> = Value | Promise<Value>;
 type Fields = Record<string, unknown>;
@@ -23,6 +24,7 @@ export interface Adapter<Connection = unknown> {
   /**
    * Performs one request and returns the fields of the reply, `{error: 'failed'}` if it has had no effect and never will,
    * `{error: 'unknown'}`, or a code of the workload. An exception leaves the outcome unknown, and closes the connection.
+   * An assertion error also fails the run.
    */
   invoke(connection: Connection, request: AdapterRequest, cluster: Cluster, route: AdapterRoute): Awaitable<unknown>;
   close?(connection: Connection): Awaitable<unknown>;
@@ -89,6 +91,8 @@ export interface RequestHandlerOptions {
   /** The error codes to which the system file gives a meaning. */
   ownCodes: readonly number[];
   notify(notice: AdapterNotice): void;
+  /** Gets each error that `invoke` throws, even after its deadline. */
+  onError?(error: unknown, client: string): void;
 }
 
 /**
@@ -97,7 +101,7 @@ export interface RequestHandlerOptions {
  */
 export function createRequestHandler(
   adapter: Adapter,
-  { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, secrets, notify }: RequestHandlerOptions,
+  { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, secrets, notify, onError }: RequestHandlerOptions,
 ) {
   const connections = new Map<string, Promise<unknown>>();
   /** The member that each client last said it uses. */
@@ -133,6 +137,7 @@ export function createRequestHandler(
       const connection = await withDeadline(opening, deadline, 'open');
       isSent = true;
       const result = attempt(() => adapter.invoke(connection, request, cluster, route));
+      result.catch((error) => onError?.(error, client));
       const reply = toReply(type, await withDeadline(result, deadline, 'invoke'), replyFields, ownCodes);
       const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
       if (isRead && isUnknown) reply.code = ERROR_CODES.temporarilyUnavailable.code;
@@ -201,9 +206,8 @@ export function describeAdapterError(error: unknown, secrets: readonly string[] 
 /** Returns the file and line of what may be a programming error, such as " (etcd.mjs:12)", or else nothing. */
 function locate(error: unknown): string {
   if (![TypeError, ReferenceError, RangeError, SyntaxError].some((type) => error instanceof type)) return '';
-  const frames = [...String((error as Error).stack).matchAll(/^ +at (?:.*? \()?(?:async )?(.+):(\d+):\d+\)?$/gm)];
-  const frame = frames.find(([, file]) => /^(file:|\/)/.test(file!) && !file!.includes('/node_modules/'));
-  return frame === undefined ? '' : ` (${basename(frame[1]!)}:${frame[2]})`;
+  const frame = listStackFrames(error).find(({ file }) => isUsersFile(file));
+  return frame === undefined ? '' : ` (${basename(frame.file)}:${frame.line})`;
 }
 
 async function attempt<Value>(work: () => Awaitable<Value>): Promise<Value> {

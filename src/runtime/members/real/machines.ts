@@ -10,6 +10,7 @@ import { openNoticesFile } from '../adapter/adapter-process.js';
 import { requestMemberPorts } from '../api/member-ports.js';
 import type { Cluster, MembersPlan } from '../api/members.js';
 import { assembleCluster, NO_PROXY, planMembers } from '../cluster-layout.js';
+import { createEventFiles } from '../event-files.js';
 import { keepMemberFiles } from '../member-files.js';
 import { memberSearchPath } from '../requirements.js';
 import { listMemberSecrets } from '../secrets.js';
@@ -26,6 +27,7 @@ export interface MemberMachines {
   /** What a process needs to run the adapter. */
   forAdapters: NodeExtras;
   /** See MemberHost.pollAdapters. */
+  readAdapterEvents(): Iterable<string>;
   readAdapterNotices(): string[];
   /** Mounts the disks of the installed servers, and returns them by member. */
   mountDisks(): Promise<Map<string, LossyDisk>>;
@@ -79,6 +81,8 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   const cluster = assembleCluster(plan, members, config, randomBytes(16).toString('hex'));
   const settingsFile = join(folder, 'adapter.json');
   const noticesFile = join(folder, 'adapter-notices.jsonl');
+  const secrets = listMemberSecrets(cluster.password);
+  const adapterEvents = createEventFiles(join(folder, 'adapter-events'), undefined, secrets);
   const settings: AdapterSettings = {
     adapter,
     cluster,
@@ -87,11 +91,11 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     readOnly: options.readOnly,
     ownCodes: options.ownCodes,
     noticesFile,
+    eventFiles: adapterEvents.environment,
   };
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
   const environment = { ...NO_PROXY, PATH: memberSearchPath(plan) };
-  const secrets = listMemberSecrets(cluster.password);
   keepFiles = () => keepMemberFiles(members, options.logFolder, secrets);
   const disks = new Map<string, LossyDisk>();
   defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
@@ -121,6 +125,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       secrets,
       prefix: network.clientPrefix,
     },
+    readAdapterEvents: adapterEvents.readLines,
     readAdapterNotices: openNoticesFile(noticesFile),
     async mountDisks() {
       if (!hasLossyDisks) return disks;

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { ADAPTER_NAME } from '../../../history/event.js';
 import type { MemberHost, MemberListener } from '../../hosts/member-host.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
@@ -125,6 +126,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       },
       *pollEvents() {
         for (const server of machines.servers) yield* server.readEvents();
+        for (const text of machines.readAdapterEvents()) yield { member: ADAPTER_NAME, life: 1, text };
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
       executables: () => executables,

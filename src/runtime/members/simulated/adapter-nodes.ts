@@ -1,4 +1,5 @@
 import { StringDecoder } from 'node:string_decoder';
+import { ADAPTER_NAME } from '../../../history/event.js';
 import type { Host, HostListener } from '../../hosts/host.js';
 import { formatInputLine } from '../../hosts/stdio/input-line.js';
 import { parseOutputLine } from '../../hosts/stdio/output-line.js';
@@ -9,9 +10,6 @@ export interface AdapterNodes extends Pick<Host, 'start' | 'end' | 'deliver'> {
   send(line: Uint8Array): void;
   readStdout(bytes: Buffer): void;
 }
-
-/** No member or client program may have this name. */
-export const ADAPTER_MACHINE = 'adapter';
 
 /** Participants other than `nodes`, which are the user's client programs, are left to the simulator. */
 export function createAdapterNodes(
@@ -25,7 +23,7 @@ export function createAdapterNodes(
   let unfinished = '';
   let inputCount = 0;
   const soon = (action: () => void) => simulator().schedule(simulator().now(), action);
-  const send = (line: Uint8Array) => simulator().deliver(ADAPTER_MACHINE, 1, ++inputCount, line);
+  const send = (line: Uint8Array) => simulator().deliver(ADAPTER_NAME, 1, ++inputCount, line);
 
   function readLine(line: string): void {
     const [, node = ''] = /^\{"src":"([^"]+)"/.exec(line) ?? [];

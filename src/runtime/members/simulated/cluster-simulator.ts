@@ -1,4 +1,5 @@
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
+import { ADAPTER_NAME } from '../../../history/event.js';
 import type { HostListener } from '../../hosts/host.js';
 import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-host.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
@@ -8,17 +9,18 @@ import { createSimulator, type Simulator, type SimulatorOptions } from '../../ho
 import type { NetworkLayout } from '../../network/streams/stream-network.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { assignMemberPorts, requestMemberPorts } from '../api/member-ports.js';
-import type { Cluster, MembersPlan } from '../api/members.js';
+import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan } from '../api/members.js';
 import { assembleCluster, planMembers } from '../cluster-layout.js';
+import { createEventSplitter } from '../event-files.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';
-import { ADAPTER_MACHINE, createAdapterNodes } from './adapter-nodes.js';
+import { createAdapterNodes } from './adapter-nodes.js';
 import { MACHINE_EFFECTS, startCountingHits } from './fault-effects.js';
 import { formatMemberExit } from './install.js';
 import { createSimulatedMember } from './member.js';
 import { createAdapterProgram, type MemberSetup } from './programs.js';
 
-export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter' | 'cluster'> {
+export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter' | 'cluster' | 'eventFiles'> {
   plan: MembersPlan;
   config: Cluster['config'];
 }
@@ -32,22 +34,23 @@ export function createClusterSimulator(
   options: SimulatorOptions,
   listener: HostListener,
 ): Simulator {
-  if (plan.nodes.includes(ADAPTER_MACHINE) || ADAPTER_MACHINE in options.programs)
+  if (plan.nodes.includes(ADAPTER_NAME) || ADAPTER_NAME in options.programs)
     throw new NotSimulableError(
-      `the simulator uses the name "${ADAPTER_MACHINE}" for the adapter's machine. Rename the member or client in the scenario.`,
+      `the simulator uses the name "${ADAPTER_NAME}" for the adapter's machine. Rename the member or client in the scenario.`,
     );
   const { cluster, setups, layout } = placeMembers(plan, config);
   const events: MemberLine[] = [];
   let memberListener: MemberListener;
   let unbind: (() => void) | undefined;
+  function onEvent(line: MemberLine): void {
+    if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
+  }
   const canStall = options.stalls !== undefined && options.stalls.listed?.length !== 0;
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
       simulator: () => simulator,
       canStall,
-      onEvent(line) {
-        if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
-      },
+      onEvent,
       onLoss: (loss) => memberListener.wentDown(loss),
       onExit: (why) => memberListener.exited(setup.scope.member.name, why),
     }),
@@ -59,9 +62,19 @@ export function createClusterSimulator(
     listener,
     (line) => memberListener.adapterWrote(line),
   );
+  const splitters = MEMBER_EVENT_VARIABLES.map(createEventSplitter);
   const programs = {
     ...Object.fromEntries(all.map(({ name, program }) => [name, program])),
-    [ADAPTER_MACHINE]: createAdapterProgram(plan, { ...settings, adapter: plan.adapter, cluster }, readStdout),
+    [ADAPTER_NAME]: createAdapterProgram(
+      plan,
+      { ...settings, adapter: plan.adapter, cluster },
+      {
+        onStdout: readStdout,
+        onOutput(index, bytes) {
+          for (const text of splitters[index]!(bytes)) onEvent({ member: ADAPTER_NAME, life: 1, text });
+        },
+      },
+    ),
   };
   const simulator: Simulator = createSimulator(
     { ...options, programs: { ...options.programs, ...programs }, layout, powerLoss: false, keepsCache: true },
@@ -69,8 +82,7 @@ export function createClusterSimulator(
       ...listener,
       started: (name, incarnation) => name in programs || listener.started(name, incarnation),
       exited(name, incarnation, status) {
-        if (name === ADAPTER_MACHINE)
-          listener.broken(`the adapter exited (${summarizeExit(formatMemberExit(status))})`);
+        if (name === ADAPTER_NAME) listener.broken(`the adapter exited (${summarizeExit(formatMemberExit(status))})`);
         else if (byName.has(name)) byName.get(name)!.exited(status);
         else listener.exited(name, incarnation, status);
       },
@@ -84,7 +96,7 @@ export function createClusterSimulator(
     open(given) {
       memberListener = given;
       unbind = bindToCurrentCore();
-      simulator.start(ADAPTER_MACHINE, 1);
+      simulator.start(ADAPTER_NAME, 1);
     },
     install(timeout) {
       let problem = findMissingServer(plan);
@@ -148,7 +160,7 @@ function placeMembers(
     planned.map(({ group, index }) => requestMemberPorts(group, index)),
     sharesLocalhost,
   );
-  const machines = [...planned.map(({ name }) => name), ADAPTER_MACHINE];
+  const machines = [...planned.map(({ name }) => name), ADAPTER_NAME];
   const addresses = Object.fromEntries(
     machines.map((name, i) => [name, sharesLocalhost ? '127.0.0.1' : `10.77.${i}.2`]),
   );

@@ -1,7 +1,7 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
 import { FAULT_KINDS, type FaultKind, type FaultKindOn } from '../../../history/fault-kinds.js';
 import type { Simulator } from '../../hosts/sim/simulator.js';
 import type { MemberFault } from '../api/members.js';
-import { ADAPTER_MACHINE } from './adapter-nodes.js';
 import type { SimulatedMember } from './member.js';
 
 /** Performs the faults that act on simulated machines, and counts the hits of every fault on simulated members. */
@@ -24,7 +24,7 @@ export const MACHINE_EFFECTS: Readonly<Record<FaultKindOn<'machine'>, MachineEff
   'reset-connections': {
     begin: ({ name }, { simulator, members }) => simulator.network.resetConnections(name, members),
     countHits: ({ name }, { simulator }) =>
-      simulator.network.listPeers(name).filter((peer) => peer !== ADAPTER_MACHINE).length,
+      simulator.network.listPeers(name).filter((peer) => peer !== ADAPTER_NAME).length,
   },
 };
 

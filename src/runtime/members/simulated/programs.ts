@@ -55,8 +55,8 @@ export function createMemberProgram(template: string, { plan, scope }: MemberSet
 
 export function createAdapterProgram(
   plan: MembersPlan,
-  settings: AdapterSettings,
-  onStdout: (bytes: Buffer) => void,
+  settings: Omit<AdapterSettings, 'eventFiles'>,
+  listeners: Pick<NativeServer, 'onStdout' | 'onOutput'>,
 ): LinkCommand {
   const program = {
     argv: [process.execPath, ...ADAPTER_FLAGS, compiledEntry('src/runtime/members/adapter/adapter-main.ts'), 'cluster'],
@@ -70,7 +70,11 @@ export function createAdapterProgram(
   };
   return {
     ...createNativeLinkCommand([plan.adapter], program),
-    server: { files: { [SETTINGS_FILE]: JSON.stringify(settings) }, onStdout },
+    server: {
+      ...listeners,
+      files: { [SETTINGS_FILE]: JSON.stringify({ ...settings, eventFiles: EVENT_FILES }) },
+      outputs: Object.values(EVENT_FILES),
+    },
   };
 }
 

@@ -1,0 +1,68 @@
+import type { History } from '../../src/history/history.js';
+import { canonicalJson } from '../../src/history/json/exact-json.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { formatDifference } from '../invariants/values.js';
+import { finalReadsOf } from './final-reads.js';
+import { runMilestonesOf } from './incarnations.js';
+import { oncePerHistory } from './once-per-history.js';
+import { isOpenBank } from './open-bank/calls.js';
+import { operationsReadBy } from './operation-fields.js';
+import { clientOperationsOf, ENDED_OK } from './operations.js';
+import { areReplicas } from './ownership.js';
+
+/** Two replicas that returned different results for the same request in the last round of final reads. */
+export interface FinalDisagreement {
+  /** A clause with both results. */
+  text: string;
+  reads: { node: string; row: number }[];
+  /** Whether both had returned the same in the round before, so that waiting had stopped helping. */
+  isLasting: boolean;
+}
+
+/** The final reads of a user's system that no other built-in check interprets, with the number of pairs that were compared. */
+export const finalDisagreementsOf = oncePerHistory((history) => {
+  const { header } = history;
+  const { invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
+  const found = { compared: 0, disagreements: [] as FinalDisagreement[] };
+  if (header.custom === undefined) return found;
+  const { healed } = runMilestonesOf(history);
+  const requestOf = (i: number) => canonicalJson({ ...args(i), at: null });
+  const resultOf = (i: number) => canonicalJson(result(i));
+  const last = finalReadsOf(history).operations.filter(
+    (i) => ending[i] === ENDED_OK && invoke[i] > healed && !isInterpreted(history, String(args(i).do)),
+  );
+  const isUnchanged = (read: number) => {
+    const earlier = [...invoke.keys()].findLast(
+      (i) => i < read && isHarness(i) && args(i).at === args(read).at && requestOf(i) === requestOf(read),
+    );
+    return earlier !== undefined && ending[earlier] === ENDED_OK && resultOf(earlier) === resultOf(read);
+  };
+  for (const reads of groupByKey(last, requestOf).values()) {
+    const firstReplicaOf = (read: number) =>
+      reads.find((i) => areReplicas(header, String(args(i).at), String(args(read).at)))!;
+    const pairs = reads.map((read) => [firstReplicaOf(read), read]).filter(([first, read]) => first !== read);
+    found.compared += pairs.length;
+    const pair = pairs.find(([first, read]) => resultOf(first) !== resultOf(read));
+    if (pair === undefined) continue;
+    const [x, y] = formatDifference(result(pair[0]), result(pair[1]));
+    const [a, b] = pair.map((i) => ({ node: String(args(i).at), row: end[i] }));
+    const text = `the final "${args(pair[0]).do}" returned ${x} at ${a.node}, but ${y} at ${b.node}`;
+    found.disagreements.push({ text, reads: [a, b], isLasting: pair.every(isUnchanged) });
+  }
+  return found;
+});
+
+/** These checks know operations of their own, which `operationsReadBy` does not list. */
+const OTHER_READS: Readonly<Record<string, readonly string[]>> = {
+  'message-log': ['poll', 'list_committed_offsets'],
+  'money-conservation': ['dump', 'outcome'],
+};
+
+function isInterpreted({ header }: History, operation: string): boolean {
+  if (isOpenBank(header) && (operation === 'read' || operation === 'balance')) return true;
+  // Each node has only its own account.
+  if (header.spec.transit !== undefined) return true;
+  return header.checks.some(
+    (check) => operationsReadBy(check).has(operation) || OTHER_READS[check.name]?.includes?.(operation),
+  );
+}
