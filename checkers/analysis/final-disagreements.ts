@@ -31,10 +31,11 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const last = finalReadsOf(history).operations.filter(
     (i) => ending[i] === ENDED_OK && invoke[i] > healed && !isInterpreted(history, String(args(i).do)),
   );
+  const addressedRequestOf = (i: number) => canonicalJson(args(i));
+  let rounds: ReadonlyMap<string, number[]> | undefined;
   const isUnchanged = (read: number) => {
-    const earlier = [...invoke.keys()].findLast(
-      (i) => i < read && isHarness(i) && args(i).at === args(read).at && requestOf(i) === requestOf(read),
-    );
+    rounds ??= groupByKey([...invoke.keys()].filter(isHarness), addressedRequestOf);
+    const earlier = rounds.get(addressedRequestOf(read))!.findLast((i) => i < read);
     return earlier !== undefined && ending[earlier] === ENDED_OK && resultOf(earlier) === resultOf(read);
   };
   for (const reads of groupByKey(last, requestOf).values()) {

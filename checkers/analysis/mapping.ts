@@ -77,13 +77,13 @@ function withNotes(findings: Findings, notes: readonly string[]): Findings {
 }
 
 /** The checks that read each section. The first is the one to suggest. */
-const SECTION_READERS: Partial<Record<keyof SystemSpec, readonly string[]>> = {
+export const SECTION_READERS: Partial<Record<keyof SystemSpec, readonly string[]>> = {
   mutualExclusion: ['mutual-exclusion'],
   lamportClock: ['lamport-clock'],
   delivery: ['causal-delivery'],
   snapshots: ['snapshot-consistency'],
   transit: ['snapshot-consistency', 'money-conservation', 'exactly-once'],
-  postings: ['exactly-once', 'money-conservation', 'replica-agreement'],
+  postings: ['exactly-once', 'money-conservation', 'replica-agreement', 'lock-safety'],
   hashChain: ['hash-chain', 'exactly-once', 'replica-agreement'],
   recency: ['recency', 'linearizability'],
   totals: ['money-conservation', 'linearizability'],

@@ -17,6 +17,8 @@ export interface MemberEvidence {
   recorded: History;
   /** The members' local events, sends and receipts, by their index. */
   events: ReadonlyMap<number, MemberEvent>;
+  /** The index of the last of them. */
+  lastEvent: number;
   /** The receipts that are not deliveries, because their send was reported later or never. */
   unpaired: readonly { receipt: MemberEvent; send: MemberEvent | undefined }[];
 }
@@ -52,7 +54,7 @@ const LONG_SILENCE = 10e9;
 
 /** Returns a warning if members were active so shortly before the event `row` that they may not have finished. */
 export function warnStillActive(history: History, row: number, unfinished: string): string | undefined {
-  const last = [...(memberEvidenceOf(history)?.events.keys() ?? [])].at(-1);
+  const last = memberEvidenceOf(history)?.lastEvent;
   if (last === undefined || history.time[row] - history.time[last] >= LONG_SILENCE) return undefined;
   return `${unfinished} when the run ended, but the members were still active. Set limits.quiet to 20s to find out whether they finish`;
 }

@@ -1,6 +1,6 @@
 import type { History, Kind, Process } from '../../src/history/history.js';
 import { createMemberNamer, createMessageMatcher, MEMBER_MESSAGE_KINDS } from '../../src/history/member-messages.js';
-import { getOrCreate } from '../../src/support/collections.js';
+import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { rowsOfKind } from './event-index.js';
 import { type MemberEvent, memberEventsOf } from './member-events.js';
 import type { MemberEvidence, MemberView } from './member-order.js';
@@ -27,7 +27,11 @@ export const memberViewOf = oncePerHistory((history): MemberView | undefined => 
     else if (paired.has(event.row)) addDelivery(builder, event, paired.get(event.row)!);
   }
   endIncarnations(builder, events);
-  return assembleView(builder, { events: new Map(events.map((event) => [event.row, event])), unpaired });
+  return assembleView(builder, {
+    events: new Map(events.map((event) => [event.row, event])),
+    lastEvent: events.at(-1)!.row,
+    unpaired,
+  });
 });
 
 /** A delivery must follow its send. One that was reported first is paired only so that their clocks can be compared. */
@@ -54,6 +58,7 @@ function createViewBuilder(base: History) {
     kinds: [...base.kinds] as Kind[],
     processes: [...base.processes] as Process[],
     types: [...base.types],
+    typeIds: new Map(base.types.map((type, id) => [type, id])),
     participants: [...new Set([...base.participants, ...(base.header.spec.members?.others ?? [])])],
     columns: {
       kind: base.kind.slice(),
@@ -76,12 +81,6 @@ function createViewBuilder(base: History) {
   };
 }
 
-/** Returns the index of the first element that `fits`. If there is none, it appends `element`. */
-function intern<Element>(list: Element[], element: Element, fits = (one: Element) => one === element): number {
-  const index = list.findIndex(fits);
-  return index >= 0 ? index : list.push(element) - 1;
-}
-
 /** Makes the event the next one in the program order of its member. */
 function addOwnEvent(builder: ViewBuilder, { row, member, life }: MemberEvent, kind: Kind, body: Fields): void {
   const { columns, processes } = builder;
@@ -90,7 +89,8 @@ function addOwnEvent(builder: ViewBuilder, { row, member, life }: MemberEvent, k
     ...{ events: 0, published: 0, delivered: 0 },
   }));
   const isDelivery = kind.v === 'relay' && kind.k === 'deliver';
-  columns.kind[row] = intern(builder.kinds, kind, ({ v, k }) => v === kind.v && k === kind.k);
+  const known = builder.kinds.findIndex(({ v, k }) => v === kind.v && k === kind.k);
+  columns.kind[row] = known >= 0 ? known : builder.kinds.push(kind) - 1;
   columns.process[row] = incarnation.process;
   columns.position[row] = incarnation.events++;
   columns.seq[row] = isDelivery ? ++incarnation.delivered : ++incarnation.published;
@@ -119,7 +119,7 @@ function addSend(builder: ViewBuilder, event: ReadableEvent): void {
   const name = String(type);
   const body = withTextFields({ type: name, ...fields }, Object.hasOwn(messages, name) ? messages[name].body : {});
   addOwnEvent(builder, event, { v: 'relay', k: 'send' }, body);
-  builder.columns.type[event.row] = intern(builder.types, name);
+  builder.columns.type[event.row] = getOrCreate(builder.typeIds, name, () => builder.types.push(name) - 1);
   builder.columns.to[event.row] = builder.participants.indexOf(builder.nameOf(to) ?? '');
 }
 
@@ -142,18 +142,21 @@ function withTextFields(
 
 /** An incarnation ends when its member next goes down. Its last events may be recorded after that. */
 function endIncarnations({ base, incarnations, columns }: ViewBuilder, events: readonly MemberEvent[]): void {
-  const ends = [...rowsOfKind(base, 'run', 'member-loss'), ...rowsOfKind(base, 'run', 'member-exit')]
-    .sort((a, b) => a - b)
-    .map((row) => ({ row, member: base.body(row).member }));
+  const rows = [...rowsOfKind(base, 'run', 'member-loss'), ...rowsOfKind(base, 'run', 'member-exit')];
+  const ends = groupByKey(
+    rows.sort((a, b) => a - b),
+    (row) => base.body(row).member,
+  );
   const open = new Map(incarnations);
   for (const { member, life, notBefore } of events) {
     const { process } = open.get(`${member} ${life}`) ?? {};
     if (process === undefined) continue;
     open.delete(`${member} ${life}`);
-    const end = ends.find(
-      (one) => one.member === member && columns.process[one.row] < 0 && base.time[one.row] >= notBefore,
-    );
-    if (end !== undefined) columns.process[end.row] = process;
+    // An earlier incarnation may have reported nothing, and ended within the uncertainty of this one's first event.
+    const end = ends
+      .get(member)
+      ?.find((row, i) => i >= life - 1 && columns.process[row] < 0 && base.time[row] >= notBefore);
+    if (end !== undefined) columns.process[end] = process;
   }
 }
 

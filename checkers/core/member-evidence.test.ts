@@ -15,10 +15,15 @@ const SECTIONS = {
 } satisfies Partial<SystemSpec>;
 const RECORD = { required: ['snapshot', 'balance'], properties: { snapshot: { type: 'string' } } };
 
-/** An event at a time in ms. `printed` is how many ms before that its action may have happened. */
+/** An event at a time in ms. `n1'` is the second incarnation of n1. `printed` is how many ms before that its action may have happened. */
 type Report = [ms: number, member: string, kind: string, fields?: object, printed?: number];
 
-function historyOf(reports: readonly Report[], spec: Partial<SystemSpec> = {}, nodes = ['n1', 'n2', 'n3']) {
+function historyOf(
+  reports: readonly Report[],
+  spec: Partial<SystemSpec> = {},
+  nodes = ['n1', 'n2', 'n3'],
+  loss = false,
+) {
   const lines = reports.map(([ms, member, kind, fields, printed]) => {
     const t = ms * MS;
     if (kind === 'crashes') return { t, v: 'run', k: 'member-loss', body: { member, cause: 'crash' } };
@@ -26,14 +31,27 @@ function historyOf(reports: readonly Report[], spec: Partial<SystemSpec> = {}, n
     if (kind === 'is asked')
       return { t, v: 'relay', k: 'send', node: 'c1', to: member, type: 'snapshot', body: fields };
     const timing = printed === undefined ? { notBefore: t } : { notBefore: t - printed * MS, printed: true };
-    return { t, v: 'run', k: 'member-event', body: { member, life: 1, ...timing, event: { kind, ...fields } } };
+    return {
+      t,
+      v: 'run',
+      k: 'member-event',
+      body: {
+        member: member.replace(/'$/, ''),
+        life: member.endsWith("'") ? 2 : 1,
+        ...timing,
+        event: { kind, ...fields },
+      },
+    };
   });
   const kinds = { enter: {}, leave: {}, record: RECORD, channel: { properties: RECORD.properties }, other: {} };
   const events = Object.fromEntries(Object.entries(kinds).map(([kind, fields]) => [kind, { says: kind, fields }]));
   const members = { count: nodes.length, others: [] };
   const full = { ...minimalHeader().spec, open: true, checks: ['protocol'], members, events, ...SECTIONS, ...spec };
   const accounts = Object.fromEntries(nodes.map((node) => [node, 10]));
-  return historyFromEvents({ spec: full, nodes, clients: ['c1'], accounts, scenario: {} }, lines.map((line) => ({ ...line, body: JSON.stringify(line.body ?? {}) })) as never);
+  return historyFromEvents(
+    { spec: full, nodes, clients: ['c1'], accounts, scenario: {}, conditions: { ...minimalHeader().conditions, loss } },
+    lines.map((line) => ({ ...line, body: JSON.stringify(line.body ?? {}) })) as never,
+  );
 }
 
 function check(checker: string, ...history: Parameters<typeof historyOf>): string {
@@ -83,6 +101,12 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
     [...section('n2', 0, 5), [9, 'n1', 'enter'], [99, '', 'settled']],
     /^pass.*still active/,
   ],
+  [
+    'a holder that restarted just before its first event',
+    [[0, 'n1', 'crashes'], ...inOrder(section("n1'", 2, 900, 5), section('n2', 9, 990, 5))],
+    /^fail physical-overlap/,
+    TOLERANT,
+  ],
   ['a holder that never leaves', [...section('n2', 0, 5), [9, 'n1', 'enter'], [20_000, '', 'settled']], /^fail stuck/],
 ])('mutual exclusion: %s', (_, reports, expected, spec) => {
   expect(check('mutual-exclusion', reports, spec)).toMatch(expected);
@@ -117,6 +141,19 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
   ],
 ])('Lamport clocks: %s', (_, reports, expected, spec) => {
   expect(check('lamport-clock', reports, spec)).toMatch(expected);
+});
+
+test('a receipt without an ID is not taken for a message that may have been lost', () => {
+  const send = (ms: number, n1: number): Report => [ms, 'n1', 'send', { to: 2, type: 'ping', vclock: { n1 } }];
+  const receipt: Report = [9, 'n2', 'recv', { from: 1, type: 'ping', vclock: { n1: 2, n2: 1 } }];
+  const reports = [send(0, 1), send(1, 2), receipt];
+  expect(check('vector-clock', reports)).toMatch(/^fail too-much/);
+  expect(check('vector-clock', reports, {}, undefined, true)).toMatch(/^unknown .*without an "id"/);
+});
+
+test("a member's message may have the type of a request", () => {
+  const messages = { ping: { says: 'ping', from: 'any', to: 'node', body: { required: ['tx'] } } } as const;
+  expect(check('lamport-clock', ping(2), { messages })).toMatch(/^fail receive/);
 });
 
 const writes = (first: string, second: string, gap: number, printed?: number): Report[] => [

@@ -2,8 +2,9 @@ import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
 import { getOrCreate } from '../../src/support/collections.js';
+import { SECTION_READERS } from '../analysis/mapping.js';
 import { type MemberEvent, memberEventsOf } from '../analysis/member-events.js';
-import { memberEvidenceOf } from '../analysis/member-order.js';
+import { type MemberEvidence, memberEvidenceOf } from '../analysis/member-order.js';
 import { memberViewOf } from '../analysis/member-view.js';
 import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { findBodyProblem, isUnreadableBody } from '../protocol/body-schema.js';
@@ -36,13 +37,19 @@ export function findMemberDefects(history: History): EvidenceDefect[] {
   const defects = new Map<string, EvidenceDefect>();
   const note = ({ member, row }: MemberEvent, what: string, affected: Omit<EvidenceDefect, 'why'>) =>
     getOrCreate(defects, JSON.stringify(affected), () => ({ why: `${member} ${what} (event ${row})`, ...affected }));
-  const messages = [...history.types, ...Object.keys(spec.messages)].filter((type) => isBetweenNodes(spec, type));
+  const sent = new Set([...evidence.events.keys()].flatMap((row) => history.types[history.type[row]] ?? []));
+  const messages = [...sent, ...Object.keys(spec.messages)].filter((type) => isBetweenNodes(spec, type));
   const unread = memberEventsOf(evidence.recorded).find(({ body }) => body === undefined);
   if (unread !== undefined) note(unread, history.why(unread.row), { events: Object.keys(spec.events), messages });
   for (const { receipt, send } of evidence.unpaired) {
     const type = send?.body?.type ?? receipt.body?.type;
     note(receipt, describeUnpaired(send), { messages: type === undefined ? messages : [String(type)] });
   }
+  // Without an ID, a receipt means the oldest message. After a loss, that would shift all later pairs.
+  const mayLose = history.header.conditions.loss || history.header.conditions.crashes;
+  const unsure = mayLose ? findUnsurePair(history, evidence) : undefined;
+  if (unsure !== undefined)
+    note(unsure, 'reported a "recv" without an "id", although messages may be lost', { messages });
   const findProblem = createProblemFinder(history);
   for (const event of evidence.events.values()) {
     const kind = String(event.body!.kind);
@@ -53,6 +60,20 @@ export function findMemberDefects(history: History): EvidenceDefect[] {
       note(event, `reported "${type ?? kind}", but ${problem}`, type ? { messages: [type] } : { events: [kind] });
   }
   return [...defects.values()];
+}
+
+/** Finds a receipt without an ID, if the run also has a message of the same link and type that was never received. */
+function findUnsurePair(history: History, { events }: MemberEvidence): MemberEvent | undefined {
+  const { process, processes, participants, ref, to, type } = history;
+  const linkOf = (send: number, receiver: string) =>
+    `${processes[process[send]].participant} ${receiver} ${type[send]}`;
+  const receipts = [...events.values()].filter(({ row, body }) => body!.kind === 'recv' && ref[row] >= 0);
+  const received = new Set(receipts.map(({ row, member }) => `${ref[row]} ${member}`));
+  const lossy = new Set<string>();
+  for (const { row, member, body } of events.values())
+    for (const name of body!.kind !== 'send' ? [] : to[row] < 0 ? history.header.nodes : [participants[to[row]]])
+      if (name !== member && !received.has(`${row} ${name}`)) lossy.add(linkOf(row, name));
+  return receipts.find(({ row, member, body }) => body!.id === undefined && lossy.has(linkOf(ref[row], member)));
 }
 
 export function describeUnpaired(send: MemberEvent | undefined): string {
@@ -75,7 +96,8 @@ function createProblemFinder(history: History) {
     if (clock !== undefined && !Number.isSafeInteger(clock)) return 'its "clock" is not an integer';
     if (type !== undefined && (to !== undefined || needsReceiver.includes(type)) && nameOf(to) === undefined)
       return `its "to" is ${JSON.stringify(to) ?? 'missing'}. Expected a member's name or number, or an entry of members.ids`;
-    if (type !== undefined && !Object.hasOwn(spec.messages, type)) return undefined;
+    // A member's own message may have the same type as a client's request, and other fields.
+    if (type !== undefined && !(Object.hasOwn(spec.messages, type) && isBetweenNodes(spec, type))) return undefined;
     const schema = type === undefined ? spec.events[String(kind)].fields : spec.messages[type].body;
     const problem = findBodyProblem(findings, row, type ?? String(kind), schema);
     return problem !== undefined && isUnreadableBody(history, row, schema) ? problem : undefined;
@@ -101,17 +123,3 @@ export function warnUnusedMemberEvents(history: History, checkers: readonly (Che
   const kinds = unused.map((kind) => `"${kind}"`).join(', ');
   return [`no check reads the members' events ${kinds}. Name them in a section of the system file, and list its check`];
 }
-
-/** The checkers that read the events which each section of a spec names. */
-const SECTION_READERS: Partial<Record<keyof SystemSpec, readonly string[]>> = {
-  mutualExclusion: ['mutual-exclusion'],
-  lamportClock: ['lamport-clock'],
-  delivery: ['causal-delivery'],
-  snapshots: ['snapshot-consistency'],
-  transit: ['snapshot-consistency', 'money-conservation'],
-  postings: ['money-conservation', 'exactly-once', 'atomic-commit', 'lock-safety'],
-  hashChain: ['hash-chain', 'money-conservation', 'exactly-once'],
-  writeSets: ['money-conservation', 'exactly-once'],
-  consensus: ['consensus'],
-  migration: ['resharding'],
-};

@@ -1,8 +1,11 @@
+import { ASKED_MEMBER } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { isPrintedEvent, mayBeReordered, memberEvidenceOf } from '../analysis/member-order.js';
+import { oncePerHistory } from '../analysis/once-per-history.js';
 import type { CriticalSection } from './sections.js';
 
 /** What differs if the critical sections are those of members, whose events may be recorded late. */
@@ -27,14 +30,32 @@ export function whyOverlapIsUncertain(history: History, first: CriticalSection, 
 /** In ns. */
 const MAX_PRINT_DELAY = 1e9;
 
+/** The members' enters, release messages and receipts, each by member. */
+const eventsByMemberOf = oncePerHistory((history) => {
+  const { enter, messages } = history.header.spec.mutualExclusion!;
+  const { events } = memberEvidenceOf(history)!;
+  const byMember = (rows: Int32Array) =>
+    groupByKey(
+      rows.filter((row) => events.has(row)),
+      (row) => nodeAt(history, row),
+    );
+  const release = history.typeOf(messages?.release ?? '');
+  return {
+    enters: byMember(rowsOfKind(history, 'node', enter)),
+    releases: byMember(rowsOfKind(history, 'relay', 'send').filter((row) => history.type[row] === release)),
+    receipts: byMember(rowsOfKind(history, 'relay', 'deliver')),
+  };
+});
+
+/** Returns the first event of that kind after `row`, at the member of `row`. */
+function findNext(history: History, kind: keyof ReturnType<typeof eventsByMemberOf>, row: number): number | undefined {
+  const rows = eventsByMemberOf(history)[kind].get(nodeAt(history, row)) ?? [];
+  return rows[firstAbove(rows, row)];
+}
+
 /** A member that prints its release messages has left once it sends the first, even if it prints that later. */
 export function wasReleasedBy(history: History, first: CriticalSection, second: CriticalSection): boolean {
-  const type = history.header.spec.mutualExclusion?.messages?.release;
-  if (type === undefined || !isPrintedEvent(history, first.entered!)) return false;
-  const [sends, release] = [rowsOfKind(history, 'relay', 'send'), history.typeOf(type)];
-  return sends
-    .subarray(firstAbove(sends, first.entered!), firstAbove(sends, second.entered!))
-    .some((row) => history.process[row] === first.process && history.type[row] === release);
+  return isPrintedEvent(history, first.entered!) && findNext(history, 'releases', first.entered!)! < second.entered!;
 }
 
 export function formatPrintHint(history: History, { node, left }: CriticalSection): string {
@@ -52,30 +73,22 @@ export function showsAllCausality(history: History, { entered }: CriticalSection
   return type !== undefined && history.typeOf(type) >= 0 && !isPrintedEvent(history, entered!);
 }
 
-/** Whether the next of `rows` at the same node may have taken effect before the event `row`. */
-function hasLateEvent(history: History, rows: Int32Array, row: number): boolean {
-  const next = rows.subarray(firstAbove(rows, row)).find((other) => nodeAt(history, other) === nodeAt(history, row));
+/** Whether the member's next event of that kind may have taken effect before the event `row`. */
+function hasLateEvent(history: History, kind: 'enters' | 'receipts', row: number): boolean {
+  const next = findNext(history, kind, row);
   return next !== undefined && mayBeReordered(history, row, next);
 }
 
-/** Whether a member may have entered before its adapter's reply, although it reported that afterward. */
+/** Whether a member may have entered before its adapter's reply: it reported that afterward, or the adapter asked another. */
 export function mayHaveEntered(history: History, reply: number): boolean {
   if (memberEvidenceOf(history) === undefined) return false;
-  return hasLateEvent(history, rowsOfKind(history, 'node', history.header.spec.mutualExclusion!.enter), reply);
+  return ASKED_MEMBER in history.body(reply) || hasLateEvent(history, 'enters', reply);
 }
 
 /** Whether a member may have received more than it had reported when it entered. */
-export function mayMissReceipts(history: History, { entered, process }: CriticalSection): boolean {
+export function mayMissReceipts(history: History, { entered }: CriticalSection): boolean {
   const evidence = memberEvidenceOf(history);
   if (evidence === undefined) return false;
-  const receipts = rowsOfKind(history, 'relay', 'deliver').filter((row) => evidence.events.has(row));
-  return (
-    evidence.unpaired.length > 0 ||
-    receipts.length === 0 ||
-    hasLateEvent(
-      history,
-      receipts.filter((row) => history.process[row] === process),
-      entered!,
-    )
-  );
+  if (evidence.unpaired.length > 0 || eventsByMemberOf(history).receipts.size === 0) return true;
+  return hasLateEvent(history, 'receipts', entered!);
 }

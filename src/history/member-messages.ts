@@ -19,6 +19,9 @@ export function createMemberNamer({ nodes, spec }: Pick<Header, 'nodes' | 'spec'
 /** In a `recv`, these describe the receiver or the route. All other fields describe the message. */
 const OWN_FIELDS = ['kind', 'from', 'to', 'clock', 'vclock'];
 
+/** A `recv` is compared with this many of the oldest messages, so that those which never match cost no quadratic time. */
+const MAX_CANDIDATES = 256;
+
 interface SentMessage<Handle> {
   handle: Handle;
   from: string;
@@ -31,7 +34,8 @@ interface SentMessage<Handle> {
  */
 export function createMessageMatcher<Handle>(header: Pick<Header, 'nodes' | 'spec'>) {
   const nameOf = createMemberNamer(header);
-  const waiting = new Map<string, SentMessage<Handle>[]>();
+  /** The messages before `first` have been received. */
+  const waiting = new Map<string, { sent: SentMessage<Handle>[]; first: number }>();
   const received = new Map<string, SentMessage<Handle>>();
   const keyOf = (from: string | undefined, to: string | undefined, { id, type }: Fields) =>
     JSON.stringify(id === undefined ? [to, from, String(type)] : [to, String(id)]);
@@ -40,7 +44,11 @@ export function createMessageMatcher<Handle>(header: Pick<Header, 'nodes' | 'spe
     send(from: string, fields: Fields, handle: Handle): void {
       const receivers = fields.to === undefined ? header.nodes.filter((name) => name !== from) : [nameOf(fields.to)];
       for (const to of receivers)
-        getOrCreate(waiting, keyOf(from, to, fields), () => []).push({ handle, from, fields });
+        getOrCreate(waiting, keyOf(from, to, fields), () => ({ sent: [], first: 0 })).sent.push({
+          handle,
+          from,
+          fields,
+        });
     },
     /** Returns the handle of the message, or undefined if none has been sent. A message with an `id` may arrive twice. */
     receive(to: string, fields: Fields): Handle | undefined {
@@ -51,12 +59,15 @@ export function createMessageMatcher<Handle>(header: Pick<Header, 'nodes' | 'spe
         sent !== undefined &&
         (from === undefined || sent.from === from) &&
         compared.every((name) => !(name in sent.fields) || isSame(sent.fields[name], fields[name]));
-      const candidates = waiting.get(key) ?? [];
-      const index = candidates.findIndex(fits);
-      if (index < 0) return fits(received.get(key)) ? received.get(key)!.handle : undefined;
-      const [sent] = candidates.splice(index, 1);
-      if (fields.id !== undefined) received.set(key, sent!);
-      return sent!.handle;
+      const queue = waiting.get(key) ?? { sent: [], first: 0 };
+      const end = Math.min(queue.sent.length, queue.first + MAX_CANDIDATES);
+      let index = queue.first;
+      while (index < end && !fits(queue.sent[index])) index++;
+      if (index === end) return fits(received.get(key)) ? received.get(key)!.handle : undefined;
+      const sent = queue.sent[index]!;
+      queue.sent.copyWithin(queue.first + 1, queue.first++, index);
+      if (fields.id !== undefined) received.set(key, sent);
+      return sent.handle;
     },
   };
 }
