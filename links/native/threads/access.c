@@ -58,6 +58,7 @@ static Region parse_region(char *line) {
   line[strcspn(line, "\n")] = '\0';
   region.start = (long)strtoul(line, &line, 16);
   region.end = (long)strtoul(line + 1, &line, 16);
+  region.is_writable = line[2] == 'w';
   region.is_executable = line[3] == 'x';
   region.is_shared = line[4] == 's';
   region.offset = strtol(line + 5, &line, 16);

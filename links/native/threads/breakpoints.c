@@ -2,8 +2,8 @@
 #include "files/files.h"
 
 enum { INT3 = 0xcc, MAX_INSTRUCTION_LENGTH = 15 };
-enum { CPUID_SITE = 1, RDRAND_SITE, RDTSC_SITE, RDPID_SITE, LOCK_SITE, PAUSE_SITE, HOT_LOOP_SITE };
-enum { TURNS_PER_HOT_LOOP = 10 };
+enum { CPUID_SITE = 1, RDRAND_SITE, RDTSC_SITE, RDPID_SITE, LOCK_SITE, PAUSE_SITE, HOT_LOOP_SITE, POLL_SITE, POLL_AND_LOCK_SITE };
+enum { TURNS_PER_HOT_LOOP = 10, MAX_LIFTED_SITES = 16 };
 // A `pause` that is passed this often without a long wait belongs to a bounded spin, and only costs time.
 enum { MAX_NEEDLESS_PAUSES = 2000 };
 
@@ -95,6 +95,28 @@ static Site *find_site(const Thread *thread, long address, uint8_t original[MAX_
   return site;
 }
 
+// A loop that does work takes its locks at full speed, without these breakpoints.
+static long lifted[MAX_LIFTED_SITES];
+static int lifted_count;
+
+void restore_poll_sites(Thread *thread) {
+  for (; lifted_count > 0; lifted_count--) {
+    uint8_t code[MAX_INSTRUCTION_LENGTH];
+    long address = lifted[lifted_count - 1];
+    // The thread may have ended, or have replaced its program.
+    if (thread->state != DEAD && find_site(thread, address, code)) replace_byte(thread, address, INT3);
+  }
+}
+
+// Returns whether the breakpoint stays.
+static bool pass_poll_site(Thread *thread, Site *site, long address) {
+  if (site->kind == POLL_AND_LOCK_SITE && !stall_at_site(thread, site->number)) site->kind = POLL_SITE;
+  if (thread->state != READY || count_lock(thread)) return true;
+  if (site->kind != POLL_SITE || lifted_count == MAX_LIFTED_SITES) return true;
+  lifted[lifted_count++] = address;
+  return false;
+}
+
 bool handle_breakpoint(Thread *thread) {
   Registers *registers = &thread->registers;
   long address = (long)registers->rip - 1;
@@ -117,6 +139,8 @@ bool handle_breakpoint(Thread *thread) {
       stays = emulate_lock_site(thread, code);
       count_turns(thread, TURNS_PER_HOT_LOOP);
       break;
+    case POLL_SITE:
+    case POLL_AND_LOCK_SITE: stays = emulate_lock_site(thread, code) && pass_poll_site(thread, site, address); break;
     default: stays = emulate_lock_site(thread, code) && stall_at_site(thread, site->number);
   }
   if (!stays) replace_byte(thread, address, code[0]);

@@ -45,10 +45,11 @@ void recheck_waiting_threads(void) {
 static void enter_call(Thread *thread) {
   const Registers *r = &thread->registers;
   thread->call = (Syscall){r->orig_rax, {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}};
+  count_call(thread, thread->progress.has_waited);
   thread->progress = (CallProgress){.is_open = true, .deadline = NEVER};
   if (thread->call.number != SYS_sched_yield) thread->yields = 0;
   shorten_naps(thread);
-  stall_at_call(thread);
+  if (thread->state == READY) stall_at_call(thread);
 }
 
 static void trace_stop(const Thread *thread) {
@@ -85,6 +86,7 @@ static void handle_stop(Thread *thread) {
 static void run_code(Thread *thread) {
   has_run_code = true;
   shared->readings_left = READINGS_BEFORE_YIELD;
+  restart_lock_count();
   while (thread->state == READY) {
     if (!run_to_stop(thread)) yield_thread(thread);
     if (thread->state != READY) return;
@@ -104,9 +106,11 @@ static bool is_pure_wait(long call) {
 static void take_turn(Thread *thread) {
   do {
     needs_poll |= !is_pure_wait(thread->call.number);
+    if (thread->progress.is_open) note_change();
     // A call that was found not to block must run before anything else does.
     if (thread->progress.is_open && serve_call(thread) != RUN && !keeps_turn(thread)) return;
     run_code(thread);
+    restore_poll_sites(thread);
   } while (keeps_turn(thread));
 }
 

@@ -3,7 +3,7 @@
 // A real timer interrupts a thread that has computed for a while, and the link single-steps it. If its state repeats, it
 // would loop forever. It is then left at the least state of the cycle, which does not depend on when the timer fired. If
 // not, it goes on, and the interruption leaves no trace. A loop that counts its turns never repeats. It hangs, unless it
-// reads a clock or has a `pause` instruction.
+// reads a clock or has a `pause` instruction. See also polls.c.
 #include <sys/time.h>
 
 #include "calls/calls.h"
@@ -16,6 +16,10 @@ enum { CYCLES_TO_CONFIRM = 4 };
 static Thread *volatile computing;
 // The CPU time after which `computing` is interrupted.
 static volatile long patience;
+
+static long change_count = 1;
+
+void note_change(void) { change_count++; }
 
 static long read_cpu_time(int pid) {
   clockid_t clock;
@@ -132,7 +136,10 @@ static bool is_creating_child(const Thread *thread) {
 }
 
 bool run_to_stop(Thread *thread) {
+  // Stepping through the cycle would only confirm it.
+  if (thread->was_spinning && thread->spun_at == change_count && !is_signaled(thread, 0)) return false;
   Probe result = thread->was_spinning ? probe_for_cycle(thread, LONGEST_CYCLE) : COMPUTES;
+  if (result != SPINS) note_change();
   for (patience = WATCH_INTERVAL / 2; result == COMPUTES || is_interrupted(thread); patience *= 4) {
     computing = is_creating_child(thread) ? NULL : thread;
     resume(thread, PTRACE_CONT);
@@ -143,5 +150,6 @@ bool run_to_stop(Thread *thread) {
     if (result == COMPUTES && is_long) report_stack(thread, 0);
   }
   thread->was_spinning = result == SPINS;
+  thread->spun_at = change_count;
   return result != SPINS;
 }

@@ -72,6 +72,9 @@ typedef struct Thread {
   int sends;             // Its writes to sockets since it last waited.
   long nap;              // The length of its last short sleep, if it has made no other call since.
   bool was_spinning;
+  long spun_at;      // The value of `change_count` when it was last found spinning.
+  long polls;        // Its calls in a row that only looked whether something is ready.
+  long polls_since;  // When it began to take naps as a polling thread, or 0.
   int pending_syncs;
   int vfork_parent;
   long tid_address;  // See set_tid_address(2).
@@ -113,7 +116,7 @@ int borrow_descriptor(const Thread *thread, long fd);
 int open_proc_file(const Thread *thread, const char *name, int flags);
 typedef struct {
   long start, end, offset;
-  bool is_executable, is_shared;
+  bool is_writable, is_executable, is_shared;
   dev_t device;
   ino_t inode;
   const char *path;
@@ -147,6 +150,8 @@ const char *find_code_file(const Thread *thread, long address, long *offset);
 void plant_breakpoints(Thread *thread, int fd, const Region *region);
 // Returns false if the thread is not at one of the link's breakpoints.
 bool handle_breakpoint(Thread *thread);
+// Puts back the breakpoints that were lifted while the thread was doing work.
+void restore_poll_sites(Thread *thread);
 
 // instructions.c. Each begins at the instruction, whose original bytes are `code`, and changes only the saved registers.
 void emulate_cpuid(Registers *registers);
@@ -164,10 +169,21 @@ void stall_at_call(Thread *thread);
 
 // spins.c
 void start_spin_watch(void);
+// Notes that memory may have changed, so that spinning threads must look at it again.
+void note_change(void);
 // Counts turns of what may be a spin loop. Returns true if there were so many in a row that the thread now yields.
 bool count_turns(Thread *thread, int count);
 // Runs a thread to its next stop. Returns false if it spins instead, waiting for another thread without a call.
 bool run_to_stop(Thread *thread);
+
+// polls.c
+// Call these when a thread goes on after a stop, takes one of an interpreter's locks, and enters a call. The last two may hold
+// it.
+void restart_lock_count(void);
+// Returns false if the thread is doing work, so that its locks need no count until its next stop.
+bool count_lock(Thread *thread);
+// `has_waited` refers to the thread's previous call.
+void count_call(Thread *thread, bool has_waited);
 
 // stacks.c
 // Reports where a thread gets a signal that may kill it, or, with 0, where it has computed for long.

@@ -29,6 +29,12 @@ const STALL_CALLS = [
 /** A binary has so many places in libraries that these would otherwise use up the time for stalls. */
 const LIBRARY_FACTOR = 0.08;
 const RECORD_BYTES = 12;
+/**
+ * CPython takes its locks in these files, and the link counts them to find loops that poll. From 3.11 on, a lock of
+ * `threading` reads the clock, which already makes such a loop yield.
+ */
+const PYTHON_FILE = /\/((lib)?python3\.(\d|10)(?!\d)|_multiprocessing\.)[^/]*$/;
+const POLL_KINDS = { plain: 8, withStalls: 9 };
 /** Each question costs two context switches. A site may ask this often, and once more per QUESTION_INTERVAL ns. */
 const QUESTION_BURST = 2000;
 const QUESTION_INTERVAL = 1e6;
@@ -56,13 +62,16 @@ export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: 
       if (role) gilRoles.set(findSite(place!.at, place!.isLibrary), role);
     }
     const records: Buffer[] = [];
-    for (const { offset, kind, length, place } of instructions) {
+    for (const { offset, kind, length, place, callee } of instructions) {
       const site = place && findSite(place.at, place.isLibrary);
-      if (site !== undefined && !isArmed(site)) continue;
+      const canStall = site !== undefined && isArmed(site);
+      const mayPoll = callee === 'sem_trywait' && PYTHON_FILE.test(path);
+      if (site !== undefined && !canStall && !mayPoll) continue;
+      const pollKind = canStall ? POLL_KINDS.withStalls : POLL_KINDS.plain;
       const record = Buffer.alloc(RECORD_BYTES);
       record.writeUInt32LE(offset, 0);
       record.writeUInt32LE(site === undefined ? 0 : numbered.push(site) - 1, 4);
-      record.set([kind, length], 8);
+      record.set([mayPoll ? pollKind : kind, length], 8);
       records.push(record);
     }
     return Buffer.concat(records);

@@ -1,0 +1,116 @@
+// Finds threads that poll: they test a condition again and again, through a lock or a system call that does not wait.
+//
+// CPython's state never repeats in such a loop, because it counts how often each bytecode runs. The link therefore counts
+// the locks that a thread takes without a stop, and watches its memory. The interpreter's counters wrap around, but a loop
+// that does work has a number that keeps rising or falling. A thread without one is polling, and takes naps from then on.
+// All of this depends only on counts, so it happens at the same instruction in every run.
+#include "calls/calls.h"
+
+#define LONGEST_NAP (20 * MILLISECOND)
+// A nap lasts this share of the time for which the thread has polled, which bounds how late it notices a change.
+enum { NAP_DIVISOR = 16 };
+// These count the locks since the last stop. The intervals are multiples of the locks in one turn of any short loop.
+enum { SNAPSHOT_AT = 600, COMPARE_AT = 1200, CHECK_INTERVAL = 120, LONGEST_REST = 1800, GIVE_UP_AT = 30000 };
+// A prime, so that a thread does not always nap while it holds the same lock.
+enum { LOCKS_PER_NAP = 53 };
+enum { CALLS_BEFORE_NAPS = 5000, CALLS_PER_NAP = 7 };
+enum { MAX_COUNTERS = 4096, MAX_REGIONS = 1024, MAX_REGION_SIZE = 64 << 20 };
+
+typedef struct {
+  long address;
+  int32_t value;
+  bool rises;
+  int changed_at;
+} Counter;
+
+// These describe the running thread, since its last stop.
+static int lock_count;
+static struct {
+  long start, size;
+  int32_t *words;
+} snapshot[MAX_REGIONS];
+static int region_count;
+static Counter counters[MAX_COUNTERS];
+static int counter_count;
+
+static void drop_snapshot(void) {
+  while (region_count > 0) free(snapshot[--region_count].words);
+}
+
+void restart_lock_count(void) {
+  lock_count = 0;
+  drop_snapshot();
+}
+
+static void copy_region(Thread *thread, const Region *region) {
+  long size = region->end - region->start;
+  bool is_heap = region->inode == 0 || region->is_shared;
+  if (!is_heap || !region->is_writable || size > MAX_REGION_SIZE || region_count == MAX_REGIONS) return;
+  if (region->start == SHARED_PAGE_ADDRESS) return;
+  int32_t *words = allocate(size);
+  read_memory(thread, region->start, words, size);
+  snapshot[region_count++] = (typeof(*snapshot)){region->start, size, words};
+}
+
+// Lists the words that have changed since the snapshot. Returns false if there are too many.
+static bool find_counters(const Thread *thread) {
+  counter_count = 0;
+  for (int i = 0; i < region_count; i++) {
+    int32_t *words = allocate(snapshot[i].size);
+    read_memory(thread, snapshot[i].start, words, snapshot[i].size);
+    for (long at = 0; at < snapshot[i].size / 4 && counter_count < MAX_COUNTERS; at++) {
+      int32_t old = snapshot[i].words[at];
+      if (words[at] != old)
+        counters[counter_count++] = (Counter){snapshot[i].start + 4 * at, words[at], words[at] > old, lock_count};
+    }
+    free(words);
+  }
+  drop_snapshot();
+  return counter_count < MAX_COUNTERS;
+}
+
+// Drops the words that have turned around or come to rest.
+static void follow_counters(const Thread *thread) {
+  int kept = 0;
+  for (int i = 0; i < counter_count; i++) {
+    Counter counter = counters[i];
+    int32_t value;
+    if (!READ(thread, counter.address, value)) continue;
+    bool has_changed = value != counter.value;
+    if (has_changed ? (value > counter.value) != counter.rises : lock_count - counter.changed_at > LONGEST_REST) continue;
+    counters[kept++] = (Counter){counter.address, value, counter.rises, has_changed ? lock_count : counter.changed_at};
+  }
+  counter_count = kept;
+}
+
+static void take_nap(Thread *thread) {
+  if (thread->polls_since == 0) thread->polls_since = shared->now;
+  hold(thread, shared->now + MIN(MAX((shared->now - thread->polls_since) / NAP_DIVISOR, 100 * MICROSECOND), LONGEST_NAP));
+}
+
+bool count_lock(Thread *thread) {
+  lock_count++;
+  if (thread->polls_since != 0) {
+    if (lock_count >= LOCKS_PER_NAP) take_nap(thread);
+    return true;
+  }
+  if (lock_count == SNAPSHOT_AT) for_each_region(thread, copy_region);
+  if (lock_count == COMPARE_AT && !find_counters(thread)) lock_count = GIVE_UP_AT;
+  if (lock_count >= GIVE_UP_AT) return false;
+  if (lock_count < COMPARE_AT || lock_count % CHECK_INTERVAL != 0) return true;
+  follow_counters(thread);
+  if (counter_count == 0) take_nap(thread);
+  return true;
+}
+
+static bool is_poll(long call) {
+  return call == SYS_poll || call == SYS_ppoll || call == SYS_select || call == SYS_pselect6 || call == SYS_wait4;
+}
+
+void count_call(Thread *thread, bool has_waited) {
+  long call = thread->call.number;
+  // A polling thread hands over the interpreter's lock through futexes, and the vDSO yields for it.
+  if (call == SYS_futex || call == SYS_sched_yield) return;
+  if (!is_poll(call) || has_waited) thread->polls = thread->polls_since = 0;
+  else if (++thread->polls >= CALLS_BEFORE_NAPS && thread->polls % CALLS_PER_NAP == 0) take_nap(thread);
+}
