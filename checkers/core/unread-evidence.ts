@@ -13,6 +13,7 @@ import type { Checker } from './checker.js';
 import { faultImpactOf } from './exercise/faults.js';
 import { formatTimes } from './format-times.js';
 import { warnUnusedMemberEvents } from './member-evidence.js';
+import { warnMemberOutputGaps } from './member-output.js';
 import { whyFaultsNotTolerated } from './preconditions.js';
 
 /** A sign of a problem that is in the history, but that no check turns into a verdict. */
@@ -25,7 +26,10 @@ export interface UnreadEvidence {
 }
 
 export function findUnreadEvidence(history: History, checkers: readonly (Checker | undefined)[]): UnreadEvidence[] {
-  const unused = warnUnusedMemberEvents(history, checkers).map((text) => ({ text, group: text }));
+  const unused = [
+    ...warnMemberOutputGaps(history),
+    ...warnUnusedMemberEvents(history, checkers).map((text) => ({ text, group: text })),
+  ];
   if (history.header.host === 'import' || whyFaultsNotTolerated(history.header) !== undefined) return unused;
   return [
     ...findDisagreements(history, checkers),

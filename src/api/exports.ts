@@ -35,8 +35,14 @@ export {
   type SingleRequestOperation,
 } from '../runtime/clients/operation.js';
 export { createReplyParser, noArgumentOperation } from '../runtime/clients/operation-builders.js';
-export type { Adapter, AdapterRequest, AdapterRoute } from '../runtime/members/adapter/adapter.js';
-export type { Cluster, Member } from '../runtime/members/api/members.js';
+export type {
+  Adapter,
+  AdapterCluster as Cluster,
+  AdapterMember as Member,
+  AdapterRequest,
+  AdapterRoute,
+  MemberConsole,
+} from '../runtime/members/adapter/adapter.js';
 export type { Body as MessageBody, Message } from '../runtime/node-api/message.js';
 export type { Handlers, NodeContext, NodeProgram } from '../runtime/node-api/program.js';
 export { defineSystem, type SystemDefinition } from '../systems/api/define-system.js';

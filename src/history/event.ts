@@ -46,6 +46,7 @@ export const EVENT_KINDS = {
     'exit',
     'member-ready',
     'member-event',
+    'member-output',
     'member-stall',
     'member-loss',
     'member-exit',

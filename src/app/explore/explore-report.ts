@@ -249,9 +249,12 @@ export function explorationToJson(report: ExploreReport): object {
   };
 }
 
-/** Returns the warnings that occurred on more than half of the seeds. */
+/** Returns the warnings that occurred on more than half of the seeds, or for some kinds on all that were completed. */
 function commonWarnings({ tally }: Exploration): [string, SeedFinding][] {
-  return sortByRunCount(tally.warnings).filter(([, { runs }]) => runs * 2 > tally.runs);
+  const completed = Object.values(tally.broken).reduce((rest, { runs }) => rest - runs, tally.runs);
+  return sortByRunCount(tally.warnings).filter(([, { runs, needsAllRuns }]) =>
+    needsAllRuns ? runs >= completed : runs * 2 > tally.runs,
+  );
 }
 
 export function formatExploreCoverage({

@@ -1,6 +1,7 @@
 import { lastingOutagesOf } from '../../../checkers/analysis/recovery.js';
 import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
 import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { warnMemberOutputGaps } from '../../../checkers/core/member-output.js';
 import type { UnknownReason } from '../../../checkers/core/verdict.js';
 import { rankOfRule, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { probeHitsOf } from '../../../checkers/invariants/events.js';
@@ -62,6 +63,8 @@ export interface SeedFinding {
   isConsequence?: boolean;
   /** For a broken run: true if a node died before the first operation, which the tally also lists as a violation. */
   diedAtStart?: boolean;
+  /** For a warning: true if it matters only if every run has it. One run need not print every line, for example. */
+  needsAllRuns?: boolean;
 }
 
 export const MAX_SEEDS_PER_FINDING = 3;
@@ -132,6 +135,10 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
     tally.reached = probeHitsOf(log);
   }
   const noise = isGenerated ? listScheduleWarnings(run) : [];
+  for (const { text, group } of log === undefined ? [] : warnMemberOutputGaps(log)) {
+    setFinding(tally.warnings, group, { ...finding(text), needsAllRuns: true });
+    noise.push(text);
+  }
   // What a run has not exercised only distracts from the reason why it never began.
   const remarks = broken !== undefined && tally.covered.operations === 0 ? [] : verdict.remarks;
   for (const remark of remarks.filter((text) => !noise.includes(text)))

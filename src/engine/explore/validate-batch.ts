@@ -12,11 +12,12 @@ const TEXT = { type: 'string' };
 
 const HASH = { ...COUNT, maximum: 2 ** 32 - 1 };
 const LEVEL = { ...COUNT, maximum: 32 };
+const FLAG = { type: 'boolean' };
 const COUNTS = { type: 'object', additionalProperties: COUNT };
 
 const FINDING = closedRecord(
   { runs: COUNT, seeds: { type: 'array', items: COUNT, minItems: 1 }, summary: TEXT },
-  { position: COUNT, isConsequence: { type: 'boolean' }, diedAtStart: { type: 'boolean' } },
+  { position: COUNT, isConsequence: FLAG, diedAtStart: FLAG, needsAllRuns: FLAG },
 );
 
 const TALLY = closedRecord(

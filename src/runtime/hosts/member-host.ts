@@ -1,4 +1,5 @@
 import type { MemberLoss } from '../../history/member-losses.js';
+import type { MemberOutputGaps } from '../../history/member-output.js';
 import type { MachineChange, MemberChannel, MemberFault } from '../members/api/members.js';
 import type { PacketExchanges } from '../network/streams/exchanges.js';
 
@@ -32,8 +33,10 @@ export interface MemberHost {
   sendToAdapter(line: string): void;
   /** Returns the lines that other processes of the adapter have written since the last call, if there are such processes. */
   pollAdapters?(): string[];
-  /** Yields what the members have added to the files of MEMBER_EVENT_VARIABLES since the last call. */
+  /** Yields what the members have added to the files of MEMBER_EVENT_VARIABLES since the last call, and their printed events. */
   pollEvents(): Iterable<MemberLine>;
+  /** Called at the end, after `pollEvents`. */
+  findOutputGaps(): MemberOutputGaps;
   /** Only the simulator sees packets. */
   exchanges?: Pick<PacketExchanges, 'restart' | 'startOf'>;
   /** Returns the members that listen on one of their TCP ports, as far as that can be seen without connecting. */

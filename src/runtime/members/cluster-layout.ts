@@ -21,6 +21,10 @@ export function planMembers({ nodes, members: section }: MembersPlan): PlannedMe
   ];
 }
 
+export function listTerminalMembers(plan: MembersPlan): string[] {
+  return planMembers(plan).flatMap(({ name, group }) => (group.terminal ? name : []));
+}
+
 export function assembleCluster(
   { nodes, members: section }: MembersPlan,
   all: readonly Member[],

@@ -1,5 +1,6 @@
-import { chownSync, writeFileSync } from 'node:fs';
+import { chownSync, realpathSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
+import type { EmptyEventFile } from '../../history/member-output.js';
 import { redactSecrets } from '../../support/redact.js';
 import { MAX_MEMBER_EVENT_LENGTH, MEMBER_EVENT_VARIABLES } from './api/members.js';
 import { readFileRange } from './member-files.js';
@@ -21,6 +22,8 @@ export function createEventFiles(prefix: string, owner: number | undefined, secr
   const environment = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `${prefix}.${i}.jsonl`]));
   const readers = Object.values(environment).map((path) => {
     writeFileSync(path, '', { mode: 0o600, flag: 'wx' });
+    // Truncating the file then changes its time.
+    utimesSync(path, 0, 0);
     if (owner !== undefined) chownSync(path, owner, owner);
     return followLines(path);
   });
@@ -29,6 +32,29 @@ export function createEventFiles(prefix: string, owner: number | undefined, secr
     *readLines() {
       for (const read of readers) for (const line of read()) yield redactSecrets(line, secrets);
     },
+  };
+}
+
+/** Finds the event files that a member has opened, but never written. Its events may be in a buffer. */
+export function createEventFileUse(member: string) {
+  /** Has the files that were opened. */
+  const isWritten = new Map<string, boolean>();
+  const note = (variable: string, hasBytes: boolean) =>
+    void isWritten.set(variable, isWritten.get(variable) || hasBytes);
+  return {
+    note,
+    /** Notes the real files of one incarnation. Opening one to append leaves no trace, so `openPaths` must have it. */
+    inspect({ environment }: EventFiles, openPaths: readonly string[]): void {
+      for (const [variable, path] of Object.entries(environment))
+        try {
+          const { size, mtimeMs } = statSync(path);
+          if (mtimeMs > 0 || openPaths.includes(realpathSync(path))) note(variable, size > 0);
+        } catch {
+          // Reading the file reports that.
+        }
+    },
+    listEmpty: (): EmptyEventFile[] =>
+      [...isWritten].flatMap(([variable, hasBytes]) => (hasBytes ? [] : { member, variable })),
   };
 }
 

@@ -1,8 +1,10 @@
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { connect, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { utilityOptions } from '../../support/child-processes.js';
 import type { Cluster, Member } from './api/members.js';
 
 export interface ListeningSocket {
@@ -12,6 +14,8 @@ export interface ListeningSocket {
 
 /** Returns the listening TCP sockets in the network namespace of a process. */
 export function listListeningSockets(pid: number): ListeningSocket[] {
+  if (process.platform !== 'linux')
+    return parseNetstatListeners(spawnSync('/usr/sbin/netstat', ['-an', '-p', 'tcp'], utilityOptions()).stdout ?? '');
   return ['tcp', 'tcp6'].flatMap((table) => {
     try {
       const rows = readFileSync(`/proc/${pid}/net/${table}`, 'latin1').matchAll(/: (\w+):(\w+) \w+:0000 0A /g);
@@ -21,6 +25,21 @@ export function listListeningSockets(pid: number): ListeningSocket[] {
       return [];
     }
   });
+}
+
+/** Reads the table of macOS's `netstat`, in which a dot precedes the port. */
+export function parseNetstatListeners(table: string): ListeningSocket[] {
+  const rows = table.matchAll(/^tcp\S*(?: +\d+){2} +(\S+)\.(\d+) .*LISTEN/gm);
+  return Array.from(rows, ([, host, port]) => ({ host: host === '*' ? '0.0.0.0' : host!, port: Number(port) }));
+}
+
+/** Returns whether a process is in the network namespace of this one. */
+export function sharesOwnNetwork(pid: number): boolean {
+  try {
+    return readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net');
+  } catch {
+    return false;
+  }
 }
 
 /** The kernel prints an address as 32-bit words in the machine's byte order. */

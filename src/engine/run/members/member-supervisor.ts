@@ -7,6 +7,7 @@ import {
   type AdapterReply,
 } from '../../../runtime/members/api/adapter-protocol.js';
 import { type MemberFault, memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import { listTerminalMembers } from '../../../runtime/members/cluster-layout.js';
 import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -16,7 +17,7 @@ import { createEventTiming, type EventTiming } from './event-timing.js';
 import { createLeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
-import { aimsAtLeader, chooseProbeRequest, listStartStages } from './startup-plan.js';
+import { aimsAtLeader, chooseProbeRequest, listMembersWithPorts, listStartStages } from './startup-plan.js';
 
 /**
  * Manages the servers of a cluster on any host. It uses only the host's clock, so a simulation of it is deterministic.
@@ -35,7 +36,7 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   stalled: EventTiming['stalled'];
   /** Called before an adapter's reply is recorded. As with a node, the events that led to it must come first. */
   beforeReply(): void;
-  /** Reads the members' last events, and aborts the run if its requests have shown a mistake in the adapter. */
+  /** Reads the members' last events, records those that are missing, and aborts the run if its requests have shown a mistake in the adapter. */
   reviewAdapter(): void;
 }
 
@@ -49,6 +50,7 @@ const WATCH_INTERVAL = 200e6;
 const CALL_TIMEOUT = 5e9;
 /** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
 const LAST_CALL = 2e9;
+const CONSOLE_START_TIMEOUT = 3e9;
 
 /** A recovery is not timed while a fault is active. A fault may wait for a step that waits for the recovery, so that has a limit. */
 const MAX_EXTENSIONS = 10;
@@ -75,6 +77,7 @@ export function createMemberSupervisor(
   let hasStarted = false;
   let isWatching = false;
   let hasExit = false;
+  let hasReviewed = false;
   /** The most members that were seen to listen at once. */
   let listeners: string[] = [];
 
@@ -142,14 +145,26 @@ export function createMemberSupervisor(
   }
 
   function whenListening(members: string[], isWanted: () => boolean, then: () => void): void {
-    whenApplied(() =>
-      adapter.call({ hook: 'listening', members }, CALL_TIMEOUT, ({ error }) => {
-        if (isOver() || !isWanted()) return;
-        if (error === undefined && members.every(states.isRunning)) then();
-        else after(RETRY_INTERVAL, () => whenListening(members, isWanted, then));
-      }),
-    );
+    whenApplied(() => {
+      if (!isWanted()) return;
+      if (members.every(states.isRunning) && areListening(members)) then();
+      else after(RETRY_INTERVAL, () => whenListening(members, isWanted, then));
+    });
   }
+
+  /** This makes no connection, because a program may take its first one for a peer's. */
+  function areListening(members: readonly string[]): boolean {
+    const listening = host.listListening();
+    return listMembersWithPorts(plan).every((name) => !members.includes(name) || listening.includes(name));
+  }
+
+  // Opening a console always succeeds, so it does not show that a program has started. One may never listen, so this ends anyway.
+  const haveConsolesStarted: Condition = (remaining, then) => {
+    const isReady = hooks.recovered || areListening(listTerminalMembers(plan));
+    then(
+      isReady || remaining <= Math.max(0, timeout - CONSOLE_START_TIMEOUT) ? {} : { observed: 'It does not listen' },
+    );
+  };
 
   const succeeds =
     (call: AdapterCall, limit: number): Condition =>
@@ -162,7 +177,7 @@ export function createMemberSupervisor(
   const areAllStarted: Condition = (_remaining, then) => {
     const awaited = states.awaited();
     if (awaited.length === 0) whenApplied(() => then({}));
-    else then({ error: `to connect to ${awaited.join(', ')}, which must listen first (members.startOrder)` });
+    else then({ observed: `${awaited.join(', ')} must listen first (members.startOrder)` });
   };
 
   // The numbers are compared, because a standby may take the place of the only member that listened.
@@ -228,7 +243,7 @@ export function createMemberSupervisor(
     states.startAll();
     keepReadingEvents();
     waitFor(
-      [areAllStarted, isPrepared, isRecovered, answers, ...haveLeaders, haveClaims],
+      [areAllStarted, haveConsolesStarted, isPrepared, isRecovered, answers, ...haveLeaders, haveClaims],
       () => false,
       (problem) => {
         if (problem !== undefined)
@@ -323,6 +338,10 @@ export function createMemberSupervisor(
       pollEvents();
       // The second poll records the receipts that still wait for their sends.
       pollEvents();
+      const gaps = hasReviewed || !hasStarted ? undefined : host.findOutputGaps();
+      hasReviewed = true;
+      if (gaps !== undefined && gaps.unmatched.length + gaps.emptyFiles.length > 0)
+        run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
       pollAdapters();
       const text = adapter.findPersistentError();
       if (text !== undefined) blameAdapter(text);

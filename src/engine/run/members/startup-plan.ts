@@ -4,6 +4,7 @@ import { startCoroutine } from '../../../runtime/clients/session.js';
 import { FOLLOWER, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
 import type { MembersPlan } from '../../../runtime/members/api/members.js';
 import { nameGroupMembers } from '../../../runtime/members/api/members.js';
+import { planMembers } from '../../../runtime/members/cluster-layout.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import type { RunContext } from '../runner/run-context.js';
 
@@ -16,6 +17,10 @@ export function listStartStages({ members: { groups = {}, startOrder = [] }, nod
   const membersOf = (name: string) => byGroup.get(name) ?? (name === 'members' ? nodes : [name]);
   const stages = startOrder.map((name) => membersOf(name).filter((member) => remaining.delete(member)));
   return [...stages, [...remaining]];
+}
+
+export function listMembersWithPorts(plan: MembersPlan): string[] {
+  return planMembers(plan).flatMap(({ name, group: { ports = [] } }) => (Object.keys(ports).length > 0 ? name : []));
 }
 
 /** Returns whether a fault has a leader or a follower as its target. */

@@ -9,6 +9,25 @@ function templateSchema(description: string, example: string): GrammarSchema {
   return { title: 'shell command', description, type: 'string', pattern: '\\S', examples: [example] };
 }
 
+const PRINT_PATTERN: GrammarSchema = {
+  title: 'regular expression',
+  description: 'A regular expression. Its named groups are fields of the event.',
+  type: 'string',
+  pattern: '\\S',
+  examples: ["'clock (?<clock>\\d+)'"],
+};
+
+const PRINT_FORMS = [
+  PRINT_PATTERN,
+  recordSchema(
+    {
+      pattern: PRINT_PATTERN,
+      fields: { description: 'Fields that every such event has.', type: 'object', examples: ['{type: REQUEST}'] },
+    },
+    ['pattern'],
+  ),
+];
+
 function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
   return {
     count: { type: 'integer', minimum: 1, default: 1, ...count },
@@ -31,6 +50,17 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
       type: 'object',
       additionalProperties: { type: 'string' },
       examples: ['{server.conf: "port {port.client}"}'],
+    },
+    prints: {
+      description: 'For each kind of event, the printed lines that report it: one pattern or a list.',
+      type: 'object',
+      additionalProperties: { anyOf: [...PRINT_FORMS, listSchema({ anyOf: PRINT_FORMS })] },
+      examples: ["{locked: 'entering at (?<clock>\\d+)', unlocked: leaving}"],
+    },
+    terminal: {
+      description:
+        'Whether stdin and stdout are a terminal. By default they are if there is `prints`, or if the adapter uses `console`.',
+      type: 'boolean',
     },
     stopSignal: {
       description: 'The signal that stops a member at the end of a run. SIGKILL follows after two seconds.',

@@ -11,6 +11,7 @@ import { compileConfiguration, compileVariedSettings } from './configuration.js'
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup, listSetupRequests } from './harness-requests.js';
+import { declarePrintedEvents } from './member-terminals.js';
 import { compileMembers } from './members.js';
 import { compileOperations } from './operations.js';
 import { validateRenames } from './renames.js';
@@ -30,6 +31,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const own = compileOperations({ source, hasAccounts }, definitions);
   const operations = { ...base?.operations, ...own.operations };
   const spec = compileSpec(source, document, base?.spec, own.messages);
+  if (document.members !== undefined) declarePrintedEvents(source, document.members, spec);
   linkSections(source, document, spec, Object.keys(operations));
   const { checkers, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
   validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });

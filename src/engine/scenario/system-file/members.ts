@@ -6,6 +6,7 @@ import { assignMemberPorts, requestMemberPorts } from '../../../runtime/members/
 import { expandMemberTemplate, TemplateError } from '../../../runtime/members/api/member-template.js';
 import {
   type Cluster,
+  listMemberGroups,
   type MemberGroupSection,
   type MembersSection,
   nameGroupMembers,
@@ -17,6 +18,7 @@ import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
 import { compileShards, validateStartOrder } from './member-layout.js';
+import { withTerminals } from './member-terminals.js';
 import type { SystemFileSource } from './source.js';
 
 const LEADER_EVENTS = {
@@ -68,7 +70,7 @@ export function compileMembers(
   return {
     // The setups of the extended system have settings that the servers may not read.
     searchSetups: [{ nodes: count }],
-    cluster: { members, adapter: resolve(folder, adapter), folder },
+    cluster: { members: withTerminals(members, resolve(folder, adapter)), adapter: resolve(folder, adapter), folder },
     node: {
       command: [process.execPath, compiledEntry('src/runtime/members/adapter/adapter-main.ts')],
       transport: 'stdio',
@@ -100,8 +102,7 @@ function validateFixedPorts(source: SystemFileSource, members: MembersSection): 
     }
   }
 
-  validateGroup(members, ['members']);
-  for (const [name, group] of Object.entries(members.groups ?? {})) validateGroup(group, ['members', 'groups', name]);
+  for (const { group, path } of listMemberGroups(members)) validateGroup(group, path);
 }
 
 /** Expands every template for a made-up cluster, so that a mistake is reported with its position before anything starts. */

@@ -31,7 +31,7 @@ export function createFifos(paths: readonly string[]): Fifo[] {
 export function spawnWithPipes(
   program: string,
   args: readonly string[],
-  options: SpawnOptions & { env: NodeJS.ProcessEnv; stdio: ('pipe' | 'ignore')[] },
+  options: SpawnOptions & { env: NodeJS.ProcessEnv; stdio: ('pipe' | 'ignore' | number)[] },
 ): { child: ChildProcess; streams: (Socket | undefined)[] } {
   const fifos = process.platform === 'linux' ? createUnnamedFifos(options.stdio.length) : undefined;
   if (fifos === undefined) {

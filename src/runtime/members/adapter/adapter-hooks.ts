@@ -1,11 +1,10 @@
-import { once } from 'node:events';
-import { connect } from 'node:net';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import type { Body } from '../../node-api/message.js';
 import type { AdapterCall, AdapterReply } from '../api/adapter-protocol.js';
-import type { Cluster, Member } from '../api/members.js';
 import {
   type Adapter,
+  type AdapterCluster,
+  type AdapterMember,
   type AdapterRoute,
   DeadlineError,
   describeAdapterError,
@@ -17,7 +16,7 @@ import {
 export async function callAdapterHook(
   adapter: Adapter,
   call: AdapterCall,
-  options: { cluster: Cluster; timeoutMs: number; secrets: readonly string[] },
+  options: { cluster: AdapterCluster; timeoutMs: number; secrets: readonly string[] },
 ): Promise<AdapterReply> {
   const { cluster } = options;
   switch (call.hook) {
@@ -28,11 +27,6 @@ export async function callAdapterHook(
       const members = name === undefined ? cluster.members : cluster.shards![name]!;
       const leader = await adapter.leader?.(cluster, { name, members });
       return { value: typeof leader === 'string' ? leader : leader?.name };
-    }
-    case 'listening': {
-      const all = [cluster.members, ...Object.values(cluster.groups)].flat();
-      await Promise.all(all.filter(({ name }) => call.members.includes(name)).map(connectToAnyPort));
-      return {};
     }
     case 'probe':
       return summarizeProbes(await Promise.all(cluster.members.map((member) => probe(member, call.request))));
@@ -62,7 +56,7 @@ export async function callAdapterHook(
       .catch(() => {});
   }
 
-  async function probe(member: Member, request: Body): Promise<Probe> {
+  async function probe(member: AdapterMember, request: Body): Promise<Probe> {
     const deadline = performance.now() + options.timeoutMs;
     const opening = Promise.resolve().then(() => adapter.open(member, cluster, NO_ROUTE));
     try {
@@ -102,13 +96,4 @@ function summarizeProbes(probes: readonly Probe[]): AdapterReply {
   const find = (wanted: Probe['outcome']) => probes.find(({ outcome }) => outcome === wanted);
   const { error } = find('refused') ?? find('answered') ?? find('failed') ?? probes[0]!;
   return error === undefined ? {} : { error, isReachable: (find('answered') ?? find('failed')) !== undefined };
-}
-
-async function connectToAnyPort({ host, ports }: Member): Promise<void> {
-  const sockets = Object.values(ports).map((port) => connect(port, host).on('error', () => {}));
-  try {
-    if (sockets.length > 0) await Promise.any(sockets.map((socket) => once(socket, 'connect')));
-  } finally {
-    for (const socket of sockets) socket.destroy();
-  }
 }

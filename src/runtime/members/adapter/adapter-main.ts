@@ -7,9 +7,17 @@ import { getOrCreate } from '../../../support/collections.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
 import type { Message } from '../../node-api/message.js';
 import type { AdapterCall, AdapterNotice, AdapterReply } from '../api/adapter-protocol.js';
+import type { ConsoleReply } from '../api/console-protocol.js';
 import type { Cluster } from '../api/members.js';
 import { listMemberSecrets } from '../secrets.js';
-import { type Adapter, createRequestHandler, describeAdapterError, isAdapterMistake } from './adapter.js';
+import {
+  type Adapter,
+  type AdapterCluster,
+  AdapterMistakeError,
+  createRequestHandler,
+  describeAdapterError,
+  isAdapterMistake,
+} from './adapter.js';
 import { callAdapterHook } from './adapter-hooks.js';
 import { locateFailedAssertion } from './assertion-errors.js';
 import { createPortNameWatch } from './port-names.js';
@@ -33,6 +41,10 @@ export interface AdapterSettings {
   noticesFile?: string;
   /** The adapter's event files, by their variables. */
   eventFiles: Record<string, string>;
+  /** The members that have a terminal, if any do. */
+  terminals?: string[];
+  /** See ConsoleClientOptions. */
+  consoleSocket?: string;
 }
 
 const writeLine = process.stdout.write.bind(process.stdout);
@@ -49,14 +61,32 @@ process.on('uncaughtException', (error) => {
 const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
 Object.assign(process.env, settings.eventFiles);
 const portNames = createPortNameWatch();
-const cluster = portNames.watch(settings.cluster);
+// Most adapters need no console, and loading one more module takes time in each simulated run.
+const consoles = settings.terminals && (await import('./console-client.js')).createConsoleClient({ ...settings, send });
+const cluster = withConsoles(portNames.watch(settings.cluster));
 const options = {
   ...settings,
+  cluster,
   timeoutMs: settings.requestTimeoutMs,
   secrets: listMemberSecrets(cluster.password),
   notify,
   onError: reportFailedAssertion,
 };
+
+/** The property is not enumerable, so that a member can still be cloned and serialized. */
+function withConsoles(plain: Cluster): AdapterCluster {
+  const { members, groups, shards = {} } = plain;
+  for (const member of new Set([members, ...Object.values(groups), ...Object.values(shards)].flat())) {
+    const get = () => {
+      if (settings.terminals?.includes(member.name)) return consoles!.consoleOf(member.name);
+      throw new AdapterMistakeError(
+        `${member.name} has no console. Set "terminal: true" under members, or in its group`,
+      );
+    };
+    Object.defineProperty(member, 'console', { get });
+  }
+  return plain as AdapterCluster;
+}
 
 function reportFailedAssertion(error: unknown, client?: string): void {
   const name = locateFailedAssertion(error);
@@ -87,7 +117,7 @@ async function loadAdapter(path: string): Promise<Adapter> {
   });
   const adapter = module.invoke === undefined ? (module.default ?? module) : module;
   const missing = ['open', 'invoke'].find((name) => typeof adapter[name] !== 'function');
-  if (missing === undefined) return adapter;
+  if (missing === undefined) return consoles?.withSessions(adapter) ?? adapter;
   throw new Error(
     `the adapter ${basename(path)} has no function "${missing}". Write: export default {open, invoke, close}`,
   );
@@ -107,7 +137,8 @@ async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterRe
   const { hook } = call;
   try {
     // A function may reorder the lists that it is given.
-    return await callAdapterHook(adapter, call, { ...options, cluster: portNames.watch(structuredClone(cluster)) });
+    const copy = withConsoles(portNames.watch(structuredClone(cluster)));
+    return await callAdapterHook(adapter, call, { ...options, cluster: copy });
   } catch (error) {
     // The caller only repeats the call, so the log is where a mistake in the function shows.
     if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
@@ -119,7 +150,8 @@ async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterRe
 
 let loading: Promise<Adapter> | undefined;
 
-async function serve(input: Message | (AdapterCall & { id: number })): Promise<void> {
+async function serve(input: Message | ConsoleReply | (AdapterCall & { id: number })): Promise<void> {
+  if ('consoleReply' in input) return consoles!.receive(input);
   loading ??= loadAdapter(settings.adapter);
   if (!('hook' in input)) return serveRequest(await loading, input);
   const reply = await loading.then(

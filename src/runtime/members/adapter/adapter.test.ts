@@ -1,6 +1,6 @@
-import { type Adapter, createRequestHandler, describeAdapterError } from './adapter.js';
+import { type Adapter, type AdapterMember, createRequestHandler, describeAdapterError } from './adapter.js';
 
-const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' };
+const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' } as AdapterMember;
 const cluster = { members: [member], groups: {}, config: {}, password: 'hunter22' };
 const fail = () => Promise.reject(new Error('refused hunter22'));
 const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000, onMistake = (_problem: string) => {}) =>

@@ -17,32 +17,59 @@ type Fields = Record<string, unknown>;
 // biome-ignore lint/suspicious/noExplicitAny: the fields depend on the workload.
 export type AdapterRequest = { type: string } & Record<string, any>;
 
+/** One server of a running cluster. */
+export interface AdapterMember extends Member {
+  console: MemberConsole;
+}
+
+/** A running cluster, as an adapter sees it. */
+export type AdapterCluster = Cluster<AdapterMember>;
+
+/**
+ * A member's terminal. Each request has it to itself, from its first `send` to its end. See docs/programs.md.
+ *
+ * @example
+ * member.console.send('balance');
+ * const [, balance] = await member.console.waitFor(/Balance: (\d+)/);
+ */
+export interface MemberConsole {
+  /** Types a line. */
+  send(text: string): void;
+  /** Waits for a line or a prompt that follows the `send` and the previous match. Rejects if the request times out first. */
+  waitFor(regexp: RegExp): Promise<RegExpExecArray>;
+}
+
 /** The module that connects Touchstone's clients to a cluster. See docs/clusters.md. */
 export interface Adapter<Connection = unknown> {
   /** Connects one client to its member. */
-  open(member: Member, cluster: Cluster, route: AdapterRoute): Awaitable<Connection>;
+  open(member: AdapterMember, cluster: AdapterCluster, route: AdapterRoute): Awaitable<Connection>;
   /**
    * Performs one request and returns the fields of the reply, `{error: 'failed'}` if it has had no effect and never will,
    * `{error: 'unknown'}`, or a code of the workload. An exception leaves the outcome unknown, and closes the connection.
    * An assertion error also fails the run.
    */
-  invoke(connection: Connection, request: AdapterRequest, cluster: Cluster, route: AdapterRoute): Awaitable<unknown>;
+  invoke(
+    connection: Connection,
+    request: AdapterRequest,
+    cluster: AdapterCluster,
+    route: AdapterRoute,
+  ): Awaitable<unknown>;
   close?(connection: Connection): Awaitable<unknown>;
   /** Creates the schema. It is repeated until it does not throw. */
-  prepare?(cluster: Cluster): Awaitable<unknown>;
+  prepare?(cluster: AdapterCluster): Awaitable<unknown>;
   /** Throws unless the whole cluster serves requests. The default opens a connection to each member. */
-  recovered?(cluster: Cluster): Awaitable<unknown>;
+  recovered?(cluster: AdapterCluster): Awaitable<unknown>;
   /** Returns the member that leads now, or its name. Without `shards`, the second argument has all members. */
   leader?(
-    cluster: Cluster,
-    shard: { name: string | undefined; members: Member[] },
-  ): Awaitable<Member | string | undefined>;
+    cluster: AdapterCluster,
+    shard: { name: string | undefined; members: AdapterMember[] },
+  ): Awaitable<AdapterMember | string | undefined>;
 }
 
 /** Lets reports name the member that a request really went to. */
 export interface AdapterRoute {
   /** States that the connection uses this member from now on. */
-  asks(member: Member | string): void;
+  asks(member: AdapterMember | string): void;
 }
 
 const NAMED_ERRORS = new Map<unknown, number>([
@@ -58,15 +85,15 @@ export class DeadlineError extends Error {}
 /** Without this pause, the clients of a member that is down would fill the history with refused connections. */
 const PAUSE_AFTER_ERROR_MS = 100;
 
-/** `invoke` has returned something that is not a reply. */
-class InvalidReplyError extends Error {}
+/** The adapter has broken its contract, as with a result of `invoke` that is not a reply. */
+export class AdapterMistakeError extends Error {}
 
 /**
  * Returns whether an error proves a mistake in the adapter. Most TypeErrors do not: `fetch` reports a broken connection with
  * one, and so does code that reads a field which a server's error response lacks.
  */
 export function isAdapterMistake(error: unknown): boolean {
-  if (error instanceof InvalidReplyError || error instanceof ReferenceError) return true;
+  if (error instanceof AdapterMistakeError || error instanceof ReferenceError) return true;
   if (!isSuspect(error)) return false;
   const [, method] = /([\w$]+) is not a (?:function|constructor)$/.exec(error.message) ?? [];
   // A response may be a string where the adapter expects a list, or the other way round.
@@ -79,8 +106,8 @@ function isSuspect(error: unknown): error is TypeError {
 }
 
 export interface RequestHandlerOptions {
-  member: Member;
-  cluster: Cluster;
+  member: AdapterMember;
+  cluster: AdapterCluster;
   timeoutMs: number;
   /** The fields that a reply must have, by its type. */
   replyFields: Record<string, string[]>;
@@ -158,10 +185,10 @@ export function createRequestHandler(
   };
 }
 
-function nameMember(given: Member | string, { members, groups }: Cluster): string {
+function nameMember(given: AdapterMember | string, { members, groups }: AdapterCluster): string {
   const name = typeof given === 'string' ? given : given?.name;
   if ([members, ...Object.values(groups)].flat().some((member) => member.name === name)) return name;
-  throw new InvalidReplyError(`"asks" needs a member or its name, but got ${inspect(given, { depth: 0 })}`);
+  throw new AdapterMistakeError(`"asks" needs a member or its name, but got ${inspect(given, { depth: 0 })}`);
 }
 
 function toReply(
@@ -173,7 +200,7 @@ function toReply(
   const invalid = (expected: string) => {
     // A shortened string could end in a part of a secret, which would not be masked.
     const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: null, depth: 1 });
-    return new InvalidReplyError(`for a ${type}, "invoke" must return ${expected}, but it returned ${shown}`);
+    return new AdapterMistakeError(`for a ${type}, "invoke" must return ${expected}, but it returned ${shown}`);
   };
   if (typeof (result ?? {}) !== 'object' || Array.isArray(result))
     throw invalid('nothing, or an object with the fields of the reply, such as {value: 1}');

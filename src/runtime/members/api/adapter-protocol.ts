@@ -8,8 +8,6 @@ export type AdapterCall =
   | { hook: 'prepare' | 'recovered' }
   /** Returns a member's name, or nothing. */
   | { hook: 'leader'; shard?: string | undefined }
-  /** Fails unless each of these members accepts a connection on one of its ports. */
-  | { hook: 'listening'; members: readonly string[] }
   /** Sends a read to every member. Fails if one refuses the connection, or if none answers. */
   | { hook: 'probe'; request: Body };
 

@@ -1,5 +1,6 @@
 import type { FaultKind, FaultKindOn } from '../../../history/fault-kinds.js';
 import { parseDuration } from '../../node-api/duration.js';
+import type { PrintsSection } from './prints.js';
 
 /** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
 export interface MemberGroupSection {
@@ -11,6 +12,9 @@ export interface MemberGroupSection {
   /** Templates of files, by their path within the member's folder. */
   files?: Record<string, string>;
   stopSignal?: string;
+  prints?: PrintsSection;
+  /** Whether stdin and stdout are a terminal. The compiler sets it where `prints` or the adapter needs one. */
+  terminal?: boolean;
 }
 
 /** The members that serve clients, and the settings of the whole cluster. */
@@ -55,13 +59,13 @@ export interface Member {
 }
 
 /** A running cluster, as templates and adapters see it. */
-export interface Cluster {
+export interface Cluster<Server extends Member = Member> {
   /** The members that serve clients. */
-  members: Member[];
+  members: Server[];
   /** The members of each entry of `groups`. */
-  groups: Record<string, Member[]>;
+  groups: Record<string, Server[]>;
   /** The members of each shard, if the system has `shards`. */
-  shards?: Record<string, Member[]>;
+  shards?: Record<string, Server[]>;
   /** The system's configuration, with the scenario's changes. */
   config: Record<string, unknown>;
   /** A random password for this run. It is masked in logs and histories. */
@@ -74,6 +78,15 @@ export interface MembersPlan extends MembersDefinition {
   nodes: string[];
   /** Whether several runs may execute at once. */
   parallel: boolean;
+}
+
+/** Returns the members that serve clients and each further group, with their paths in the system file. */
+export function listMemberGroups(members: MembersSection): { group: MemberGroupSection; path: string[] }[] {
+  const others = Object.entries(members.groups ?? {}).map(([name, group]) => ({
+    group,
+    path: ['members', 'groups', name],
+  }));
+  return [{ group: members, path: ['members'] }, ...others];
 }
 
 /** Returns the names of a group's members, such as `sentinel1` and `sentinel2`. */

@@ -3,17 +3,20 @@ import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
+import type { MemberLine } from '../../hosts/member-host.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { openNoticesFile } from '../adapter/adapter-process.js';
 import { requestMemberPorts } from '../api/member-ports.js';
 import type { Cluster, MembersPlan } from '../api/members.js';
-import { assembleCluster, NO_PROXY, planMembers } from '../cluster-layout.js';
+import { assembleCluster, listTerminalMembers, NO_PROXY, planMembers } from '../cluster-layout.js';
 import { createEventFiles } from '../event-files.js';
 import { keepMemberFiles } from '../member-files.js';
 import { memberSearchPath } from '../requirements.js';
 import { listMemberSecrets } from '../secrets.js';
+import { createMemberTerminals, type MemberTerminals } from '../terminal/member-terminals.js';
+import { serveConsoles } from './console-server.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
 import { createMemberServer, type MemberServer } from './member-server.js';
@@ -24,6 +27,7 @@ export interface MemberMachines {
   cluster: Cluster;
   network: MemberNetwork;
   servers: MemberServer[];
+  terminals: MemberTerminals;
   /** What a process needs to run the adapter. */
   forAdapters: NodeExtras;
   /** See MemberHost.pollAdapters. */
@@ -46,6 +50,7 @@ export interface MachineOptions {
   logFolder: string;
   now(): number;
   onExit(member: string, why: string): void;
+  onPrintedEvent(line: MemberLine): void;
   /** Called if the run cannot continue, or cannot be trusted. */
   onFailure(problem: string): void;
   /** Registers the last step of the cleanup, which must run when the members are closed and the verdict is known. */
@@ -83,6 +88,18 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   const noticesFile = join(folder, 'adapter-notices.jsonl');
   const secrets = listMemberSecrets(cluster.password);
   const adapterEvents = createEventFiles(join(folder, 'adapter-events'), undefined, secrets);
+  const terminals = createMemberTerminals(plan, {
+    now: options.now,
+    schedule(time, action) {
+      const timer = setTimeout(action, (time - options.now()) / 1e6).unref();
+      return { cancel: () => clearTimeout(timer) };
+    },
+    secrets,
+    onEvent: options.onPrintedEvent,
+  });
+  const withTerminal = listTerminalMembers(plan);
+  const consoleSocket = join(folder, 'consoles');
+  if (withTerminal.length > 0) defer(await serveConsoles(consoleSocket, terminals.serve));
   const settings: AdapterSettings = {
     adapter,
     cluster,
@@ -92,6 +109,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     ownCodes: options.ownCodes,
     noticesFile,
     eventFiles: adapterEvents.environment,
+    ...(withTerminal.length > 0 && { terminals: withTerminal, consoleSocket }),
   };
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
@@ -109,6 +127,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       owner,
       findWrapper: () => disks.get(member.name)?.wrapper ?? [],
       secrets,
+      terminals,
       onExit: (why) => options.onExit(member.name, why),
     }),
   );
@@ -120,6 +139,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     cluster,
     network,
     servers,
+    terminals,
     forAdapters: {
       environment: { ...environment, TOUCHSTONE_CLUSTER: settingsFile },
       secrets,

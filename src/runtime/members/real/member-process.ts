@@ -5,6 +5,7 @@ import { KILL_TIMEOUT_MS, watchChild } from '../../../support/child-processes.js
 import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
 import { spawnWithPipes } from '../../hosts/process/pipes.js';
 import { listDescendants, readProcessExecutable } from './process-tree.js';
+import type { PseudoTerminal } from './pseudo-terminal.js';
 
 /** One execution of a member's command, with all the processes that it starts. */
 export interface MemberProcess {
@@ -24,8 +25,8 @@ export interface MemberProcessOptions {
   prefix: readonly string[];
   /** Empty, or the words that run the command once it is in its namespaces. */
   wrapper: readonly string[];
-  /** A pipe stays open and empty, because a server with a console would exit at the end of its input. */
-  stdin: 'pipe' | 'ignore';
+  /** A pipe stays open and empty, because a server with a console would exit at the end of its input. A terminal also takes the output, and is closed at the exit. */
+  stdin: 'pipe' | 'ignore' | PseudoTerminal;
   dir: string;
   environment: Record<string, string>;
   /** The user and group to run as, if not the current ones. */
@@ -56,22 +57,23 @@ function isolate(prefix: readonly string[], dir: string): string[] {
 export function startMemberProcess(command: string, options: MemberProcessOptions): MemberProcess {
   const { prefix, wrapper, stdin, dir, environment, owner, output } = options;
   const [program, ...args] = [...isolate(prefix, dir), ...wrapper, '/bin/sh', '-c', RUN, command, dir];
+  const terminal = typeof stdin === 'string' ? undefined : stdin;
   const { child, streams } = spawnWithPipes(program!, args, {
     cwd: '/',
     detached: true,
-    env: environment,
+    env: { ...environment, ...terminal?.environment },
     ...(owner !== undefined && { uid: owner, gid: owner }),
-    stdio: [stdin, 'pipe', 'pipe'],
+    stdio: typeof stdin === 'string' ? [stdin, 'pipe', 'pipe'] : [stdin.fd, stdin.fd, 'pipe'],
   });
-  const [stdout, stderr] = [streams[1]!, streams[2]!];
+  const [stdout, stderr] = [streams[1], streams[2]!];
   const root = child.pid;
   let isKilled = false;
   /** A stopped process cannot notice that its parent has died, and it may lead a group of its own. */
   const stopped = new Set<number>();
   let hasExited = root === undefined;
   if (root !== undefined) guardGroup(root);
-  const drained = new Promise((resolve) => stdout.on('error', () => {}).on('close', resolve));
-  stdout.on('data', (chunk) => output.write(chunk));
+  const drained = new Promise((resolve) => (stdout ?? stderr).on('error', () => {}).on('close', resolve));
+  stdout?.on('data', (chunk) => output.write(chunk));
   // Only the wrapper processes write to stderr. Their messages about a deliberate kill are omitted.
   stderr.on('error', () => {}).on('data', (chunk) => isKilled || output.write(chunk));
 
@@ -86,6 +88,7 @@ export function startMemberProcess(command: string, options: MemberProcessOption
       releaseStopped();
     }
     await Promise.race([drained, sleep(DRAIN_TIMEOUT_MS, undefined, { ref: false })]);
+    await terminal?.close();
     for (const stream of streams) stream?.destroy();
     return code;
   });

@@ -1,8 +1,9 @@
-import { chownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { chownSync, fchownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { KILL_MARKER } from '../../../history/member-losses.js';
+import type { EmptyEventFile } from '../../../history/member-output.js';
 import { STOP_GRACE_MS } from '../../../support/child-processes.js';
 import type { MemberLine } from '../../hosts/member-host.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
@@ -10,10 +11,18 @@ import { withDeadline } from '../adapter/adapter.js';
 import { expandMemberTemplate, type TemplateScope } from '../api/member-template.js';
 import type { MemberGroupSection } from '../api/members.js';
 import { expandMemberCommand } from '../cluster-layout.js';
-import { createEventFiles, type EventFiles } from '../event-files.js';
-import { explainWrongAddress, findSurvivingPort, hasOwnPort, listListeningSockets } from '../listening-ports.js';
+import { createEventFiles, createEventFileUse, type EventFiles } from '../event-files.js';
+import {
+  explainWrongAddress,
+  findSurvivingPort,
+  hasOwnPort,
+  listListeningSockets,
+  sharesOwnNetwork,
+} from '../listening-ports.js';
 import { quoteLatestLogFile } from '../member-files.js';
+import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
+import { openPseudoTerminal, type PseudoTerminal } from './pseudo-terminal.js';
 
 export type MemberState = 'running' | 'paused' | 'down';
 
@@ -34,6 +43,10 @@ export interface MemberServer {
   hasProcess(): boolean;
   /** Yields the new lines of its event files. */
   readEvents(): Iterable<MemberLine>;
+  /** The first of its current processes. */
+  pid(): number | undefined;
+  /** `openPaths` are the files that the members have open now. */
+  listEmptyFiles(openPaths?: readonly string[]): EmptyEventFile[];
   /** Rejects if it turns out that pauses cannot have reached the server. */
   close(): Promise<void>;
 }
@@ -44,6 +57,7 @@ export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 
   /** The run's folder. */
   logFolder: string;
   secrets: readonly string[];
+  terminals: MemberTerminals;
   /** Returns the wrapper of the member's lossy disk, once that is mounted. */
   findWrapper(): readonly string[];
   /** The run's clock, for the times of the log lines. */
@@ -70,6 +84,8 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let incarnation = 0;
   /** By incarnation. Those of an earlier one are read once more, and then dropped. */
   const eventFiles = new Map<number, EventFiles>();
+  const fileUse = createEventFileUse(name);
+  let terminal: MemberTerminal | undefined;
   const isIsolated = options.prefix.length > 0;
 
   function run(template: string, stdin: MemberProcessOptions['stdin'], variables = {}): MemberProcess {
@@ -94,15 +110,28 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     return [`code ${code}`, tail() || []].flat().join(': ');
   }
 
-  function start(): void {
+  async function openTerminal(life: number): Promise<PseudoTerminal> {
+    let reader: MemberTerminal | undefined;
+    const opened = await openPseudoTerminal((bytes) => {
+      output.write(bytes);
+      reader?.read(bytes);
+    });
+    if (owner !== undefined) fchownSync(opened.fd, owner, owner);
+    terminal = reader = options.terminals.open(name, life, opened.type);
+    return opened;
+  }
+
+  async function start(): Promise<void> {
+    const stdin = group.terminal ? await openTerminal(incarnation + 1) : 'pipe';
     // The files are beside the member's folder, where a power loss cannot undo a report.
     const files = createEventFiles(`${dir}.events.${++incarnation}`, owner, secrets);
     eventFiles.set(incarnation, files);
-    const started = run(group.command, 'pipe', files.environment);
+    const started = run(group.command, stdin, files.environment);
     current = started;
     void started.exited.then(async (code) => {
       if (current !== started) return;
       [current, hasFailed] = [undefined, true];
+      terminal?.close();
       onExit(await describeExit(code));
     });
   }
@@ -111,6 +140,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   async function end(signal = 'SIGKILL'): Promise<boolean> {
     const ending = current;
     current = undefined;
+    terminal?.close();
     if (ending === undefined) return true;
     if (signal !== 'SIGKILL') {
       await ending.signal('SIGCONT');
@@ -136,12 +166,24 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       isIsolated && current?.pid !== undefined
         ? explainWrongAddress(scope, listListeningSockets(current.pid))
         : undefined,
-    isListening: () => current?.pid !== undefined && hasOwnPort(scope.member, listListeningSockets(current.pid)),
+    isListening: () =>
+      current?.pid !== undefined &&
+      // A process that has just started is still in this machine's network, where another server may have the port.
+      !(isIsolated && sharesOwnNetwork(current.pid)) &&
+      hasOwnPort(scope.member, listListeningSockets(current.pid)),
+    pid: () => current?.pid,
+    listEmptyFiles(openPaths = []) {
+      for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
+      return fileUse.listEmpty();
+    },
     listExecutables: async () => current?.listExecutables() ?? [],
     hasProcess: () => current !== undefined,
     *readEvents() {
       for (const [life, files] of eventFiles) {
-        if (life < incarnation) eventFiles.delete(life);
+        if (life < incarnation) {
+          fileUse.inspect(files, []);
+          eventFiles.delete(life);
+        }
         try {
           for (const text of files.readLines()) yield { member: name, life, text };
         } catch (error) {
@@ -181,9 +223,9 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
         output.write(`${KILL_MARKER}\n`);
         return;
       }
-      if (previous === 'down') start();
+      if (previous === 'down') await start();
       if (wanted === 'paused' || previous === 'paused')
-        await current!.signal(wanted === 'paused' ? 'SIGSTOP' : 'SIGCONT');
+        await current?.signal(wanted === 'paused' ? 'SIGSTOP' : 'SIGCONT');
     },
     async close() {
       await end(group.stopSignal);

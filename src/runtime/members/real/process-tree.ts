@@ -20,7 +20,10 @@ let earliestScanAt = 0;
  */
 export async function listDescendants(root: number): Promise<number[]> {
   nextScan ??= scanAfterPause();
-  const children = await nextScan;
+  return collectDescendants(root, await nextScan);
+}
+
+function collectDescendants(root: number, children: ReadonlyMap<number, ProcessEntry[]>): number[] {
   const found = [root];
   for (const pid of found) found.push(...(children.get(pid) ?? []).map((child) => child.pid));
   return found.slice(1);
@@ -33,6 +36,24 @@ async function scanAfterPause(): Promise<ReadonlyMap<number, ProcessEntry[]>> {
   const children = groupByKey(listProcesses(), ({ parent }) => parent);
   earliestScanAt = performance.now() + MIN_PAUSE_MS;
   return children;
+}
+
+/** Returns the files that the descendants of these processes have open. Only Linux shows them. */
+export function listOpenFiles(roots: readonly number[]): string[] {
+  if (process.platform !== 'linux') return [];
+  const children = groupByKey(listProcesses(), ({ parent }) => parent);
+  const orNone = (read: () => string[]) => {
+    try {
+      return read();
+    } catch {
+      // The process has exited, or has closed the file.
+      return [];
+    }
+  };
+  return roots
+    .flatMap((root) => collectDescendants(root, children))
+    .flatMap((pid) => orNone(() => readdirSync(`/proc/${pid}/fd`).map((fd) => `/proc/${pid}/fd/${fd}`)))
+    .flatMap((link) => orNone(() => [readlinkSync(link)]));
 }
 
 /** Returns the file that a process executes, unless the process has exited or may not be inspected. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { ADAPTER_NAME } from '../../../history/event.js';
-import type { MemberHost, MemberListener } from '../../hosts/member-host.js';
+import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-host.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
 import type { MemberFault, MembersPlan } from '../api/members.js';
@@ -8,6 +8,7 @@ import { findMissingServer } from '../requirements.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
 import { adviseOnEarlyExit, explainSilentServers } from './member-server.js';
+import { listOpenFiles } from './process-tree.js';
 
 /** The servers of a system with `members` as real processes, during one run. */
 export interface RunningMembers {
@@ -22,7 +23,7 @@ export interface RunningMembers {
   close(): Promise<void>;
 }
 
-export interface RunningMembersOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'defer'> {
+export interface RunningMembersOptions extends Omit<MachineOptions, 'now' | 'onExit' | 'onPrintedEvent' | 'defer'> {
   /** Called once the members serve requests. The run waits for it. */
   onServing(): Promise<void>;
 }
@@ -37,6 +38,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   const executables: Record<string, string[]> = {};
   /** What each member had written to its disk by its latest power loss. */
   const writtenBytes = new Map<string, number>();
+  const printedEvents: MemberLine[] = [];
   let machines: MemberMachines;
   let adapter: AdapterProcess;
   let disks: Map<string, LossyDisk>;
@@ -60,6 +62,12 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
     change([NETWORK, ...machines.servers.map(({ name }) => name)], work);
   }
 
+  function* readEvents(printed: readonly MemberLine[]): Iterable<MemberLine> {
+    yield* printed;
+    for (const server of machines.servers) yield* server.readEvents();
+    for (const text of machines.readAdapterEvents()) yield { member: ADAPTER_NAME, life: 1, text };
+  }
+
   /** Returns a function that counts a fault's hits: dropped packets, bytes on the disks, or else running members. */
   function startCounting({ kind, members, channels }: MemberFault): () => number {
     if (channels.length > 0)
@@ -80,6 +88,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         now: () => clock(),
         defer: (cleanup) => cleanups.unshift(cleanup),
         onExit: (member, why) => onExit(member, why),
+        onPrintedEvent: (line) => printedEvents.push(line),
       });
     },
     attach: (dispatch, now) => ({
@@ -124,9 +133,12 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         changeAll(() => (count = startCounting(fault)));
         return (then) => changeAll(() => dispatch(() => then(count())));
       },
-      *pollEvents() {
-        for (const server of machines.servers) yield* server.readEvents();
-        for (const text of machines.readAdapterEvents()) yield { member: ADAPTER_NAME, life: 1, text };
+      // The printed events are dropped even if the run reads no more.
+      pollEvents: () => readEvents(printedEvents.splice(0)),
+      findOutputGaps() {
+        const openPaths = listOpenFiles(machines.servers.flatMap((server) => server.pid() ?? []));
+        const emptyFiles = machines.servers.flatMap((server) => server.listEmptyFiles(openPaths));
+        return { unmatched: machines.terminals.listUnmatched(), emptyFiles };
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
       executables: () => executables,

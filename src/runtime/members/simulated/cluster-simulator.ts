@@ -8,12 +8,15 @@ import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../hosts/sim/simulator.js';
 import type { NetworkLayout } from '../../network/streams/stream-network.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
+import { parseConsoleCall } from '../api/console-protocol.js';
 import { assignMemberPorts, requestMemberPorts } from '../api/member-ports.js';
 import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan } from '../api/members.js';
-import { assembleCluster, planMembers } from '../cluster-layout.js';
+import { assembleCluster, listTerminalMembers, planMembers } from '../cluster-layout.js';
 import { createEventSplitter } from '../event-files.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';
+import { listMemberSecrets } from '../secrets.js';
+import { createMemberTerminals } from '../terminal/member-terminals.js';
 import { createAdapterNodes } from './adapter-nodes.js';
 import { MACHINE_EFFECTS, startCountingHits } from './fault-effects.js';
 import { formatMemberExit } from './install.js';
@@ -45,29 +48,37 @@ export function createClusterSimulator(
   function onEvent(line: MemberLine): void {
     if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
   }
+  const terminals = createMemberTerminals(plan, {
+    now: () => simulator.now(),
+    schedule: (time, action) => simulator.schedule(time, action),
+    secrets: listMemberSecrets(PASSWORD),
+    onEvent,
+  });
+  function onAdapterLine(line: string): void {
+    const call = parseConsoleCall(line);
+    if (call === undefined) memberListener.adapterWrote(line);
+    else terminals.serve(call, (reply) => members.sendToAdapter(JSON.stringify(reply)));
+  }
+  const withTerminal = listTerminalMembers(plan);
   const canStall = options.stalls !== undefined && options.stalls.listed?.length !== 0;
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
       simulator: () => simulator,
       canStall,
+      terminals,
       onEvent,
       onLoss: (loss) => memberListener.wentDown(loss),
       onExit: (why) => memberListener.exited(setup.scope.member.name, why),
     }),
   );
   const byName = new Map(all.map((member) => [member.name, member]));
-  const { send, readStdout, ...nodes } = createAdapterNodes(
-    plan.nodes,
-    () => simulator,
-    listener,
-    (line) => memberListener.adapterWrote(line),
-  );
+  const { send, readStdout, ...nodes } = createAdapterNodes(plan.nodes, () => simulator, listener, onAdapterLine);
   const splitters = MEMBER_EVENT_VARIABLES.map(createEventSplitter);
   const programs = {
     ...Object.fromEntries(all.map(({ name, program }) => [name, program])),
     [ADAPTER_NAME]: createAdapterProgram(
       plan,
-      { ...settings, adapter: plan.adapter, cluster },
+      { ...settings, adapter: plan.adapter, cluster, ...(withTerminal.length > 0 && { terminals: withTerminal }) },
       {
         onStdout: readStdout,
         onOutput(index, bytes) {
@@ -127,6 +138,10 @@ export function createClusterSimulator(
     sendToAdapter: (line) => send(Buffer.from(`${line}\n`)),
     exchanges: simulator.network.exchanges,
     pollEvents: () => events.splice(0),
+    findOutputGaps: () => ({
+      unmatched: terminals.listUnmatched(),
+      emptyFiles: all.flatMap((member) => member.listEmptyFiles()),
+    }),
     listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),
     executables: () => Object.fromEntries(all.map((member) => [member.name, member.listExecutables()])),
     explainNoService: () => explainSilentServers(all),

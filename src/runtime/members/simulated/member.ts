@@ -7,10 +7,11 @@ import { createStampedLog } from '../../hosts/sim/lockstep/stamped-log.js';
 import type { NodeOutput, Simulator } from '../../hosts/sim/simulator.js';
 import type { Timer } from '../../node-api/program.js';
 import { MEMBER_EVENT_VARIABLES } from '../api/members.js';
-import { createEventSplitter } from '../event-files.js';
+import { createEventFileUse, createEventSplitter } from '../event-files.js';
 import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
 import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
 import type { MemberServer } from '../real/member-server.js';
+import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { createDiskTrace, type DiskTrace } from './disk-trace.js';
 import { formatMemberExit, installMember } from './install.js';
 import { quoteSimulatedLogFile, readSimulatedLogFiles } from './log-files.js';
@@ -18,7 +19,7 @@ import { createMemberProgram, type MemberSetup } from './programs.js';
 
 /** One member on a simulated machine, over the whole run. */
 export interface SimulatedMember
-  extends Pick<MemberServer, 'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess'> {
+  extends Pick<MemberServer, 'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess' | 'listEmptyFiles'> {
   program: LinkCommand;
   install(timeout: number): string | undefined;
   start(): void;
@@ -37,6 +38,7 @@ export interface SimulatedMemberPorts {
   /** The simulator is created later, because it needs the programs. */
   simulator(): Simulator;
   canStall: boolean;
+  terminals: MemberTerminals;
   onEvent(line: MemberLine): void;
   onExit(why: string): void;
   onLoss(loss: MemberLoss): void;
@@ -60,11 +62,17 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   let isPaused = false;
   let restart: Timer | undefined;
   let splitters: ReturnType<typeof createEventSplitter>[];
+  let terminal: MemberTerminal | undefined;
+  let typedCount = 0;
+  const fileUse = createEventFileUse(name);
+  const type = (text: string) => simulator().deliver(name, incarnation, ++typedCount, Buffer.from(text));
 
   function start(): void {
     isRunning = true;
     splitters = MEMBER_EVENT_VARIABLES.map(createEventSplitter);
-    simulator().start(name, ++incarnation);
+    incarnation++;
+    if (setup.group.terminal) terminal = ports.terminals.open(name, incarnation, type);
+    simulator().start(name, incarnation);
     if (isPaused) simulator().pause(name, incarnation, true);
   }
 
@@ -75,7 +83,9 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     program: createMemberProgram(setup.group.command, setup, {
       canStall,
       onCode: (path) => LIBRARY_PATH.test(path) || executables.add(path),
+      onTerminalOutput: setup.group.terminal ? (bytes) => terminal!.read(bytes) : undefined,
       onOutput(index, bytes) {
+        fileUse.note(MEMBER_EVENT_VARIABLES[index]!, bytes.length > 0);
         for (const text of splitters[index]!(bytes)) ports.onEvent({ member: name, life: incarnation, text });
       },
     }),
@@ -84,6 +94,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       if (isRunning) killTimes.set(incarnation, simulator().now());
       [isRunning, isPaused] = [false, false];
       restart?.cancel();
+      terminal?.close();
       const peers = simulator().network.listPeers(name);
       simulator().halt(name, losesPower);
       ports.onLoss({ member: name, cause: losesPower ? 'power-loss' : 'crash', ...diskTrace.take(), peers });
@@ -94,6 +105,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     },
     exited(status) {
       isRunning = false;
+      terminal?.close();
       if (!status.afterDiskError) return ports.onExit(formatMemberExit({ ...status, stderrTail: tail() }));
       ports.onLoss({ member: name, cause: 'disk-error', ...diskTrace.take(), peers: [] });
       restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
@@ -104,6 +116,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       diskTrace.counts.clear();
     },
     hasProcess: () => isRunning,
+    listEmptyFiles: fileUse.listEmpty,
     isListening: () => hasOwnPort(setup.scope.member, listSockets()),
     explainAddress: () => explainWrongAddress(setup.scope, listSockets()),
     tail,

@@ -1,0 +1,38 @@
+import type { History } from '../../src/history/history.js';
+import type { EmptyEventFile, MemberOutputGaps, UnmatchedPattern } from '../../src/history/member-output.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { joinWithAnd } from '../../src/support/format-text.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+
+/** `group` is the text without what varies between seeds. */
+type Warning = { text: string; group: string };
+
+/** Returns warnings about patterns that never matched, and about event files that stayed empty. */
+export function warnMemberOutputGaps(history: History): Warning[] {
+  return [...rowsOfKind(history, 'run', 'member-output')].flatMap((row) => {
+    const { unmatched, emptyFiles } = history.body(row) as Partial<MemberOutputGaps>;
+    const byVariable = groupByKey(listObjects(emptyFiles), ({ variable }) => variable);
+    return [...listObjects(unmatched).map(warnUnmatched), ...[...byVariable.values()].map(warnEmptyFiles)];
+  });
+}
+
+/** A stored history may have been edited. */
+function listObjects<Entry>(list: Entry[] | undefined): Entry[] {
+  return Array.isArray(list) ? list.map(Object) : [];
+}
+
+function warnUnmatched({ key, pattern, closest }: UnmatchedPattern): Warning {
+  const lines = listObjects(closest).map((line) => `"${line}"`);
+  const hint = lines.length === 0 ? 'The members printed nothing' : `The closest lines: ${lines.join(', ')}`;
+  const group = `no printed line matched ${key}`;
+  return { text: `${group} (${pattern}). ${hint}`, group };
+}
+
+function warnEmptyFiles(files: EmptyEventFile[]): Warning {
+  const { variable } = files[0];
+  const members = joinWithAnd(files.map(({ member }) => member));
+  return {
+    text: `${members} opened the file in ${variable}, but it stayed empty. An event or a failed assertion may be in the program's buffer, so flush after each line`,
+    group: `the file in ${variable} stayed empty`,
+  };
+}

@@ -1,0 +1,88 @@
+import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
+import type { SystemSpec } from '../../../history/header.js';
+import { MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
+import {
+  listMemberGroups,
+  type MemberGroupSection,
+  type MembersSection,
+} from '../../../runtime/members/api/members.js';
+import { compilePrintPattern, listPrintPatterns } from '../../../runtime/members/api/prints.js';
+import type { SystemFileSource } from './source.js';
+
+const BUILT_IN_KINDS = [...MEMBER_MESSAGE_KINDS, ...INVARIANT_KINDS, 'lead', 'resign'];
+
+/** Validates `prints`, and adds its kinds to the events of `spec`. */
+export function declarePrintedEvents(source: SystemFileSource, members: MembersSection, spec: SystemSpec): void {
+  for (const { group, path: groupPath } of listMemberGroups(members)) {
+    if (group.prints !== undefined && group.terminal === false)
+      source.report({ path: [...groupPath, 'terminal'], message: '"prints" needs a terminal', expected: 'true' });
+    for (const { kind, pattern, fields, path } of listPrintPatterns(group.prints)) {
+      const problem = findPatternProblem(pattern, fields);
+      if (problem !== undefined) source.report({ path: [...groupPath, 'prints', ...path], ...problem });
+      if (BUILT_IN_KINDS.includes(kind) || Object.hasOwn(spec.events, kind)) continue;
+      if (Object.values<string>(NODE_KINDS).includes(kind))
+        source.report({
+          path: [...groupPath, 'prints', kind],
+          key: true,
+          message: `Touchstone itself defines the event "${kind}"`,
+          expected: 'another name',
+        });
+      spec.events[kind] = { says: kind, fields: {} };
+    }
+  }
+}
+
+function findPatternProblem(pattern: string, fields: object): { message: string; expected: string } | undefined {
+  try {
+    // The empty alternative matches, so the result has the names of all groups.
+    const groups = new RegExp(`|${compilePrintPattern(pattern).source}`).exec('')!.groups;
+    if ('kind' in { ...groups, ...fields })
+      return { message: 'the field "kind" is the key under "prints"', expected: 'another name, such as "type"' };
+  } catch (error) {
+    const cause = (error as Error).message.split(': ').at(-1)!.toLowerCase();
+    return { message: `invalid regular expression: ${cause}`, expected: "a pattern such as 'clock (?<clock>\\d+)'" };
+  }
+  return /(?!\t)\p{Cc}/u.test(pattern)
+    ? { message: 'the pattern has a control character', expected: 'one line in single quotes, which keep backslashes' }
+    : undefined;
+}
+
+/** Returns the section with `terminal` set in each group that needs one. */
+export function withTerminals(members: MembersSection, adapter: string): MembersSection {
+  const isTypedAt = usesMemberConsole(adapter);
+  const complete = <Group extends MemberGroupSection>(group: Group): Group =>
+    isTypedAt || group.prints !== undefined ? { terminal: true, ...group } : group;
+  const groups = Object.entries(members.groups ?? {}).map(([name, group]) => [name, complete(group)]);
+  return { ...complete(members), ...(members.groups && { groups: Object.fromEntries(groups) }) };
+}
+
+const COMMENTS = /(?<=^|\s)\/\/.*|(?<=^|\s)\/\*[\s\S]*?\*\//g;
+const CONSOLE_USE =
+  /(?<!\b(?:globalThis|global|ports))\.console\b(?![-\w]|\.(?!send|waitFor))|\bconsole\s*\.\s*(?:send|waitFor)\b|[{,]\s*console\s*:\s*\w+[^{}]*\}\s*[=,)]/;
+const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"]+)['"]/g;
+
+/**
+ * A program chooses its buffering when it starts, which is before the adapter first types. So this reads the adapter and the
+ * files that it imports. If it misses a use, the error of that use names `terminal`.
+ */
+function usesMemberConsole(adapter: string): boolean {
+  const files = new Set([adapter]);
+  for (const file of files) {
+    const code = readModule(file).replace(COMMENTS, '');
+    if (CONSOLE_USE.test(code)) return true;
+    for (const [, path] of code.matchAll(RELATIVE_IMPORT)) files.add(resolve(dirname(file), path!));
+  }
+  return false;
+}
+
+function readModule(path: string): string {
+  for (const candidate of [path, path.replace(/js$/, 'ts'), `${path}.js`, `${path}.ts`])
+    try {
+      return readFileSync(candidate, 'utf8');
+    } catch {
+      // Loading the adapter reports a missing file.
+    }
+  return '';
+}

@@ -1,0 +1,31 @@
+/** `members.prints`: the regular expressions that turn printed lines into events, by kind. */
+export type PrintsSection = Record<string, PrintEntry | PrintEntry[]>;
+
+type PrintEntry = string | { pattern: string; fields?: Record<string, unknown> };
+
+export interface PrintPattern {
+  kind: string;
+  pattern: string;
+  /** The fields that every event of this pattern has. */
+  fields: Record<string, unknown>;
+  /** Where the pattern stands in its section. */
+  path: (string | number)[];
+}
+
+export function listPrintPatterns(prints: PrintsSection = {}): PrintPattern[] {
+  return Object.entries(prints).flatMap(([kind, entries]) =>
+    [entries].flat().map((entry, index) => {
+      const path = Array.isArray(entries) ? [kind, index] : [kind];
+      if (typeof entry === 'string') return { kind, pattern: entry, fields: {}, path };
+      return { kind, pattern: entry.pattern, fields: entry.fields ?? {}, path: [...path, 'pattern'] };
+    }),
+  );
+}
+
+/** Also accepts Python's `(?P<name>...)`, `(?P=name)` and leading `(?i)`. Throws a SyntaxError. */
+export function compilePrintPattern(pattern: string): RegExp {
+  const source = pattern.replace(/\\.|\(\?P<|\(\?P=(\w+)\)/g, (token, name) =>
+    name === undefined ? token.replace('(?P<', '(?<') : `\\k<${name}>`,
+  );
+  return source.startsWith('(?i)') ? new RegExp(source.slice('(?i)'.length), 'i') : new RegExp(source);
+}

@@ -1,0 +1,71 @@
+import type { UnmatchedPattern } from '../../../history/member-output.js';
+import { getOrCreate } from '../../../support/collections.js';
+import type { Host } from '../../hosts/host.js';
+import type { MemberLine } from '../../hosts/member-host.js';
+import type { ConsoleCall, ConsoleReply } from '../api/console-protocol.js';
+import { listMemberGroups, type MembersPlan, memberTimeoutOf } from '../api/members.js';
+import { planMembers } from '../cluster-layout.js';
+import { createPrintMatcher } from './print-matcher.js';
+import { createSharedConsole, type SharedConsole } from './shared-console.js';
+import { createLineSplitter, type LineSplitter } from './terminal-lines.js';
+
+/** Turns what members print into events, and serves the adapter's use of their consoles, on any host. */
+export interface MemberTerminals {
+  /** Called when an incarnation of a member with a terminal starts. */
+  open(member: string, life: number, type: (text: string) => void): MemberTerminal;
+  serve(call: ConsoleCall, reply: (reply: ConsoleReply) => void): void;
+  listUnmatched(): UnmatchedPattern[];
+}
+
+export interface MemberTerminal {
+  read(bytes: Buffer): void;
+  /** Called when the incarnation ends. Its last output may follow. */
+  close(): void;
+}
+
+export interface MemberTerminalPorts extends Pick<Host, 'now' | 'schedule'> {
+  secrets: readonly string[];
+  onEvent(line: MemberLine): void;
+}
+
+export function createMemberTerminals(plan: MembersPlan, ports: MemberTerminalPorts): MemberTerminals {
+  const matchers = new Map(
+    listMemberGroups(plan.members).map(({ group, path }) => [
+      group,
+      createPrintMatcher(group.prints, [...path, 'prints'].join('.')),
+    ]),
+  );
+  const groups = new Map(planMembers(plan).map(({ name, group }) => [name, group]));
+  const latest = new Map<string, { splitter: LineSplitter; shared: SharedConsole }>();
+  /** A session stays with one incarnation, because the next one does not answer what was typed before. */
+  const consolesBySession = new Map<string, SharedConsole | undefined>();
+
+  return {
+    open(member, life, type) {
+      const splitter = createLineSplitter(ports.secrets);
+      const shared = createSharedConsole({ ...ports, member, splitter, type, maxTurn: memberTimeoutOf(plan.members) });
+      const matcher = matchers.get(groups.get(member)!)!;
+      latest.set(member, { splitter, shared });
+      return {
+        read(bytes) {
+          const lines = splitter.add(bytes);
+          for (const event of matcher.match(lines)) ports.onEvent({ member, life, isPrinted: true, ...event });
+          shared.read(lines);
+        },
+        close: shared.close,
+      };
+    },
+    serve(call, reply) {
+      const key = `${call.console} ${call.session}`;
+      const shared = getOrCreate(consolesBySession, key, () => latest.get(call.console)?.shared);
+      if (call.do === 'end') consolesBySession.delete(key);
+      if (shared !== undefined) shared.serve(call, reply);
+      else reply({ consoleReply: call.id, error: `${call.console} has not started` });
+    },
+    listUnmatched: () =>
+      [...matchers].flatMap(([group, matcher]) => {
+        const own = [...latest].filter(([member]) => groups.get(member) === group);
+        return matcher.listUnmatched(own.map(([, { splitter }]) => splitter.unfinished().text));
+      }),
+  };
+}
