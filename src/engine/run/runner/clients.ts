@@ -83,7 +83,8 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         session.perform(timed, (completion) => {
           openCount--;
           if (!isHarness && !isAdmin) completedCount++;
-          if (completion?.kind === 'info' && completion.tx !== undefined) {
+          // The harness repeats a query that timed out. After an unusable reply, it would get the same one forever.
+          if (completion?.kind === 'info' && completion.tx !== undefined && (!isHarness || completion.timedOut)) {
             unresolved.push({ tx: completion.tx, nodes: () => migrations.nodesInvolved(request) });
           }
           if (completion !== undefined && !isHarness && keepsEnded)

@@ -3,6 +3,7 @@ import { parseHistory } from '../../../history/io/read.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import type { OperationCompletion } from '../../../runtime/clients/session.js';
 import { createSimulator } from '../../../runtime/hosts/sim/simulator.js';
+import type { NodeProgram } from '../../../runtime/node-api/program.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
@@ -16,7 +17,7 @@ import { createRunner } from './runner.js';
 const MS = 1e6;
 
 /** A runner for three simulated nodes. The scenario's workload only declares the clients: the driver replaces it. */
-function setup(driver: ClientDriver, extraLines = '') {
+function setup(driver: ClientDriver, extraLines = '', program?: NodeProgram<never>) {
   const text = `scenario: custom driver\nsystem: mutex-ledger\nworkload: {clients: 2}\n${extraLines}`;
   const scenario = parseScenario(text, 'driver.yaml', SCENARIO_CONTEXT);
   const system = SYSTEMS['mutex-ledger']!;
@@ -31,7 +32,9 @@ function setup(driver: ClientDriver, extraLines = '') {
     recorder: sinkRecorderFactory(sink, header),
     onFinish,
   });
-  const programs = Object.fromEntries(scenario.nodes.map(({ id, run }) => [id, builtInProgram(system, id, run)]));
+  const programs = Object.fromEntries(
+    scenario.nodes.map(({ id, run }) => [id, program ?? builtInProgram(system, id, run)]),
+  );
   const simulator = createSimulator({ seed: 1, programs, inbox: scenario.network.inbox }, runner.listener);
 
   /** Runs to the end. Returns the history and every phase that lasted at least one simulator step. */
@@ -92,6 +95,28 @@ test('takes an open-loop driver through every phase', () => {
   expect([history.ending, runner.broken()]).toEqual(['sealed', undefined]);
   expect(driver.cancel).not.toHaveBeenCalled();
   expect(onFinish).toHaveBeenCalledTimes(1);
+});
+
+test('queries each node once for an outcome, even if the reply is unusable', () => {
+  const echo: NodeProgram<never> = (node) =>
+    Object.fromEntries(
+      ['transfer', 'dump', 'outcome'].map((type) => [type, (message) => node.reply(message, { type: `${type}_ok` })]),
+    );
+  const driver: ClientDriver = {
+    start({ clients, operations }, done) {
+      const request = {
+        at: 'n1',
+        name: 'transfer',
+        operation: operations.transfer!,
+        arguments: { to: 'n2', amount: 1 },
+      };
+      clients.get('c1')!.perform(request, () => done());
+    },
+    cancel: jest.fn(),
+  };
+  const { history } = setup(driver, '', echo).run();
+  const requests = findEvents(history, 'client', 'invoke').map((row) => history.body(row));
+  expect(requests.filter((request) => request.do === 'outcome').map(({ at }) => at)).toEqual(['n1', 'n2', 'n3']);
 });
 
 test('starts the driver only once, even if a node restarts', () => {
