@@ -9,6 +9,7 @@ const write = (seconds: number, key: string, isWitness = false) => ({
 
 const evidence: FailureEvidence = {
   candidate: { seed: 7 } as ShrinkCandidate,
+  spec: {},
   operations: [write(1, 'a'), write(2, 'b'), write(11, 'a', true)],
   faults: [
     timeFault({ crash: ['n0'] }, 3e9, 4e9),

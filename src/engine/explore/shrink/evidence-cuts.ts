@@ -6,8 +6,9 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
 import { faultKindOfEntry } from '../../../history/fault-kinds.js';
+import type { SystemSpec } from '../../../history/header.js';
 import type { History } from '../../../history/history.js';
-import { isUpdate } from '../../../history/updates.js';
+import { isUpdateIn } from '../../../history/updates.js';
 import { replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
@@ -25,6 +26,7 @@ import {
 /** A failing run up to its violation. Times are in ns from the start of the workload. */
 export interface FailureEvidence {
   candidate: ShrinkCandidate;
+  spec: Pick<SystemSpec, 'readOnly'>;
   operations: readonly TimedOperation[];
   /** Their times and targets are fixed. */
   faults: readonly TimedFault[];
@@ -51,6 +53,7 @@ export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun)
   const { operations, witnessTimes, end, endedBy } = readFailureTimeline(candidate, run);
   return {
     candidate,
+    spec: run.log.header.spec,
     operations,
     faults: pinFaults(candidate.faults, run.log).filter(({ from }) => from <= end),
     moments: witnessTimes.length > 0 ? witnessTimes : [end],
@@ -106,7 +109,9 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
 
   for (const count of [0, 1]) yield cutRun(evidence, cited.length > 0 ? cited : nearby, nearest.slice(0, count));
   yield cutRun(evidence, nearby, []);
-  const updates = earlier.filter(({ operation }) => isUpdate({ do: operation }, undefined)).slice(-RECENT_OPERATIONS);
+  const updates = earlier
+    .filter(({ operation }) => isUpdateIn(evidence.spec, { do: operation }))
+    .slice(-RECENT_OPERATIONS);
   // Only the final reads can show what updates alone have done.
   if (updates.length > 1 && evidence.endedBy === 'settling') yield cutRun(evidence, startTogether(updates), []);
   yield evidence.prefix;

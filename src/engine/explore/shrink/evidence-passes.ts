@@ -3,7 +3,7 @@
  * few runs. They keep the nodes, their settings and the seed, and so their startup.
  */
 
-import { isUpdate } from '../../../history/updates.js';
+import { isUpdateIn } from '../../../history/updates.js';
 import { countParts, type PlannedOperation, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester, FailingRun } from './candidate-tester.js';
 import { cutAfterEvidence, cutRun, listEvidenceCuts, readFailureEvidence, tailUntil } from './evidence-cuts.js';
@@ -99,10 +99,10 @@ const HALVES: readonly ((index: number, length: number) => boolean)[] = [
 ];
 
 const COARSE_CUTS: readonly ((candidate: ShrinkCandidate, run: FailingRun) => ShrinkCandidate)[] = [
-  (candidate) =>
+  (candidate, { log }) =>
     withOperations(
       candidate,
-      candidate.operations.filter(({ operation }) => isUpdate({ do: operation }, undefined)),
+      candidate.operations.filter(({ operation }) => isUpdateIn(log.header.spec, { do: operation })),
     ),
   ...HALVES.flatMap((keeps) => {
     const halve = <Part>(parts: readonly Part[]) => parts.filter((_, i) => keeps(i, parts.length));
