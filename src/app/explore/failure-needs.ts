@@ -49,12 +49,13 @@ export async function findFailureNeeds(
   return needs;
 }
 
-function describeNeededFault({ kind, reruns, isConclusive }: NeededFault): FailureNeed {
+function describeNeededFault({ kind, reruns, isConclusive, ranOutOfTime }: NeededFault): FailureNeed {
   const { label, search } = FAULT_KINDS[kind];
   const count = pluralize(reruns, 'rerun');
+  const doubt = ranOutOfTime ? 'time ran out before that was confirmed' : 'also depends on timing';
   const finding = isConclusive
     ? `fails only with ${label}: ${count} passed without`
-    : `passes without ${label} in ${count}, but also depends on timing`;
+    : `passes without ${label} in ${count}, but ${doubt}`;
   const setting = `--without-faults ${kind}, or tolerates: {${search?.tolerates}: false} in a system file`;
   return { kind, reruns, conclusive: isConclusive, summary: `${finding}. To rule that out, use ${setting}` };
 }

@@ -12,6 +12,8 @@ export interface NeededFault {
   reruns: number;
   /** False if the failure is so rare that any change of timing might have hidden it. */
   isConclusive: boolean;
+  /** True if some reruns were skipped or cut short. */
+  ranOutOfTime: boolean;
 }
 
 interface Removal {
@@ -97,7 +99,8 @@ export async function findNeededFaults(
     const isRetimed = changesTiming?.(failing) === true;
     if (isRetimed) otherFailures ??= (await runOtherSeeds(failing)).filter((result) => result === 'fail').length;
     const reruns = 1 + others.filter((result) => result === 'pass').length;
-    needed.push({ kind, reruns, isConclusive: !isRetimed || 2 * otherFailures! >= OTHER_SEEDS });
+    const isConclusive = !isRetimed || 2 * otherFailures! >= OTHER_SEEDS;
+    needed.push({ kind, reruns, isConclusive, ranOutOfTime: limits.isOutOfTime() });
   }
   return needed;
 }
