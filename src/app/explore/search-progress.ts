@@ -66,7 +66,7 @@ function formatNames(names: readonly string[]): string {
 
 function formatGrowth(growth: BehaviourGrowth): string {
   const { recentSeeds, recentlyNew, growing } = growth;
-  const recent = `${formatThousands(recentlyNew)} of them new in the last ${pluralize(recentSeeds, 'seed')}`;
+  const recent = `${formatThousands(recentlyNew)} of them new in the last ${recentSeeds === 1 ? 'seed' : pluralize(recentSeeds, 'seed')}`;
   const trend = growing ? ': still growing' : recentSeeds < MIN_RECENT_SEEDS ? '' : ': the number has levelled off';
   return `${formatBehaviourCount(growth)}, ${recent}${trend}`;
 }

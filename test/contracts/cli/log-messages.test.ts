@@ -57,5 +57,5 @@ test.each([
 test('a run that was aborted before its first request is not blamed on a check', () => {
   const findings = { ...uncheckedFindings(uniqueIds, 'unsupported', 'no IDs'), misplaced: true as const };
   const history = historyFromEvents({ clients: ['c1'] }, [{ v: 'run', k: 'unsettled', why: 'interrupted' }]);
-  expect(runChecker({ ...uniqueIds, check: () => findings }, history).remedy).toContain('run again');
+  expect(runChecker({ ...uniqueIds, check: () => findings }, history).remedy).toContain('end normally');
 });
