@@ -50,7 +50,7 @@ const WATCH_INTERVAL = 200e6;
 const CALL_TIMEOUT = 5e9;
 /** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
 const LAST_CALL = 2e9;
-const CONSOLE_START_TIMEOUT = 3e9;
+const LISTEN_TIMEOUT = 3e9;
 
 /** A recovery is not timed while a fault is active. A fault may wait for a step that waits for the recovery, so that has a limit. */
 const MAX_EXTENSIONS = 10;
@@ -158,12 +158,11 @@ export function createMemberSupervisor(
     return listMembersWithPorts(plan).every((name) => !members.includes(name) || listening.includes(name));
   }
 
-  // Opening a console always succeeds, so it does not show that a program has started. One may never listen, so this ends anyway.
-  const haveConsolesStarted: Condition = (remaining, then) => {
-    const isReady = hooks.recovered || areListening(listTerminalMembers(plan));
-    then(
-      isReady || remaining <= Math.max(0, timeout - CONSOLE_START_TIMEOUT) ? {} : { observed: 'It does not listen' },
-    );
+  // Opening a console shows nothing, and without a probe a request may overtake a real process. A member may never listen, so this ends anyway.
+  const haveHadTimeToListen: Condition = (remaining, then) => {
+    const awaited = isRealTime && probeRequest === undefined ? plan.nodes : listTerminalMembers(plan);
+    const isReady = hooks.recovered || areListening(awaited);
+    then(isReady || remaining <= Math.max(0, timeout - LISTEN_TIMEOUT) ? {} : { observed: 'It does not listen' });
   };
 
   const succeeds =
@@ -243,7 +242,7 @@ export function createMemberSupervisor(
     states.startAll();
     keepReadingEvents();
     waitFor(
-      [areAllStarted, haveConsolesStarted, isPrepared, isRecovered, answers, ...haveLeaders, haveClaims],
+      [areAllStarted, haveHadTimeToListen, isPrepared, isRecovered, answers, ...haveLeaders, haveClaims],
       () => false,
       (problem) => {
         if (problem !== undefined)
