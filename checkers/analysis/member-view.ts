@@ -51,6 +51,7 @@ function pairMessages({ header }: History, events: readonly ReadableEvent[]) {
 type ViewBuilder = ReturnType<typeof createViewBuilder>;
 
 function createViewBuilder(base: History) {
+  const accounts = Object.keys(base.header.accounts);
   const txKeys = new Map([...new Set(base.tx)].filter((key) => key >= 0).map((key) => [base.txName(key), key]));
   return {
     base,
@@ -72,6 +73,9 @@ function createViewBuilder(base: History) {
       clock: base.clock.slice(),
       tx: base.tx.slice(),
     },
+    onlyAccount: accounts.length === 1 ? accounts[0] : undefined,
+    /** How many blocks each member has reported. */
+    heights: new Map<string, number>(),
     bodies: new Map<number, Fields>(),
     incarnations: new Map<string, { process: number; events: number; published: number; delivered: number }>(),
     txKeys,
@@ -100,17 +104,42 @@ function addOwnEvent(builder: ViewBuilder, { row, member, life }: MemberEvent, k
     const { tx } = body;
     columns.tx[row] = getOrCreate(builder.txKeys, tx, () => builder.firstOwnTx + builder.ownTxNames.push(tx) - 1);
   }
-  builder.bodies.set(row, body);
+  const vclock = body.vclock === undefined ? undefined : normalizeVectorClock(builder, body.vclock);
+  builder.bodies.set(row, vclock === undefined ? body : { ...body, vclock });
 }
 
 function addLocalEvent(builder: ViewBuilder, event: ReadableEvent): void {
-  const { events, snapshots, transit } = builder.base.header.spec;
+  const { spec, accounts } = builder.base.header;
   const kind = String(event.body.kind);
-  const body = withTextFields(event.body, events[kind].fields);
-  // Money in transit belongs to accounts that have the names of the members.
-  const field = kind === snapshots?.channel ? 'from' : transit === undefined ? undefined : 'account';
-  if (field !== undefined && field in body) body[field] = builder.nameOf(body[field]) ?? body[field];
+  const body = withTextFields(event.body, spec.events[kind].fields);
+  const isBlock = kind === spec.hashChain?.append;
+  if (kind === spec.snapshots?.channel) body.from = builder.nameOf(body.from) ?? body.from;
+  // An account may have the name of a member, which the program knows by another one.
+  for (const field of isBlock ? ['from', 'to'] : ['account']) {
+    const name = builder.nameOf(body[field]);
+    if (name !== undefined && name in accounts && !(String(body[field]) in accounts)) body[field] = name;
+  }
+  if (kind === spec.postings?.post && builder.onlyAccount !== undefined) body.account = builder.onlyAccount;
+  // After a restart, it is unknown how many blocks the member has kept.
+  if (isBlock && event.life === 1) {
+    builder.heights.set(event.member, (builder.heights.get(event.member) ?? 0) + 1);
+    body.height ??= builder.heights.get(event.member);
+  }
   addOwnEvent(builder, event, { v: 'node', k: kind }, body);
+}
+
+/** A program may keep its vector clock as a list or under its own names for the members, and print it as text. */
+function normalizeVectorClock({ base, nameOf }: ViewBuilder, vclock: unknown): Fields | undefined {
+  const isList = typeof vclock === 'string' ? !vclock.includes(':') : Array.isArray(vclock);
+  const printed = (text: string) =>
+    isList
+      ? (text.match(/\d+/g) ?? []).map(Number)
+      : Object.fromEntries(Array.from(text.matchAll(/([\w-]+)["']?\s*:\s*(\d+)/g), ([, name, count]) => [name, Number(count)]));
+  const entries = Object.entries(Object(typeof vclock === 'string' ? printed(vclock) : vclock));
+  const { nodes } = base.header;
+  const named = entries.map(([key, count]) => [isList ? nodes[Number(key)] : nameOf(key), count] as const);
+  const isComplete = isList ? named.length === nodes.length : typeof vclock !== 'number';
+  return isComplete && named.every(([name]) => name !== undefined) ? Object.fromEntries(named) : undefined;
 }
 
 function addSend(builder: ViewBuilder, event: ReadableEvent): void {

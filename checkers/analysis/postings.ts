@@ -7,10 +7,12 @@ import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind, txAt } from './event-index.js';
 import { finalReadsOf } from './final-reads.js';
 import { nodeAt } from './incarnations.js';
+import { memberEvidenceOf } from './member-order.js';
 import { observedBalancesOf } from './observed-balances.js';
 import { excludeIfPeersReport, nodesOmittingEvent, reportingNodes } from './omitted-events.js';
 import { oncePerHistory } from './once-per-history.js';
 import { ownershipTimelineOf } from './ownership.js';
+import { transferRequestsOf } from './transfer-requests.js';
 
 /** A node's report of a permanent change to its replica of an account. Numbers that the node omits are NaN. */
 export interface ReportedPosting extends AccountAction {
@@ -43,9 +45,21 @@ export interface ReportedPostings {
 /** Collects all account changes that nodes report, from whichever kinds of local event the system's spec names. */
 export const reportedPostingsOf: (history: History) => ReportedPostings = oncePerHistory((history) => {
   const read = history.header.spec.hashChain === undefined ? readPostings(history) : readBlocks(history);
+  if (memberEvidenceOf(history) !== undefined) return selectMemberPostings(history, read);
   const all = dropRepeatedAfterMove(history, read.all);
   return { all, malformed: read.malformed, reporting: findReportingNodes(history, all, read.malformed) };
 });
+
+/**
+ * A member's postings count only if they have the IDs of the clients' requests, and not IDs of its own. Perhaps only the
+ * leader prints them, so nothing is expected of a member that has none.
+ */
+function selectMemberPostings(history: History, read: Omit<ReportedPostings, 'reporting'>): ReportedPostings {
+  const own = read.all.filter(({ node }) => history.header.nodes.includes(node));
+  if (own.length > 0 && !own.some(({ tx }) => transferRequestsOf(history).has(tx)))
+    return { all: [], malformed: own[0].row, reporting: new Set() };
+  return { all: own, malformed: read.malformed, reporting: new Set(own.map(({ node }) => node)) };
+}
 
 /** Drops postings that the new owner of a moved account repeats while restoring it. They are not new changes. */
 function dropRepeatedAfterMove(history: History, all: readonly ReportedPosting[]): readonly ReportedPosting[] {
@@ -122,8 +136,8 @@ function readBlocks(history: History): Omit<ReportedPostings, 'reporting'> {
   const all: ReportedPosting[] = [];
   const reports = reportedBlocksOf(history);
   const { ofNode } = ownershipTimelineOf(history);
-  for (const { row, process, block } of reports) {
-    if (block === undefined) continue;
+  for (const { row, process, block, lacksTransfer } of reports) {
+    if (block === undefined || lacksTransfer) continue;
     const { tx, from, to, amount, height } = block;
     const node = nodeAt(history, row);
     // List every field: objects built with a spread in the middle are slow to create and to read.
@@ -147,7 +161,7 @@ function readBlocks(history: History): Omit<ReportedPostings, 'reporting'> {
     all.push(posting(from, to, true, from === to ? 0 : -amount));
     if (from !== to) all.push(posting(to, from, false, amount));
   }
-  return { all, malformed: reports.find(({ block }) => block === undefined)?.row ?? -1 };
+  return { all, malformed: reports.find(({ block, lacksTransfer }) => block === undefined || lacksTransfer)?.row ?? -1 };
 }
 
 const FIELDS = ['account', 'amount', 'change', 'version', 'balance', 'by', 'seq'];
@@ -169,6 +183,7 @@ function readPostings(history: History): Omit<ReportedPostings, 'reporting'> {
   }
   const all: ReportedPosting[] = [];
   let malformed = -1;
+  const needsVersion = memberEvidenceOf(history) === undefined;
   const { ofNode } = ownershipTimelineOf(history);
   const fields = createFieldScanner(history, FIELDS);
   const names = createNameInterner();
@@ -201,7 +216,7 @@ function readPostings(history: History): Omit<ReportedPostings, 'reporting'> {
       by: nameAt(by),
       seq: parseIntegerAt(bytes, seq),
     };
-    if (hasRequiredFields(posting, sign)) all.push(posting);
+    if (hasRequiredFields(posting, sign, needsVersion)) all.push(posting);
     else if (malformed < 0) malformed = row;
   }
   return { all, malformed };
@@ -211,9 +226,9 @@ function readPostings(history: History): Omit<ReportedPostings, 'reporting'> {
  * A debit or credit of money in transit needs only a transaction id: it is useful evidence even without account
  * details.
  */
-function hasRequiredFields({ tx, account, change, by, seq, version }: ReportedPosting, sign: number): boolean {
+function hasRequiredFields({ tx, account, change, by, seq, version }: ReportedPosting, sign: number, needsVersion: boolean): boolean {
   if (tx === '') return false;
-  return sign !== 0 || (account !== '' && !Number.isNaN(change) && (by === '' ? version : seq) >= 0);
+  return sign !== 0 || (account !== '' && !Number.isNaN(change) && (!needsVersion || (by === '' ? version : seq) >= 0));
 }
 
 /** Returns a key for the write, block or account version that a posting applies. */
@@ -227,12 +242,18 @@ export interface ReportedBlock {
   process: number;
   /** Undefined if the event lacks a field of a block. */
   block: LedgerBlock | undefined;
+  /** Set if a member reported only the block's place in the chain. */
+  lacksTransfer?: true;
 }
 
 /** All blocks that nodes report, in history order. Empty if the system's spec names no block event. */
 export const reportedBlocksOf: (history: History) => readonly ReportedBlock[] = oncePerHistory((history) =>
   Array.from(rowsOfKind(history, 'node', history.header.spec.hashChain?.append), (row) => {
-    return { row, process: history.process[row], block: parseBlock(history.body(row)) };
+    const [process, body] = [history.process[row], history.body(row)];
+    const block = parseBlock(body);
+    if (block !== undefined || memberEvidenceOf(history) === undefined) return { row, process, block };
+    const { height, prev, hash, tx = 'no tx' } = body;
+    return { row, process, block: parseBlock({ height, prev, hash, tx, from: '', to: '', amount: 0 }), lacksTransfer: true };
   }),
 );
 

@@ -43,7 +43,7 @@ function historyOf(
       },
     };
   });
-  const kinds = { enter: {}, leave: {}, record: RECORD, channel: { properties: RECORD.properties }, other: {} };
+  const kinds = { enter: {}, leave: {}, record: RECORD, channel: { properties: RECORD.properties }, other: {}, block: {}, post: {} };
   const events = Object.fromEntries(Object.entries(kinds).map(([kind, fields]) => [kind, { says: kind, fields }]));
   const members = { count: nodes.length, others: [] };
   const full = { ...minimalHeader().spec, open: true, checks: ['protocol'], members, events, ...SECTIONS, ...spec };
@@ -204,6 +204,38 @@ test.each<[string, Report[], RegExp]>([
   ['a state without a balance', snapshot(3).with(1, [1, 'n1', 'record', { snapshot: 1 }]), /^unknown .*'balance'/],
 ])('snapshots: %s', (_, reports, expected) => {
   expect(check('snapshot-consistency', reports, {}, ['n1', 'n2'])).toMatch(expected);
+});
+
+const vectors = (sent: unknown, received: unknown): Report[] => [
+  [0, 'n2', 'other', { vclock: [0, 1, 0] }],
+  [10, 'n1', 'send', { id: 1, to: 2, vclock: sent }],
+  [20, 'n2', 'recv', { id: 1, vclock: received }],
+];
+
+test.each<[string, Report[], RegExp]>([
+  ['lists', vectors([1, 0, 0], [1, 2, 0]), /^pass/],
+  ['printed lists and maps', vectors('[1, 0, 0]', "{'1': 0, '2': 2}"), /^fail too-little/],
+  ['names that no member has', vectors({ A: 1 }, { A: 1, B: 2 }), /^unknown the "vclock" of event/],
+  ['a message whose clock is not reported', vectors(undefined, [1, 2, 0]), /^unknown nothing to check/],
+])('vector clocks: %s', (_, reports, expected) => {
+  expect(check('vector-clock', reports)).toMatch(expected);
+});
+
+const blocks = (...links: [member: string, prev: string, hash: string][]): Report[] =>
+  links.map(([member, prev, hash], i) => [i, member, 'block', { prev, hash }]);
+
+test.each<[string, Report[], RegExp, string?]>([
+  ['blocks with only hashes', blocks(['n1', '0', 'a'], ['n1', 'a', 'b']), /^pass hashes were not recomputed/],
+  ['a broken link', blocks(['n1', '0', 'a'], ['n1', '0', 'b']), /^fail link/],
+  ['only the blocks that a member creates', blocks(['n1', '0', 'a'], ['n2', 'a', 'b'], ['n1', 'b', 'c']), /^unknown/],
+  ['a profile that needs more fields', blocks(['n1', '0'.repeat(64), 'a']), /^unknown block 1 of n1 lacks/, 'netstring'],
+])('hash chains: %s', (...[, reports, expected, profile = 'opaque']) => {
+  expect(check('hash-chain', reports, { hashChain: { append: 'block', profile } })).toMatch(expected);
+});
+
+test.each([undefined, 7])('a posting whose tx is %s accuses nobody', (tx) => {
+  const reports: Report[] = [[0, 'n1', 'post', { tx, account: 1, change: 3 }]];
+  expect(check('exactly-once', reports, { postings: { post: 'post' } })).toMatch(/^unknown .*"tx" of a client's request/);
 });
 
 test.each([

@@ -50,6 +50,9 @@ export function findMemberDefects(history: History): EvidenceDefect[] {
   const unsure = mayLose ? findUnsurePair(history, evidence) : undefined;
   if (unsure !== undefined)
     note(unsure, 'reported a "recv" without an "id", although messages may be lost', { messages });
+  const blocks = [...evidence.events.values()].filter(({ body }) => body!.kind === spec.hashChain?.append);
+  if (areOnlyOwnBlocks(blocks))
+    note(blocks[0], 'reported blocks that no other member did. Each member must report every block that it appends', { events: [spec.hashChain!.append] });
   const findProblem = createProblemFinder(history);
   for (const event of evidence.events.values()) {
     const kind = String(event.body!.kind);
@@ -60,6 +63,13 @@ export function findMemberDefects(history: History): EvidenceDefect[] {
       note(event, `reported "${type ?? kind}", but ${problem}`, type ? { messages: [type] } : { events: [kind] });
   }
   return [...defects.values()];
+}
+
+/** Without heights, members that print only the blocks which they create would seem to have forked. */
+function areOnlyOwnBlocks(blocks: readonly MemberEvent[]): boolean {
+  const countOf = (keyOf: (block: MemberEvent) => unknown) => new Set(blocks.map(keyOf)).size;
+  const isUnshared = countOf(({ body }) => body!.hash) === blocks.length;
+  return isUnshared && countOf(({ member }) => member) > 1 && blocks.some(({ body }) => body!.height === undefined);
 }
 
 /** Finds a receipt without an ID, if the run also has a message of the same link and type that was never received. */
@@ -108,9 +118,12 @@ function createProblemFinder(history: History) {
 export function warnUnusedMemberEvents(history: History, checkers: readonly (Checker | undefined)[]): string[] {
   const events = [...(memberViewOf(history)?.memberEvidence.events.values() ?? [])];
   if (events.length === 0 || checkers.some((checker) => checker?.isCustom)) return [];
-  const names = checkers.map((checker) => checker?.name);
+  // money-conservation reads only the replies of members, and nothing reads their debits and credits.
+  const names = checkers.map((checker) => checker?.name).filter((name) => name !== 'money-conservation');
+  const { transit, roles } = history.header.spec;
+  const spec = { ...history.header.spec, transit: transit && { message: transit.message } };
   const sections = Object.entries(SECTION_READERS).filter(([, readers]) => readers.some((one) => names.includes(one)));
-  const named = JSON.stringify(sections.map(([section]) => history.header.spec[section as keyof SystemSpec] ?? null));
+  const named = JSON.stringify([roles, ...sections.map(([section]) => spec[section as keyof SystemSpec])]);
   const readsClocks = names.includes('lamport-clock') || names.includes('vector-clock');
   const isUsed = ({ kind, clock, vclock }: Record<string, unknown>) =>
     (readsClocks && (clock ?? vclock) !== undefined) ||

@@ -104,7 +104,7 @@ function hasEndedBeforeWorkload(history: History): boolean {
 /** Returns advice on how to get a verdict. A check that was not exercised gets none: its `why` says what is missing. */
 function remedyFor(
   { reason, code }: Undecided['cause'],
-  { evidence }: Checker,
+  { name, evidence }: Checker,
   history: History,
   { misplaced }: Findings,
 ): string | undefined {
@@ -117,6 +117,7 @@ function remedyFor(
   if (code === 'memory-limit') return 'use a history with fewer concurrent clients or fewer timeouts';
   if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
   if (reason === 'bad-evidence') return undefined;
+  if (spec.evidence?.[name] !== undefined) return `this could be checked if ${spec.evidence[name]}`;
   // No evidence is missing if the reason names the flag that resolves it.
   if (code === 'unstated-assumption') return undefined;
   if (reason === 'unsupported' && misplaced && hasEndedBeforeWorkload(history))

@@ -1,5 +1,6 @@
 import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../analysis/operation-effects.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/transfer-groups.js';
@@ -94,7 +95,7 @@ export function computeRunVerdict(
   const grouped = runWarnings.flatMap(({ text, groups }) => (groups ? [[text, groups] as const] : []));
   const common = {
     notExercised,
-    remarks: [...runWarnings.map(({ text }) => text), ...warnings],
+    remarks: [...runWarnings.map(({ text }) => text), ...warnings, ...(failed.length > 0 ? [] : listMissingEvidence(history, verdicts))],
     ...(grouped.length > 0 && { remarkGroups: Object.fromEntries(grouped) }),
     onTrust: [],
     exercise,
@@ -136,6 +137,16 @@ export function computeRunVerdict(
     because: `${passed.map((one) => one.checker).join(', ')} passed${missing}`,
     onTrust,
   };
+}
+
+/** Names the checks of an extended bank that have no verdict, with what each needs. */
+function listMissingEvidence({ header }: History, verdicts: readonly Verdict[]): string[] {
+  const isDecided = (name: string) => verdicts.some(({ checker, verdict }) => checker === name && verdict !== 'unknown');
+  const missing = Object.entries(header.spec.evidence ?? {}).filter(([name]) => !isDecided(name));
+  return Array.from(
+    groupByKey(missing, ([, evidence]) => evidence),
+    ([evidence, checks]) => `not checked: ${checks.map(([name]) => name).join(', ')}. That could be checked if ${evidence}`,
+  );
 }
 
 type RunReason = Pick<RunVerdict, 'because' | 'groupKey' | 'lacksExercise'>;

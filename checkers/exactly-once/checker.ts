@@ -5,6 +5,7 @@ import { pluralize } from '../../src/support/pluralize.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, isAlive, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { memberEvidenceOf } from '../analysis/member-order.js';
 import { reportingNodes } from '../analysis/omitted-events.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
@@ -26,6 +27,7 @@ import { whyNoFinalState } from '../core/preconditions.js';
 import { explainLaggingReplica } from '../diagnosis/lagging-replica.js';
 import { explainFollowerDuplicate, explainLogState } from '../diagnosis/log-state.js';
 import { explainStuckTransaction } from '../diagnosis/stuck-transaction.js';
+import { checkAppliedByMembers } from './members.js';
 import { type AppliedByNode, checkOutcomeReplies } from './outcomes.js';
 
 /**
@@ -76,11 +78,13 @@ function check(history: History): Findings {
   checkRetries(findings, appliedByNode);
   checkOutcomeReplies(findings, appliedByNode);
   const byReports = ['lost', 'twice', 'ghost', 'uninvited', ...(writeSets === undefined ? [] : ['identity'])];
-  const silence = counts.decided === 0 ? undefined : whyNoReports(history, counts.applied > 0);
+  const isOfMembers = memberEvidenceOf(history) !== undefined;
+  const silence = counts.decided === 0 || isOfMembers ? undefined : whyNoReports(history, counts.applied > 0);
   if (silence !== undefined) findings.unjudged([...byReports, 'everywhere'], ...silence);
-  checkAppliedEverywhere(findings, appliedByNode);
+  (isOfMembers ? checkAppliedByMembers : checkAppliedEverywhere)(findings, appliedByNode);
   const { malformed } = reportedPostingsOf(history);
-  const why = `event ${malformed} is not a well-formed ${hashChain === undefined ? 'write' : 'block'}`;
+  const fields = hashChain === undefined ? '"account"' : '"from", "to", "amount"';
+  const why = isOfMembers ? `event ${malformed} lacks ${fields} or the "tx" of a client's request` : `event ${malformed} is not a well-formed ${hashChain === undefined ? 'write' : 'block'}`;
   if (malformed >= 0) findings.unjudged(byReports, 'unsupported', why);
   return findings.done(counts);
 }
@@ -180,7 +184,7 @@ function formatEntry(history: History, { by, seq, account, version, balance }: R
     by !== ''
       ? `write ${by}:${seq}`
       : Number.isNaN(seq)
-        ? `version ${version} of account ${formatAccount(history, account)}`
+        ? `${Number.isNaN(version) ? 'a change' : `version ${version}`} of account ${formatAccount(history, account)}`
         : `block ${seq}`;
   return Number.isNaN(balance) ? name : `${name} (balance ${balance})`;
 }
@@ -255,6 +259,7 @@ function checkAcknowledged(
   request: TransferRequest,
   applied: number,
 ): void {
+  if (memberEvidenceOf(history) !== undefined) return;
   const { groups, nodes } = history.header;
   const by = groups === undefined ? applied : runMilestonesOf(history).settled;
   const replicas =

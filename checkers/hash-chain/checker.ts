@@ -40,6 +40,9 @@ export const hashChain: Checker = {
   check,
 };
 
+/** The profile of a ledger with its own way to hash blocks, and so with its own first block. */
+const OPAQUE_PROFILE = 'opaque';
+
 /** The latest gap-free run of blocks in a node's ledger, starting at height `base`. It spans restarts. */
 interface Chain {
   base: number;
@@ -56,24 +59,28 @@ function check(history: History, options: Record<string, unknown>): Findings {
   }
   const profile = String(options.profile ?? config.hashProfile ?? spec.hashChain.profile);
   const isKnown = Object.hasOwn(HASH_PROFILES, profile);
-  const findings = createFindings(history);
-  if (!isKnown) findings.unjudged('hash', 'unsupported', `the hash profile "${profile}" is unknown`);
+  const findings = createFindings(history, ['link', 'height', 'append-only']);
+  const isOpaque = profile === OPAQUE_PROFILE;
+  if (isOpaque && reportedBlocksOf(history).length > 0) findings.warn('hashes were not recomputed, because the hash profile is opaque');
+  if (!isKnown && !isOpaque) findings.unjudged('hash', 'unsupported', `the hash profile "${profile}" is unknown`);
   const chains = new Map<string, Chain>();
 
-  for (const { row, process, block } of reportedBlocksOf(history)) {
+  for (const { row, process, block, lacksTransfer } of reportedBlocksOf(history)) {
     const node = formatIncarnation(history, process);
     if (block === undefined) {
       const why = `event ${row} from ${node} is not a well-formed block`;
       findings.unjudged(Object.keys(hashChain.rules), 'unsupported', why);
       continue;
     }
-    if (isKnown && blockHash(profile, block) !== block.hash)
+    if (isKnown && lacksTransfer) findings.unjudged('hash', 'unsupported', `block ${block.height} of ${node} lacks "from", "to", "amount" or "tx"`);
+    else if (isKnown && blockHash(profile, block) !== block.hash)
       findings.lazyViolation('hash', () => explainWrongHash(node, profile, block, row));
     const { participant, life } = history.processes[process];
     const chain = chains.get(participant) ?? { base: 1, blocks: [], incarnation: 1, resumed: false };
     chains.set(participant, chain);
     if (chain.incarnation !== life) Object.assign(chain, { incarnation: life, resumed: true });
-    checkPosition(findings, node, chain, block, row);
+    const isFirst = chain.blocks.length === 0 || (chain.resumed && block.height <= 1);
+    if (!(isOpaque && isFirst)) checkPosition(findings, node, chain, block, row);
     appendBlock(chain, block, row);
   }
   const silent = nodes.filter((node) => !chains.has(node));

@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { createSupersededReadTest } from '../../src/history/superseded-reads.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -163,6 +164,8 @@ function expectedDuring(
 function readOperations(history: History): BankOperation[] {
   const operations = clientOperationsOf(history);
   const [only = ''] = Object.keys(history.header.accounts);
+  const isSuperseded = createSupersededReadTest(history);
+  const hasOwnAccounts = history.header.spec.transit !== undefined;
   return Array.from(operations.invoke, (begin, i): BankOperation => {
     const { at, account, tx } = operations.args(i);
     const terms = parseTransferTerms(history, operations.args(i));
@@ -171,7 +174,7 @@ function readOperations(history: History): BankOperation[] {
     const outcome = response.result === 'refused' || response.result === 'read' ? response.result : 'applied';
     return {
       node: typeof at === 'string' ? at : '',
-      account: terms?.account || (typeof account === 'string' ? account : only),
+      account: terms?.account || (typeof account === 'string' ? account : hasOwnAccounts ? String(at) : only),
       to: terms?.to ?? '',
       tx: typeof tx === 'string' ? tx : `at event ${begin}`,
       change: terms?.change ?? 0,
@@ -180,5 +183,5 @@ function readOperations(history: History): BankOperation[] {
       result: ending === ENDED_OK ? outcome : ending === ENDED_FAIL ? 'failed' : '',
       response,
     };
-  }).filter(({ node }) => node !== '');
+  }).filter(({ node, begin }) => node !== '' && !isSuperseded(begin));
 }

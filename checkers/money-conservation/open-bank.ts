@@ -22,7 +22,8 @@ export function checkOpenBankMoney(bank: MoneyContext): void {
   const level = bankLevelOf(history.header.config);
   const { hasOneOrder } = BANK_LEVELS[level];
   // Without one order, replicas may overdraw an account between them, and a credit may lag behind its debit.
-  const mayOverdraw = !hasOneOrder || history.header.config.negativeBalances === true;
+  const hasReplicas = history.header.spec.transit === undefined;
+  const mayOverdraw = (!hasOneOrder && hasReplicas) || history.header.config.negativeBalances === true;
   const finalRows = new Set(hasEndedUnsettled(history) ? [] : finalReads.map(({ end }) => end));
   checkReadTotals(bank, { initial, mayOverdraw, isAtomic: (row) => hasOneOrder || finalRows.has(row) });
   for (const transfer of impossible) {

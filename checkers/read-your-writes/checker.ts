@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { isOpenBank } from '../analysis/open-bank/calls.js';
 import { checkBankFreshness } from '../analysis/open-bank/freshness.js';
 import {
@@ -82,7 +83,11 @@ function check(history: History): Findings {
       ];
     });
   }
-  findings.markUnclear(Object.keys(readYourWrites.rules), coverage.unclear);
+  // A user's system has no way to list its writes, so the right balance must suffice.
+  const matching = traitsOf(history.header.spec).hasOwnOperations
+    ? log.steps.filter(({ state, matchesOwnWrites }) => state === 'unclear' && matchesOwnWrites)
+    : [];
+  findings.markUnclear(Object.keys(readYourWrites.rules), coverage.unclear - matching.length);
   return findings.done(coverage);
 }
 

@@ -5,7 +5,7 @@ import { pluralize } from '../../src/support/pluralize.js';
 import { finalDisagreementsOf } from '../analysis/final-disagreements.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { isOpenBank, openBankOf } from '../analysis/open-bank/calls.js';
+import { isOpenBank, openBankOf, type ReadCall } from '../analysis/open-bank/calls.js';
 import { callStep } from '../analysis/open-bank/format.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { postingKeyOf, type ReportedPosting, reportedBlocksOf, reportedPostingsOf } from '../analysis/postings.js';
@@ -46,7 +46,7 @@ function check(history: History): Findings {
     spec.writeSets === undefined
   ) {
     const findings = createFindings(history);
-    return findings.done({ comparisons: checkFinalReads(findings) });
+    return findings.done({ comparisons: checkFinalReads(findings) + checkForks(findings).comparisons });
   }
   if (spec.transit !== undefined || (spec.observation !== 'chain' && spec.writeSets === undefined)) {
     const why =
@@ -275,16 +275,17 @@ function checkFinalReads({ history, violation, unjudged }: FindingsBuilder): num
 function checkBankConvergence(history: History): Findings {
   const findings = createFindings(history);
   const { finalReads, transfers } = openBankOf(history);
+  const blocks = checkForks(findings).comparisons;
   const reason = whyNoFinalState(history);
   if (reason !== undefined) {
     findings.unjudged('final-balances', ...reason);
-    return findings.done({ comparisons: 0 });
+    return findings.done({ comparisons: blocks });
   }
   const contacted = new Set(finalReads.map(({ invoke }) => history.body(invoke).at));
   const unread = liveNodesOf(history).filter((node) => !contacted.has(node));
   if (unread.length > 0)
     findings.unjudged('final-balances', 'incomplete-history', `${unread.join(', ')} did not answer the final read`);
-  const firstReads = new Map<string | undefined, (typeof finalReads)[number]>();
+  const firstReads = new Map<string | undefined, ReadCall>();
   for (const read of finalReads) {
     const first = getOrCreate(firstReads, read.isFull ? undefined : read.balances[0][0], () => read);
     const expected = new Map(first.balances);
@@ -298,6 +299,8 @@ function checkBankConvergence(history: History): Findings {
     );
   }
   checkFinalReads(findings);
-  // A single node agrees with itself.
-  return findings.done({ comparisons: transfers.length > 0 ? finalReads.length : 0 });
+  // A single node agrees with itself, but several that each return only their own account show nothing.
+  const isOwn = ({ isFull, balances, invoke }: ReadCall) => !isFull && balances[0][0] === history.body(invoke).at;
+  const isCompared = transfers.length > 0 && !finalReads.every(isOwn);
+  return findings.done({ comparisons: blocks + (isCompared ? finalReads.length : 0) });
 }

@@ -15,7 +15,7 @@ export function readCollected(analysis: SnapshotAnalysis): void {
     const isRefused = ending[operation] === ENDED_FAIL;
     if (!isRefused && (ending[operation] !== ENDED_OK || !fields.scan(row) || fields.offsets[1] < 0)) continue;
     if (args(operation).do !== spec.collect) continue;
-    const { account, balance, channels: parts } = result(operation);
+    const { account = history.participants[at[operation]], balance, channels: parts } = result(operation);
     const snapshot = isRefused ? undefined : snapshotNamedAt(analysis, row, fields);
     const part = snapshot?.parts.find(({ node }) => node.name === account);
     if (part !== undefined && typeof balance === 'number' && Array.isArray(parts)) {

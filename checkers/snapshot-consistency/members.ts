@@ -6,7 +6,7 @@ import { oncePerHistory } from '../analysis/once-per-history.js';
 import type { SnapshotContext } from './analysis.js';
 
 /** The rules that compare what a node recorded with the order of its messages. */
-const MESSAGE_RULES = ['cut', 'state', 'channel', 'closing', 'marker', 'initiator', 'first-marker'];
+const MESSAGE_RULES = ['cut', 'state', 'channel', 'closing', 'marker', 'initiator', 'first-marker', 'told'];
 
 /** Leaves the problems unchecked that members may only seem to have, because of what or when they reported. */
 export function setAsideUncertainProblems(context: SnapshotContext): void {

@@ -238,14 +238,17 @@ export function checkRecordTiming(
   const { begun, name } = snapshot;
   const what = `recorded its state for snapshot ${name}`;
   const recorded = recordStep({ node, record });
-  if (begun < 0 || begun > row) {
+  const isMember = memberEvidenceOf(history) !== undefined;
+  // Members may name snapshots themselves. One that records without a marker is then taken for the initiator.
+  if (isMember && begun < 0 && !(firstMarker !== undefined && firstMarker.row <= row)) return;
+  if (begun < 0 ? !isMember : begun > row) {
     const summary = `${node.name} ${what} before any client had requested that snapshot.`;
     return report('initiation', summary, recorded);
   }
   // Only its adapter shows that a member was asked to begin, and not when the request reached the member.
   if (
     !node.isExact ||
-    (memberEvidenceOf(history) !== undefined && history.participants[history.to[begun]] === node.name)
+    (isMember && history.participants[history.to[begun]] === node.name)
   )
     return;
   const [marker, request] = [firstMarker, requested].map((moment) =>
@@ -344,7 +347,9 @@ export function checkSnapshotCompletes({
   report,
 }: SnapshotContext): void {
   const { name, parts, begun, first } = snapshot;
-  if (parts.every(({ record }) => record === undefined) && !snapshot.isAccepted) return;
+  // Members may know the snapshot that a client requested by another name.
+  const mustHaveBegun = snapshot.isAccepted && memberEvidenceOf(analysis.history) === undefined;
+  if (parts.every(({ record }) => record === undefined) && !mustHaveBegun) return;
   const { settled } = runMilestonesOf(analysis.history);
   if (settled < 0) {
     const why = `snapshot ${name} did not complete, and ${NOT_SETTLED}`;

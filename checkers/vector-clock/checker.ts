@@ -1,12 +1,14 @@
 import type { History } from '../../src/history/history.js';
+import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { createFieldScanner } from '../../src/history/json/field-scanner.js';
 import { createVectorStore } from '../../src/history/vector-store.js';
 import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../analysis/clocks.js';
 import { consumptionOf, createConsumptionCursor } from '../analysis/consumption.js';
 import { createCountReader } from '../analysis/count-reader.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
+import { memberEvidenceOf } from '../analysis/member-order.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { createFindings, step } from '../core/findings.js';
+import { createFindings, step, uncheckedFindings } from '../core/findings.js';
 import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/preconditions.js';
 
 /**
@@ -36,6 +38,8 @@ export const vectorClock: Checker = {
 };
 
 function check(history: History): Findings {
+  if (hasMessageClocksInReceipts(history))
+    return uncheckedFindings(vectorClock, 'bad-evidence', `every "recv" has the "vclock" of its message. It must be the receiver's own, after the message`);
   const state = createState(history);
   const { incarnations, findings } = state;
   const inbox = createConsumptionCursor(history, (process, delivery, isCertain) =>
@@ -51,6 +55,15 @@ function check(history: History): Findings {
     findings.unjudged(['too-little', 'too-much'], 'ambiguous', why);
   }
   return findings.done(state.counts);
+}
+
+/** A pattern may take the timestamp that a member prints for its own clock. A receiver that has sent knows more. */
+function hasMessageClocksInReceipts(history: History): boolean {
+  const clockAt = (row: number) => canonicalJson(history.body(row).vclock);
+  const events = [...(memberEvidenceOf(history)?.events.values() ?? [])];
+  const receipts = events.filter(({ row, body }) => history.ref[row] >= 0 && body!.vclock !== undefined);
+  const senders = new Set(receipts.map(({ row }) => history.process[history.ref[row]]));
+  return senders.size > 1 && receipts.every(({ row }) => clockAt(row) === clockAt(history.ref[row]));
 }
 
 type State = ReturnType<typeof createState>;
@@ -106,7 +119,12 @@ function onMessage(
   isCertain: boolean,
 ) {
   const sent = history.ref[delivery];
-  if (nodeOf[p] < 0 || !(claimSlots[sent] >= 0)) return;
+  if (nodeOf[p] < 0) return;
+  if (!(claimSlots[sent] >= 0)) {
+    // A member's message may have carried a clock that it did not report.
+    if (memberEvidenceOf(history)?.events.has(sent)) mergePossible(incarnations[p], incarnations[p].known.map(() => Infinity));
+    return;
+  }
   const incarnation = incarnations[p];
   const from = claimSlots[sent] * incarnation.known.length;
   // A client may carry a clock from one node to another. The receiving node may merge it but need not.
@@ -138,10 +156,15 @@ function onOwnEvent(state: State, row: number): void {
   const isSend = history.kind[row] === state.send;
   const isNode = state.nodeOf[p] >= 0;
   if (!isNode && !isSend) return;
+  const members = memberEvidenceOf(history)?.events;
+  // An adapter has no clock.
+  if (members?.has(row) === false) return;
   const offset = fields.scan(row) ? fields.offsets[0] : -1;
   if (offset >= 0 && reader.read(fields.bytes(), offset)) {
     if (isNode) onClaim(state, row, p, isSend);
     if (isSend) state.claimSlots[row] = state.claims.put(reader.counts, 0, 1);
+  } else if (members !== undefined) {
+    if (offset >= 0) findings.unjudged(Object.keys(vectorClock.rules), 'bad-evidence', `the "vclock" of event ${row} is neither a list with a count for each member, nor a map by their names or IDs`);
   } else if (isNode && offset >= 0) {
     const summary = `${formatNodeEvent(history, row)} has a malformed vector clock. Expected an object that maps node names to non-negative integers.`;
     findings.violation(

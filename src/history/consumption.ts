@@ -137,7 +137,7 @@ export function findUnreportedReceives(history: History): UnreportedReceive[] {
     history.typeOf('init'),
   ];
   const { transit } = history.header.spec;
-  const credit = transit === undefined ? -1 : history.kindOf('node', transit.credit);
+  const credit = transit?.credit === undefined ? -1 : history.kindOf('node', transit.credit);
   const transitType = transit === undefined ? -1 : history.typeOf(transit.message);
   const reportsRecv = new Uint8Array(history.processes.length);
   for (let row = 0; row < length; row++) if (kind[row] === recv) reportsRecv[process[row]!] = 1;

@@ -160,6 +160,8 @@ export interface SystemSpec {
    * The properties that the system guarantees. Histories of built-in systems omit them.
    */
   promises?: PromiseSpec[];
+  /** For members that extend a built-in bank: what each check of that bank needs. A report lists those without a verdict. */
+  evidence?: Record<string, string>;
   lamportClock?: LamportClockSpec;
   mutualExclusion?: MutualExclusionSpec;
   hashChain?: HashChainSpec;
@@ -283,9 +285,9 @@ export interface TransitSpec {
   /** The message that carries the money: `{amount, tx}`. */
   message: string;
   /** The sender's local event: `{tx, account, amount, previous, version, balance}`, with the state after the change. */
-  debit: string;
-  /** The receiver's local event, with the same fields. */
-  credit: string;
+  debit?: string;
+  /** The receiver's local event, with the same fields. Members need report neither. */
+  credit?: string;
 }
 
 /**

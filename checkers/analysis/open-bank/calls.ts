@@ -95,22 +95,24 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
     const result = operations.result(operation);
     const node = askedMembersOf(history).get(invoke) ?? lastRepliesOf(history).get(end)?.node ?? String(args.at);
     const call = { operation, client: operations.client(operation), session: operations.session[operation], node };
+    // Where each node has an account, a request need not name it.
+    const account = args.account ?? (args.do === 'balance' ? result.account : undefined);
     if (args.do === totals!.transfer) {
-      const [from, to, amount] = [String(args.from), String(args.to), Number(args.amount)];
+      const [from, to, amount] = [String(args.from ?? args.at), String(args.to), Number(args.amount)];
       const tx = String(args.tx ?? `at event ${invoke}`);
       const known = ending === ENDED_FAIL ? { is: 'failed' as const, end, result } : outcomeIn(result, end);
       const outcome = known ?? resolveDoubt(operation);
       const stamps = stampsIn(outcome.result, outcome.is === 'refused' ? [from] : [from, to]);
       calls.push({ is: outcome.is, ...call, tx, from, to, amount, invoke, end: outcome.end, timeout: end, stamps });
-    } else if (ending === ENDED_OK && (args.do === totals!.read || args.account !== undefined)) {
+    } else if (ending === ENDED_OK && (args.do === totals!.read || account !== undefined)) {
       const isFull = args.do === totals!.read;
       const returned: [string, unknown][] = isFull
         ? Object.entries(result.balances ?? {})
-        : [[String(args.account), result.balance]];
+        : [[String(account), result.balance]];
       const balances = returned.filter(
         (entry): entry is [string, number] => accounts.has(entry[0]) && typeof entry[1] === 'number',
       );
-      const names = balances.map(([account]) => account);
+      const names = balances.map(([name]) => name);
       if (names.length > 0)
         calls.push({ is: 'read', ...call, balances, isFull, invoke, end, stamps: stampsIn(result, names) });
     }

@@ -72,6 +72,7 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
       state: missing === undefined ? 'unclear' : stateWithout(missing, all.stream, possible),
       writes,
       lacksOwnWrites,
+      matchesOwnWrites: !isWrite && session === all.session && shortfall === 0 && possible > 0,
     };
   };
 }

@@ -46,10 +46,11 @@ export const sessionAnalysisOf = oncePerHistory((history: History) => {
       writes: NONE,
       lacksOwnWrites: false,
     };
-    const { state, writes, lacksOwnWrites = false } = decode(step, result);
+    const { state, writes, lacksOwnWrites = false, matchesOwnWrites } = decode(step, result);
     if (writes.length > 0) step.writes = writes;
     step.state = isRepeated ? 'silent' : state;
     step.lacksOwnWrites = lacksOwnWrites && !isRepeated;
+    if (matchesOwnWrites) step.matchesOwnWrites = true;
     steps.push(step);
   }
   const known = knownWrites(history, streams, steps);

@@ -26,6 +26,8 @@ export interface SessionStep {
   writes: readonly AcknowledgedWrite[];
   /** True if the result provably lacks one of the session's own writes, even if the state is unclear. */
   lacksOwnWrites?: boolean;
+  /** True if the session is the only writer, and read the balance that all its writes give. A subset may give it too. */
+  matchesOwnWrites?: boolean;
 }
 
 /** The writes in a state: a prefix of each of `streams`, plus `extra` writes after a gap (see `packWriteId`). */
@@ -54,4 +56,4 @@ export const SESSION_RESULT_FIELDS = ['result', 'write', 'seen', 'also'];
 export type ResultDecoder = (
   step: SessionStep,
   result: FieldScanner,
-) => Pick<SessionStep, 'state' | 'writes' | 'lacksOwnWrites'>;
+) => Pick<SessionStep, 'state' | 'writes' | 'lacksOwnWrites' | 'matchesOwnWrites'>;

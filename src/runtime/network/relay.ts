@@ -62,6 +62,10 @@ export interface Relay
   publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
   /** Records a local event, which may trigger faults. */
   report(node: string, incarnation: number, payload: Uint8Array | LazyJson, order: OrderClaims): void;
+  /** Acts on a local event that is already recorded, as a member's is. */
+  observe(node: string, kind: string): void;
+  /** Takes all roles from a member that has gone down. Its adapter keeps running. */
+  dropRoles(node: string): void;
   /** Returns what happens to a TCP or UDP packet between two simulated machines. It may trigger faults. */
   decidePacket(packet: MessageInfo): MessageOutcome | undefined;
   /** Schedules the timed faults. Their start times are relative to this call. */
@@ -169,7 +173,10 @@ export function createRelay(options: RelayOptions): Relay {
     },
     report(node, incarnation, payload, order) {
       const kind = intake.acceptEvent(node, incarnation, payload, order);
-      if (kind === undefined) return;
+      if (kind !== undefined) relay.observe(node, kind);
+    },
+    dropRoles: roles.nodeStopped,
+    observe(node, kind) {
       // A new leader has recovery work to do, and in a one-node cluster no message would reveal that.
       if (roles.beforeEvent(node, kind)) lastPublication = now();
       injector.onReport(node, kind);

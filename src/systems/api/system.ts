@@ -100,6 +100,8 @@ export interface SearchSetup {
   config?: Record<string, unknown>;
   mix?: Record<string, number>;
   amount?: [number, number];
+  /** The number of clients, if it must not be drawn. */
+  clients?: number;
   /** Whether a client may contact another node for each operation. */
   anyNode?: boolean;
   /** The types of request that a node must recognize if it receives them again. */
@@ -124,13 +126,15 @@ export interface FinalRead {
   operations: readonly string[];
   /** The operation that reads one `account`. It takes the place of the first of `operations` in a system that lacks that. */
   byAccount?: string;
+  /** Returns the nodes at which `byAccount` reads an account. The default is all that hold it. */
+  readersOf?(account: string): readonly string[];
   /** Returns the part of a result on which all nodes must agree. The default is all of it. */
   comparable?(result: Record<string, unknown>): unknown;
   /**
    * Returns false if a result lacks the effect of an operation. The reads are then repeated even if all nodes agree, because
    * they may all be behind.
    */
-  isComplete?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
+  isComplete?(result: Record<string, unknown>, ended: readonly EndedOperation[], initial: Header['accounts']): boolean;
   /** Returns true if a result may lack the effect of an operation. Only a run with `limits.patience` then waits. */
   mayLag?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
   /** For a state that takes many requests to read. Each node gets its own reader, which chooses the arguments. */
@@ -150,6 +154,8 @@ export interface CatchUpReader {
 /** An operation of the workload, and how it ended. */
 export interface EndedOperation {
   name: string;
+  /** The node that was contacted first. */
+  at?: string;
   arguments: Record<string, unknown>;
   kind: 'ok' | 'fail' | 'info';
   result: Record<string, unknown>;

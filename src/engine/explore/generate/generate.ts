@@ -127,7 +127,7 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
   const { startupMs, scaleMs, failoverMessages } = profile;
   // Nodes with a leader may need several elections before they serve a request. Others may have periodic work.
   const duration = 2 * startupMs + draw.pick(failoverMessages.length > 0 ? [3 * scaleMs] : [100, 300, 2 * scaleMs]);
-  const clients = setup.nodes * draw.pick([3, 5]);
+  const clients = setup.clients ?? setup.nodes * draw.pick([3, 5]);
   const workload = drawWorkload(draw, pilot, setup, profile, scaleMs);
   const think = thinkTimeFor((clients * duration) / CONTENTION_OPERATIONS);
   return deriveScenario(pilot, setup.nodes, {

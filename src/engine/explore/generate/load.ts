@@ -24,7 +24,7 @@ const READ_ONLY_CALM_SHARE = 0.3;
 export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, scale: number) {
   const { operationsPerScale, longestScaleMs = Infinity, minClients, assumesFailover } = profile.shape.load;
   const perNode = draw.pick(profile.failoverMessages.length > 0 || assumesFailover ? [2, 3, 4] : [1, 2, 3]);
-  const clients = Math.max(setup.nodes * perNode, minClients);
+  const clients = setup.clients ?? Math.max(setup.nodes * perNode, minClients);
   const usual = draw.pick(operationsPerScale) * Math.max(1, scale / longestScaleMs);
   const operations = usual * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
   const weights = setup.mix ?? pilot.workload!.mix;

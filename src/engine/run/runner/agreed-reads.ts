@@ -57,9 +57,9 @@ export function createRoundReader(
 
 /** Reads every node until they agree. Checkers use the last round as the final state. */
 function readUntilAgreed(
-  { system, header, scenario }: RunContext,
+  { system, header, scenario, placement }: RunContext,
   { supervisor, clients }: RunComponents,
-  { operations, byAccount, isComplete, mayLag, comparable = (result) => result }: FinalRead,
+  { operations, byAccount, readersOf = (account) => placement.latest.holders(account), isComplete, mayLag, comparable = (result) => result }: FinalRead,
   maxStandstill: number,
 ): RoundReader {
   const { quiet, settle, patience } = scenario.limits;
@@ -68,7 +68,8 @@ function readUntilAgreed(
   let switches = 0;
   const { mayLackUnusedOperations } = traitsOf(system.spec);
   const fullRead = operations[0]!;
-  let isByAccount = byAccount !== undefined && mayLackUnusedOperations && system.defaultMix?.[fullRead] === undefined;
+  const canSwitch = byAccount !== undefined && byAccount !== fullRead;
+  let isByAccount = canSwitch ? mayLackUnusedOperations && system.defaultMix?.[fullRead] === undefined : byAccount !== undefined;
 
   /** An adapter may also throw at a request that it does not know. */
   function isOperationMissing(): boolean {
@@ -92,7 +93,7 @@ function readUntilAgreed(
     round() {
       const previous = readings;
       readings = isByAccount
-        ? planAccountReads(byAccount!, Object.keys(header.accounts), header.nodes)
+        ? planAccountReads(byAccount!, Object.keys(header.accounts), readersOf)
         : header.nodes.flatMap((node) =>
             operations.filter((operation) => supports(node, operation)).map((operation) => ({ node, operation })),
           );
@@ -100,12 +101,12 @@ function readUntilAgreed(
       return takeReadings(readings, previous, (result) => ({
         value: comparable(result),
         isBehind:
-          isComplete?.(result, clients.ended) === false ||
+          isComplete?.(result, clients.ended, header.accounts) === false ||
           (patience !== undefined && mayLag?.(result, clients.ended) === true),
       }));
     },
     pauseAfterRound(standstill) {
-      if (byAccount !== undefined && maxStandstill > 0 && switches < 2 && isOperationMissing()) {
+      if (canSwitch && maxStandstill > 0 && switches < 2 && isOperationMissing()) {
         // If neither operation works, the nodes are only unavailable, and the first choice holds.
         switches++;
         isByAccount = !isByAccount;
@@ -118,10 +119,12 @@ function readUntilAgreed(
 }
 
 /** There are at least two passes, because a transfer in doubt may take effect between the reads of its accounts. */
-function planAccountReads(operation: string, accounts: readonly string[], nodes: readonly string[]): Reading[] {
-  const passes = Math.max(2, Math.min(nodes.length, Math.floor(MAX_ACCOUNT_READS / accounts.length)));
+function planAccountReads(operation: string, accounts: readonly string[], readersOf: (account: string) => readonly string[]): Reading[] {
+  const readers = accounts.map(readersOf);
+  const replicas = readers.reduce((max, { length }) => Math.max(max, length), 0);
+  const passes = Math.max(2, Math.min(replicas, Math.floor(MAX_ACCOUNT_READS / accounts.length)));
   return Array.from({ length: passes }, (_, pass) =>
-    accounts.map((account, i) => ({ node: nodes[(i + pass) % nodes.length]!, operation, account })),
+    accounts.map((account, i) => ({ node: readers[i]![(i + pass) % readers[i]!.length]!, operation, account })),
   ).flat();
 }
 

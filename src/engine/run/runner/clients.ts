@@ -89,6 +89,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
           }
           if (completion !== undefined && !isHarness && keepsEnded)
             ended.push({
+              at: request.at,
               name: request.name,
               arguments: request.arguments,
               kind: completion.kind,

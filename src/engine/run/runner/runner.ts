@@ -11,6 +11,7 @@ import { createTimeoutScheduler } from '../timeouts.js';
 import { createCatchUpWait } from './catch-up-wait.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
+import { createMemberRoleFollower } from './member-roles.js';
 import { isPhaseBefore, type RunPhase } from './phase.js';
 import { type ActiveRun, PHASE_HANDLERS } from './phase-handlers.js';
 import type { RunProgress } from './progress.js';
@@ -74,6 +75,10 @@ export function createRunner(options: RunnerOptions): Runner {
     });
     recorder.flush();
     const catchUp = createCatchUpWait();
+    // A fault that the event triggers must not act while the members' events are being read.
+    const followRoles = createMemberRoleFollower(header.spec.roles, (action) =>
+      host.schedule(host.now(), () => isPhaseBefore(phase, 'stopping') && action(components.relay)),
+    );
     const run: RunContext = {
       scenario,
       system,
@@ -86,6 +91,7 @@ export function createRunner(options: RunnerOptions): Runner {
         if (phase === 'finished') return -1;
         const row = recorder.record(event);
         catchUp.observe(event, row);
+        followRoles(event);
         return row;
       },
       phase: () => phase,

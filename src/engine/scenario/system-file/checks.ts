@@ -53,9 +53,10 @@ export function compileChecks(
 
   const inherited = checks.includes('default') ? (base?.spec.checks ?? []) : [];
   const names = [...new Set([...inherited, ...listed.keys(), ...BASIC_CHECKS])];
+  const { evidence = {} } = system.spec;
   const promises = [...listed.values()]
-    .filter(({ name }) => !BASIC_CHECKS.includes(name) && !base?.spec.checks.includes(name))
-    .map((checker) => promiseOf(checker, Object.keys(system.operations)));
+    .filter(({ name }) => !BASIC_CHECKS.includes(name) && (!base?.spec.checks.includes(name) || name in evidence))
+    .map((checker) => promiseOf(checker, Object.keys(system.operations), evidence[checker.name]));
   return {
     checks: names,
     checkOptions,
@@ -66,13 +67,13 @@ export function compileChecks(
 }
 
 /** A check that the file lists is a property of the system, so a run that cannot decide it does not pass. */
-function promiseOf(checker: ListedChecker, operations: string[]): PromiseSpec {
+function promiseOf(checker: ListedChecker, operations: string[], needed: string | undefined): PromiseSpec {
   const { name, says, rules } = checker;
   return {
     says,
     rules: Object.keys(rules).map((rule) => `${name}/${rule}`),
     by: operations,
-    evidence: describeEvidence(checker),
+    evidence: needed ?? describeEvidence(checker),
   };
 }
 

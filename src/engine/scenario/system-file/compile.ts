@@ -61,6 +61,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const setup = compileSetup(source, document, operations, checks);
   const configuration = compileConfiguration(source, document, base);
   const cluster = compileMembers(source, document, spec, configuration.configSchema);
+  if (base?.spec.evidence !== undefined && base.searchSetups) cluster.searchSetups = base.searchSetups;
   return defineSystem({
     ...base,
     ...configuration,

@@ -1,4 +1,5 @@
 import type { System } from '../../../systems/api/system.js';
+import { adaptBankToMembers } from '../../catalog/member-banks.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import type { ScenarioRegistries } from '../registries.js';
 import { compileSystem } from './compile.js';
@@ -32,11 +33,8 @@ export function loadSystemFile(path: string, { checkers, systems = SYSTEMS }: Sc
   source.validate(systemFileSchema({ checkers, systems }), withoutFunctions(source), []);
   source.throwIfInvalid();
   const document = source.value as unknown as SystemDocument;
-  const system = compileSystem(
-    source,
-    document,
-    document.extends === undefined ? undefined : systems[document.extends],
-  );
+  const base = document.extends === undefined ? undefined : systems[document.extends];
+  const system = compileSystem(source, document, (document.members && adaptBankToMembers(base, document.members)) ?? base);
   source.throwIfInvalid();
   return system;
 }

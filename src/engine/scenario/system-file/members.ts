@@ -48,7 +48,7 @@ export function compileMembers(
   if (document.node !== undefined)
     return reject('node', 'the adapter takes the place of "node"', 'either "node", or "members" and "adapter"');
   if (traitsOf(spec).prescribesProtocol)
-    return reject('extends', `${document.extends} checks messages between nodes`, 'bank, or a workload such as lin-kv');
+    return reject('extends', `${document.extends} checks messages between nodes`, 'a built-in bank, or a workload such as lin-kv');
   const folder = resolve(dirname(source.file));
   if (statSync(resolve(folder, adapter), { throwIfNoEntry: false })?.isFile() !== true)
     source.report({
@@ -65,7 +65,7 @@ export function compileMembers(
   const shards = compileShards(source, members, nodes);
   validateStartOrder(source, members, [...nodes, ...others]);
   spec.members = { count, others, ...(shards && { shards }), ...(members.ids && { ids: members.ids }) };
-  spec.roles = { ...spec.roles, leader: { gained: 'lead', lost: 'resign' } };
+  spec.roles = { leader: { gained: 'lead', lost: 'resign' }, ...spec.roles };
   spec.events = { ...LEADER_EVENTS, ...spec.events };
   return {
     // The setups of the extended system have settings that the servers may not read.

@@ -134,7 +134,7 @@ export const SYSTEM_LIMITS_SCHEMA = limitsSchema(
 
 /** The schema of a history accepts any value for some keys, so that it can read every old history. */
 const STRICTER: Readonly<Record<string, GrammarSchema>> = {
-  transit: { required: ['message', 'debit', 'credit'] },
+  transit: { required: ['message'] },
   snapshots: { required: ['begin', 'marker', 'record', 'channel'] },
   'snapshots.script': { required: ['send', 'receive', 'drain'] },
   delivery: { required: ['order', 'messages'] },
@@ -142,7 +142,7 @@ const STRICTER: Readonly<Record<string, GrammarSchema>> = {
   'delivery.messages': listSchema({ type: 'string' }),
   'delivery.id': listSchema({ type: 'string' }),
   totals: { required: ['read', 'transfer'] },
-  'hashChain.profile': { enum: ['netstring', 'concatenation'] },
+  'hashChain.profile': { enum: ['netstring', 'concatenation', 'opaque'] },
 };
 
 function tighten(schema: GrammarSchema, path: string): GrammarSchema {

@@ -1,4 +1,5 @@
 import type { MutualExclusionSpec, SystemSpec } from '../../../history/header.js';
+import { MEMBER_FIELDS } from '../../../history/member-fields.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
@@ -82,7 +83,7 @@ export function linkSections(
     for (const { name, path } of patterns.flatMap((pattern) => namesAt(document, pattern.split('.')))) {
       const isOpenMessage = noun === 'message' && spec.open && !spec.listsAllMessages && path[1] !== 'begin';
       if (isOpenMessage || requireKnownName(source, noun, name, known[noun], path))
-        requireFields(spec, noun, name, path);
+        requireFields(spec, noun, name, path, document.members !== undefined);
     }
   }
   for (const name of Object.keys(document.changes ?? {}))
@@ -94,6 +95,9 @@ export function linkSections(
       message: 'money in transit needs one account per node',
       expected: 'accounts: {perNode: BALANCE}',
     });
+  for (const key of document.transit && !document.members ? (['debit', 'credit'] as const) : [])
+    if (document.transit![key] === undefined)
+      source.report({ path: ['transit'], message: `"${key}" is missing`, expected: `the event that reports a ${key}` });
   if (document.mutualExclusion !== undefined) linkMutualExclusion(source, document.mutualExclusion, spec);
 }
 
@@ -116,17 +120,18 @@ function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionS
     });
 }
 
-function requireFields(spec: SystemSpec, noun: Noun, name: string, [section, key]: FieldPath): void {
+function requireFields(spec: SystemSpec, noun: Noun, name: string, [section, key]: FieldPath, isOfMembers: boolean): void {
   const system = FIELD_TEMPLATES[section!];
   if (system === undefined || noun === 'operation' || key === 'begin') return;
   const template = readSystemSpec(system);
   const original = (template as unknown as Record<string, Record<string, string>>)[section!]![key!]!;
+  const ofMembers = isOfMembers ? ((MEMBER_FIELDS as Record<string, object>)[`${section}.${key}`] ?? {}) : undefined;
   if (noun === 'event') {
     const { says, fields } = spec.events[name]!;
-    spec.events[name] = { says, fields: mergeFieldSchemas(template.events[original]!.fields, fields) };
+    spec.events[name] = { says, fields: mergeFieldSchemas(ofMembers ?? template.events[original]!.fields, fields) };
   } else {
     const message = template.messages[original]!;
     const own = Object.hasOwn(spec.messages, name) ? spec.messages[name] : undefined;
-    spec.messages[name] = { ...message, ...own, body: mergeFieldSchemas(message.body, own?.body) };
+    spec.messages[name] = { ...message, ...own, body: mergeFieldSchemas(ofMembers ?? message.body, own?.body) };
   }
 }

@@ -1,0 +1,90 @@
+import type { ClientOperation, ClientProgram } from '../../runtime/clients/operation.js';
+import { nodeTransferOperation } from '../../runtime/clients/operation-builders.js';
+import type { Body } from '../../runtime/node-api/message.js';
+import { hasSubsetSum } from '../../support/subset-sum.js';
+import type { EndedOperation } from '../../systems/api/system.js';
+import { BRANCH_OPERATIONS } from '../../systems/branch-bank/operations.js';
+import { SNAPSHOT_OPERATIONS } from '../../systems/snapshot-bank/operations.js';
+
+/** The operations of the course banks as an adapter serves them. A result has what the client knew, besides the reply. */
+
+type Fields = Record<string, unknown>;
+
+const NO_ARGUMENTS = { arguments: { type: 'object', additionalProperties: false, properties: {} }, draw: () => ({}) };
+
+function parseDecision({ result }: Body): Fields | undefined {
+  return result === 'applied' || result === 'refused' ? { result } : undefined;
+}
+
+/** Builds a transfer from the account of the contacted member to that of another. */
+export function ownTransferOperation(name: string): ClientProgram {
+  const { says, arguments: schema, draw } = nodeTransferOperation(name, "move an amount from the member's account to another");
+  return {
+    says,
+    arguments: schema,
+    draw,
+    *program({ to, amount, tx: given }, client) {
+      const tx = given ?? client.tx;
+      const reply = yield { ask: [{ to: client.at, body: { type: name, tx, from: client.at, to, amount } }] };
+      const decision = parseDecision(reply!.body);
+      return decision && { result: { ...decision, tx } };
+    },
+  };
+}
+
+export const OWN_BALANCE_OPERATION: ClientProgram = {
+  says: "read the balance of the member's own account",
+  ...NO_ARGUMENTS,
+  *program(_args, { at }) {
+    const { balance } = (yield { ask: [{ to: at, body: { type: 'balance', account: at } }] })!.body;
+    return typeof balance === 'number' ? { result: { result: 'read', account: at, balance } } : undefined;
+  },
+};
+
+export const BEGIN_SNAPSHOT_OPERATION = {
+  ...SNAPSHOT_OPERATIONS.snapshot!,
+  outcome: ({ type }: Body) => (type === 'snapshot_ok' ? { result: { result: 'begun' } } : undefined),
+} as ClientOperation;
+
+/** A reply may have a `session`, such as a write set. The client sends it with its next request, to whichever branch. */
+export function branchOperation(name: 'query' | 'deposit' | 'withdraw'): ClientProgram {
+  const { says, arguments: schema, draw } = BRANCH_OPERATIONS[name]!;
+  const isRead = name === 'query';
+  return {
+    says,
+    arguments: schema,
+    draw,
+    readOnly: isRead,
+    *program(args, { at, tx, memory }) {
+      const request = { type: name, ...(!isRead && { tx }), ...args, ...memory };
+      const reply = (yield { ask: [{ to: at, body: request }] })!.body;
+      const { type, session, balance } = reply;
+      if (type !== `${name}_ok`) return undefined;
+      if (session !== undefined) memory.session = session;
+      const outcome = isRead ? { result: 'read' } : parseDecision({ result: 'applied', ...reply });
+      return outcome && { result: { ...outcome, ...(typeof balance === 'number' && { balance }) } };
+    },
+  };
+}
+
+const SIGNS: Readonly<Record<string, number>> = { deposit: 1, withdraw: -1 };
+
+/**
+ * Whether a final read reflects every acknowledged change. The messages of members are invisible, so silence does not show
+ * that no money is on its way. `only` is the account of operations that name none.
+ */
+export function reflectsAllChanges(result: Fields, ended: readonly EndedOperation[], initial: Record<string, number>) {
+  const [only] = Object.keys(initial);
+  const balances = Object.entries((result.balances ?? { [String(result.account ?? only)]: result.balance }) as Fields);
+  return balances.every(([account, balance]) => {
+    let missing = Number(balance) - (initial[account] ?? 0);
+    const doubts: number[] = [];
+    for (const { name, at, arguments: args, kind, result: outcome } of ended) {
+      const { from = at, to, amount = 0 } = args;
+      const sign = to === undefined ? (SIGNS[name] ?? 0) : Number(to === account) - Number(from === account);
+      if (kind === 'info' && sign !== 0) doubts.push(sign * Number(amount));
+      else if (outcome.result === 'applied') missing -= sign * Number(amount);
+    }
+    return hasSubsetSum(missing, doubts) !== false;
+  });
+}

@@ -1,0 +1,19 @@
+const TEXT = { type: 'string' };
+const INTEGER = { type: 'integer' };
+const fields = (required: string[], properties: object) => ({ type: 'object', required, properties });
+const CHANGE = { tx: TEXT, account: TEXT, change: INTEGER, version: INTEGER, balance: INTEGER };
+
+/**
+ * The fields of the events and messages that each key of a section names, if members report them. A member was not written
+ * for Touchstone, so a field is required only if no rule works without it.
+ */
+export const MEMBER_FIELDS = {
+  'transit.message': fields(['amount'], { amount: INTEGER }),
+  'snapshots.marker': fields(['snapshot'], { snapshot: TEXT }),
+  'snapshots.record': fields(['snapshot', 'balance'], { snapshot: TEXT, balance: INTEGER }),
+  'snapshots.channel': fields(['snapshot', 'from', 'amount'], { snapshot: TEXT, amount: INTEGER }),
+  'postings.post': fields(['change'], CHANGE),
+  'postings.hold': fields([], CHANGE),
+  'postings.release': fields([], CHANGE),
+  'hashChain.append': fields(['prev', 'hash'], { prev: TEXT, hash: TEXT, height: INTEGER, from: TEXT, to: TEXT }),
+};
