@@ -134,7 +134,9 @@ function normalizeVectorClock({ base, nameOf }: ViewBuilder, vclock: unknown): F
   const printed = (text: string) =>
     isList
       ? (text.match(/\d+/g) ?? []).map(Number)
-      : Object.fromEntries(Array.from(text.matchAll(/([\w-]+)["']?\s*:\s*(\d+)/g), ([, name, count]) => [name, Number(count)]));
+      : Object.fromEntries(
+          Array.from(text.matchAll(/([\w-]+)["']?\s*:\s*(\d+)/g), ([, name, count]) => [name, Number(count)]),
+        );
   const entries = Object.entries(Object(typeof vclock === 'string' ? printed(vclock) : vclock));
   const { nodes } = base.header;
   const named = entries.map(([key, count]) => [isList ? nodes[Number(key)] : nameOf(key), count] as const);

@@ -161,7 +161,10 @@ function readBlocks(history: History): Omit<ReportedPostings, 'reporting'> {
     all.push(posting(from, to, true, from === to ? 0 : -amount));
     if (from !== to) all.push(posting(to, from, false, amount));
   }
-  return { all, malformed: reports.find(({ block, lacksTransfer }) => block === undefined || lacksTransfer)?.row ?? -1 };
+  return {
+    all,
+    malformed: reports.find(({ block, lacksTransfer }) => block === undefined || lacksTransfer)?.row ?? -1,
+  };
 }
 
 const FIELDS = ['account', 'amount', 'change', 'version', 'balance', 'by', 'seq'];
@@ -226,7 +229,11 @@ function readPostings(history: History): Omit<ReportedPostings, 'reporting'> {
  * A debit or credit of money in transit needs only a transaction id: it is useful evidence even without account
  * details.
  */
-function hasRequiredFields({ tx, account, change, by, seq, version }: ReportedPosting, sign: number, needsVersion: boolean): boolean {
+function hasRequiredFields(
+  { tx, account, change, by, seq, version }: ReportedPosting,
+  sign: number,
+  needsVersion: boolean,
+): boolean {
   if (tx === '') return false;
   return sign !== 0 || (account !== '' && !Number.isNaN(change) && (!needsVersion || (by === '' ? version : seq) >= 0));
 }
@@ -253,7 +260,12 @@ export const reportedBlocksOf: (history: History) => readonly ReportedBlock[] = 
     const block = parseBlock(body);
     if (block !== undefined || memberEvidenceOf(history) === undefined) return { row, process, block };
     const { height, prev, hash, tx = 'no tx' } = body;
-    return { row, process, block: parseBlock({ height, prev, hash, tx, from: '', to: '', amount: 0 }), lacksTransfer: true };
+    return {
+      row,
+      process,
+      block: parseBlock({ height, prev, hash, tx, from: '', to: '', amount: 0 }),
+      lacksTransfer: true,
+    };
   }),
 );
 

@@ -43,7 +43,15 @@ function historyOf(
       },
     };
   });
-  const kinds = { enter: {}, leave: {}, record: RECORD, channel: { properties: RECORD.properties }, other: {}, block: {}, post: {} };
+  const kinds = {
+    enter: {},
+    leave: {},
+    record: RECORD,
+    channel: { properties: RECORD.properties },
+    other: {},
+    block: {},
+    post: {},
+  };
   const events = Object.fromEntries(Object.entries(kinds).map(([kind, fields]) => [kind, { says: kind, fields }]));
   const members = { count: nodes.length, others: [] };
   const full = { ...minimalHeader().spec, open: true, checks: ['protocol'], members, events, ...SECTIONS, ...spec };
@@ -228,14 +236,21 @@ test.each<[string, Report[], RegExp, string?]>([
   ['blocks with only hashes', blocks(['n1', '0', 'a'], ['n1', 'a', 'b']), /^pass hashes were not recomputed/],
   ['a broken link', blocks(['n1', '0', 'a'], ['n1', '0', 'b']), /^fail link/],
   ['only the blocks that a member creates', blocks(['n1', '0', 'a'], ['n2', 'a', 'b'], ['n1', 'b', 'c']), /^unknown/],
-  ['a profile that needs more fields', blocks(['n1', '0'.repeat(64), 'a']), /^unknown block 1 of n1 lacks/, 'netstring'],
+  [
+    'a profile that needs more fields',
+    blocks(['n1', '0'.repeat(64), 'a']),
+    /^unknown block 1 of n1 lacks/,
+    'netstring',
+  ],
 ])('hash chains: %s', (...[, reports, expected, profile = 'opaque']) => {
   expect(check('hash-chain', reports, { hashChain: { append: 'block', profile } })).toMatch(expected);
 });
 
 test.each([undefined, 7])('a posting whose tx is %s accuses nobody', (tx) => {
   const reports: Report[] = [[0, 'n1', 'post', { tx, account: 1, change: 3 }]];
-  expect(check('exactly-once', reports, { postings: { post: 'post' } })).toMatch(/^unknown .*"tx" of a client's request/);
+  expect(check('exactly-once', reports, { postings: { post: 'post' } })).toMatch(
+    /^unknown .*"tx" of a client's request/,
+  );
 });
 
 test.each([

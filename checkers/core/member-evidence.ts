@@ -52,7 +52,9 @@ export function findMemberDefects(history: History): EvidenceDefect[] {
     note(unsure, 'reported a "recv" without an "id", although messages may be lost', { messages });
   const blocks = [...evidence.events.values()].filter(({ body }) => body!.kind === spec.hashChain?.append);
   if (areOnlyOwnBlocks(blocks))
-    note(blocks[0], 'reported blocks that no other member did. Each member must report every block that it appends', { events: [spec.hashChain!.append] });
+    note(blocks[0], 'reported blocks that no other member did. Each member must report every block that it appends', {
+      events: [spec.hashChain!.append],
+    });
   const findProblem = createProblemFinder(history);
   for (const event of evidence.events.values()) {
     const kind = String(event.body!.kind);

@@ -95,7 +95,11 @@ export function computeRunVerdict(
   const grouped = runWarnings.flatMap(({ text, groups }) => (groups ? [[text, groups] as const] : []));
   const common = {
     notExercised,
-    remarks: [...runWarnings.map(({ text }) => text), ...warnings, ...(failed.length > 0 ? [] : listMissingEvidence(history, verdicts))],
+    remarks: [
+      ...runWarnings.map(({ text }) => text),
+      ...warnings,
+      ...(failed.length > 0 ? [] : listMissingEvidence(history, verdicts)),
+    ],
     ...(grouped.length > 0 && { remarkGroups: Object.fromEntries(grouped) }),
     onTrust: [],
     exercise,
@@ -141,11 +145,13 @@ export function computeRunVerdict(
 
 /** Names the checks of an extended bank that have no verdict, with what each needs. */
 function listMissingEvidence({ header }: History, verdicts: readonly Verdict[]): string[] {
-  const isDecided = (name: string) => verdicts.some(({ checker, verdict }) => checker === name && verdict !== 'unknown');
+  const isDecided = (name: string) =>
+    verdicts.some(({ checker, verdict }) => checker === name && verdict !== 'unknown');
   const missing = Object.entries(header.spec.evidence ?? {}).filter(([name]) => !isDecided(name));
   return Array.from(
     groupByKey(missing, ([, evidence]) => evidence),
-    ([evidence, checks]) => `not checked: ${checks.map(([name]) => name).join(', ')}. That could be checked if ${evidence}`,
+    ([evidence, checks]) =>
+      `not checked: ${checks.map(([name]) => name).join(', ')}. That could be checked if ${evidence}`,
   );
 }
 

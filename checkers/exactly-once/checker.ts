@@ -84,7 +84,9 @@ function check(history: History): Findings {
   (isOfMembers ? checkAppliedByMembers : checkAppliedEverywhere)(findings, appliedByNode);
   const { malformed } = reportedPostingsOf(history);
   const fields = hashChain === undefined ? '"account"' : '"from", "to", "amount"';
-  const why = isOfMembers ? `event ${malformed} lacks ${fields} or the "tx" of a client's request` : `event ${malformed} is not a well-formed ${hashChain === undefined ? 'write' : 'block'}`;
+  const why = isOfMembers
+    ? `event ${malformed} lacks ${fields} or the "tx" of a client's request`
+    : `event ${malformed} is not a well-formed ${hashChain === undefined ? 'write' : 'block'}`;
   if (malformed >= 0) findings.unjudged(byReports, 'unsupported', why);
   return findings.done(counts);
 }

@@ -18,11 +18,24 @@ export function checkAppliedByMembers(findings: FindingsBuilder, appliedByNode: 
   const acknowledged = [...transferRequestsOf(history).values()].filter(({ applied }) => applied !== undefined);
   if (malformed >= 0) return;
   if (reporting.size === 0 && acknowledged.length > 0)
-    return unjudged(['lost', 'twice', 'ghost', 'uninvited', 'everywhere'], 'unsupported', 'no member reported a posting');
+    return unjudged(
+      ['lost', 'twice', 'ghost', 'uninvited', 'everywhere'],
+      'unsupported',
+      'no member reported a posting',
+    );
   // A member that recovers or installs a snapshot need not report each transfer in it. Some report only their own.
   const isShared = (tx: string) => [...appliedByNode.values()].filter((applied) => applied.has(tx)).length > 1;
-  const mustAllReport = acknowledged.some(({ tx }) => isShared(tx)) && !conditions.crashes && !conditions.loss && (groups !== undefined || !spec.members?.shards);
-  if (!mustAllReport) unjudged('everywhere', 'precondition', 'a member may have a transfer that it did not report, or belong to another shard');
+  const mustAllReport =
+    acknowledged.some(({ tx }) => isShared(tx)) &&
+    !conditions.crashes &&
+    !conditions.loss &&
+    (groups !== undefined || !spec.members?.shards);
+  if (!mustAllReport)
+    unjudged(
+      'everywhere',
+      'precondition',
+      'a member may have a transfer that it did not report, or belong to another shard',
+    );
   const notFinal = whyNoFinalState(history);
   const { settled } = runMilestonesOf(history);
   const lagging = new Set<string>();
@@ -34,10 +47,20 @@ export function checkAppliedByMembers(findings: FindingsBuilder, appliedByNode: 
     if (rule === 'everywhere' && (!mustAllReport || missing.every((node) => lagging.has(node)))) continue;
     const what = `${formatTransferRequest(history, request)} was acknowledged, but ${rule === 'lost' ? 'no member' : `${missing[0]} never`} applied it`;
     for (const node of rule === 'lost' ? [] : missing) lagging.add(node);
-    const impatience = warnStillActive(history, settled, `${tx} was not applied ${rule === 'lost' ? 'yet' : 'everywhere'}`);
+    const impatience = warnStillActive(
+      history,
+      settled,
+      `${tx} was not applied ${rule === 'lost' ? 'yet' : 'everywhere'}`,
+    );
     if (notFinal !== undefined) unjudged(rule, ...notFinal);
-    else if (replicas.length === 0) unjudged(rule, 'unsupported', `no member that holds the accounts of ${tx} reported a posting`);
-    else if (impatience === undefined) lazyViolation(rule, () => [`${what}.`, step(`${request.client} gets the reply "applied"`, request.applied), step('the system settles', settled)]);
+    else if (replicas.length === 0)
+      unjudged(rule, 'unsupported', `no member that holds the accounts of ${tx} reported a posting`);
+    else if (impatience === undefined)
+      lazyViolation(rule, () => [
+        `${what}.`,
+        step(`${request.client} gets the reply "applied"`, request.applied),
+        step('the system settles', settled),
+      ]);
     else {
       unjudged(rule, 'incomplete-history', impatience);
       if (rule === 'everywhere') warn(impatience);

@@ -61,7 +61,8 @@ function check(history: History, options: Record<string, unknown>): Findings {
   const isKnown = Object.hasOwn(HASH_PROFILES, profile);
   const findings = createFindings(history, ['link', 'height', 'append-only']);
   const isOpaque = profile === OPAQUE_PROFILE;
-  if (isOpaque && reportedBlocksOf(history).length > 0) findings.warn('hashes were not recomputed, because the hash profile is opaque');
+  if (isOpaque && reportedBlocksOf(history).length > 0)
+    findings.warn('hashes were not recomputed, because the hash profile is opaque');
   if (!isKnown && !isOpaque) findings.unjudged('hash', 'unsupported', `the hash profile "${profile}" is unknown`);
   const chains = new Map<string, Chain>();
 
@@ -72,7 +73,8 @@ function check(history: History, options: Record<string, unknown>): Findings {
       findings.unjudged(Object.keys(hashChain.rules), 'unsupported', why);
       continue;
     }
-    if (isKnown && lacksTransfer) findings.unjudged('hash', 'unsupported', `block ${block.height} of ${node} lacks "from", "to", "amount" or "tx"`);
+    if (isKnown && lacksTransfer)
+      findings.unjudged('hash', 'unsupported', `block ${block.height} of ${node} lacks "from", "to", "amount" or "tx"`);
     else if (isKnown && blockHash(profile, block) !== block.hash)
       findings.lazyViolation('hash', () => explainWrongHash(node, profile, block, row));
     const { participant, life } = history.processes[process];

@@ -246,11 +246,7 @@ export function checkRecordTiming(
     return report('initiation', summary, recorded);
   }
   // Only its adapter shows that a member was asked to begin, and not when the request reached the member.
-  if (
-    !node.isExact ||
-    (isMember && history.participants[history.to[begun]] === node.name)
-  )
-    return;
+  if (!node.isExact || (isMember && history.participants[history.to[begun]] === node.name)) return;
   const [marker, request] = [firstMarker, requested].map((moment) =>
     moment && moment.row <= row ? moment : undefined,
   );

@@ -39,7 +39,11 @@ export const vectorClock: Checker = {
 
 function check(history: History): Findings {
   if (hasMessageClocksInReceipts(history))
-    return uncheckedFindings(vectorClock, 'bad-evidence', `every "recv" has the "vclock" of its message. It must be the receiver's own, after the message`);
+    return uncheckedFindings(
+      vectorClock,
+      'bad-evidence',
+      `every "recv" has the "vclock" of its message. It must be the receiver's own, after the message`,
+    );
   const state = createState(history);
   const { incarnations, findings } = state;
   const inbox = createConsumptionCursor(history, (process, delivery, isCertain) =>
@@ -122,7 +126,11 @@ function onMessage(
   if (nodeOf[p] < 0) return;
   if (!(claimSlots[sent] >= 0)) {
     // A member's message may have carried a clock that it did not report.
-    if (memberEvidenceOf(history)?.events.has(sent)) mergePossible(incarnations[p], incarnations[p].known.map(() => Infinity));
+    if (memberEvidenceOf(history)?.events.has(sent))
+      mergePossible(
+        incarnations[p],
+        incarnations[p].known.map(() => Infinity),
+      );
     return;
   }
   const incarnation = incarnations[p];
@@ -164,7 +172,12 @@ function onOwnEvent(state: State, row: number): void {
     if (isNode) onClaim(state, row, p, isSend);
     if (isSend) state.claimSlots[row] = state.claims.put(reader.counts, 0, 1);
   } else if (members !== undefined) {
-    if (offset >= 0) findings.unjudged(Object.keys(vectorClock.rules), 'bad-evidence', `the "vclock" of event ${row} is neither a list with a count for each member, nor a map by their names or IDs`);
+    if (offset >= 0)
+      findings.unjudged(
+        Object.keys(vectorClock.rules),
+        'bad-evidence',
+        `the "vclock" of event ${row} is neither a list with a count for each member, nor a map by their names or IDs`,
+      );
   } else if (isNode && offset >= 0) {
     const summary = `${formatNodeEvent(history, row)} has a malformed vector clock. Expected an object that maps node names to non-negative integers.`;
     findings.violation(

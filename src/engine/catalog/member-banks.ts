@@ -29,7 +29,11 @@ export function adaptBankToMembers(base: System | undefined, members: MembersSec
   if (base === undefined || !Object.hasOwn(MEMBER_BANKS, base.name)) return undefined;
   const nodes = Array.from({ length: members.count ?? 1 }, (_, i) => `n${i + 1}`);
   const { spec, ...system } = MEMBER_BANKS[base.name]!(nodes, members);
-  const { name, says, spec: { tolerates } } = base;
+  const {
+    name,
+    says,
+    spec: { tolerates },
+  } = base;
   const fixed = { name, tolerates, observation: 'balance-only' as const, open: true, background: [] };
   const checks = [...spec.checks!, 'protocol', 'progress'];
   return {
@@ -54,7 +58,13 @@ const DECISION = { required: ['result'], properties: { result: { enum: ['applied
 const BALANCE = { required: ['balance'], properties: { balance: { type: 'integer' } } };
 
 /** The checks of `bank` that the consistency level selects. */
-const LEVEL_CHECKS = ['linearizability', 'money-conservation', 'read-your-writes', 'monotonic-reads', 'replica-agreement'];
+const LEVEL_CHECKS = [
+  'linearizability',
+  'money-conservation',
+  'read-your-writes',
+  'monotonic-reads',
+  'replica-agreement',
+];
 const LEVELS = { isDefaultCheck: (name: string, config: Fields) => bank.isDefaultCheck!(name, config as never) };
 const LEVEL_SPEC = { checkOptions: bank.spec.checkOptions!, totals: bank.spec.totals!, recency: bank.spec.recency! };
 
@@ -65,7 +75,10 @@ const withTx = (what: string) => `members report ${what}, with the "tx" of the r
 function exchanges(replies: Record<string, object>): Record<string, MessageSpec> {
   const entries = Object.entries(replies).flatMap(([type, body]) => [
     [type, { says: `the request ${type}`, from: 'any', to: 'node', body: {} }],
-    [`${type}_ok`, { says: `the reply to ${type}`, from: 'node', to: 'any', answers: type, body: { type: 'object', ...body } }],
+    [
+      `${type}_ok`,
+      { says: `the reply to ${type}`, from: 'node', to: 'any', answers: type, body: { type: 'object', ...body } },
+    ],
   ]);
   return Object.fromEntries(entries);
 }
@@ -134,7 +147,11 @@ function createSnapshotBank(): MemberBank {
   const message = (type: string, body: object) => ({ says: type, from: 'node' as const, to: 'node' as const, body });
   return {
     ...ownAccounts(100, 'eventual'),
-    operations: { send: ownTransferOperation('send'), balance: OWN_BALANCE_OPERATION, snapshot: BEGIN_SNAPSHOT_OPERATION },
+    operations: {
+      send: ownTransferOperation('send'),
+      balance: OWN_BALANCE_OPERATION,
+      snapshot: BEGIN_SNAPSHOT_OPERATION,
+    },
     defaultMix: { send: 8, balance: 1, snapshot: 1 },
     spec: {
       messages: {
@@ -149,7 +166,8 @@ function createSnapshotBank(): MemberBank {
       checks: ['snapshot-consistency', 'money-conservation', 'vector-clock'],
       promises: [moneyPromise('send')],
       evidence: {
-        'snapshot-consistency': 'members report "record" and "channel", and "send" and "recv" for each transfer and marker',
+        'snapshot-consistency':
+          'members report "record" and "channel", and "send" and "recv" for each transfer and marker',
         'vector-clock': 'members report "send" and "recv" events with a "vclock"',
         'causal-delivery': 'the system file has a section "delivery" and lists the check, and each "recv" has an "id"',
       },
@@ -165,7 +183,11 @@ function createBranchBank(nodes: string[]): MemberBank {
     configSchema: { type: 'object', additionalProperties: false, properties: { initialBalance } },
     configure: (config) => ({ initialBalance: initialBalance.default, ...config }),
     accounts: (config) => ({ joint: config.initialBalance as number }),
-    operations: { query: branchOperation('query'), deposit: branchOperation('deposit'), withdraw: branchOperation('withdraw') },
+    operations: {
+      query: branchOperation('query'),
+      deposit: branchOperation('deposit'),
+      withdraw: branchOperation('withdraw'),
+    },
     finalRead: { operations: ['query'], isComplete: reflectsAllChanges },
     // A balance shows whose writes it reflects only if one client has made them all.
     searchSetups: [
@@ -185,7 +207,9 @@ function createBranchBank(nodes: string[]): MemberBank {
         'read-your-writes': oneClient,
         'exactly-once': withTx('each "apply"'),
         'causal-delivery': 'the system file has a section "delivery" and lists the check',
-        ...Object.fromEntries(otherGuarantees.map((name) => [name, 'the system file lists the check, and only one client writes'])),
+        ...Object.fromEntries(
+          otherGuarantees.map((name) => [name, 'the system file lists the check, and only one client writes']),
+        ),
       },
     },
   };
@@ -202,7 +226,8 @@ function createShardedBank(nodes: string[], members: MembersSection): MemberBank
   const numbers = Array.from({ length: ACCOUNTS_PER_SHARD * Math.max(shards.length, 2) }, (_, i) => i + 1);
   const initialBalance = { ...BANK_CONFIG_SCHEMA.properties.initialBalance, default: SHARDED_BALANCE };
   const properties = { accounts: ACCOUNTS, balances: BALANCES, initialBalance, consistency: CONSISTENCY };
-  const ownProtocol = 'the servers were nodes that speak its protocol. Members can report "agree" and "assert" events instead';
+  const ownProtocol =
+    'the servers were nodes that speak its protocol. Members can report "agree" and "assert" events instead';
   return {
     ...LEVELS,
     configSchema: { type: 'object', additionalProperties: false, properties },
@@ -212,13 +237,22 @@ function createShardedBank(nodes: string[], members: MembersSection): MemberBank
       const resolved = resolveBankConfig(config);
       if (Object.keys(resolved.balances).length < shards.length)
         throw new ConfigError(`each of the ${shards.length} shards needs an account`, ['accounts']);
-      return { ...config, ...resolved, ...(isPlaced && { groups: splitAccounts(shards, Object.keys(resolved.balances)) }) };
+      return {
+        ...config,
+        ...resolved,
+        ...(isPlaced && { groups: splitAccounts(shards, Object.keys(resolved.balances)) }),
+      };
     },
     accounts: (config) => config.balances as Record<string, number>,
     ...(isPlaced && { groups: (config) => config.groups as Record<string, Group> }),
     operations: { transfer: transfer!, balance: balance! },
     defaultMix: { transfer: 3, balance: 1 },
-    finalRead: { operations: ['balance'], byAccount: 'balance', comparable: bank.finalRead!.comparable!, isComplete: reflectsAllChanges },
+    finalRead: {
+      operations: ['balance'],
+      byAccount: 'balance',
+      comparable: bank.finalRead!.comparable!,
+      isComplete: reflectsAllChanges,
+    },
     spec: {
       ...LEVEL_SPEC,
       messages: exchanges({ transfer: DECISION, balance: BALANCE }),
@@ -229,7 +263,9 @@ function createShardedBank(nodes: string[], members: MembersSection): MemberBank
       evidence: {
         'exactly-once': withTx('each "post"'),
         linearizability: 'reads are never stale, and the system file says so with config: {consistency: linearizable}',
-        ...Object.fromEntries(['consensus', 'atomic-commit', 'lock-safety', 'durability'].map((name) => [name, ownProtocol])),
+        ...Object.fromEntries(
+          ['consensus', 'atomic-commit', 'lock-safety', 'durability'].map((name) => [name, ownProtocol]),
+        ),
       },
     },
   };
@@ -238,5 +274,7 @@ function createShardedBank(nodes: string[], members: MembersSection): MemberBank
 /** Gives each shard an equal range of the accounts, in order. */
 function splitAccounts(shards: [string, string[]][], accounts: string[]): Record<string, Group> {
   const startOf = (shard: number) => Math.floor((accounts.length * shard) / shards.length);
-  return Object.fromEntries(shards.map(([name, nodes], i) => [name, { nodes, accounts: accounts.slice(startOf(i), startOf(i + 1)) }]));
+  return Object.fromEntries(
+    shards.map(([name, nodes], i) => [name, { nodes, accounts: accounts.slice(startOf(i), startOf(i + 1)) }]),
+  );
 }

@@ -18,7 +18,11 @@ function parseDecision({ result }: Body): Fields | undefined {
 
 /** Builds a transfer from the account of the contacted member to that of another. */
 export function ownTransferOperation(name: string): ClientProgram {
-  const { says, arguments: schema, draw } = nodeTransferOperation(name, "move an amount from the member's account to another");
+  const {
+    says,
+    arguments: schema,
+    draw,
+  } = nodeTransferOperation(name, "move an amount from the member's account to another");
   return {
     says,
     arguments: schema,

@@ -31,7 +31,10 @@ async function run(bank: Bank, behavior: string, system: object = {}, scenario: 
   };
   const adapter = join(PACKAGE_ROOT, 'examples/libraries/adapter.mjs');
   const workload = { clients: bank === 'branch-bank' ? 1 : 3, operations: 16, route: 'any' };
-  writeFileSync(join(folder, 'system.yaml'), JSON.stringify({ name: 'own', extends: bank, adapter, members, ...system }));
+  writeFileSync(
+    join(folder, 'system.yaml'),
+    JSON.stringify({ name: 'own', extends: bank, adapter, members, ...system }),
+  );
   writeFileSync(join(folder, 'scenario.yaml'), JSON.stringify({ system: './system.yaml', workload, ...scenario }));
   const { out, err } = await runCli(['run', join(folder, 'scenario.yaml'), '--sim', '--out', join(folder, 'runs')]);
   return (out + err).replace(/\s+/g, ' ');
@@ -39,7 +42,11 @@ async function run(bank: Bank, behavior: string, system: object = {}, scenario: 
 
 const MATRIX: [Bank, behavior: string, expected: RegExp][] = [
   ['mutex-ledger', 'is correct', /^PASS 9 checks passed\. (?!.*not checked)/],
-  ['mutex-ledger', 'reports nothing', /^PASS.*not checked: mutual-exclusion\. .*"enter".*not checked: replica-agreement/],
+  [
+    'mutex-ledger',
+    'reports nothing',
+    /^PASS.*not checked: mutual-exclusion\. .*"enter".*not checked: replica-agreement/,
+  ],
   ['mutex-ledger', 'ignores the lock', /^FAIL mutual-exclusion\/physical-overlap/],
   ['mutex-ledger', 'diverges', /^FAIL replica-agreement\/fork/],
   ['mutex-ledger', 'stops following', /^FAIL exactly-once\/everywhere.*n3 never applied.*invariants/],

@@ -59,7 +59,14 @@ export function createRoundReader(
 function readUntilAgreed(
   { system, header, scenario, placement }: RunContext,
   { supervisor, clients }: RunComponents,
-  { operations, byAccount, readersOf = (account) => placement.latest.holders(account), isComplete, mayLag, comparable = (result) => result }: FinalRead,
+  {
+    operations,
+    byAccount,
+    readersOf = (account) => placement.latest.holders(account),
+    isComplete,
+    mayLag,
+    comparable = (result) => result,
+  }: FinalRead,
   maxStandstill: number,
 ): RoundReader {
   const { quiet, settle, patience } = scenario.limits;
@@ -69,7 +76,9 @@ function readUntilAgreed(
   const { mayLackUnusedOperations } = traitsOf(system.spec);
   const fullRead = operations[0]!;
   const canSwitch = byAccount !== undefined && byAccount !== fullRead;
-  let isByAccount = canSwitch ? mayLackUnusedOperations && system.defaultMix?.[fullRead] === undefined : byAccount !== undefined;
+  let isByAccount = canSwitch
+    ? mayLackUnusedOperations && system.defaultMix?.[fullRead] === undefined
+    : byAccount !== undefined;
 
   /** An adapter may also throw at a request that it does not know. */
   function isOperationMissing(): boolean {
@@ -119,7 +128,11 @@ function readUntilAgreed(
 }
 
 /** There are at least two passes, because a transfer in doubt may take effect between the reads of its accounts. */
-function planAccountReads(operation: string, accounts: readonly string[], readersOf: (account: string) => readonly string[]): Reading[] {
+function planAccountReads(
+  operation: string,
+  accounts: readonly string[],
+  readersOf: (account: string) => readonly string[],
+): Reading[] {
   const readers = accounts.map(readersOf);
   const replicas = readers.reduce((max, { length }) => Math.max(max, length), 0);
   const passes = Math.max(2, Math.min(replicas, Math.floor(MAX_ACCOUNT_READS / accounts.length)));

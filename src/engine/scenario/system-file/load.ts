@@ -34,7 +34,11 @@ export function loadSystemFile(path: string, { checkers, systems = SYSTEMS }: Sc
   source.throwIfInvalid();
   const document = source.value as unknown as SystemDocument;
   const base = document.extends === undefined ? undefined : systems[document.extends];
-  const system = compileSystem(source, document, (document.members && adaptBankToMembers(base, document.members)) ?? base);
+  const system = compileSystem(
+    source,
+    document,
+    (document.members && adaptBankToMembers(base, document.members)) ?? base,
+  );
   source.throwIfInvalid();
   return system;
 }

@@ -48,7 +48,11 @@ export function compileMembers(
   if (document.node !== undefined)
     return reject('node', 'the adapter takes the place of "node"', 'either "node", or "members" and "adapter"');
   if (traitsOf(spec).prescribesProtocol)
-    return reject('extends', `${document.extends} checks messages between nodes`, 'a built-in bank, or a workload such as lin-kv');
+    return reject(
+      'extends',
+      `${document.extends} checks messages between nodes`,
+      'a built-in bank, or a workload such as lin-kv',
+    );
   const folder = resolve(dirname(source.file));
   if (statSync(resolve(folder, adapter), { throwIfNoEntry: false })?.isFile() !== true)
     source.report({

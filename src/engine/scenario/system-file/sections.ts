@@ -120,7 +120,13 @@ function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionS
     });
 }
 
-function requireFields(spec: SystemSpec, noun: Noun, name: string, [section, key]: FieldPath, isOfMembers: boolean): void {
+function requireFields(
+  spec: SystemSpec,
+  noun: Noun,
+  name: string,
+  [section, key]: FieldPath,
+  isOfMembers: boolean,
+): void {
   const system = FIELD_TEMPLATES[section!];
   if (system === undefined || noun === 'operation' || key === 'begin') return;
   const template = readSystemSpec(system);
