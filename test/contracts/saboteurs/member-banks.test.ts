@@ -67,6 +67,11 @@ testNatively('a check that the file lists must have evidence', async () => {
   expect(output).toMatch(/^UNKNOWN could not check that two nodes are never in the critical section/);
 });
 
+testNatively('reads of the whole table compare the replicas without any event', async () => {
+  const output = await run('mutex-ledger', 'reports nothing', { operations: { read: {} } });
+  expect(output).toMatch(/^PASS.*pass replica-agreement/);
+});
+
 testNatively("a fault aims at a role that a member's own event gives", async () => {
   const faults = [{ at: '60ms', for: '100ms', pause: 'holder' }];
   expect(await run('mutex-ledger', 'is correct', {}, { faults })).toMatch(/^PASS.*1 of 1 fault/);
@@ -77,11 +82,11 @@ testNatively('money in transit is checked without "extends"', async () => {
     extends: undefined,
     accounts: { perNode: 100 },
     config: { initialBalance: 100 },
-    operations: { send: { args: { to: { const: 'n1' }, amount: 3, tx: 'tx' } }, balance: {} },
+    operations: { send: { args: { to: { oneOf: ['n1'] }, amount: 3, tx: 'tx' } }, balance: {} },
     finalRead: 'balance',
     transit: { message: 'transfer' },
     checks: ['money-conservation'],
   };
-  const steps = ['n2', 'n3'].map((at) => ({ client: 'c1', at, do: { send: {} } }));
+  const steps = ['n2', 'n3'].map((at) => ({ client: 'c1', at, do: { send: { to: 'n1', amount: 3 } } }));
   expect(await run('snapshot-bank', 'is correct', system, { workload: undefined, steps })).toMatch(/^PASS/);
 });

@@ -74,6 +74,9 @@ class Ledger:
     def balance(self, request):
         return {'balance': balance_of(request['account'])}
 
+    def read(self, _):
+        return {'balances': {f'n{n + 1}': balance_of(f'n{n + 1}') for n in range(len(hosts))}}
+
     def on_want(self, message):
         if self.wanted and self.wanted < tuple(message['stamp']) and behavior != 'ignores the lock':
             self.deferred.append(message['sender'])
