@@ -164,14 +164,14 @@ function onOwnEvent(state: State, row: number): void {
   const isSend = history.kind[row] === state.send;
   const isNode = state.nodeOf[p] >= 0;
   if (!isNode && !isSend) return;
-  const members = memberEvidenceOf(history)?.events;
+  const memberEvents = memberEvidenceOf(history)?.events;
   // An adapter has no clock.
-  if (members?.has(row) === false) return;
+  if (memberEvents?.has(row) === false) return;
   const offset = fields.scan(row) ? fields.offsets[0] : -1;
   if (offset >= 0 && reader.read(fields.bytes(), offset)) {
     if (isNode) onClaim(state, row, p, isSend);
     if (isSend) state.claimSlots[row] = state.claims.put(reader.counts, 0, 1);
-  } else if (members !== undefined) {
+  } else if (memberEvents !== undefined) {
     if (offset >= 0)
       findings.unjudged(
         Object.keys(vectorClock.rules),
