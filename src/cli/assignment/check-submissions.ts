@@ -16,7 +16,7 @@ import { type CheckFlags, startTimeBudget } from '../flags/check-flags.js';
 import { openReports, type ReportFlags } from '../output/report-files.js';
 import { findSubmissions, type OutputProbe, type Submission } from './find-submissions.js';
 import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from './read-output.js';
-import { UnreadableArgumentError } from './read-text.js';
+import { UnreadableArgumentError } from '../../app/assignment/read-text.js';
 
 type Options = CheckFlags & AssignmentFlags & ReportFlags;
 

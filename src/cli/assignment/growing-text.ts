@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { UsageError } from '../../app/usage-error.js';
-import { decodeAssignmentText, MAX_TEXT_BYTES, STANDARD_INPUT, textTooLargeError } from './read-text.js';
+import { decodeAssignmentText, MAX_TEXT_BYTES, STANDARD_INPUT, textTooLargeError } from '../../app/assignment/read-text.js';
 
 /** Standard input, of which more may arrive. */
 export interface GrowingText {

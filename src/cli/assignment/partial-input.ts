@@ -7,7 +7,7 @@ import {
   type InputSettings,
 } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
-import { STANDARD_INPUT } from './read-text.js';
+import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
 
 /** Interprets the beginning of an assignment input with the parser for whole files, so that both mean the same. */
 

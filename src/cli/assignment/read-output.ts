@@ -18,8 +18,8 @@ import { parseHistory } from '../../history/io/read.js';
 import { stripLogPrefixes } from '../../support/plain-text.js';
 import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
-import { formatInputSettings, type InputSettingFlags, parseInputSettings } from './input-settings.js';
-import { readTextArgument } from './read-text.js';
+import { formatInputSettings, type InputSettingFlags, parseInputSettings } from '../../app/assignment/input-settings.js';
+import { readTextArgument } from '../../app/assignment/read-text.js';
 
 export interface AssignmentFlags extends InputSettingFlags {
   system?: string;

@@ -14,9 +14,9 @@ import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { type CliConsole, contextOf, createProgressLine, layoutFor } from '../console.js';
 import { openReports, type ReportFlags } from '../output/report-files.js';
 import { openGrowingText } from './growing-text.js';
-import { formatInputSettings, parseInputSettings } from './input-settings.js';
+import { formatInputSettings, parseInputSettings } from '../../app/assignment/input-settings.js';
 import type { AssignmentFlags } from './read-output.js';
-import { readTextArgument, STANDARD_INPUT } from './read-text.js';
+import { readTextArgument, STANDARD_INPUT } from '../../app/assignment/read-text.js';
 import { streamAssignmentInput } from './stream-input.js';
 
 /**

@@ -13,9 +13,9 @@ import type { System } from '../../systems/api/system.js';
 import { type CliConsole, contextOf, layoutFor } from '../console.js';
 import type { CommandReports } from '../output/report-files.js';
 import type { GrowingText } from './growing-text.js';
-import { parseInputSettings } from './input-settings.js';
+import { parseInputSettings } from '../../app/assignment/input-settings.js';
 import { findNewCommands, readPartialInput } from './partial-input.js';
-import { STANDARD_INPUT } from './read-text.js';
+import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
 
 /** Implements `run --input -` for an input that arrives gradually. Each command runs as soon as its meaning is known. */
 export async function streamAssignmentInput(

@@ -9,7 +9,7 @@ import { formatThousands } from '../../support/pluralize.js';
 import { formatReshardPlan } from '../../systems/reshard/format.js';
 import { planResharding } from '../../systems/reshard/plan.js';
 import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW, maxClusterSize } from '../../systems/reshard/problem.js';
-import { readTextArgument } from '../assignment/read-text.js';
+import { readTextArgument } from '../../app/assignment/read-text.js';
 import type { AddCommand } from '../command.js';
 import { problemOfHistory } from '../reshard/history-problem.js';
 import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../reshard/input-problem.js';

@@ -9,7 +9,7 @@ import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { formatScenarioProblems, ScenarioError } from '../../engine/scenario/scenario-error.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { INPUT_CONFIG_HELP, SETS_OPTION } from '../assignment/input-settings.js';
+import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../app/assignment/input-settings.js';
 import type { AssignmentFlags } from '../assignment/read-output.js';
 import { runAssignmentInput } from '../assignment/run-input.js';
 import type { AddCommand } from '../command.js';

@@ -9,7 +9,7 @@ import type { History } from '../../history/history.js';
 import { findLogs } from '../../history/import/store.js';
 import { HistoryError } from '../../history/io/errors.js';
 import type { Report } from '../../report/report.js';
-import { INPUT_CONFIG_HELP, SETS_OPTION } from '../assignment/input-settings.js';
+import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../app/assignment/input-settings.js';
 import {
   type AssignmentFlags,
   assignmentOutputArgs,

@@ -5,7 +5,7 @@ import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
-import { readTextArgument } from '../assignment/read-text.js';
+import { readTextArgument } from '../../app/assignment/read-text.js';
 import type { CliConsole } from '../console.js';
 import { contextOf } from '../console.js';
 import { openReports } from '../output/report-files.js';

@@ -1,6 +1,6 @@
-import { applyDeploymentFlags, flagProblemError } from '../../app/options/deployment-settings.js';
-import { formatOptions } from '../../app/options/run-request.js';
-import { UsageError } from '../../app/usage-error.js';
+import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
+import { formatOptions } from '../options/run-request.js';
+import { UsageError } from '../usage-error.js';
 import { parseLiveScenario } from '../../engine/run/live/live-scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import type { InputSettings } from '../../systems/api/assignment.js';

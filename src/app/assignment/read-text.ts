@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync } from 'node:fs';
-import { UsageError } from '../../app/usage-error.js';
+import { UsageError } from '../usage-error.js';
 import { decodePlainText, NotTextError } from '../../support/plain-text.js';
 import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
 import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
