@@ -1,4 +1,5 @@
 import { parseFindingId } from '../../checkers/core/finding-id.js';
+import { exploreWholeProgram, wantsWholeProgram } from '../app/assignment/program-scenario.js';
 import type { AppContext } from '../app/context.js';
 import type { ExplorationProgress, FailureNeed } from '../app/explore/exploration-progress.js';
 import type { ExploreReport } from '../app/explore/explore-report.js';
@@ -8,7 +9,7 @@ import { openExploredScenario } from '../app/explore/explore-target.js';
 import { formatExploration } from '../app/explore/explore-text.js';
 import { omittedFaultsOf } from '../app/explore/fault-choice.js';
 import { measureSearchProgress } from '../app/explore/search-progress.js';
-import { SETUP_OPTIONS } from '../app/options/option-table.js';
+import { SETUP_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../app/options/option-table.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { saveScenarioDocument } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
@@ -85,6 +86,7 @@ export async function exploreSeeds(
     'generate',
     'sim',
     ...SETUP_OPTIONS,
+    ...WHOLE_PROGRAM_OPTIONS,
   ] as const;
   return await performCall(
     { apiFunction: exploreSeeds, name: 'explore', subject: scenario, options, names },
@@ -130,6 +132,7 @@ async function exploreArgument(
   request: RunRequest,
   context: AppContext,
 ): Promise<ExploredScenario> {
+  if (wantsWholeProgram(request, ['input', 'sets'])) return exploreWholeProgram(given, request, context);
   if (request.generate === true) {
     ensureSystemName(given, 'explore');
     return exploreSystem(given as string, request, context);

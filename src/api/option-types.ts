@@ -47,8 +47,24 @@ export interface CommonOptions extends UserProgramOptions, VerdictOptions {
   onProgress?(progress: Progress): void;
 }
 
+/** The options for a whole program, which reads an assignment input and prints. The first argument then names its bank. */
+export interface WholeProgramOptions {
+  /** The command. `{input}` is the input file, which otherwise arrives on stdin. */
+  program?: string;
+  /** The path of the assignment input. */
+  input?: string;
+  /** Check only these sets of the input, such as `1-9`. */
+  sets?: string;
+  /** Check this file, which the program writes, instead of what it prints. */
+  programOutput?: string;
+  /** How long the program may run, in virtual time if it is simulated. The default is `2m`. */
+  programTimeout?: string;
+}
+
 /** The options of `run`. They correspond to the flags of `touchstone run`. */
-export interface RunOptions extends CommonOptions {
+export interface RunOptions extends CommonOptions, WholeProgramOptions {
+  /** With `program`: describes the bank of the input, such as `['clusters=5']`. */
+  config?: readonly string[];
   /** Replaces the scenario's system. A system object's `program` and `mutants` run only in the simulator. */
   system?: SystemOption;
   /** Overrides the scenario's seed. */
@@ -60,7 +76,7 @@ export interface RunOptions extends CommonOptions {
 }
 
 /** The options of `explore`. They correspond to the flags of `touchstone explore`. Without `nats`, it simulates. */
-export interface ExploreScenarioOptions extends CommonOptions {
+export interface ExploreScenarioOptions extends CommonOptions, WholeProgramOptions {
   /** Simulates the servers of a system with `members`, which otherwise run in real time. */
   sim?: boolean;
   /** The number of seeds. The default is 1000, or 50 with `nats`. */

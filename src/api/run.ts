@@ -1,3 +1,5 @@
+import { runWholeProgram, wantsWholeProgram } from '../app/assignment/program-scenario.js';
+import { WHOLE_PROGRAM_OPTIONS } from '../app/options/option-table.js';
 import { planRuns } from '../app/run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../app/run/run-one.js';
 import { UsageError } from '../app/usage-error.js';
@@ -11,17 +13,22 @@ import { resolveSystemOption } from './system-option.js';
  * Runs a scenario, records its history and checks it. The run's directory also gets verdict.json.
  *
  * @param scenario The path of a scenario file, the name of a bundled scenario, or the scenario as an object.
- * In an object, `system` may also be a system object, and a path is relative to the working directory.
+ * With the option `program`, it is the name of a bank. In an object, `system` may also be a system object, and a path is relative to the working directory.
  * @throws If the scenario is invalid, or if it cannot be started, for example because the broker is unreachable.
  * @example
  * const result = await run('mutex-ledger/reference-contention', { node: 'python3 my_node.py' });
  * expect(result.verdict).toBe('pass');
  */
 export async function run(scenario: string | object, options: RunOptions = {}): Promise<Result> {
-  const names = ['system', 'seed', 'sim', 'checkers'] as const;
+  const names = ['system', 'seed', 'sim', 'checkers', 'config', ...WHOLE_PROGRAM_OPTIONS] as const;
   return await performCall(
     { apiFunction: run, name: 'run', subject: scenario, options, names },
     async (request, context) => {
+      if (wantsWholeProgram(request, ['input', 'sets', 'config'])) {
+        if (request.sim !== true) await ensureTimersAdvance();
+        const { report, result } = await runWholeProgram(scenario, request, context);
+        return createRunResult(report, result.log, result.scenario);
+      }
       const replacement = options.system ? resolveSystemOption(options.system) : undefined;
       const [planned] = planRuns([openScenarioArgument(scenario, 'run', replacement)], request, context);
       if (planned.hostChoice.kind === 'nats') {

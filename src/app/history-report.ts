@@ -5,13 +5,10 @@ import { runCheckers } from '../../checkers/core/run-checkers.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { type CheckOverrides, decideVerdict } from '../engine/run/check-run.js';
 import { earlyStopReason } from '../engine/run/expectations.js';
+import { qualifyImportedChecks } from '../engine/run/imported-checks.js';
+import { type CheckedProgram, checkProgramRun } from '../engine/run/program/check-program.js';
 import type { History } from '../history/history.js';
-import {
-  comparedValuesOf,
-  importWarningsOf,
-  skippedWriteOf,
-  whyVerdictIsRuledOut,
-} from '../history/import/warnings.js';
+import { comparedValuesOf } from '../history/import/warnings.js';
 import { traitsOf } from '../history/traits.js';
 import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
@@ -27,44 +24,26 @@ export function runSelectedChecks(
   onProgress?: (text: string) => void,
   budget?: TimeBudget,
 ): Verdict[] {
+  const ofProgram = checkRecordedProgram(history, selection, budget);
+  if (ofProgram !== undefined) return ofProgram.checks;
   const checks = runCheckers(history, selectChecks(history, selection), onProgress, budget);
-  const skippedWrite = skippedWriteOf(history);
-  // A failure that may stem from a misreading is no pass either, even if the other checks pass.
-  const doubt = describeDoubtfulFailure(history, checks);
-  const supported = checks.map((check) => {
-    // A write that the checker did not see can explain an apparent violation, and can hide a real one.
-    if (skippedWrite !== undefined)
-      return withoutVerdict(check, {
-        why: `the operation ${skippedWrite} was skipped, and it may have written`,
-        remedy: 'remove such operations from the log if they do not affect the checked data',
-      });
-    const why = doubt ?? whyVerdictIsRuledOut(history, check.verdict);
-    return why === undefined ? check : withoutVerdict(check, { why });
-  });
-  return withImportWarnings(supported, importWarningsOf(history));
+  return qualifyImportedChecks(history, checks);
 }
 
-/** Returns why a failure cannot be trusted, and the violation, which may be on another line than the doubt. */
-function describeDoubtfulFailure(history: History, checks: readonly Verdict[]): string | undefined {
-  const violation = checks.find(({ verdict }) => verdict === 'fail')?.violations[0];
-  const doubt = whyVerdictIsRuledOut(history, 'fail');
-  if (violation === undefined || doubt === undefined) return undefined;
-  return `${endSentence(doubt)} Possible violation: ${violation.summary.replace(/\.$/, '')}`;
+function selectsChecks({ checkers, level, model, customModel }: CheckSelection): boolean {
+  return [checkers, level, model, customModel].some((one) => one !== undefined);
 }
 
-function withoutVerdict(
-  { checker, options, coverage }: Verdict,
-  explanation: { why: string; remedy?: string },
-): Verdict {
-  return {
-    checker,
-    options,
-    verdict: 'unknown',
-    reason: 'incomplete-history',
-    ...explanation,
-    violations: [],
-    coverage: { counts: coverage.counts, warnings: [], unjudged: coverage.unjudged },
-  };
+const checkedPrograms = new WeakMap<History, CheckedProgram>();
+
+/** Returns undefined unless the history is of a whole program, whose output determines its checks. */
+function checkRecordedProgram(history: History, selection: CheckSelection, budget?: TimeBudget) {
+  const { program } = (history.header.scenario ?? {}) as { program?: unknown };
+  if (program === undefined || selectsChecks(selection)) return undefined;
+  const { scenario } = recoverScenario(history, 'the history');
+  if (scenario && !checkedPrograms.has(history))
+    checkedPrograms.set(history, checkProgramRun(scenario, history, budget));
+  return checkedPrograms.get(history);
 }
 
 /** Combines the verdicts for an existing history into a report. */
@@ -76,9 +55,7 @@ export function buildHistoryReport(
   program: readonly string[],
 ): Report {
   const { header } = history;
-  const isSelection = [selection.checkers, selection.level, selection.model, selection.customModel].some(
-    (one) => one !== undefined,
-  );
+  const isSelection = selectsChecks(selection);
   const { scenario, warning } = recoverScenario(history, file, selection.system);
   // For a built-in system, only the scenario of another version can be unreadable, and old histories keep their verdict.
   const stopped = earlyStopReason(history) ?? (header.custom === undefined ? undefined : warning);
@@ -87,7 +64,8 @@ export function buildHistoryReport(
     { history, requests, checks, scenario, stopped, isSelection },
     selection,
   );
-  const { verdict, because, notExercised, remarks, onTrust, exercise } = decided;
+  const { verdict, because, notExercised, remarks, onTrust, exercise } =
+    checkRecordedProgram(history, selection)?.verdict ?? decided;
   const advice = isSelection ? [] : adviseOnStaleCounter(checks);
   const statistics = reportedStatisticsOf(history);
   const ruledOut = describeRuledOutLevels(checks);
@@ -113,6 +91,7 @@ export function buildHistoryReport(
     onTrust,
     exercise,
     ...(comparedValuesOf(history) !== undefined && { valuesCompared: comparedValuesOf(history) }),
+    ...(scenario?.program && { isWholeProgram: true }),
     unmet,
     ...(statistics && { statistics }),
     program,
@@ -125,15 +104,6 @@ function adviseOnStaleCounter(checks: readonly Verdict[]): string[] {
   const failed = checks.find(({ verdict }) => verdict === 'fail');
   const isStale = failed?.checker === 'counter' && failed.violations.every(({ rule }) => rule === 'stale-read');
   return isStale ? ['if the counter is only eventually consistent, pass --model pn-counter to allow stale reads'] : [];
-}
-
-/** Adds the warnings from importing a log to every verdict. */
-function withImportWarnings(checks: Verdict[], importWarnings: readonly string[]): Verdict[] {
-  if (importWarnings.length === 0) return checks;
-  return checks.map((check) => {
-    const warnings = [...check.coverage.warnings, ...importWarnings];
-    return { ...check, coverage: { ...check.coverage, warnings } };
-  });
 }
 
 function titleOf(scenario: unknown): string | undefined {

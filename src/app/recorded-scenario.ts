@@ -11,8 +11,14 @@ export function recoverScenario(
   file: string,
   system?: System,
 ): { scenario?: Scenario; warning?: string } {
-  const { steps, workload, finally: finalStates, targets } = (history.header.scenario ?? {}) as Record<string, unknown>;
-  if ([steps, workload, finalStates, targets].every((one) => one === undefined)) return {};
+  const {
+    steps,
+    workload,
+    finally: finalStates,
+    targets,
+    program,
+  } = (history.header.scenario ?? {}) as Record<string, unknown>;
+  if ([steps, workload, finalStates, targets, program].every((one) => one === undefined)) return {};
   try {
     return { scenario: withStepNumbers(parseForChecking(history, file, system)) };
   } catch (error) {

@@ -1,10 +1,10 @@
 import { UsageError } from './usage-error.js';
 
 /**
- * Splits the value of `--node` or `--client` into words as a shell would, honoring quotes and backslashes. Nothing is
+ * Splits the value of `--node`, `--client` or `--program` into words as a shell would, honoring quotes and backslashes. Nothing is
  * expanded.
  */
-export function splitCommand(command: string, flag: '--node' | '--client' = '--node'): string[] {
+export function splitCommand(command: string, flag: '--node' | '--client' | '--program' = '--node'): string[] {
   const words: string[] = [];
   let word: string | undefined;
   let quote = '';

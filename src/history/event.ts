@@ -62,6 +62,7 @@ export const EVENT_KINDS = {
     'catch-up',
     'done',
     'misprint',
+    'output',
   ],
 } as const satisfies Record<Exclude<EventSourceName, 'node'>, readonly string[]>;
 

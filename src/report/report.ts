@@ -31,6 +31,8 @@ export interface Report {
   showFlags?: readonly string[];
   /** Whether a node or client is the user's program, whose output is saved next to the history. */
   hasUserPrograms?: boolean;
+  /** Whether the run was of a whole program. It has no operations, and a violation may quote its last lines. */
+  isWholeProgram?: boolean;
   /** Whether the native simulator ran a node. */
   isNative?: boolean;
   /** A history that is checked without being run is expected to pass. */

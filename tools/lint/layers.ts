@@ -13,6 +13,7 @@ const RUNS = [
   'src/runtime/faults',
   'src/runtime/members',
   'src/runtime/outside',
+  'src/runtime/program',
   'src/engine/scenario',
   'src/engine/run',
 ];
@@ -47,7 +48,8 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/engine/scenario': [...CATALOG, 'src/runtime/faults', 'specs'],
   'src/runtime/members': [...HOSTS, 'src/runtime/faults', 'checkers'],
   'src/runtime/outside': [...HOSTS, 'src/runtime/faults', 'src/runtime/members'],
-  'src/engine/run': RUNS,
+  'src/runtime/program': [...HOSTS, 'src/runtime/members'],
+  'src/engine/run': [...RUNS, 'src/history/import'],
   'src/engine/explore': RUNS,
   'src/engine/selftest': RUNS,
   'src/report': [...BASE, 'checkers'],

@@ -1,20 +1,21 @@
-import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
-import { formatOptions } from '../options/run-request.js';
-import { UsageError } from '../usage-error.js';
 import { parseLiveScenario } from '../../engine/run/live/live-scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import type { InputSettings } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
+import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
+import { RUN_OPTIONS } from '../options/option-table.js';
+import { formatOptions } from '../options/run-request.js';
+import { UsageError } from '../usage-error.js';
 
 export const INPUT_CONFIG_HELP =
   'describe the bank that --input is for: clusters, clusterSize, items or initialBalance, as in clusters=5 (repeatable)';
 
-export const SETS_OPTION = ['--sets <list>', 'use only these sets of --input, such as 1-9 or 1,3,5-7'] as const;
+export const SETS_OPTION = [RUN_OPTIONS.sets.flag, RUN_OPTIONS.sets.help] as const;
 
 /** The flags that accompany an assignment input. */
 export interface InputSettingFlags {
   config?: readonly string[] | undefined;
-  sets?: string;
+  sets?: string | undefined;
 }
 
 /** Parses and validates those flags. Throws UsageError. */

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync } from 'node:fs';
-import { UsageError } from '../usage-error.js';
 import { decodePlainText, NotTextError } from '../../support/plain-text.js';
 import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
 import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
+import { UsageError } from '../usage-error.js';
 
 /** A program that prints in an endless loop must cost one submission, not the memory for all of them. */
 export const MAX_TEXT_BYTES = 64 * 2 ** 20;

@@ -16,7 +16,8 @@ export interface ShrinkObserver {
 }
 
 /** Returns the first of the violated rules, given in report order, that belongs to one of the scenario's own checks. */
-export function chooseRuleToShrink({ checks }: Scenario, violated: readonly string[]): string | undefined {
+export function chooseRuleToShrink({ checks, program }: Scenario, violated: readonly string[]): string | undefined {
+  if (program !== undefined) return violated[0];
   return violated.find((rule) => withInvariantsCheck(checks).some(({ name }) => rule.startsWith(`${name}/`)));
 }
 

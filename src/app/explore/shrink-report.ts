@@ -40,8 +40,9 @@ export function formatShrunkFile(
 export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, { isVerbose }: TextLayout): string[] {
   const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
-  const change =
-    operations < originalOperations
+  const change = document.program
+    ? describeKeptStalls(document.stalls)
+    : operations < originalOperations
       ? `from ${pluralize(originalOperations, 'operation')} to ${size}`
       : `no operation removed; it has ${size}`;
   const hasThreads = document.simulator === 'native' || hasNativeNodes(file.shrunk.evidence.scenario);
@@ -55,12 +56,17 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, {
     // The summary names an invariant.
     `shrunk   ${escapeTerminal(ruleOfFinding(file.rule))}: ${change}${isVerbose ? effort : ''}`,
     // With one operation and no fault, there is nothing left to remove.
-    ...(timedOut && operations + faults > 1
+    ...(timedOut && (operations + faults > 1 || document.stalls === 'random')
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
     ...(yaml ?? []).map((line) => `    ${escapeTerminal(line)}`),
     ...(Array.isArray(document.stalls) ? document.stalls.map((stall) => formatListedStall(stall, hasThreads)) : []),
   ];
+}
+
+function describeKeptStalls(stalls: unknown): string {
+  if (Array.isArray(stalls)) return `to ${pluralize(stalls.length, 'stall')}`;
+  return stalls === 'off' ? 'it needs no stall' : 'it needs many stalls, which stay random';
 }
 
 function formatListedStall({ node, at, for: length }: Record<string, string | undefined>, isThread: boolean): string {

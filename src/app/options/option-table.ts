@@ -97,6 +97,24 @@ export const RUN_OPTIONS = {
     affects: 'programs',
   },
 
+  program: {
+    flag: '--program <command>',
+    help: 'run this whole program on --input, and check what it prints; {input} is the file, which otherwise arrives on stdin',
+    value: VALUES.command,
+  },
+  input: { flag: '--input <file>', help: 'the assignment input for --program', value: VALUES.text },
+  sets: { flag: '--sets <list>', help: 'use only these sets of --input, such as 1-9 or 1,3,5-7', value: VALUES.text },
+  programOutput: {
+    flag: '--program-output <file>',
+    help: 'check this file, which --program writes, instead of what it prints',
+    value: VALUES.text,
+  },
+  programTimeout: {
+    flag: '--program-timeout <duration>',
+    help: 'how long --program may run, in virtual time if it is simulated (default: 2m)',
+    value: VALUES.timeout,
+  },
+
   blackBox: {
     flag: '--black-box',
     help: "do not return unknown for guarantees that cannot be checked without the nodes' local events",
@@ -309,6 +327,8 @@ export const VERDICT_OPTIONS = optionsAffecting('verdict');
 export const BENCHMARK_OPTIONS = optionsAffecting('benchmark');
 /** The options that choose the clusters and faults of generated scenarios. */
 export const SETUP_OPTIONS = ['nodes', 'config', 'mutant', 'withFaults', 'withoutFaults'] as const;
+/** The options that describe a whole program and its input. */
+export const WHOLE_PROGRAM_OPTIONS = ['program', 'input', 'sets', 'programOutput', 'programTimeout'] as const;
 /** The options for nodes that the user starts with `touchstone join`. */
 export const EXTERNAL_OPTIONS = ['external', 'listen', 'joinTimeout'] as const;
 

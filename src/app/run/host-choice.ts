@@ -78,11 +78,12 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
 /** Describes the host as a phrase, without any credentials in the broker's URL. */
 export function describeHostChoice(
   host: HostChoice,
-  scenario?: Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator'>,
+  scenario?: Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator' | 'program'>,
 ): string {
   if (host.kind === 'sim') return scenario && hasNativeNodes(scenario) ? 'in native simulation' : 'in simulation';
   if (host.external !== undefined)
     return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
+  if (scenario?.program !== undefined) return 'in real time';
   if (scenario?.members !== undefined) return 'on real servers';
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';
   if (host.broker === 'embedded') return 'on the embedded broker';

@@ -49,8 +49,10 @@ export function ensureProgramsRunnable(scenarios: readonly Scenario[], external:
   if (problems.size > 0) throw new ScenarioError([...problems.values()]);
 }
 
-/** Throws UsageError if the command given with `--node` or `--client` cannot be started. */
-export function ensureNodeCommandRunnable(command: readonly string[], flag: 'node' | 'client' = 'node'): void {
+type CommandFlag = 'node' | 'client' | 'program';
+
+/** Throws UsageError if the command given with one of these flags cannot be started. */
+export function ensureNodeCommandRunnable(command: readonly string[], flag: CommandFlag = 'node'): void {
   const problem = findProgramProblem(command);
   if (problem !== undefined) throw programFlagError(flag, problem);
 }
@@ -76,7 +78,7 @@ interface ProgramProblem {
   suggestion: string | undefined;
 }
 
-function programFlagError(flag: 'node' | 'client', { message, suggestion }: ProgramProblem): UsageError {
+function programFlagError(flag: CommandFlag, { message, suggestion }: ProgramProblem): UsageError {
   const hint = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`;
   return new UsageError(
     (nameOf) =>

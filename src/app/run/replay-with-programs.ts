@@ -99,6 +99,8 @@ export function describeMissingPrograms(
 ): string | undefined {
   const scenario = parseRecordedScenario(history, file, system);
   const { nodes, definition } = scenario;
+  if (scenario.program !== undefined)
+    return 'replay never runs a command from a history. To repeat a whole program, use the "rerun" command of its report.';
   const untrusted = whyConfigUntrusted(scenario);
   if (untrusted !== undefined)
     return `replay never runs a command from a history: ${untrusted}. Run the scenario file again.`;

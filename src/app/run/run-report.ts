@@ -1,6 +1,7 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { systemReference } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
+import { comparedValuesOf } from '../../history/import/warnings.js';
 import { explainChecks } from '../../report/explanation/explain.js';
 import type { Report } from '../../report/report.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
@@ -35,6 +36,8 @@ export function buildRunReport(
     remarks: verdict.remarks,
     onTrust: verdict.onTrust,
     exercise: verdict.exercise,
+    ...(log && comparedValuesOf(log) !== undefined && { valuesCompared: comparedValuesOf(log) }),
+    ...(scenario.program && { isWholeProgram: true }),
     unmet: result.unmet,
     ...(statistics && { statistics }),
     ...(broken !== undefined && { broken }),

@@ -1,3 +1,4 @@
+import { UnreadableArgumentError } from '../../app/assignment/read-text.js';
 import type { CheckSelection } from '../../app/check-selection.js';
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
@@ -16,7 +17,6 @@ import { type CheckFlags, startTimeBudget } from '../flags/check-flags.js';
 import { openReports, type ReportFlags } from '../output/report-files.js';
 import { findSubmissions, type OutputProbe, type Submission } from './find-submissions.js';
 import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from './read-output.js';
-import { UnreadableArgumentError } from '../../app/assignment/read-text.js';
 
 type Options = CheckFlags & AssignmentFlags & ReportFlags;
 

@@ -1,7 +1,12 @@
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import {
+  decodeAssignmentText,
+  MAX_TEXT_BYTES,
+  STANDARD_INPUT,
+  textTooLargeError,
+} from '../../app/assignment/read-text.js';
 import { UsageError } from '../../app/usage-error.js';
-import { decodeAssignmentText, MAX_TEXT_BYTES, STANDARD_INPUT, textTooLargeError } from '../../app/assignment/read-text.js';
 
 /** Standard input, of which more may arrive. */
 export interface GrowingText {

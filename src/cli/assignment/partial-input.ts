@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
 import { SET_SUMMARY } from '../../assignments/cluster-bank/printer.js';
 import {
   type AssignmentCommand,
@@ -7,7 +8,6 @@ import {
   type InputSettings,
 } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
-import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
 
 /** Interprets the beginning of an assignment input with the parser for whole files, so that both mean the same. */
 

@@ -1,4 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
+import { formatInputSettings, parseInputSettings } from '../../app/assignment/input-settings.js';
+import { readTextArgument, STANDARD_INPUT } from '../../app/assignment/read-text.js';
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../app/live/input-scenario.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
@@ -14,9 +16,7 @@ import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { type CliConsole, contextOf, createProgressLine, layoutFor } from '../console.js';
 import { openReports, type ReportFlags } from '../output/report-files.js';
 import { openGrowingText } from './growing-text.js';
-import { formatInputSettings, parseInputSettings } from '../../app/assignment/input-settings.js';
 import type { AssignmentFlags } from './read-output.js';
-import { readTextArgument, STANDARD_INPUT } from '../../app/assignment/read-text.js';
 import { streamAssignmentInput } from './stream-input.js';
 
 /**

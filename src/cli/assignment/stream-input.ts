@@ -1,3 +1,5 @@
+import { parseInputSettings } from '../../app/assignment/input-settings.js';
+import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
 import { EXIT, worstExitCode } from '../../app/exit-code.js';
 import { openLiveDeployment } from '../../app/live/live-deployment.js';
 import type { RunRequest } from '../../app/options/run-request.js';
@@ -13,9 +15,7 @@ import type { System } from '../../systems/api/system.js';
 import { type CliConsole, contextOf, layoutFor } from '../console.js';
 import type { CommandReports } from '../output/report-files.js';
 import type { GrowingText } from './growing-text.js';
-import { parseInputSettings } from '../../app/assignment/input-settings.js';
 import { findNewCommands, readPartialInput } from './partial-input.js';
-import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
 
 /** Implements `run --input -` for an input that arrives gradually. Each command runs as soon as its meaning is known. */
 export async function streamAssignmentInput(

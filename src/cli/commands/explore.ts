@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { exploreWholeProgram, wantsWholeProgram } from '../../app/assignment/program-scenario.js';
 import {
   type ExploreReport,
   formatExploreJson,
@@ -10,7 +11,7 @@ import { exploreSystem } from '../../app/explore/explore-system.js';
 import { openExploredScenario } from '../../app/explore/explore-target.js';
 import { formatExploration, isSearchCutToScreen } from '../../app/explore/explore-text.js';
 import { DEFAULT_EXPLORE_SEEDS } from '../../app/explore/seed-selection.js';
-import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
+import { PROGRAM_OPTIONS, VERDICT_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
@@ -32,6 +33,7 @@ interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html' |
   merge?: string[];
   jobs?: string;
   generate?: boolean;
+  program?: string;
   /** True if the flag was given without a broker. */
   nats?: string | true;
 }
@@ -50,12 +52,13 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     declareOption('nodes', 'with a system: the number of nodes (default: each seed chooses)'),
     declareOption('config', 'with a system: fix a key of its configuration, such as items=1000 (repeatable)'),
     declareOption('mutant', 'with a system: run this mutant instead of the reference implementation'),
+    ...WHOLE_PROGRAM_OPTIONS,
     'withFaults',
     'withoutFaults',
     'generate',
     declareOption(
       'seeds',
-      `the number of seeds to run (default: ${DEFAULT_EXPLORE_SEEDS.sim}, or ${DEFAULT_EXPLORE_SEEDS.nats} in real time: with --nats, and for members without --sim)`,
+      `the number of seeds to run (default: ${DEFAULT_EXPLORE_SEEDS.sim}, or ${DEFAULT_EXPLORE_SEEDS.nats} in real time: with --nats, and for members without --sim; 100 with --program)`,
     ),
     'firstSeed',
     'for',
@@ -105,6 +108,7 @@ Examples:
   touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
   touchstone explore ./etcd/system.yaml --sim --for 10m
   touchstone explore mutex-ledger --mutant stale-replies
+  touchstone explore snapshot-bank --input script.txt --program "python3 master.py {input}"
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
   touchstone explore my-scenario.yaml --seeds 100000 --first-seed 1 --jobs 8
   touchstone explore scenarios/mutex-ledger/mutant-stale-replies.yaml --seeds 100 --shrink --html seeds.html
@@ -138,7 +142,8 @@ Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecid
 `;
 
 async function exploreFile(file: string, flags: ExploreFlags, console: CliConsole): Promise<number> {
-  const scenario = flags.generate === true ? undefined : openExploredScenario(file);
+  const isProgram = wantsWholeProgram(flags, ['input', 'sets']);
+  const scenario = isProgram || flags.generate === true ? undefined : openExploredScenario(file);
   if (scenario !== undefined && Object.hasOwn(SYSTEMS, file))
     console.err(`Note: ${file} names one scenario. To generate scenarios for the system ${file}, add --generate.\n`);
   validateWorkersFlag(flags);
@@ -175,7 +180,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
     ...createShrinkPrinter(request, printPart, console.program, layout),
   };
   const { report, code, error } = await (scenario === undefined
-    ? exploreSystem(file, request, context, hooks)
+    ? (isProgram ? exploreWholeProgram : exploreSystem)(file, request, context, hooks)
     : exploreScenario(scenario, request, context, hooks));
   if (isPrintedLast) print(formatExploration(report, layout));
   else for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);

@@ -1,4 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
+import { readTextArgument } from '../../app/assignment/read-text.js';
 import { EXIT } from '../../app/exit-code.js';
 import { parseImbalanceFlag, parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -9,7 +10,6 @@ import { formatThousands } from '../../support/pluralize.js';
 import { formatReshardPlan } from '../../systems/reshard/format.js';
 import { planResharding } from '../../systems/reshard/plan.js';
 import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW, maxClusterSize } from '../../systems/reshard/problem.js';
-import { readTextArgument } from '../../app/assignment/read-text.js';
 import type { AddCommand } from '../command.js';
 import { problemOfHistory } from '../reshard/history-problem.js';
 import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../reshard/input-problem.js';

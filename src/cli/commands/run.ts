@@ -1,4 +1,7 @@
 import { Option } from 'commander';
+import { INPUT_CONFIG_HELP } from '../../app/assignment/input-settings.js';
+import { runWholeProgram, wantsWholeProgram } from '../../app/assignment/program-scenario.js';
+import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
@@ -9,7 +12,7 @@ import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { formatScenarioProblems, ScenarioError } from '../../engine/scenario/scenario-error.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../app/assignment/input-settings.js';
+import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { AssignmentFlags } from '../assignment/read-output.js';
 import { runAssignmentInput } from '../assignment/run-input.js';
 import type { AddCommand } from '../command.js';
@@ -43,12 +46,14 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
       'run this assignment input (- for standard input, which is answered as it arrives) and print the assignment output on stdout',
     ),
     declareOption('config', INPUT_CONFIG_HELP),
-    new Option(...SETS_OPTION),
+    'sets',
+    ...(['program', 'programOutput', 'programTimeout'] as const),
     ...EXTERNAL_OPTIONS,
   ]);
   addReportFlags(addRequirementFlags(command))
     .addHelpText('after', HELP)
     .action(async (files: string[], options: ReportFlags & AssignmentFlags) => {
+      if (wantsWholeProgram(options)) return finish(await runProgram(files, options, console));
       const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
       if (!isInput && options.config !== undefined)
         throw new UsageError('--config requires --system and --input. A scenario has its own "config".');
@@ -72,6 +77,7 @@ Examples:
   touchstone run --system mutex-ledger --input transfers.txt
   touchstone run --system paxos-bank --input input.csv --config clusters=5 --sim
   touchstone run --system paxos-bank --input input.csv --sets 1-9 --sim
+  touchstone run --system snapshot-bank --input script.txt --program "python3 master.py {input}"
 
 TOUCHSTONE_NATS_URL is the default for --nats. NATS_SERVER_BIN is the executable that --nats server starts.
 A broker URL may contain user:password@ or token@, and may list several servers separated by commas. A tls:// URL never
@@ -81,6 +87,16 @@ Node programs run with your privileges. Touchstone guards against their bugs, no
 Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecided, 4 the run could not complete,
 130 interrupted.
 `;
+
+async function runProgram(files: readonly string[], flags: ReportFlags, console: CliConsole): Promise<number> {
+  if (files.length > 0) throw new UsageError('--program cannot be combined with scenario files.');
+  const request = await parseRunRequest(flags);
+  const reports = openReports(flags, console);
+  const { report, result, interrupted } = await runWholeProgram(request.system, request, contextOf(console));
+  reports.print(renderTerminalReport(report, result.log, reports.layout));
+  reports.add(report, result.log, interrupted ? EXIT.interrupted : exitCodeOf(report));
+  return reports.finish();
+}
 
 /** Runs scenario files, prints their reports and returns the exit code. */
 export async function runScenarioFiles(

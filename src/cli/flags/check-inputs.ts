@@ -1,4 +1,5 @@
 import type { Command, Option } from 'commander';
+import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../app/assignment/input-settings.js';
 import type { CheckSelection } from '../../app/check-selection.js';
 import { type OptionsAffecting, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { formatOptions } from '../../app/options/run-request.js';
@@ -9,7 +10,6 @@ import type { History } from '../../history/history.js';
 import { findLogs } from '../../history/import/store.js';
 import { HistoryError } from '../../history/io/errors.js';
 import type { Report } from '../../report/report.js';
-import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../app/assignment/input-settings.js';
 import {
   type AssignmentFlags,
   assignmentOutputArgs,

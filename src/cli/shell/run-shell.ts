@@ -1,3 +1,4 @@
+import { readTextArgument } from '../../app/assignment/read-text.js';
 import { EXIT } from '../../app/exit-code.js';
 import type { CheckedDeployment } from '../../app/live/live-deployment.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
@@ -5,7 +6,6 @@ import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
-import { readTextArgument } from '../../app/assignment/read-text.js';
 import type { CliConsole } from '../console.js';
 import { contextOf } from '../console.js';
 import { openReports } from '../output/report-files.js';

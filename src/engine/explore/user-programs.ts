@@ -32,7 +32,7 @@ export function hasStallableNodes(scenario: Pick<Scenario, 'nodes' | 'simulator'
  * nothing to replace, or no reference implementation.
  */
 export function withReferencePrograms(scenario: Scenario): Scenario | undefined {
-  if (scenario.definition.program === undefined) return undefined;
+  if (scenario.definition.program === undefined || scenario.program !== undefined) return undefined;
   const { client, ...rest } = scenario;
   if (client === undefined && scenario.nodes.every(({ run }) => 'reference' in run)) return undefined;
   return { ...rest, nodes: scenario.nodes.map(({ id }) => ({ id, run: { reference: true } })) };

@@ -20,6 +20,7 @@ import { countPlannedOperations } from './drivers/scenario-driver.js';
 import { earlyStopReason, findUnmetExpectations, stuckReason } from './expectations.js';
 import { hasAdminClient } from './header.js';
 import { ownCheckersOf } from './open-system.js';
+import { checkProgramRun } from './program/check-program.js';
 import type { RunResult, UnmetExpectation } from './result.js';
 import { warnUnreachedStalls } from './stall-plan.js';
 import { findUnsupportedFeature } from './unsupported-features.js';
@@ -36,6 +37,24 @@ export function checkRun(
   onProgress?: (text: string) => void,
   budget?: TimeBudget,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
+  const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
+  const { checks, verdict, unmet } = scenario.program
+    ? { ...checkProgramRun(scenario, history, budget), unmet: [] }
+    : checkOperations(scenario, history, stopped, overrides, onProgress, budget);
+  const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
+  // An `unknown` verdict caused by an aborted run does not satisfy a scenario that expects `unknown`.
+  const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
+  return { checks, unmet, verdict, asExpected };
+}
+
+function checkOperations(
+  scenario: Scenario,
+  history: History,
+  stopped: string | undefined,
+  overrides: CheckOverrides,
+  onProgress: ((text: string) => void) | undefined,
+  budget: TimeBudget | undefined,
+): Pick<RunResult, 'checks' | 'unmet' | 'verdict'> {
   const { checkers = [] } = overrides;
   const own = ownCheckersOf(scenario.definition);
   const listed = [
@@ -50,12 +69,7 @@ export function checkRun(
   ];
   const requests = withInvariantsCheck(listed, history);
   const checks = runCheckers(history, requests, onProgress, budget);
-  const { verdict, unmet } = decideVerdict({ history, requests, checks, scenario, stopped }, overrides);
-  const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
-  const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
-  // An `unknown` verdict caused by an aborted run does not satisfy a scenario that expects `unknown`.
-  const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
-  return { checks, unmet, verdict, asExpected };
+  return { checks, ...decideVerdict({ history, requests, checks, scenario, stopped }, overrides) };
 }
 
 /** A history whose checkers have run. */

@@ -2,6 +2,7 @@ import { ADMIN_CLIENT } from '../../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT, WORKLOAD_REVISION } from '../../history/header.js';
 import { traitsOf } from '../../history/traits.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
+import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
 import { VERSION } from '../../support/package-root.js';
 import type { System } from '../../systems/api/system.js';
 import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
@@ -18,7 +19,9 @@ export function createRunHeader(
   where: Pick<Header, 'run' | 'host' | 'identities' | 'native'>,
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
-  const groups = system.groups?.(scenario.config, nodes);
+  // Only the input of a whole program describes its bank.
+  const bank = scenario.program ? undefined : system;
+  const groups = bank?.groups?.(scenario.config, nodes);
   const { harness, services } = traitsOf(system.spec);
   const recorded = recordSystem(system);
   return {
@@ -32,7 +35,7 @@ export function createRunHeader(
     ...recorded,
     ...(scenario.tolerates && { spec: { ...recorded.spec, tolerates: faultModelOf(scenario) } }),
     config: scenario.config,
-    accounts: system.accounts(scenario.config, nodes),
+    accounts: bank?.accounts(scenario.config, nodes) ?? {},
     ...(groups && { groups }),
     nodes,
     clients: [...scenarioClients(scenario), ...(hasAdminClient(scenario) ? [ADMIN_CLIENT] : [])],
@@ -72,6 +75,11 @@ export function scenarioClients(scenario: Scenario): string[] {
 export function scenarioProcesses(scenario: Scenario): PlannedNode[] {
   const { nodes, client } = scenario;
   return [...nodes, ...(client === undefined ? [] : scenarioClients(scenario).map((id) => ({ id, run: client })))];
+}
+
+/** Returns what a host must run if the scenario is of a whole program. */
+export function wholeProgramOf({ program, nodes: [node] }: Scenario): WholeProgram | undefined {
+  return program && 'command' in node!.run ? { ...program, command: node.run.command } : undefined;
 }
 
 /** Returns the IDs of the nodes that use stdio. */

@@ -11,6 +11,7 @@ import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
+import { openRealProgram } from '../../runtime/program/real-program.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -18,7 +19,7 @@ import { ScenarioError } from '../scenario/scenario-error.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
-import { createRunHeader, needsBroker, scenarioProcesses } from './header.js';
+import { createRunHeader, needsBroker, scenarioProcesses, wholeProgramOf } from './header.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { withOutsideSystem } from './outside.js';
 import { sinkRecorderFactory } from './recording.js';
@@ -232,6 +233,8 @@ async function runProcesses(
   ).catch((error: Error) => {
     throw new RunNotStartedError(error.message);
   });
+  const whole = wholeProgramOf(scenario);
+  const program = whole && openRealProgram(whole, folder, dispatch, runner.abort);
   const ticker = setInterval(() => {
     runner.flush();
     if (!runner.awaitsMembers()) reportProgress(runner.progress(), onProgress);
@@ -239,6 +242,7 @@ async function runProcesses(
   try {
     runner.start({
       ...processes,
+      program,
       members: outside?.members?.attach(dispatch, processes.now),
       schedule: (time, action) => processes.schedule(time, guard(action)),
     });
@@ -249,6 +253,7 @@ async function runProcesses(
   } finally {
     clearInterval(ticker);
     signal?.removeEventListener('abort', interrupt);
+    await program?.close();
     await processes.close();
   }
   if (failure !== undefined) throw failure.error;

@@ -12,12 +12,13 @@ import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
+import { createProgramSimulator } from '../../runtime/program/simulated-program.js';
 import type { System } from '../../systems/api/system.js';
 import { faultModelOf } from '../scenario/conditions.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
-import { createRunHeader, scenarioProcesses } from './header.js';
+import { createRunHeader, scenarioProcesses, wholeProgramOf } from './header.js';
 import { runsNatively } from './native-nodes.js';
 import { findAdapterNeeds } from './outside.js';
 import { sinkRecorderFactory } from './recording.js';
@@ -138,9 +139,12 @@ export function startSimulation(
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
     hasLegacyClocks: predatesRevision(scenario, 3),
   };
+  const program = wholeProgramOf(scenario);
   const simulator = plan
     ? createClusterSimulator({ plan, config: scenario.config, ...findAdapterNeeds(scenario) }, options, runner.listener)
-    : createSimulator(options, runner.listener);
+    : program
+      ? createProgramSimulator(scenario.nodes[0]!.id, program, options, runner.listener)
+      : createSimulator(options, runner.listener);
   try {
     runner.start(simulator);
   } catch (error) {

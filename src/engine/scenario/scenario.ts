@@ -6,6 +6,8 @@ import type { MembersPlan } from '../../runtime/members/api/members.js';
 import type { DurationDistribution } from '../../runtime/node-api/duration.js';
 import type { ListedStall } from '../../runtime/node-api/stalls.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
+import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
+import type { InputSettings } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
 import type { ReshardOptions } from '../../systems/reshard/problem.js';
 import type { SimulatorChoice } from './simulator-choice.js';
@@ -29,9 +31,11 @@ export interface Scenario {
   client?: { command: string[] };
   /** The system's configuration, validated and with defaults filled in. */
   config: Record<string, unknown>;
-  /** Exactly one of `workload` and `steps` is set. */
+  /** Exactly one of `workload`, `steps` and `program` is set. */
   workload?: ScenarioWorkload;
   steps?: ScenarioStep[];
+  /** Set if the command of the only node is a whole program. */
+  program?: Omit<WholeProgram, 'command'> & { settings: InputSettings; timeout: number };
   /** Set while a live run is in progress. Its steps are not known yet, so this lists the clients that they may use. */
   live?: { clients: string[]; hasAdmin: boolean };
   /** The optional features that the nodes must support, such as `migration`. Absent if there are none. */

@@ -7,6 +7,7 @@ import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
 import { joinWithAnd } from '../../support/format-text.js';
+import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { formatThroughput } from '../benchmark/render.js';
 import { measurePacedThroughput } from '../benchmark/throughput.js';
@@ -51,7 +52,7 @@ export function renderTerminalReport(
   const sections = [
     formatResult(report, layout),
     formatHeading(report, layout),
-    history === undefined
+    history === undefined || report.isWholeProgram
       ? []
       : [
           ...formatStatistics(history, layout),
@@ -168,9 +169,11 @@ export function formatHeadline(report: Report, layout: TextLayout): string[] {
     if (unmet.length > 0) details.push(`The run also has ${pluralize(unmet.length, 'unmet expectation')}.`);
   }
   const qualifier = kind !== 'missed' && onTrust.length > 0 ? ' (black box)' : '';
-  const text = endSentence(kind === 'pass' ? describePass(report) : summary);
+  const [sentence, ...output] = report.isWholeProgram ? splitMessageLines(summary) : [summary];
+  const text = output.length > 0 ? sentence! : endSentence(kind === 'pass' ? describePass(report) : summary);
   return [
     ...formatLabeledLine(kind, `${label}${qualifier}`, text, layout),
+    ...output.map((line) => `${' '.repeat(RESULT_INDENT)}${escapeTerminal(line)}`),
     ...details.flatMap((detail) => formatDetail(detail, layout)),
   ];
 }

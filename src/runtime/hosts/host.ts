@@ -7,6 +7,7 @@ import type { Envelope } from '../node-api/envelope.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
 import type { MemberHost } from './member-host.js';
+import type { ProgramHost } from './program-host.js';
 
 /**
  * Runs node programs, either as OS processes or in the simulator. A host transports bytes, starts and stops
@@ -17,6 +18,8 @@ export interface Host {
   readonly kind: 'sim' | 'nats';
   /** Present if the system has `members`. Its nodes are then the adapters of the members with the same names. */
   readonly members?: MemberHost | undefined;
+  /** Present if the only node is a whole program. */
+  readonly program?: ProgramHost | undefined;
   /** Returns monotonic real or virtual time since the host was created, in ns. */
   now(): number;
   /** Calls `action` at `time` (ns) or as soon as possible afterward. Actions with equal times run in call order. */

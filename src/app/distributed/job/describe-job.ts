@@ -48,6 +48,7 @@ function describePrograms({ nodes }: Scenario): JobDescription['programs'] {
 /** Returns the reason why every worker would refuse a scenario, or undefined if there is none. */
 export function whyNotDistributable(scenario: ScenarioSource): string | undefined {
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
+  if (scenario.program !== undefined) return 'workers do not run whole programs.';
   const { definition, generator } = scenario;
   // Templates read the resolved configuration, in which one key may derive from another.
   const setups = hasConfigTemplates(definition) ? (generator?.setups ?? []) : [];

@@ -39,6 +39,7 @@ const FIELD_ORIGINS = {
   members: 'worker',
   isRecorded: 'never',
   live: 'never',
+  program: 'never',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
 
 type DataField = {

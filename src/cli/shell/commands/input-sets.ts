@@ -1,6 +1,6 @@
+import { readTextArgument } from '../../../app/assignment/read-text.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { readTextArgument } from '../../../app/assignment/read-text.js';
 import type { ShellSession } from '../session.js';
 import { parseFileArgument, type ShellCommand } from './shell-command.js';
 

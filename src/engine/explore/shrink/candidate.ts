@@ -53,6 +53,8 @@ export interface CandidateBase {
   revision?: number | undefined;
   /** The user's client, which a scenario file cannot name. */
   client?: Scenario['client'];
+  /** The key `program`, which replaces the steps. */
+  program?: unknown;
 }
 
 /** Converts a candidate to the document of a scenario file. */
@@ -77,7 +79,9 @@ export function candidateToDocument(
     revision: base.revision ?? WORKLOAD_REVISION,
     nodes: nodesToDocument(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),
-    steps: [...(isSequence ? steps : [{ together: steps }]), ...end],
+    ...(base.program
+      ? { program: base.program }
+      : { steps: [...(isSequence ? steps : [{ together: steps }]), ...end] }),
     ...(isNonEmpty(rest.network) && { network: rest.network }),
     ...(isNonEmpty(rest.faults) && { faults: rest.faults }),
     ...(base.tolerates !== undefined && { tolerates: base.tolerates }),

@@ -19,7 +19,11 @@ export function formatShrunkScenario(
   { rule, summary, document, originalOperations, operations, faults }: ShrunkScenario,
   source: Scenario,
 ): string {
-  const size = `${pluralize(operations, 'operation')}${faults === 0 ? '' : ` and ${pluralize(faults, 'fault')}`}`;
+  const size = source.program
+    ? document.stalls === 'random'
+      ? 'random stalls'
+      : pluralize(faults, 'stall')
+    : `${pluralize(operations, 'operation')}${faults === 0 ? '' : ` and ${pluralize(faults, 'fault')}`}`;
   const reduction =
     operations < originalOperations
       ? `shrunk from ${pluralize(originalOperations, 'operation')} to ${size}`

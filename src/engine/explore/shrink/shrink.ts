@@ -1,6 +1,6 @@
-import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { searchHostOf } from '../../run/host-traits.js';
@@ -33,6 +33,7 @@ import { extractOperations, freezeRandomFaults } from './freeze.js';
 import { type RemovalTrial, tryRemovals } from './necessity.js';
 import { SEARCH_STRATEGY } from './search-passes.js';
 import { showsAfterHealing, withPatienceOf, withShortWaits } from './short-waits.js';
+import { STALL_STRATEGY } from './stalls.js';
 import { applyPasses, type ShrinkStrategy } from './strategy.js';
 
 /** The result of shrinking a failing run. */
@@ -125,7 +126,11 @@ export async function shrink(
     let deadline: number | undefined;
     return { isOver: () => hasPassed((deadline ??= now() + timeoutMs * CHECK_TIME_SHARE)) };
   }
-  const strategy = searchHostOf(original.definition, true).hasCostlyRuns ? EVIDENCE_STRATEGY : SEARCH_STRATEGY;
+  const strategy = original.program
+    ? STALL_STRATEGY
+    : searchHostOf(original.definition, true).hasCostlyRuns
+      ? EVIDENCE_STRATEGY
+      : SEARCH_STRATEGY;
   const isUserProgram = hasUserPrograms(original);
   const hurried = keepsWaits ? undefined : withShortWaits(original, rule);
   const quickFailure = hurried && reproduceFailure(hurried, rule, createCheckBudget());
@@ -135,7 +140,7 @@ export async function shrink(
   const failure = isHurried ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
-  const { checks, tolerates } = scenario.source as ScenarioFields;
+  const { checks, tolerates, program } = scenario.source as ScenarioFields;
   const base: CandidateBase = {
     name: scenario.name,
     system: scenario.definition,
@@ -144,6 +149,7 @@ export async function shrink(
     simulator: scenario.simulator,
     revision: scenario.workloadRevision,
     client: scenario.client,
+    program,
   };
   const originalOperations = extractOperations(log).length;
   const declaredFaults = ((scenario.source as ScenarioFields).faults as ScenarioFields[]) ?? [];

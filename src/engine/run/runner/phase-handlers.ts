@@ -7,6 +7,7 @@ import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { hasAdminClient } from '../header.js';
 import { patienceOf } from '../patience.js';
+import { superviseProgram } from '../program/supervise-program.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { createRoundReader } from './agreed-reads.js';
@@ -57,8 +58,11 @@ export interface PhaseHandler {
 
 /** Starts the members of a cluster, then all nodes and client processes, and waits until they have replied to `init`. */
 const starting: PhaseHandler = {
-  enter: ({ components: { members, supervisor } }) =>
-    members ? members.startAll(supervisor.startAll) : supervisor.startAll(),
+  enter({ run, components: { members, supervisor } }) {
+    if (run.host.program) superviseProgram(run, run.host.program);
+    else if (members) members.startAll(supervisor.startAll);
+    else supervisor.startAll();
+  },
   onAllReady: ({ run }) => run.advanceTo('working'),
   isWaitingFor: ({ supervisor }, id) => supervisor.isUnavailable(id),
 };

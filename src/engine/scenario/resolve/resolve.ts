@@ -18,6 +18,7 @@ import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
 import { resolveOutsideAndMembers } from './outside.js';
+import { resolveProgram } from './program.js';
 import { resolveStalls } from './stalls.js';
 import { resolveClientIds, resolveSteps } from './steps.js';
 import { resolveTargets } from './targets.js';
@@ -37,7 +38,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const nodes = resolveNodeIds(document, traits, members);
   const hasAdmin = hasResharding(document);
   const clients = [...resolveClientIds(document, nodes), ...(hasAdmin ? [ADMIN_CLIENT] : [])];
-  const config = resolveConfig(document, system, nodes);
+  // A whole program is one node, which the configuration of its bank does not describe.
+  const config = 'program' in value ? undefined : resolveConfig(document, system, nodes);
   const accounts = config && system ? Object.keys(system.accounts(config, nodes)) : undefined;
   const groups = config && system?.groups?.(config, nodes);
   const known = groups && holdersOf({ groups, nodes, spec: system!.spec });
@@ -102,7 +104,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const delaysReorder = traits.delaysReorder && (mayReorder === true || predatesRevision({ workloadRevision }, 3));
   const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
   const targets = resolveTargets(document, checks);
-  const simulator = value.simulator as Scenario['simulator'];
+  const plannedNodes = resolveNodes(document, nodes, system);
+  const program = resolveProgram(document, system, plannedNodes);
+  const simulator = program ? 'native' : (value.simulator as Scenario['simulator']);
   const stalls = resolveStalls(document, nodes);
 
   // The title is recorded with the source, because a history does not keep the file's name.
@@ -114,10 +118,11 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     definition: system!,
     seed: (value.seed as number | undefined) ?? 1,
     host: (value.host as Scenario['host'] | undefined) ?? 'any',
-    nodes: resolveNodes(document, nodes, system),
+    nodes: plannedNodes,
     config: config ?? {},
     ...(workload && { workload }),
     ...(steps && { steps }),
+    ...(program && { program }),
     ...(features.length > 0 && { features }),
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
@@ -202,7 +207,7 @@ function requireWorkloadOrSteps(document: ScenarioDocument): void {
       expected: 'one of the two',
     });
   }
-  if (!('workload' in document.value) && !('steps' in document.value) && !hasMisspelledSection(document)) {
+  if (!['workload', 'steps', 'program'].some((key) => key in document.value) && !hasMisspelledSection(document)) {
     document.report({
       path: [],
       message: 'the scenario has neither a workload nor steps',

@@ -8,6 +8,7 @@ import { faultsSchema, stepFaultSchema } from './faults.js';
 import { limitsSchema, NETWORK_SCHEMA } from './network.js';
 import { nodesSchema } from './nodes.js';
 import { OUTSIDE_SCHEMA } from './outside.js';
+import { PROGRAM_SCHEMA } from './program.js';
 import { STALLS_SCHEMA } from './stalls.js';
 import { FINALLY_SCHEMA, stepsSchema } from './steps.js';
 import { TARGETS_SCHEMA } from './targets.js';
@@ -108,6 +109,7 @@ function topLevelSchema(
       enum: Object.keys(BANK_LEVEL_NAMES),
       default: 'linearizable',
     },
+    program: PROGRAM_SCHEMA,
     finally: FINALLY_SCHEMA,
     network: NETWORK_SCHEMA,
     outside: OUTSIDE_SCHEMA,

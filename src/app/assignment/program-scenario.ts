@@ -1,0 +1,97 @@
+import { basename } from 'node:path';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
+import { SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
+import { parseScenario } from '../../engine/scenario/parse.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import type { AppContext } from '../context.js';
+import { type ExploredScenario, type ExploreHooks, exploreScenario } from '../explore/explore-scenario.js';
+import { flagOfOption, type OptionName, PROGRAM_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../options/option-table.js';
+import { formatOptions, type RunRequest } from '../options/run-request.js';
+import { createOutputDirectory } from '../reports/output-paths.js';
+import { ensureNodeCommandRunnable } from '../run/node-programs.js';
+import { planRuns } from '../run/plan-runs.js';
+import { type CompletedRun, rerunArguments, runAndReport } from '../run/run-one.js';
+import { saveScenarioDocument } from '../scenario-files.js';
+import { splitCommand } from '../split-command.js';
+import { UsageError } from '../usage-error.js';
+import { parseInputSettings } from './input-settings.js';
+import { readTextArgument } from './read-text.js';
+
+/** These concern nodes, clients and brokers, which a whole program brings itself. */
+const EXCLUDED_OPTIONS = [...PROGRAM_OPTIONS, 'nats', 'external', 'minOk'] as const;
+/** A run starts several interpreters, so it takes about a second. */
+const DEFAULT_SEEDS = 100;
+
+/** Returns whether the request is for a whole program. Throws UsageError if it has only options that go with one. */
+export function wantsWholeProgram(
+  request: { [Name in OptionName]?: unknown },
+  dependents: readonly OptionName[] = [],
+): boolean {
+  if (request.program !== undefined) return true;
+  const stray = (['programOutput', 'programTimeout', ...dependents] as const).find((one) => request[one] !== undefined);
+  if (stray === undefined) return false;
+  throw new UsageError((nameOf) => `${nameOf(flagOfOption(stray))} requires ${nameOf('--program')}.`);
+}
+
+/** Runs the program of `--program` once, and checks its output. Throws UsageError or AssignmentInputError. */
+export function runWholeProgram(system: unknown, request: RunRequest, context: AppContext): Promise<CompletedRun> {
+  const [planned] = planRuns([buildProgramScenario(system, request)], request, context);
+  const source = ['--system', String(system), ...formatOptions(request.flags, [...WHOLE_PROGRAM_OPTIONS, 'config'])];
+  return runAndReport(planned, rerunArguments(planned, request, source), request, context);
+}
+
+/** Simulates that program with many seeds. Like the search of a system, it stops at the first failure and shrinks it. */
+export function exploreWholeProgram(
+  system: unknown,
+  request: RunRequest,
+  context: AppContext,
+  hooks?: ExploreHooks,
+): Promise<ExploredScenario> {
+  const scenario = buildProgramScenario(system, request);
+  createOutputDirectory(request.out);
+  // The report gives a command for each failing seed, which needs a file.
+  const file = saveScenarioDocument(scenario, request.out, 'program');
+  const { failFast = true, shrink = true, seeds = request.for === undefined ? DEFAULT_SEEDS : undefined } = request;
+  const search = { ...request, failFast, shrink, seeds, config: undefined };
+  return exploreScenario({ ...scenario, file }, search, context, hooks);
+}
+
+function buildProgramScenario(name: unknown, request: RunRequest): Scenario {
+  const { program, input: file, programOutput: output, programTimeout } = request;
+  const banks = Object.values(SYSTEMS).filter(({ readOutput }) => readOutput !== undefined);
+  const system = banks.find((bank) => bank.name === name);
+  if (system === undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--program')} needs the system of its assignment: ${banks.map((bank) => bank.name).join(', ')}.`,
+    );
+  if (file === undefined || file === '-')
+    throw new UsageError((nameOf) => `${nameOf('--program')} requires ${nameOf('--input')} with the path of a file.`);
+  const excluded =
+    request.checkers.length > 0 ? 'checkers' : EXCLUDED_OPTIONS.find((one) => request[one] !== undefined);
+  if (excluded !== undefined)
+    throw new UsageError(
+      (nameOf) => `${nameOf(flagOfOption(excluded))} cannot be combined with ${nameOf('--program')}.`,
+    );
+  const command = splitCommand(program!, '--program');
+  ensureNodeCommandRunnable(command, 'program');
+  const { sets, ...config } = parseInputSettings(system, request);
+  const { text } = readTextArgument('--input', file, 'a file');
+  // A mistake in the input must not look like one of the program.
+  system.readInput!(text, file, { ...config, sets });
+  const document = {
+    scenario: `program on ${basename(file)}`.slice(0, 200),
+    system: system.name,
+    nodes: { count: 1, run: { command, transport: 'stdio' } },
+    ...(Object.keys(config).length > 0 && { config }),
+    program: { name: basename(file), input: text, sets, output, timeout: programTimeout && `${programTimeout}ms` },
+  };
+  try {
+    return parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT);
+  } catch (error) {
+    // The positions in a scenario that the user never wrote would only confuse.
+    if (!(error instanceof ScenarioError)) throw error;
+    throw new UsageError((nameOf) => `${nameOf('--program')} cannot be run: ${error.problems[0]!.message}.`);
+  }
+}

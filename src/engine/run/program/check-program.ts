@@ -1,0 +1,82 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import type { TimeBudget } from '../../../../checkers/core/checker.js';
+import { createCheckerRequest, runCheckers } from '../../../../checkers/core/run-checkers.js';
+import { computeRunVerdict, type RunVerdict } from '../../../../checkers/core/run-verdict.js';
+import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
+import type { History } from '../../../history/history.js';
+import { comparedValuesOf, setComparedValues } from '../../../history/import/warnings.js';
+import { PROGRAM_OUTPUT_FILE } from '../../../runtime/program/program-io.js';
+import { AssignmentInputError } from '../../../systems/api/assignment.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { earlyStopReason } from '../expectations.js';
+import { qualifyImportedChecks } from '../imported-checks.js';
+import { convertOutput } from './output-history.js';
+
+const QUOTED_LINES = 8;
+
+export interface CheckedProgram {
+  checks: Verdict[];
+  verdict: RunVerdict;
+}
+
+/** Checks the run of a whole program: that it exited normally, and then its output, as `check --output` does. */
+export function checkProgramRun(scenario: Scenario, history: History, budget?: TimeBudget): CheckedProgram {
+  const [row] = rowsOfKind(history, 'run', 'output');
+  const { text, tail } = row === undefined ? {} : (history.body(row) as { text?: unknown; tail?: unknown });
+  const requests = [createCheckerRequest('protocol')];
+  const [protocol] = runCheckers(history, requests);
+  if (protocol!.verdict === 'fail') {
+    const checks = [{ ...protocol!, violations: protocol!.violations.map((one) => withLastLines(one, tail)) }];
+    return { checks, verdict: withoutExercise(computeRunVerdict(checks, requests, history), []) };
+  }
+  const stopped = earlyStopReason(history);
+  if (stopped !== undefined || typeof text !== 'string') return undecided(stopped ?? 'the program did not finish');
+  const { input, output: file, settings } = scenario.program!;
+  if (file !== undefined && text === '') return undecided(`the program exited without writing anything to ${file}`);
+  let printed: History;
+  try {
+    const outputs = [{ file: PROGRAM_OUTPUT_FILE, text }];
+    const inputText = { file: input.name, text: input.text };
+    const readOutput = scenario.definition.readOutput!;
+    printed = convertOutput({ readOutput, inputText, outputs, settings, displayName: PROGRAM_OUTPUT_FILE }, []);
+  } catch (error) {
+    if (error instanceof AssignmentInputError) return undecided(`the output cannot be read: ${error.message}`);
+    throw error;
+  }
+  setComparedValues(history, comparedValuesOf(printed)!);
+  return checkOutput(printed, row!, budget);
+}
+
+/** `row` is the event of the run that holds the output. A violation cites it, because `printed` is not saved. */
+function checkOutput(printed: History, row: number, budget: TimeBudget | undefined): CheckedProgram {
+  const requests = printed.header.checks;
+  const checks = qualifyImportedChecks(printed, runCheckers(printed, requests, undefined, budget));
+  const verdict = computeRunVerdict(checks, requests, printed);
+  const cite = ({ details: _details, steps, ...violation }: Violation): Violation => ({
+    ...violation,
+    events: [row],
+    steps: steps.map((step) => ({ ...step, events: [row] })),
+  });
+  return {
+    checks: checks.map(({ certificate: _certificate, ...check }) => ({
+      ...check,
+      violations: check.violations.map(cite),
+    })),
+    verdict: withoutExercise(verdict, verdict.remarks),
+  };
+}
+
+/** The harness performs no operations, so there are none to account for. */
+function withoutExercise({ exercise: _exercise, ...verdict }: RunVerdict, remarks: string[]): RunVerdict {
+  return { ...verdict, remarks };
+}
+
+function withLastLines(violation: Violation, tail: unknown): Violation {
+  if (typeof tail !== 'string' || tail === '') return violation;
+  const lines = tail.split('\n').slice(-QUOTED_LINES);
+  return { ...violation, summary: [`${violation.summary} Its last output:`, ...lines].join('\n') };
+}
+
+function undecided(because: string): CheckedProgram {
+  return { checks: [], verdict: { verdict: 'unknown', because, notExercised: [], remarks: [], onTrust: [] } };
+}

@@ -1,0 +1,53 @@
+import { createBoundedLog } from '../hosts/process/bounded-log.js';
+import { LOG_TAIL_BYTES, trimLogTail } from '../hosts/process/output-file.js';
+import { MAX_PROGRAM_OUTPUT, type ProgramEnd } from '../hosts/program-host.js';
+import type { WholeProgram } from '../node-api/whole-program.js';
+
+const INPUT_PLACEHOLDER = '{input}';
+
+/** The name of the checked output in a run's folder. */
+export const PROGRAM_OUTPUT_FILE = 'output.txt';
+
+/** Returns the program's arguments, and the file that must be its stdin. */
+export function placeInput({ command }: WholeProgram, path: string): { argv: string[]; stdin: string } {
+  const isNamed = command.some((word) => word.includes(INPUT_PLACEHOLDER));
+  return {
+    argv: command.map((word) => word.replaceAll(INPUT_PLACEHOLDER, () => path)),
+    stdin: isNamed ? '/dev/null' : path,
+  };
+}
+
+export interface OutputCollector {
+  add(source: 'stdout' | 'stderr' | 'file', bytes: Buffer): void;
+  read(): Pick<ProgramEnd, 'output' | 'tail'>;
+  /** Returns the files for the run's folder. */
+  listFiles(): { file: string; text: string }[];
+}
+
+/** Keeps the program's result and its last lines, in bounded memory. */
+export function createOutputCollector({ output: file }: WholeProgram): OutputCollector {
+  const result: Buffer[] = [];
+  const beginning: Buffer[] = [];
+  const log = createBoundedLog((bytes) => beginning.push(bytes));
+  let size = 0;
+  let tail = Buffer.alloc(0);
+  return {
+    add(source, bytes) {
+      if (source !== 'file') {
+        tail = Buffer.concat([tail, bytes]).subarray(-LOG_TAIL_BYTES);
+        log.append(Buffer.from(bytes));
+      }
+      if (source !== (file === undefined ? 'stdout' : 'file')) return;
+      size += bytes.length;
+      if (size <= MAX_PROGRAM_OUTPUT) result.push(Buffer.from(bytes));
+    },
+    read: () => ({
+      output: size > MAX_PROGRAM_OUTPUT ? undefined : Buffer.concat(result).toString(),
+      tail: trimLogTail(tail.toString(), tail.length === LOG_TAIL_BYTES),
+    }),
+    listFiles: () => [
+      { file: PROGRAM_OUTPUT_FILE, text: Buffer.concat(result).toString() },
+      { file: 'program.log', text: Buffer.concat([...beginning, log.ending()]).toString() },
+    ],
+  };
+}
