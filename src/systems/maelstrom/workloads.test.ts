@@ -91,10 +91,10 @@ test('a final read is complete only if it reflects the acknowledged adds', () =>
   });
   const deltas = [ended('ok', { delta: 4 }), ended('info', { delta: -3 }), ended('fail', { delta: 1 })];
   const counter = MAELSTROM_SYSTEMS['pn-counter'].finalRead!;
-  expect([0, 1, 2, 3, 4, 5].filter((value) => counter.isComplete!({ value }, deltas))).toEqual([1, 4]);
+  expect([0, 1, 2, 3, 4, 5].filter((value) => counter.isComplete!({ value }, deltas, {}))).toEqual([1, 4]);
   const adds = [ended('ok', { element: 0 }), ended('info', { element: 1 })];
   const set = MAELSTROM_SYSTEMS['g-set'].finalRead!;
-  expect([[], [1], [0]].map((value) => set.isComplete!({ value }, adds))).toEqual([false, false, true]);
+  expect([[], [1], [0]].map((value) => set.isComplete!({ value }, adds, {}))).toEqual([false, false, true]);
 });
 
 test.each([
