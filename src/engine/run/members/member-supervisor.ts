@@ -1,13 +1,8 @@
 import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
-import {
-  ADAPTER_LOAD_TIMEOUT,
-  type AdapterCall,
-  type AdapterReply,
-} from '../../../runtime/members/api/adapter-protocol.js';
+import { ADAPTER_LOAD_TIMEOUT } from '../../../runtime/members/api/adapter-protocol.js';
 import { type MemberFault, memberTimeoutOf } from '../../../runtime/members/api/members.js';
-import { listTerminalMembers } from '../../../runtime/members/cluster-layout.js';
 import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -17,7 +12,8 @@ import { createEventTiming, type EventTiming } from './event-timing.js';
 import { createLeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
-import { aimsAtLeader, chooseProbeRequest, listMembersWithPorts, listStartStages } from './startup-plan.js';
+import { createMemberReadiness } from './readiness.js';
+import { aimsAtLeader, listStartStages } from './startup-plan.js';
 
 /**
  * Manages the servers of a cluster on any host. It uses only the host's clock, so a simulation of it is deterministic.
@@ -40,23 +36,8 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   reviewAdapter(): void;
 }
 
-/** One attempt at a condition. `remaining` is the time left of `members.timeout`, in ns. `observed` is a failure that the host has seen. */
-type Condition = (remaining: number, then: (reply: AdapterReply & { observed?: string }) => void) => void;
-
-const RETRY_INTERVAL = 100e6;
 const EVENT_INTERVAL = 50e6;
 const WATCH_INTERVAL = 200e6;
-/** A query to a member that is paused or cut off may never return. */
-const CALL_TIMEOUT = 5e9;
-/** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
-const LAST_CALL = 2e9;
-const LISTEN_TIMEOUT = 3e9;
-
-/** A recovery is not timed while a fault is active. A fault may wait for a step that waits for the recovery, so that has a limit. */
-const MAX_EXTENSIONS = 10;
-
-/** Returns the pause before the next attempt at a condition. Attempts cost CPU time, so a long wait gets fewer per second. */
-const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floor(waited / 10));
 
 export function createMemberSupervisor(
   run: RunContext,
@@ -66,20 +47,17 @@ export function createMemberSupervisor(
   hasActiveFault: () => boolean,
 ): MemberSupervisor {
   const plan = run.scenario.members!;
-  const { now, lagTime = () => 0 } = run.host;
+  const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
   const active = new Set<MemberFault>();
   /** How many faults have ended, but wait for the cluster to recover. */
   let recovering = 0;
   let faultCount = 0;
   let hooks = { leader: false, recovered: false };
-  let probeRequest = chooseProbeRequest(run);
   let hasStarted = false;
   let isWatching = false;
   let hasExit = false;
   let hasReviewed = false;
-  /** The most members that were seen to listen at once. */
-  let listeners: string[] = [];
 
   const isOver = () => !isPhaseBefore(run.phase(), 'stopping');
   const after = (delay: number, action: () => void) =>
@@ -92,12 +70,25 @@ export function createMemberSupervisor(
     isDisturbed: () => active.size + recovering > 0 || hasExit,
     onMistake: blameAdapter,
   });
-  const states = createMemberStates(host, listStartStages(plan), whenListening);
+  const states: MemberStates = createMemberStates(host, listStartStages(plan), (...args) =>
+    readiness.whenListening(...args),
+  );
   const { shards } = run.header.spec.members!;
   const watchPorts = { call: adapter.call, isRunning: states.isRunning, report, abort: run.abort };
   const leaders = shards
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
     : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
+  const readiness = createMemberReadiness(run, host, {
+    states,
+    leaders,
+    call: adapter.call,
+    isOver,
+    after,
+    whenApplied,
+    hasActiveFault,
+    hooks: () => hooks,
+    hasStarted: () => hasStarted,
+  });
 
   const memberCount = plan.nodes.length + run.header.spec.members!.others.length;
   const stopFlood = (member: string, why: string) =>
@@ -144,118 +135,20 @@ export function createMemberSupervisor(
     after(WATCH_INTERVAL, keepPolling);
   }
 
-  function whenListening(members: string[], isWanted: () => boolean, then: () => void): void {
-    whenApplied(() => {
-      if (!isWanted()) return;
-      if (members.every(states.isRunning) && areListening(members)) then();
-      else after(RETRY_INTERVAL, () => whenListening(members, isWanted, then));
-    });
-  }
-
-  /** This makes no connection, because a program may take its first one for a peer's. */
-  function areListening(members: readonly string[]): boolean {
-    const listening = host.listListening();
-    return listMembersWithPorts(plan).every((name) => !members.includes(name) || listening.includes(name));
-  }
-
-  // Opening a console shows nothing, and without a probe a request may overtake a real process. A member may never listen, so this ends anyway.
-  const haveHadTimeToListen: Condition = (remaining, then) => {
-    const awaited = isRealTime && probeRequest === undefined ? plan.nodes : listTerminalMembers(plan);
-    const isReady = hooks.recovered || areListening(awaited);
-    then(isReady || remaining <= Math.max(0, timeout - LISTEN_TIMEOUT) ? {} : { observed: 'It does not listen' });
-  };
-
-  const succeeds =
-    (call: AdapterCall, limit: number): Condition =>
-    (remaining, then) =>
-      adapter.call(call, Math.min(limit, Math.max(remaining, LAST_CALL)), then);
-  // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
-  const isPrepared = succeeds({ hook: 'prepare' }, Infinity);
-  const isRecovered = succeeds({ hook: 'recovered' }, CALL_TIMEOUT);
-
-  const areAllStarted: Condition = (_remaining, then) => {
-    const awaited = states.awaited();
-    if (awaited.length === 0) whenApplied(() => then({}));
-    else then({ observed: `${awaited.join(', ')} must listen first (members.startOrder)` });
-  };
-
-  // The numbers are compared, because a standby may take the place of the only member that listened.
-  const listenAgain: Condition = (_remaining, then) => {
-    const current = host.listListening();
-    if (current.length >= listeners.length) return then({});
-    const member = listeners.find((one) => !current.includes(one))!;
-    then({ member, observed: 'It no longer listens on any of its ports' });
-  };
-
-  const answers: Condition = (remaining, then) => {
-    if (probeRequest === undefined) return then({});
-    adapter.call({ hook: 'probe', request: probeRequest }, run.scenario.limits.timeout + LAST_CALL, (reply) => {
-      if (hasStarted || !reply.isReachable || remaining > 0) return then(reply);
-      // This adapter may throw until something has been written, so the workload starts anyway.
-      probeRequest = undefined;
-      then({});
-    });
-  };
-
-  /** Waits for each condition in turn, for `members.timeout` each. */
-  function waitFor(
-    [condition, ...rest]: readonly Condition[],
-    isPointless: () => boolean,
-    then: (problem?: string, member?: string) => void,
-  ): void {
-    if (condition === undefined) return then();
-    let deadline = now() - lagTime() + timeout;
-    const latest = deadline + MAX_EXTENSIONS * timeout;
-    const attempt = (): void => {
-      if (isPointless()) return then();
-      if (hasStarted && hasActiveFault()) deadline = Math.min(latest, now() - lagTime() + timeout);
-      const remaining = deadline - (now() - lagTime());
-      condition(remaining, ({ error, observed, member }) => {
-        if (isOver()) return;
-        if ((error ?? observed) === undefined) waitFor(rest, isPointless, then);
-        else if (remaining > 0 || isPointless()) after(pauseAfter(timeout - remaining), attempt);
-        // Faults have used up all extensions, so the members have not had a whole timeout without one.
-        else if (deadline === latest) then();
-        else
-          then(
-            `within ${timeout / 1e9} s (members.timeout). ${observed ?? `The adapter last failed ${error}`}`,
-            member,
-          );
-      });
-    };
-    attempt();
-  }
-
   function startServers(needsLeader: boolean, then: () => void): void {
-    const haveLeaders = (hooks.leader ? leaders : []).map(
-      ({ ask }): Condition =>
-        (_remaining, done) =>
-          ask((error) => done(needsLeader && error ? { error } : {})),
-    );
-    const haveClaims: Condition = (remaining, done) => {
-      if (hooks.leader || !needsLeader || leaders.every((leader) => leader.isKnown())) return done({});
-      if (remaining > 0) return done({ error: 'to name a leader' });
-      run.abort(
-        `a fault is aimed at the leader or a follower, but the adapter has no function "leader", and no member reported a "lead" event within ${timeout / 1e9} s (members.timeout)`,
-      );
-    };
     states.startAll();
     keepReadingEvents();
-    waitFor(
-      [areAllStarted, haveHadTimeToListen, isPrepared, isRecovered, answers, ...haveLeaders, haveClaims],
-      () => false,
-      (problem) => {
-        if (problem !== undefined)
-          return run.abort(`the cluster did not become ready ${problem}\n${host.explainNoService()}`);
-        host.finishStartup();
-        whenApplied(() => {
-          hasStarted = true;
-          for (const [member, executables] of Object.entries(host.executables()))
-            run.record({ v: 'run', k: 'member-ready', body: JSON.stringify({ member, executables }) });
-          then();
-        });
-      },
-    );
+    readiness.waitForStart(needsLeader, (problem) => {
+      if (problem !== undefined)
+        return run.abort(`the cluster did not become ready ${problem}\n${host.explainNoService()}`);
+      host.finishStartup();
+      whenApplied(() => {
+        hasStarted = true;
+        for (const [member, executables] of Object.entries(host.executables()))
+          run.record({ v: 'run', k: 'member-ready', body: JSON.stringify({ member, executables }) });
+        then();
+      });
+    });
   }
 
   function exited(member: string, why: string): void {
@@ -270,8 +163,7 @@ export function createMemberSupervisor(
     const faultsBefore = faultCount;
     // The wait begins anew after a later fault, and an exit is a violation already.
     const isPointless = () => active.size > 0 || faultCount > faultsBefore || hasExit;
-    const conditions = [areAllStarted, listenAgain, isRecovered, ...(hooks.recovered ? [] : [answers])];
-    waitFor(conditions, isPointless, (problem, member = 'the cluster') => {
+    readiness.waitForRecovery(isPointless, (problem, member = 'the cluster') => {
       if (problem === undefined) return then();
       const why = `${member} did not recover from a fault ${problem}`;
       const isChecked = run.header.checks.some(({ name }) => name === 'progress');
@@ -347,8 +239,7 @@ export function createMemberSupervisor(
     },
     begin(fault, onBegun) {
       const finishMeasuring = host.measure?.(fault);
-      const listening = host.listListening();
-      if (listening.length >= listeners.length) listeners = listening;
+      readiness.noteListeners();
       faultCount++;
       active.add(fault);
       changeFaults(fault, onBegun);

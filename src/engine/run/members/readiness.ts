@@ -1,0 +1,166 @@
+import type { MemberHost } from '../../../runtime/hosts/member-host.js';
+import type { AdapterCall, AdapterReply } from '../../../runtime/members/api/adapter-protocol.js';
+import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import { listTerminalMembers } from '../../../runtime/members/cluster-layout.js';
+import type { RunContext } from '../runner/run-context.js';
+import type { LeaderWatch, LeaderWatchPorts } from './leader-watch.js';
+import type { MemberStates } from './member-states.js';
+import { chooseProbeRequest, listMembersWithPorts } from './startup-plan.js';
+
+/** Waits until the members serve requests, at the start and after a fault. */
+export interface MemberReadiness {
+  whenListening(members: string[], isWanted: () => boolean, then: () => void): void;
+  waitForStart(needsLeader: boolean, then: OnWaited): void;
+  /** Called before a fault, so that the recovery can wait for as many members to listen again. */
+  noteListeners(): void;
+  waitForRecovery(isPointless: () => boolean, then: OnWaited): void;
+}
+
+/** `problem` says what did not happen in time, and `member` to whom, if that is known. */
+type OnWaited = (problem?: string, member?: string) => void;
+
+export interface MemberReadinessPorts extends Pick<LeaderWatchPorts, 'call'> {
+  states: MemberStates;
+  leaders: readonly LeaderWatch[];
+  /** Returns which of these functions the adapter has. */
+  hooks(): { leader: boolean; recovered: boolean };
+  hasStarted(): boolean;
+  hasActiveFault(): boolean;
+  /** Once this is true, `after` and `whenApplied` drop their actions. */
+  isOver(): boolean;
+  after(delay: number, action: () => void): void;
+  whenApplied(action: () => void): void;
+}
+
+/** One attempt at a condition. `remaining` is the time left of `members.timeout`, in ns. `observed` is a failure that the host has seen. */
+type Condition = (remaining: number, then: (reply: AdapterReply & { observed?: string }) => void) => void;
+
+const RETRY_INTERVAL = 100e6;
+/** A query to a member that is paused or cut off may never return. */
+const CALL_TIMEOUT = 5e9;
+/** The last call may overrun `members.timeout` by this much, so that its real error is reported. */
+const LAST_CALL = 2e9;
+const LISTEN_TIMEOUT = 3e9;
+
+/** A recovery is not timed while a fault is active. A fault may wait for a step that waits for the recovery, so that has a limit. */
+const MAX_EXTENSIONS = 10;
+
+/** Returns the pause before the next attempt at a condition. Attempts cost CPU time, so a long wait gets fewer per second. */
+const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floor(waited / 10));
+
+export function createMemberReadiness(run: RunContext, host: MemberHost, ports: MemberReadinessPorts): MemberReadiness {
+  const { states, leaders, hooks, hasStarted, hasActiveFault, isOver, after, whenApplied } = ports;
+  const plan = run.scenario.members!;
+  const { now, lagTime = () => 0 } = run.host;
+  const timeout = memberTimeoutOf(plan.members);
+  const isRealTime = run.host.kind !== 'sim';
+  let probeRequest = chooseProbeRequest(run);
+  /** The most members that were seen to listen at once. */
+  let listeners: string[] = [];
+
+  function whenListening(members: string[], isWanted: () => boolean, then: () => void): void {
+    whenApplied(() => {
+      if (!isWanted()) return;
+      if (members.every(states.isRunning) && areListening(members)) then();
+      else after(RETRY_INTERVAL, () => whenListening(members, isWanted, then));
+    });
+  }
+
+  /** This makes no connection, because a program may take its first one for a peer's. */
+  function areListening(members: readonly string[]): boolean {
+    const listening = host.listListening();
+    return listMembersWithPorts(plan).every((name) => !members.includes(name) || listening.includes(name));
+  }
+
+  // Opening a console shows nothing, and without a probe a request may overtake a real process. A member may never listen, so this ends anyway.
+  const haveHadTimeToListen: Condition = (remaining, then) => {
+    const awaited = isRealTime && probeRequest === undefined ? plan.nodes : listTerminalMembers(plan);
+    const isReady = hooks().recovered || areListening(awaited);
+    then(isReady || remaining <= Math.max(0, timeout - LISTEN_TIMEOUT) ? {} : { observed: 'It does not listen' });
+  };
+
+  const succeeds =
+    (call: AdapterCall, limit: number): Condition =>
+    (remaining, then) =>
+      ports.call(call, Math.min(limit, Math.max(remaining, LAST_CALL)), then);
+  // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
+  const isPrepared = succeeds({ hook: 'prepare' }, Infinity);
+  const isRecovered = succeeds({ hook: 'recovered' }, CALL_TIMEOUT);
+
+  const areAllStarted: Condition = (_remaining, then) => {
+    const awaited = states.awaited();
+    if (awaited.length === 0) whenApplied(() => then({}));
+    else then({ observed: `${awaited.join(', ')} must listen first (members.startOrder)` });
+  };
+
+  // The numbers are compared, because a standby may take the place of the only member that listened.
+  const listenAgain: Condition = (_remaining, then) => {
+    const current = host.listListening();
+    if (current.length >= listeners.length) return then({});
+    const member = listeners.find((one) => !current.includes(one))!;
+    then({ member, observed: 'It no longer listens on any of its ports' });
+  };
+
+  const answers: Condition = (remaining, then) => {
+    if (probeRequest === undefined) return then({});
+    ports.call({ hook: 'probe', request: probeRequest }, run.scenario.limits.timeout + LAST_CALL, (reply) => {
+      if (hasStarted() || !reply.isReachable || remaining > 0) return then(reply);
+      // This adapter may throw until something has been written, so the workload starts anyway.
+      probeRequest = undefined;
+      then({});
+    });
+  };
+
+  /** Waits for each condition in turn, for `members.timeout` each. */
+  function waitFor([condition, ...rest]: readonly Condition[], isPointless: () => boolean, then: OnWaited): void {
+    if (condition === undefined) return then();
+    let deadline = now() - lagTime() + timeout;
+    const latest = deadline + MAX_EXTENSIONS * timeout;
+    const attempt = (): void => {
+      if (isPointless()) return then();
+      if (hasStarted() && hasActiveFault()) deadline = Math.min(latest, now() - lagTime() + timeout);
+      const remaining = deadline - (now() - lagTime());
+      condition(remaining, ({ error, observed, member }) => {
+        if (isOver()) return;
+        if ((error ?? observed) === undefined) waitFor(rest, isPointless, then);
+        else if (remaining > 0 || isPointless()) after(pauseAfter(timeout - remaining), attempt);
+        // Faults have used up all extensions, so the members have not had a whole timeout without one.
+        else if (deadline === latest) then();
+        else
+          then(
+            `within ${timeout / 1e9} s (members.timeout). ${observed ?? `The adapter last failed ${error}`}`,
+            member,
+          );
+      });
+    };
+    attempt();
+  }
+
+  function waitForStart(needsLeader: boolean, then: OnWaited): void {
+    const haveLeaders = (hooks().leader ? leaders : []).map(
+      ({ ask }): Condition =>
+        (_remaining, done) =>
+          ask((error) => done(needsLeader && error ? { error } : {})),
+    );
+    const haveClaims: Condition = (remaining, done) => {
+      if (hooks().leader || !needsLeader || leaders.every((leader) => leader.isKnown())) return done({});
+      if (remaining > 0) return done({ error: 'to name a leader' });
+      run.abort(
+        `a fault is aimed at the leader or a follower, but the adapter has no function "leader", and no member reported a "lead" event within ${timeout / 1e9} s (members.timeout)`,
+      );
+    };
+    const isServing = [areAllStarted, haveHadTimeToListen, isPrepared, isRecovered, answers];
+    waitFor([...isServing, ...haveLeaders, haveClaims], () => false, then);
+  }
+
+  return {
+    whenListening,
+    waitForStart,
+    noteListeners() {
+      const listening = host.listListening();
+      if (listening.length >= listeners.length) listeners = listening;
+    },
+    waitForRecovery: (isPointless, then) =>
+      waitFor([areAllStarted, listenAgain, isRecovered, ...(hooks().recovered ? [] : [answers])], isPointless, then),
+  };
+}
