@@ -62,6 +62,8 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
   const spec = readSystemSpec('snapshot-bank');
   const events: string[] = [];
   const model = createSnapshotScriptModel();
+  const isInitiatorLine = (line: SnapshotOutputLine) => parseInitiatorLine(line) !== undefined;
+  const printsInitiators = lines.some(isInitiatorLine);
   let snapshots = 0;
   /** The members when the last snapshot started. */
   let members: number[] = [];
@@ -153,10 +155,10 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
   }
 
   function readInitiator(node: number): void {
-    const line = takeExpectedLine(
-      `"Started by Node ${node}"`,
-      (candidate) => parseInitiatorLine(candidate) !== undefined,
-    );
+    const expected = `"Started by Node ${node}"`;
+    // Looking for a line that the program never prints would skip the results of later commands.
+    if (!printsInitiators) reportError(`BeginSnapshot must print ${expected}, but the output has no such line`);
+    const line = printsInitiators ? takeExpectedLine(expected, isInitiatorLine) : undefined;
     const initiator = line === undefined ? node : parseInitiatorLine(line);
     if (initiator !== node)
       reportError(`the script starts a snapshot at node ${node}, but the output names node ${initiator}`, line!.line);
@@ -198,7 +200,7 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
   ): SnapshotOutputLine | undefined {
     for (let next = lines[0]; next !== undefined; next = lines[0]) {
       if (matches(next)) return lines.shift();
-      const belongsToLaterCommand = parseInitiatorLine(next) !== undefined || isSnapshotHeading(next);
+      const belongsToLaterCommand = isInitiatorLine(next) || isSnapshotHeading(next);
       const isExtra = parseReceiptLine(next) !== undefined || isSendErrorLine(next);
       if (belongsToLaterCommand) break;
       const hint = isExtra ? ': ReceiveAll, CollectState and successful sends print nothing' : '';

@@ -125,7 +125,10 @@ describe('rejects an output with', () => {
     expect(violationsAfter((output) => output.replace('---Node states', '10 Transfer 100\n---Node states'))).toEqual([
       'protocol/misprint: expected "---Node states", found "10 Transfer 100": ReceiveAll, CollectState and successful sends print nothing.',
     ]);
-    expect(violationsAfter((output) => output.replace('Started by Node 2\n', ''))).toContain(
+    expect(violationsAfter((output) => output.replace('Started by Node 2\n', ''))).toEqual([
+      'protocol/misprint: BeginSnapshot must print "Started by Node 2", but the output has no such line.',
+    ]);
+    expect(violationsAfter((output) => output.replace('Started', '2 Transfer 400\nStarted'))).toContain(
       'protocol/misprint: expected "Started by Node 2", found "2 Transfer 400": ReceiveAll, CollectState and successful sends print nothing.',
     );
     expect(violationsAfter((output) => output.replace('ERR_SEND\n', ''))).toEqual([
