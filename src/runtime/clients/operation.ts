@@ -13,6 +13,8 @@ interface OperationBase {
    * which node a workload contacts, and which nodes are queried at the end if the outcome is unknown.
    */
   arguments: object;
+  /** The values of the arguments that a step may omit. */
+  constants?: Readonly<Record<string, unknown>>;
   /** Maps each argument that names a node to the argument that names an account which that node must hold. */
   contacts?: Readonly<Record<string, string>>;
   /** The argument that names the cluster to contact. Without it, that is the owner of the first account. */

@@ -193,6 +193,9 @@ function resolveArguments(
   }
   const known: Record<string, readonly string[]> = { node: nodes, account: accounts, cluster: Object.keys(groups) };
   const resolved = { ...args };
+  // Checkers read the arguments from the history, so it must also have those that the step omits.
+  for (const [name, value] of Object.entries(system?.operations[operation]?.constants ?? {}))
+    if (!Object.hasOwn(args, name)) resolved[name] = value;
   for (const [name, { format, items }] of Object.entries(schema?.properties ?? {})) {
     const noun = String((items as RawMap | undefined)?.format ?? format);
     const names = known[noun];

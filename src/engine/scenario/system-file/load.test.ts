@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { GenerationContext, SingleRequestOperation } from '../../../runtime/clients/operation.js';
 import type { System } from '../../../systems/api/system.js';
+import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { CHECKER_REGISTRY } from '../../run/open-system.js';
+import { parseScenario } from '../parse.js';
 import { ScenarioError } from '../scenario-error.js';
 import { loadSystemFile } from './load.js';
 
@@ -126,6 +128,14 @@ test('unique values differ across operations and within lists', () => {
   const [ones, lists] = [drawMany(system, 'one', 40), drawMany(system, 'many', 40)];
   const values = ones.flatMap(({ a }, ordinal) => (ordinal % 2 === 0 ? a : lists[ordinal]!.a));
   expect(new Set(values).size).toBe(80);
+});
+
+test('a step has the constant arguments that it omits', () => {
+  const systems = { mine: load('name: mine\noperations: {pay: {args: {amount: 5, fee: 1}}}') };
+  const text =
+    'scenario: s\nsystem: mine\nnodes: {count: 1, run: {command: [node]}}\nsteps: [{client: c1, do: {pay: {fee: 2}}}]';
+  const { steps } = parseScenario(text, 's.yaml', { ...SCENARIO_CONTEXT, systems });
+  expect(JSON.stringify(steps)).toContain('"arguments":{"fee":2,"amount":5}');
 });
 
 test('an operation may use other names on the wire', () => {

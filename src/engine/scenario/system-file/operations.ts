@@ -74,6 +74,7 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
     operations[name] = {
       says,
       arguments: args.schema,
+      constants: args.constants,
       ...(readOnly !== undefined && { readOnly }),
       ...(request !== name && { requestType: request }),
       draw: (context) => args.generator.generate(startGeneration(context, stride)) as Fields,
