@@ -271,7 +271,9 @@ export function formatExploreCoverage({
     ...(faults > 0 ? [pluralize(faults, 'fault')] : []),
     pluralize(events, 'event'),
   ];
-  return `${counts.join(', ')}; ${formatThousands(tally.pass)} of ${pluralize(tally.runs, 'run')} passed; ${seconds.toFixed(1)} s, ${formatRate(tally.runs, seconds)}`;
+  // The harness sees no operations or messages of a whole program.
+  const covered = scenario.program ? 'the output of each run' : counts.join(', ');
+  return `${covered}; ${formatThousands(tally.pass)} of ${pluralize(tally.runs, 'run')} passed; ${seconds.toFixed(1)} s, ${formatRate(tally.runs, seconds)}`;
 }
 
 function formatOrders({ orders, orderSample }: Exploration): string {
