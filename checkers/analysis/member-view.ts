@@ -1,3 +1,4 @@
+import type { Header } from '../../src/history/header.js';
 import type { History, Kind, Process } from '../../src/history/history.js';
 import { createMemberNamer, createMessageMatcher, MEMBER_MESSAGE_KINDS } from '../../src/history/member-messages.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
@@ -191,12 +192,22 @@ function endIncarnations({ base, incarnations, columns }: ViewBuilder, events: r
   }
 }
 
+/** A course bank offers the event for a request of the lock, but its rules on overlap need only enters and leaves. */
+function withoutUnusedRequest(header: Header, { events }: Pick<MemberEvidence, 'events'>): Header {
+  const { mutualExclusion, evidence } = header.spec;
+  if (mutualExclusion === undefined || evidence === undefined) return header;
+  const { request, enter, leave, ...others } = mutualExclusion;
+  const isUsed = Object.keys(others).length > 0 || [...events.values()].some(({ body }) => body!.kind === request);
+  return isUsed ? header : { ...header, spec: { ...header.spec, mutualExclusion: { enter, leave } } };
+}
+
 function assembleView(builder: ViewBuilder, evidence: Omit<MemberEvidence, 'recorded'>): MemberView {
   const { base, kinds, processes, types, participants, bodies, firstOwnTx, ownTxNames } = builder;
   const texts = new Map([...bodies].map(([row, body]) => [row, Buffer.from(JSON.stringify(body))]));
   return {
     ...base,
     ...builder.columns,
+    header: withoutUnusedRequest(base.header, evidence),
     ...{ kinds, processes, types, participants },
     readings: new Map(),
     memberEvidence: { ...evidence, recorded: base },

@@ -78,6 +78,12 @@ const RELEASES = { ...SECTIONS.mutualExclusion, messages: { request: 'request', 
 test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
   ['sections that time orders', inOrder(section('n1', 0, 10), section('n2', 11, 20)), /^pass/],
   [
+    "sections without a course bank's optional request",
+    inOrder(section('n1', 0, 10), section('n2', 11, 20)),
+    /^pass/,
+    { mutualExclusion: { ...SECTIONS.mutualExclusion, request: 'request' }, evidence: {} },
+  ],
+  [
     'an overlap of 1 ms in the event files',
     inOrder(section('n1', 0, 10), section('n2', 9, 20)),
     /^fail physical-overlap/,
