@@ -1,9 +1,9 @@
-import { listFaultKinds } from '../../history/fault-kinds.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
+import { listFaultKinds } from '../../history/fault-kinds.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { SearchSetup, System } from '../../systems/api/system.js';
 import { type AppContext, createSilentContext } from '../context.js';
@@ -88,11 +88,7 @@ async function exploreGenerated(
   if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure')) return reportPilot();
   const profile = measure();
   if (Object.keys(profile.diskCalls).length === 0)
-    refuseFaultKinds(
-      faults,
-DISK_KINDS,
-      'the nodes did not use their disks in the pilot runs',
-    );
+    refuseFaultKinds(faults, DISK_KINDS, 'the nodes did not use their disks in the pilot runs');
   const source = { ...pilot, generator: { setups, profile, faults } };
   const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks, findNeeds);
   const hidesFailure = stop !== undefined && (explored.code === EXIT.asExpected || explored.code === EXIT.undecided);

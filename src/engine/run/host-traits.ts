@@ -13,7 +13,12 @@ export interface HostTraits {
   faultHost: FaultHost;
 }
 
-const SIMULATOR: HostTraits = { repeatsRuns: true, showsMessages: true, hasCostlyRuns: false, faultHost: 'simulatedNodes' };
+const SIMULATOR: HostTraits = {
+  repeatsRuns: true,
+  showsMessages: true,
+  hasCostlyRuns: false,
+  faultHost: 'simulatedNodes',
+};
 
 const REAL_SERVERS: HostTraits = {
   repeatsRuns: false,

@@ -109,7 +109,6 @@ function topLevelSchema(
       enum: Object.keys(BANK_LEVEL_NAMES),
       default: 'linearizable',
     },
-    program: PROGRAM_SCHEMA,
     finally: FINALLY_SCHEMA,
     network: NETWORK_SCHEMA,
     outside: OUTSIDE_SCHEMA,
@@ -125,6 +124,7 @@ function topLevelSchema(
     checks: checksSchema(registries),
     expect: expectationSchema(registries),
     targets: TARGETS_SCHEMA,
+    program: PROGRAM_SCHEMA,
     recorded: {
       description:
         'Whether the expect of each step is a result that was observed, rather than intended. Operations that never succeed then make the verdict unknown, as they do without expect.',

@@ -133,7 +133,7 @@ test('unique values differ across operations and within lists', () => {
 test('a step has the constant arguments that it omits', () => {
   const systems = { mine: load('name: mine\noperations: {pay: {args: {amount: 5, fee: 1}}}') };
   const text =
-    'scenario: s\nsystem: mine\nnodes: {count: 1, run: {command: [node]}}\nsteps: [{client: c1, do: {pay: {fee: 2}}}]';
+    'scenario: s\nsystem: mine\nnodes: {count: 1, run: {command: [node]}}\nsteps: [{client: c1, at: n1, do: {pay: {fee: 2}}}]';
   const { steps } = parseScenario(text, 's.yaml', { ...SCENARIO_CONTEXT, systems });
   expect(JSON.stringify(steps)).toContain('"arguments":{"fee":2,"amount":5}');
 });
