@@ -148,10 +148,14 @@ function listMissingEvidence({ header }: History, verdicts: readonly Verdict[]):
   const isDecided = (name: string) =>
     verdicts.some(({ checker, verdict }) => checker === name && verdict !== 'unknown');
   const missing = Object.entries(header.spec.evidence ?? {}).filter(([name]) => !isDecided(name));
+  // The reason itself varies between seeds, so a search would not show it.
+  const isUnclear = (name: string) =>
+    verdicts.some(({ checker, reason }) => checker === name && (reason === 'ambiguous' || reason === 'bad-evidence'));
+  const advise = ([name, evidence]: [string, string]) =>
+    isUnclear(name) ? 'The events are unclear: "run --verbose" says why' : `That could be checked if ${evidence}`;
   return Array.from(
-    groupByKey(missing, ([, evidence]) => evidence),
-    ([evidence, checks]) =>
-      `not checked: ${checks.map(([name]) => name).join(', ')}. That could be checked if ${evidence}`,
+    groupByKey(missing, advise),
+    ([advice, checks]) => `not checked: ${checks.map(([name]) => name).join(', ')}. ${advice}`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { SECTION_READERS } from '../../../../checkers/analysis/mapping.js';
 import { type Checker, CheckerError } from '../../../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker } from '../../../../checkers/core/custom-checker.js';
 import { CHECKERS, isReservedCheckerName } from '../../../../checkers/registry.js';
@@ -21,10 +22,11 @@ const BASIC_CHECKS = ['protocol', 'progress'];
 /** Compiles `checks` into the fields of a spec, and loads the system's own checkers. */
 export function compileChecks(
   source: SystemFileSource,
-  { checks = ['default'] }: SystemDocument,
+  document: SystemDocument,
   system: Pick<System, 'spec' | 'operations'>,
   base: System | undefined,
 ): Pick<SystemSpec, 'checks' | 'checkOptions' | 'promises'> & { checkers: CustomChecker[]; listed: string[] } {
+  const { checks = ['default'] } = document;
   const listed = new Map<string, ListedChecker>();
   const checkOptions = { ...base?.spec.checkOptions };
   const checkers: CustomChecker[] = [];
@@ -54,7 +56,10 @@ export function compileChecks(
   const inherited = checks.includes('default') ? (base?.spec.checks ?? []) : [];
   const names = [...new Set([...inherited, ...listed.keys(), ...BASIC_CHECKS])];
   const { evidence = {} } = system.spec;
-  const promises = [...listed.values()]
+  const implied = listImpliedChecks(document, system.spec).filter(
+    (name) => name in evidence && inherited.includes(name) && !listed.has(name),
+  );
+  const promises = [...listed.values(), ...implied.map((name) => CHECKERS[name]!)]
     .filter(({ name }) => !BASIC_CHECKS.includes(name) && (!base?.spec.checks.includes(name) || name in evidence))
     .map((checker) => promiseOf(checker, Object.keys(system.operations), evidence[checker.name]));
   return {
@@ -64,6 +69,18 @@ export function compileChecks(
     checkers,
     listed: [...listed.keys()],
   };
+}
+
+/** The sections of a course bank whose checks every run with an update can decide. */
+const BINDING_SECTIONS = ['mutualExclusion', 'lamportClock', 'hashChain'] as const;
+
+/** Returns the checks that a file asks for by writing their section, or a pattern for one of its events. */
+function listImpliedChecks(document: SystemDocument, spec: SystemSpec): string[] {
+  const printed: unknown[] = Object.keys(document.members?.prints ?? {});
+  const isPrinted = (section: object = {}) => Object.values(section).some((kind) => printed.includes(kind));
+  return BINDING_SECTIONS.filter((section) => document[section] !== undefined || isPrinted(spec[section])).map(
+    (section) => SECTION_READERS[section]![0]!,
+  );
 }
 
 /** A check that the file lists is a property of the system, so a run that cannot decide it does not pass. */
