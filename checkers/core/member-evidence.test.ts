@@ -252,7 +252,7 @@ test.each<[string, Report[], RegExp, string?]>([
   expect(check('hash-chain', reports, { hashChain: { append: 'block', profile } })).toMatch(expected);
 });
 
-test.each([undefined, 7])('a posting whose tx is %s accuses nobody', (tx) => {
+test.each([undefined, 7])('a posting whose tx is %s is no violation', (tx) => {
   const reports: Report[] = [[0, 'n1', 'post', { tx, account: 1, change: 3 }]];
   expect(check('exactly-once', reports, { postings: { post: 'post' } })).toMatch(
     /^unknown .*"tx" of a client's request/,

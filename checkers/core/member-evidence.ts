@@ -28,7 +28,7 @@ export function checkWithMemberEvents(checker: Checker, history: History, check:
 
 /**
  * Finds the members' events that checkers would misread. Unlike a node, a member has not promised to follow a contract. The
- * mistake may be in a pattern or a name of the system file, so these leave rules unchecked and accuse nobody.
+ * mistake may be in a pattern or a name of the system file, so these leave rules unchecked instead of failing them.
  */
 export function findMemberDefects(history: History): EvidenceDefect[] {
   const evidence = memberEvidenceOf(history);
