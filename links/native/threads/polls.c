@@ -6,7 +6,7 @@
 // All of this depends only on counts, so it happens at the same instruction in every run.
 #include "calls/calls.h"
 
-#define LONGEST_NAP (20 * MILLISECOND)
+#define LONGEST_POLL_NAP (20 * MILLISECOND)
 // A nap lasts this share of the time for which the thread has polled, which bounds how late it notices a change.
 enum { NAP_DIVISOR = 16 };
 // These count the locks since the last stop. The intervals are multiples of the locks in one turn of any short loop.
@@ -85,7 +85,7 @@ static void follow_counters(const Thread *thread) {
 
 static void take_nap(Thread *thread) {
   if (thread->polls_since == 0) thread->polls_since = shared->now;
-  hold(thread, shared->now + MIN(MAX((shared->now - thread->polls_since) / NAP_DIVISOR, 100 * MICROSECOND), LONGEST_NAP));
+  hold(thread, shared->now + MIN(MAX((shared->now - thread->polls_since) / NAP_DIVISOR, 100 * MICROSECOND), LONGEST_POLL_NAP));
 }
 
 bool count_lock(Thread *thread) {
