@@ -115,7 +115,7 @@ testNatively('printed lines convict a member that ignores the lock', async () =>
   expect(await run(lockProject('careless'), '--sim')).toMatch(/^FAIL mutual-exclusion/);
 });
 
-testNatively('a wrong pattern for leaving accuses nobody', async () => {
+testNatively('a wrong pattern for leaving does not fail', async () => {
   expect(await run(lockProject('plain', { unlocked: 'leaving the' }), '--sim')).toMatch(
     /^UNKNOWN.*members\.prints\.unlocked.*"Leaving the critical section"/,
   );
