@@ -36,6 +36,7 @@ export function createProgramSimulator(
     ...createNativeLinkCommand(program.command, launch),
     server: {
       canStall: true,
+      stallsBriefly: true,
       files: { [INPUT_TEXT]: program.input.text },
       outputs: [OUTPUT_COPY, STDERR],
       onOutput: (index: number, bytes: Buffer) => collector.add(index === 0 ? 'file' : 'stderr', bytes),

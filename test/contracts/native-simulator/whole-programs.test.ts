@@ -13,7 +13,7 @@ const SCRIPT = join(PACKAGE_ROOT, 'specs/snapshot-bank/golden/original-example.t
 const folder = mkdtempSync(join(tmpdir(), 'whole-programs-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const master = (words: string) => `python3 -S ${TESTDATA}/master.py ${words}`;
+const master = (words: string) => `python3 -ES ${TESTDATA}/master.py ${words}`;
 const flagsOf = (command: string, input = SCRIPT) => ['--input', input, '--program', command, '--out', folder];
 
 async function call(args: string[]) {
@@ -62,8 +62,12 @@ testNatively('only a file that this run wrote is checked', async () => {
 });
 
 testNatively('a search passes a correct program, and shrinks a race to a scenario that fails again', async () => {
+  // Schedules depend on paths and on the interpreter's build. With this many chances, most seeds hit the race on any machine.
+  const input = join(folder, 'exchanges.txt');
+  const exchanges = 'Send 1 2 3\nSend 2 1 4\nReceive 2 1\nReceive 1 2\n'.repeat(10);
+  writeFileSync(input, `StartMaster\nCreateNode 1 50\nCreateNode 2 50\n${exchanges}KillAll\n`);
   const explore = (mode: string, seeds: string) =>
-    call(['explore', 'snapshot-bank', ...flagsOf(master(mode)), '--first-seed', '1', '--seeds', seeds, '--jobs', '2']);
+    call(['explore', 'snapshot-bank', ...flagsOf(master(mode), input), '--first-seed', '1', '--seeds', seeds]);
   expect((await explore('ok', '4')).code).toBe(0);
   const { code, out } = await explore('race', '30');
   expect(code).toBe(1);

@@ -94,7 +94,7 @@ function createMachine(
       sockets.attach(interrupt);
       const lost = volatileFiles.get(context.disk);
       if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
-      questions = createQuestionHandler(seed, stalls!, context.isHealed);
+      questions = createQuestionHandler(seed, stalls!, context.isHealed, command.server?.stallsBriefly);
       return encodeSettings({
         server: command.server,
         seed,

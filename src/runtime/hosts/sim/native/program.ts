@@ -28,6 +28,8 @@ export interface NativeServer {
   /** Receives the path of each program and library that is loaded. */
   onCode?(path: string): void;
   canStall?: boolean;
+  /** Whether its processes also have the stalls of brief-stalls.ts. */
+  stallsBriefly?: boolean;
 }
 
 /** Worker processes inherit this variable, so they build nothing. */

@@ -2,6 +2,7 @@ import { createStallSites, type StallSite } from '../../../node-api/stall-sites.
 import type { LinkStalls } from '../../../node-api/stalls.js';
 import { type Frame, integerArgument, malformedFrame } from '../lockstep/frames.js';
 import type { Answerer } from '../lockstep/link-process.js';
+import { createBriefStalls, SENDING_CALLS } from './brief-stalls.js';
 import { findCodeSites } from './code/code-sites.js';
 import { createGilHandovers, findGilRole, type GilRole } from './gil-handovers.js';
 
@@ -42,7 +43,12 @@ const QUESTION_INTERVAL = 1e6;
 const NO_STALL = { payload: Buffer.from('0') };
 const NEVER_AGAIN = { payload: Buffer.from('-') };
 
-export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: () => boolean): QuestionHandler {
+export function createQuestionHandler(
+  seed: number,
+  plan: LinkStalls,
+  isHealed: () => boolean,
+  stallsBriefly = false,
+): QuestionHandler {
   const findSite = createStallSites(seed, plan, LIBRARY_FACTOR);
   // These two are so frequent that they stall as rarely as a library's lines.
   const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex' || name === 'write');
@@ -51,8 +57,12 @@ export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: 
   const hotSites = new Set<StallSite>();
   const handovers = createGilHandovers(seed, plan);
   const gilRoles = new Map<StallSite, GilRole>();
-  /** Handovers replace the other stalls, which would add to their share of the time. */
-  const isArmed = (site: StallSite) => (gilRoles.size > 0 ? gilRoles.has(site) : site.canStall());
+  const sendingCalls = stallsBriefly ? SENDING_CALLS : [];
+  const briefStalls = createBriefStalls(seed, plan);
+  const briefSites = new Set(briefStalls && sendingCalls.map(siteOfCall));
+  /** Handovers replace the ordinary stalls, which would add to their share of the time. */
+  const hasLongStalls = (site: StallSite) => (gilRoles.size > 0 ? gilRoles.has(site) : site.canStall());
+  const isArmed = (site: StallSite) => briefSites.has(site) || hasLongStalls(site);
   let firstAskedAt: number | undefined;
 
   function listInstructions(path: string): Buffer {
@@ -83,14 +93,15 @@ export function createQuestionHandler(seed: number, plan: LinkStalls, isHealed: 
       hotSites.add(site);
     if (isHealed() || hotSites.has(site) || !isArmed(site)) return NEVER_AGAIN;
     const [usualLength, role] = [site.pass(time), gilRoles.get(site)];
-    const length = role === undefined ? usualLength : handovers!(role, time);
+    const longLength = role === undefined ? (gilRoles.size > 0 ? 0 : usualLength) : handovers!(role, time);
+    const length = longLength || (briefSites.has(site) ? briefStalls!(site.at, site.passes) : 0);
     if (length === 0) return NO_STALL;
     const frame: Frame = { words: ['stall', String(site.passes), String(length)], payload: Buffer.from(site.at) };
     return { payload: Buffer.from(String(length)), frame };
   }
 
   return {
-    stallCalls: STALL_CALLS.filter((name) => siteOfCall(name).canStall()),
+    stallCalls: [...new Set([...STALL_CALLS, ...sendingCalls])].filter((name) => isArmed(siteOfCall(name))),
     answer(question) {
       const { words, payload } = question;
       if (words[1] === 'code') return { payload: listInstructions(payload.toString()) };
