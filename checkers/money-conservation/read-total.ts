@@ -90,7 +90,7 @@ function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read |
     const [cause, ...causeSteps] = explainHalfTransfer(bank, read, read.total - total) ?? [];
     return [
       nameLikelyCause(
-        `${read.client} read a total of ${read.total} across all accounts, ${difference}. The total must be ${total}, ${basis}.`,
+        `${read.client} read a total of ${read.total} across all accounts, ${difference}. The total must be ${total}, ${basis}, so the transactions are not serializable.`,
         cause,
       ),
       step(`${first?.client} reads a total of ${total}`, first?.row),
