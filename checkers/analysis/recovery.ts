@@ -44,6 +44,11 @@ export function isFinalAnswerCode(code: unknown): boolean {
   return FINAL_ANSWERS.includes(code);
 }
 
+/** Whether an error says only that the request was not served. An adapter reports its timeouts and exceptions so. */
+export function isUnavailableCode(code: unknown): boolean {
+  return UNAVAILABLE.includes(code);
+}
+
 /**
  * Whether no request and no state gives a healthy system a reason to decline an operation. An error such as "precondition
  * failed" then only passes on a failure of the node's own store.
@@ -122,5 +127,5 @@ function classifyOutcomes(history: History): Uint8Array {
 function classifyError(code: unknown, mayDecline: boolean): number {
   if (mayDecline && isFinalAnswerCode(code)) return SERVED;
   if (Number(code) >= FIRST_OWN_CODE) return OWN_ERROR;
-  return UNAVAILABLE.includes(code) ? WAS_UNAVAILABLE : OTHER_ERROR;
+  return isUnavailableCode(code) ? WAS_UNAVAILABLE : OTHER_ERROR;
 }

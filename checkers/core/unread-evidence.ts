@@ -1,10 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { truncateText } from '../../src/support/format-text.js';
-import { firstAbove } from '../../src/support/numbers.js';
-import { rowsOfKind } from '../analysis/event-index.js';
 import { finalDisagreementsOf } from '../analysis/final-disagreements.js';
-import { nodeAt } from '../analysis/incarnations.js';
+import { readLastErrors } from '../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
 import { warnSilentReplicas } from '../invariants/convergence.js';
@@ -106,19 +104,4 @@ function findUnavailableData(history: History): UnreadEvidence[] {
     }));
   }
   return [...found.values()];
-}
-
-/** Returns the body of the last error that each unsuccessful operation got, also for those of the harness. */
-function readLastErrors(history: History): Map<number, Record<string, unknown>> {
-  const { invoke, end, ending } = clientOperationsOf(history);
-  const error = history.typeOf('error');
-  const sends = rowsOfKind(history, 'relay', 'send').filter((row) => error >= 0 && history.type[row] === error);
-  const byClient = groupByKey(sends, (row) => history.participants[history.to[row]]);
-  const errors = new Map<number, Record<string, unknown>>();
-  for (const [i, first] of invoke.entries()) {
-    const rows = (ending[i] !== ENDED_OK && byClient.get(nodeAt(history, first))) || [];
-    const last = rows[firstAbove(rows, end[i]) - 1];
-    if (last > first) errors.set(i, history.body(last));
-  }
-  return errors;
 }

@@ -109,4 +109,5 @@ export const UNCHECKED_CODES = [
   'unread-line',
   'not-settled',
   'untolerated-fault',
+  'only-errors',
 ] as const;

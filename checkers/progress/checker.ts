@@ -15,6 +15,7 @@ import { formatWait } from '../diagnosis/gave-up.js';
 import { transactionNamedBy } from '../diagnosis/paxos-trace.js';
 import { explainUnsettled, explainWaitingOperation } from '../diagnosis/stuck-transaction.js';
 import { messageContractOf } from '../protocol/body-schema.js';
+import { checkAdapterErrors, findAdapterErrorReplies } from './adapter-errors.js';
 import { checkRecovery } from './unrecovered.js';
 
 /**
@@ -53,6 +54,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   const { unsettled } = runMilestonesOf(history);
   const { count, session, invoke, end, ending, isHarness } = clientOperationsOf(history);
   const counts = { operations: 0, answered: 0, disturbed: 0, questions: 0 };
+  const adapterErrors = findAdapterErrorReplies(history);
   const untolerated = whyFaultsNotTolerated(history.header);
   const isDisturbed = createFaultLookup(history);
   /** For each operation with an unknown outcome: the event at which its first reply was delivered. */
@@ -79,6 +81,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
       if (notChecked === undefined && unrecovered === undefined) reportUnanswered(findings, i);
     } else if (ending[i] === ENDED_INFO && silent.has(session[i]))
       reportSilentClient(findings, i, silent.get(session[i])!);
+    else if (adapterErrors.has(i)) continue;
     // An indefinite error also counts as a reply.
     else if (ending[i] !== ENDED_INFO || replyRows.get(i)! <= end[i]) counts.answered++;
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
@@ -91,6 +94,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   else if (notChecked === undefined) {
     checkRecovery(findings, everyNode !== false);
     checkEndOfRun(findings, mayIgnoreRequests);
+    checkAdapterErrors(findings, adapterErrors);
   } else findings.unjudged(Object.keys(progress.rules), ...notChecked);
   return findings.done(counts);
 }

@@ -1,0 +1,49 @@
+import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
+import { readLastErrors } from '../analysis/last-errors.js';
+import { clientOperationsOf, ENDED_INFO } from '../analysis/operations.js';
+import { isUnavailableCode, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
+import { faultImpactOf } from '../core/exercise/faults.js';
+import type { FindingsBuilder } from '../core/findings.js';
+
+/**
+ * An adapter replies with an error when its member does not, so such a reply shows no progress. It is no violation either,
+ * because the mistake may be the adapter's.
+ */
+
+/** Returns the operations that an adapter ended with such an error. */
+export function findAdapterErrorReplies(history: History): Set<number> {
+  if (!traitsOf(history.header.spec).hasAdapterErrors) return new Set();
+  return new Set(
+    [...readLastErrors(history)].flatMap(([operation, { code }]) => (isUnavailableCode(code) ? operation : [])),
+  );
+}
+
+/** Leaves a rule unchecked if the clients, or the final reads, got only such errors in the end. */
+export function checkAdapterErrors({ history, unjudged }: FindingsBuilder, errors: ReadonlySet<number>): void {
+  if (errors.size === 0) return;
+  const { invoke, end, ending, at, isHarness } = clientOperationsOf(history);
+  const own = [...invoke.keys()].filter((i) => !isHarness(i));
+  const finalReads = [...invoke.keys()].filter((i) => isHarness(i) && i > (own.at(-1) ?? -1));
+  const leaveUnchecked = (rule: string, what: string, last: number) =>
+    unjudged(
+      rule,
+      'ambiguous',
+      `${what} ended with an error or a timeout, last: ${history.why(end[last])}`,
+      'only-errors',
+    );
+
+  if (own.length > 0 && own.every((i) => errors.has(i)))
+    return leaveUnchecked('unanswered', 'every operation', own.at(-1)!);
+  if (finalReads.length > 0) {
+    if (finalReads.every((i) => errors.has(i))) leaveUnchecked('silent', 'every final read', finalReads.at(-1)!);
+    return;
+  }
+  const { lastEnd } = faultImpactOf(history);
+  const failed = own.slice(own.findLastIndex((i) => !errors.has(i)) + 1).filter((i) => invoke[i] > lastEnd);
+  // A follower may refuse every request, and an adapter may report a refusal such as "sold out" as a definite error.
+  const countMembers = (operations: number[]) => new Set(operations.map((i) => at[i])).size;
+  const isOutage = countMembers(failed) === countMembers(own) && failed.some((i) => ending[i] === ENDED_INFO);
+  if (isOutage && failed.length >= MIN_RECOVERY_ATTEMPTS)
+    leaveUnchecked('unanswered', `each of the last ${failed.length} operations`, failed.at(-1)!);
+}
