@@ -192,13 +192,13 @@ function endIncarnations({ base, incarnations, columns }: ViewBuilder, events: r
   }
 }
 
-/** A course bank offers the event for a request of the lock, but its rules on overlap need only enters and leaves. */
+/** The rules on overlap need only enters and leaves, so a request is required only if the user's own section names it. */
 function withoutUnusedRequest(header: Header, { events }: Pick<MemberEvidence, 'events'>): Header {
-  const { mutualExclusion, evidence } = header.spec;
-  if (mutualExclusion === undefined || evidence === undefined) return header;
-  const { request, enter, leave, ...others } = mutualExclusion;
-  const isUsed = Object.keys(others).length > 0 || [...events.values()].some(({ body }) => body!.kind === request);
-  return isUsed ? header : { ...header, spec: { ...header.spec, mutualExclusion: { enter, leave } } };
+  const { spec } = header;
+  if (spec.mutualExclusion === undefined || spec.definedAt?.mutualExclusion !== undefined) return header;
+  const { request, ...mutualExclusion } = spec.mutualExclusion;
+  const isReported = [...events.values()].some(({ body }) => body!.kind === request);
+  return isReported ? header : { ...header, spec: { ...spec, mutualExclusion } };
 }
 
 function assembleView(builder: ViewBuilder, evidence: Omit<MemberEvidence, 'recorded'>): MemberView {
