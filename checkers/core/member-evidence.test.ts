@@ -81,7 +81,16 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
     "sections without a course bank's optional request",
     inOrder(section('n1', 0, 10), section('n2', 11, 20)),
     /^pass/,
-    { mutualExclusion: { ...SECTIONS.mutualExclusion, request: 'request' }, evidence: {} },
+    { mutualExclusion: { ...SECTIONS.mutualExclusion, request: 'request' } },
+  ],
+  [
+    "sections without the request that the user's own section names",
+    inOrder(section('n1', 0, 10), section('n2', 11, 20)),
+    /^unknown/,
+    {
+      mutualExclusion: { ...SECTIONS.mutualExclusion, request: 'request' },
+      definedAt: { mutualExclusion: 'a.yaml:1' },
+    },
   ],
   [
     'an overlap of 1 ms in the event files',
@@ -141,6 +150,11 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
   ['members by their own IDs', ping(2, ['B', 'A']), /^fail receive/, LETTERS],
   ['a receiver that does not exist', ping(2, ['B', 'A']), /^unknown .*matches no "send"/],
   ["the message's clock in every receipt", ping(5), /^unknown every "recv"/],
+  [
+    'a misspelled receiver',
+    ping(2).with(1, [10, 'n1', 'send', { too: 2, type: 'ping', clock: 5 }]),
+    /^unknown .*"too" instead of "to"/,
+  ],
   ['a receipt before its send', late(ping(2)), /^fail receive/],
   ['a clock that goes back', [...ping(6), [90, 'n2', 'other', { clock: 3 }, 5]], /^fail/],
   [
@@ -285,4 +299,25 @@ test('names the events that no check reads', () => {
     expect.stringContaining('events "other". '),
   ]);
   expect(warnUnusedMemberEvents(history, [])).toEqual([expect.stringContaining('"enter", "leave", "other"')]);
+});
+
+test.each<[string, sent: object, received: object, printed: number | undefined, expected?: string]>([
+  ['a misspelled group', { too: 2 }, {}, 5, 'field "too" of "send" (did you mean "to"?)'],
+  [
+    'a misspelled field in the event file',
+    { tpye: 'a' },
+    {},
+    undefined,
+    'field "tpye" of "send" (did you mean "type"?)',
+  ],
+  ['groups that only explain', { note: 'a' }, { block: 1 }, 5, 'fields "block" of "recv" and "note" of "send"'],
+  ['a group that pairs a receipt with its message', { write: 7 }, { write: 7 }, 5],
+  ["a message's own field in the event file", { note: 'a' }, {}, undefined],
+])('fields that no check reads: %s', (...[, sent, received, printed, expected]) => {
+  const history = historyOf([
+    [0, 'n1', 'send', { clock: 1, ...sent }, printed],
+    [9, 'n2', 'recv', { from: 1, ...received }, printed],
+  ]);
+  const warnings = warnUnusedMemberEvents(history, [CHECKERS['lamport-clock']]);
+  expect(warnings).toEqual(expected === undefined ? [] : [`no check reads the ${expected}`]);
 });

@@ -1,6 +1,6 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { createMemberNamer } from '../../src/history/member-messages.js';
+import { createMemberNamer, findIntendedField } from '../../src/history/member-messages.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { SECTION_READERS } from '../analysis/mapping.js';
 import { type MemberEvent, memberEventsOf } from '../analysis/member-events.js';
@@ -10,6 +10,7 @@ import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { findBodyProblem, isUnreadableBody } from '../protocol/body-schema.js';
 import type { Checker, Findings } from './checker.js';
 import { createFindings } from './findings.js';
+import { warnUnreadMemberFields } from './unread-member-fields.js';
 
 /** Runs `check` on the history in which members' events are local events. */
 export function checkWithMemberEvents(checker: Checker, history: History, check: (history: History) => Findings) {
@@ -94,6 +95,16 @@ export function describeUnpaired(send: MemberEvent | undefined): string {
     : `received a message before ${send.member} reported it. Report "send" before the message leaves`;
 }
 
+/** A `send` without `to` is a broadcast, so a misspelled `to` would pair it with the wrong receipts. */
+export function describeMisspelledReceiver(
+  fields: Record<string, unknown>,
+  nameOf: (value: unknown) => string | undefined,
+): string | undefined {
+  if (fields.kind !== 'send' || fields.to !== undefined) return undefined;
+  const name = Object.keys(fields).find((one) => findIntendedField(one, ['to']) && nameOf(fields[one]) !== undefined);
+  return name && `it has the field "${name}" instead of "to", so it would count as sent to every member`;
+}
+
 function isBetweenNodes({ messages }: SystemSpec, type: string): boolean {
   return !Object.hasOwn(messages, type) || (messages[type].from === 'node' && messages[type].to === 'node');
 }
@@ -106,6 +117,8 @@ function createProblemFinder(history: History) {
   return ({ row, body }: MemberEvent, type: string | undefined): string | undefined => {
     const { kind, to, clock } = body!;
     if (clock !== undefined && !Number.isSafeInteger(clock)) return 'its "clock" is not an integer';
+    const misspelling = describeMisspelledReceiver(body!, nameOf);
+    if (misspelling !== undefined) return misspelling;
     if (type !== undefined && (to !== undefined || needsReceiver.includes(type)) && nameOf(to) === undefined)
       return `its "to" is ${JSON.stringify(to) ?? 'missing'}. Expected a member's name or number, or an entry of members.ids`;
     // A member's own message may have the same type as a client's request, and other fields.
@@ -116,7 +129,7 @@ function createProblemFinder(history: History) {
   };
 }
 
-/** Returns a warning that names the kinds of event which members reported and no check looked for. */
+/** Returns warnings that name the kinds of event and the fields which members reported and no check looked for. */
 export function warnUnusedMemberEvents(history: History, checkers: readonly (Checker | undefined)[]): string[] {
   const events = [...(memberViewOf(history)?.memberEvidence.events.values() ?? [])];
   if (events.length === 0 || checkers.some((checker) => checker?.isCustom)) return [];
@@ -134,7 +147,14 @@ export function warnUnusedMemberEvents(history: History, checkers: readonly (Che
       : named.includes(`"${kind}"`));
   const used = new Set(events.filter(({ body }) => isUsed(body!)).map(({ body }) => body!.kind));
   const unused = [...new Set(events.map(({ body }) => body!.kind))].filter((kind) => !used.has(kind));
-  if (unused.length === 0) return [];
+  const fields = warnUnreadMemberFields(
+    history,
+    events.filter(({ body }) => used.has(body!.kind)),
+  );
+  if (unused.length === 0) return fields;
   const kinds = unused.map((kind) => `"${kind}"`).join(', ');
-  return [`no check reads the members' events ${kinds}. Name them in a section of the system file, and list its check`];
+  return [
+    `no check reads the members' events ${kinds}. Name them in a section of the system file, and list its check`,
+    ...fields,
+  ];
 }

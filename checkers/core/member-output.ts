@@ -9,11 +9,26 @@ type Warning = { text: string; group: string };
 
 /** Returns warnings about patterns that never matched, and about event files that stayed empty. */
 export function warnMemberOutputGaps(history: History): Warning[] {
-  return [...rowsOfKind(history, 'run', 'member-output')].flatMap((row) => {
-    const { unmatched, emptyFiles } = history.body(row) as Partial<MemberOutputGaps>;
+  return listOutputReviews(history).flatMap(({ unmatched, emptyFiles }) => {
     const byVariable = groupByKey(listObjects(emptyFiles), ({ variable }) => variable);
     return [...listObjects(unmatched).map(warnUnmatched), ...[...byVariable.values()].map(warnEmptyFiles)];
   });
+}
+
+/** Quotes an exception that a member printed. It accuses nobody, but may explain why a run did not pass. */
+export function quotePrintedException(history: History): Warning | undefined {
+  const all = listOutputReviews(history).flatMap(({ exceptions }) => listObjects(exceptions));
+  const quoted = all.find(({ isLostConnection }) => !isLostConnection) ?? all.at(0);
+  if (quoted === undefined) return undefined;
+  const members = all.filter(({ location }) => location === quoted.location).map(({ member }) => member);
+  return {
+    text: `${joinWithAnd(members)} printed an exception at ${quoted.location}: ${quoted.message}`,
+    group: `a member printed an exception at ${quoted.location}`,
+  };
+}
+
+function listOutputReviews(history: History): Partial<MemberOutputGaps>[] {
+  return Array.from(rowsOfKind(history, 'run', 'member-output'), (row) => history.body(row));
 }
 
 /** A stored history may have been edited. */
@@ -32,7 +47,7 @@ function warnEmptyFiles(files: EmptyEventFile[]): Warning {
   const { variable } = files[0];
   const members = joinWithAnd(files.map(({ member }) => member));
   return {
-    text: `${members} opened the file in ${variable}, but it stayed empty. An event or a failed assertion may be in the program's buffer, so flush after each line`,
+    text: `${members} opened the file in ${variable}, but it stayed empty. If the program buffers it, an event or a failed assertion may be unread, so flush after each line`,
     group: `the file in ${variable} stayed empty`,
   };
 }

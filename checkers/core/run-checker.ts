@@ -8,6 +8,7 @@ import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
 import { checkWithMemberEvents } from './member-evidence.js';
+import { quotePrintedException } from './member-output.js';
 import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
 
 /**
@@ -93,6 +94,11 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
   'missing-checker': 'name the file that defines the checker: --system FILE',
 };
 
+/** More time does not help a member whose thread has died. */
+export function isRemedyFutile(history: History, reason: UnknownReason): boolean {
+  return reason === 'incomplete-history' && quotePrintedException(history) !== undefined;
+}
+
 export const UNTOLERATED_FAULT_REMEDY =
   'if the system is meant to survive such faults, list them under "tolerates" in its system file; otherwise remove them';
 
@@ -112,6 +118,7 @@ function remedyFor(
   const { system, host, spec } = header;
   // Its `why` says what the output must show.
   if (isUnreadOutput(header, reason)) return undefined;
+  if (code === 'only-errors' || isRemedyFutile(history, reason)) return undefined;
   if (host === 'import' && code === 'not-settled') return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (code === 'untolerated-fault') return UNTOLERATED_FAULT_REMEDY;
   if (code === 'memory-limit') return 'use a history with fewer concurrent clients or fewer timeouts';

@@ -297,3 +297,32 @@ test.each([
   const history = historyFromEvents({ host: 'sim', nodes: ['n1'], clients: ['c1'], scenario: {} }, lines);
   expect(computeRunVerdict(both, defaultRequests, history, { promises: [PROPERTY] }).because).toContain(why);
 });
+
+describe('an exception that a member printed', () => {
+  const exceptions = [
+    { member: 'n1', message: 'BrokenPipeError', location: 'peer.py:9', isLostConnection: true },
+    ...['n2', 'n3'].map((member) => ({ member, message: "KeyError: '2'", location: 'peer.py:83' })),
+  ];
+  const history = historyFromEvents({ host: 'sim', nodes: ['n1'], clients: ['c1'], scenario: {} }, [
+    { v: 'client', k: 'invoke', node: 'c1', body: '{"do":"transfer","at":"n1"}' },
+    { v: 'client', k: 'ok', node: 'c1' },
+    { v: 'run', k: 'member-output', body: JSON.stringify({ exceptions }) },
+  ]);
+  const promises = [{ says: 'it holds', rules: ['mutual-exclusion/overlap'], by: ['transfer'], evidence: '' }];
+  const decide = (one: Verdict) => computeRunVerdict([one], [request(one.checker, false)], history, { promises });
+  const quote = "n2 and n3 printed an exception at peer.py:83: KeyError: '2'";
+
+  test('leads an unknown verdict, which then does not advise waiting longer', () => {
+    const { because } = decide({ ...verdict('mutual-exclusion', 'vacuous'), reason: 'incomplete-history' });
+    expect(because).toContain(`${quote}. That may be why the run is undecided: could not check that it holds`);
+    expect(because).not.toContain('limits.settle');
+  });
+
+  test('is the first note of a failure', () => {
+    expect(decide(verdict('mutual-exclusion', 'fail')).remarks[0]).toBe(quote);
+  });
+
+  test('does not affect a pass', () => {
+    expect(decide(verdict('mutual-exclusion', 'pass'))).toMatchObject({ verdict: 'pass', remarks: [] });
+  });
+});

@@ -1,6 +1,5 @@
 import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../analysis/operation-effects.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/transfer-groups.js';
@@ -10,7 +9,8 @@ import { measureExercise, type RunExercise } from './exercise/exercise.js';
 import { asksForEffects, type ExerciseGap, findExerciseGaps } from './exercise/gaps.js';
 import { violatedRules } from './expected-verdict.js';
 import { endSentence } from './findings.js';
-import { HISTORY_TRUNCATED, REMEDY_BY_REASON, UNTOLERATED_FAULT_REMEDY } from './run-checker.js';
+import { quotePrintedException } from './member-output.js';
+import { HISTORY_TRUNCATED, isRemedyFutile, REMEDY_BY_REASON, UNTOLERATED_FAULT_REMEDY } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
 import { findUnreadEvidence } from './unread-evidence.js';
 import type { UncheckedRule, Verdict } from './verdict.js';
@@ -88,18 +88,19 @@ export function computeRunVerdict(
     checks.map(({ by }) => by),
   );
   const doubt = unread.find(({ isDecisive }) => isDecisive);
+  const exception = quotePrintedException(history);
+  const signs = [
+    ...(exception && failed.length > 0 ? [exception] : []),
+    ...unread.filter(({ isDecisive }) => !isDecisive),
+  ];
   const runWarnings = [
-    ...unread.filter(({ isDecisive }) => !isDecisive).map(({ text, group }) => ({ text, groups: { [group]: text } })),
+    ...signs.map(({ text, group }) => ({ text, groups: { [group]: text } })),
     ...gaps.filter(({ isDecisive }) => !isDecisive),
   ];
   const grouped = runWarnings.flatMap(({ text, groups }) => (groups ? [[text, groups] as const] : []));
   const common = {
     notExercised,
-    remarks: [
-      ...runWarnings.map(({ text }) => text),
-      ...warnings,
-      ...(failed.length > 0 ? [] : listMissingEvidence(history, verdicts)),
-    ],
+    remarks: [...runWarnings.map(({ text }) => text), ...warnings],
     ...(grouped.length > 0 && { remarkGroups: Object.fromEntries(grouped) }),
     onTrust: [],
     exercise,
@@ -123,43 +124,57 @@ export function computeRunVerdict(
       undecided.filter(({ reason }) => !blackBox || (reason !== 'unsupported' && reason !== 'bad-evidence')),
     ) ??
     formatDecisiveGap(gaps.filter(({ about }) => about === 'answers' || (about === 'effects' && !lacksFunds))) ??
-    formatUnchecked(unchecked.filter((property) => !trusted.includes(property))) ??
+    formatUnchecked(
+      history,
+      unchecked.filter((property) => !trusted.includes(property)),
+    ) ??
     formatUndecided(unknown.filter(({ reason }) => reason === 'bad-evidence' && !blackBox)) ??
     formatDecisiveGap(gaps) ??
     whyNoSafetyPass(
       history,
       passed.filter((check) => !isUnrequestedInvariants(history, check)),
     );
-  if (reason !== undefined) return { verdict: 'unknown', ...reason, ...common };
+  if (reason !== undefined) return { verdict: 'unknown', ...leadWith(exception?.text, reason), ...common };
   const missing = Object.entries({ 'not checked': notChecked, 'not exercised': notExercised })
     .map(([label, names]) => (names.length === 0 ? '' : `; ${label}: ${names.join(', ')}`))
     .join('');
   const onTrust = [...trusted.map(({ says }) => says), ...undecided.map(({ by }) => by!.says)];
   return {
     ...common,
+    remarks: [...common.remarks, ...warnMissingEvidence(history, verdicts)],
     verdict: 'pass',
     because: `${passed.map((one) => one.checker).join(', ')} passed${missing}`,
     onTrust,
   };
 }
 
-/** Names the checks of an extended bank that have no verdict, with what each needs. */
-function listMissingEvidence({ header }: History, verdicts: readonly Verdict[]): string[] {
+/** Returns the checks of an extended bank that have no verdict, with what each needs. */
+export function listMissingEvidence(
+  { header }: History,
+  verdicts: readonly Verdict[],
+): [check: string, needed: string][] {
   const isDecided = (name: string) =>
     verdicts.some(({ checker, verdict }) => checker === name && verdict !== 'unknown');
-  const missing = Object.entries(header.spec.evidence ?? {}).filter(([name]) => !isDecided(name));
-  // The reason itself varies between seeds, so a search would not show it.
-  const isUnclear = (name: string) =>
-    verdicts.some(({ checker, reason }) => checker === name && (reason === 'ambiguous' || reason === 'bad-evidence'));
-  const advise = ([name, evidence]: [string, string]) =>
-    isUnclear(name) ? 'The events are unclear: "run --verbose" says why' : `That could be checked if ${evidence}`;
-  return Array.from(
-    groupByKey(missing, advise),
-    ([advice, checks]) => `not checked: ${checks.map(([name]) => name).join(', ')}. ${advice}`,
-  );
+  return Object.entries(header.spec.evidence ?? {}).filter(([name]) => !isDecided(name));
+}
+
+/** Most programs lack some evidence, so this is one short line. */
+function warnMissingEvidence(history: History, verdicts: readonly Verdict[]): string[] {
+  const missing = listMissingEvidence(history, verdicts).map(([name]) => name);
+  return missing.length === 0 ? [] : [`not checked: ${missing.join(', ')} ("run --verbose" says what is missing)`];
 }
 
 type RunReason = Pick<RunVerdict, 'because' | 'groupKey' | 'lacksExercise'>;
+
+function leadWith(likelyCause: string | undefined, reason: RunReason): RunReason {
+  if (likelyCause === undefined) return reason;
+  const { because, groupKey = because } = reason;
+  return {
+    ...reason,
+    because: `${endSentence(likelyCause)} That may be why the run is undecided: ${because}`,
+    groupKey,
+  };
+}
 
 /** Nodes choose their own invariants, so these support a pass only if the user asked for the check. */
 function isUnrequestedInvariants({ header }: History, { checker, isNamed }: { checker: string; isNamed: boolean }) {
@@ -218,7 +233,7 @@ interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why' | 'code'>
   evidence?: string;
 }
 
-function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): RunReason | undefined {
+function formatUnchecked(history: History, [first, ...others]: readonly UncheckedProperty[]): RunReason | undefined {
   if (first === undefined) return undefined;
   const evidence = first.reason === 'bad-evidence' ? 'nodes report each such event, as specified' : first.evidence;
   const remedy =
@@ -227,7 +242,11 @@ function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): RunR
       : (REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${evidence}`);
   const more = others.length === 0 ? '' : `. Also not checked: ${others.map(({ says }) => says).join('; ')}`;
   const groupKey = `could not check that ${first.says}`;
-  const because = `${groupKey}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`;
+  // The members of an extended bank did report such evidence, and `why` says what is wrong with it.
+  const isUnclear = history.header.spec.evidence !== undefined && ['ambiguous', 'bad-evidence'].includes(first.reason);
+  const advice =
+    isUnclear || isRemedyFutile(history, first.reason) ? '' : `. ${remedy[0].toUpperCase()}${remedy.slice(1)}`;
+  const because = `${groupKey}: ${first.why}${advice}${more}`;
   return { because, groupKey, lacksExercise: [first, ...others].every(isVacuous) };
 }
 

@@ -6,7 +6,7 @@ import { localEventMask } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, step, uncheckedFindings, unsupportedFindings } from '../core/findings.js';
-import { checkEarlyReceipts, createMemberExemptions, findMessageClocksInReceipts } from './members.js';
+import { checkEarlyReceipts, createMemberExemptions, findReportingMistake } from './members.js';
 
 /**
  * Checks the clock condition of Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978): if e
@@ -42,7 +42,7 @@ function check(history: History): Findings {
   }
   const state = createState(history, spec.lamportClock);
   const { findings, incarnations, counts, jumps } = state;
-  const mistake = findMessageClocksInReceipts(history);
+  const mistake = findReportingMistake(history);
   if (mistake !== undefined) return uncheckedFindings(lamportClock, 'bad-evidence', mistake);
   counts.receives += checkEarlyReceipts(findings);
   const isStamped = createClockFilter(history, 'clock', spec.lamportClock.ticks);

@@ -1,8 +1,9 @@
 import type { History } from '../../src/history/history.js';
+import { createMemberNamer } from '../../src/history/member-messages.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
-import { describeUnpaired } from '../core/member-evidence.js';
+import { describeMisspelledReceiver, describeUnpaired } from '../core/member-evidence.js';
 
 /** What differs if the clocks are those of members. */
 
@@ -27,8 +28,18 @@ export function createMemberExemptions(history: History, mayShareTick: boolean):
   };
 }
 
+/** Finds a mistake in the members' reports with which correct clocks would look wrong. */
+export function findReportingMistake(history: History): string | undefined {
+  const nameOf = createMemberNamer(history.header);
+  for (const { member, row, body } of memberEvidenceOf(history)?.events.values() ?? []) {
+    const problem = describeMisspelledReceiver(body!, nameOf);
+    if (problem !== undefined) return `${member} reported "send" (event ${row}), but ${problem}`;
+  }
+  return findMessageClocksInReceipts(history);
+}
+
 /** Many programs print the timestamp of a message that they receive. A pattern may take that for their own clock. */
-export function findMessageClocksInReceipts(history: History): string | undefined {
+function findMessageClocksInReceipts(history: History): string | undefined {
   const { clock, ref } = history;
   const receipts = rowsOfKind(history, 'relay', 'deliver').filter((row) => !Number.isNaN(clock[row]));
   if (receipts.length === 0 || receipts.some((row) => clock[row] !== clock[ref[row]])) return undefined;

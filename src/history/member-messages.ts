@@ -1,4 +1,5 @@
 import { getOrCreate } from '../support/collections.js';
+import { didYouMean } from '../support/did-you-mean.js';
 import type { Header } from './header.js';
 
 /** The `send` and `recv` events in which members report their own messages. */
@@ -6,6 +7,14 @@ import type { Header } from './header.js';
 type Fields = Record<string, unknown>;
 
 export const MEMBER_MESSAGE_KINDS = ['send', 'recv'];
+
+/** Returns the field of which `name` may be a misspelling. The first letter must agree, so that `block` is not `clock`. */
+export function findIntendedField(name: string, fields: readonly string[]): string | undefined {
+  return didYouMean(
+    name,
+    fields.filter((field) => field[0] === name[0]?.toLowerCase()),
+  );
+}
 
 /** Returns a function that finds the member which an event means: by `members.ids`, by its name, or by its number. */
 export function createMemberNamer({ nodes, spec }: Pick<Header, 'nodes' | 'spec'>) {

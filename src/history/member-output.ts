@@ -1,7 +1,18 @@
-/** The body of a `member-output` event: the evidence that the members of a run were expected to give, and did not. */
+/** The body of a `member-output` event: the evidence that the members of a run did not give, and the errors that they printed. */
 export interface MemberOutputGaps {
   unmatched: UnmatchedPattern[];
   emptyFiles: EmptyEventFile[];
+  /** At most one for each member. */
+  exceptions: PrintedException[];
+}
+
+/** An exception whose stack trace a member printed. */
+export interface PrintedException {
+  member: string;
+  message: string;
+  /** The innermost frame of the program's own code, such as `client.py:83`. */
+  location: string;
+  isLostConnection?: boolean;
 }
 
 /** A pattern of `prints` that matched no line. */

@@ -77,7 +77,9 @@ export interface Report {
 }
 
 /** Returns the sentences that qualify a result without changing it: its extent, assumed properties and warnings. */
-export function caveatsOf({ onTrust = [], remarks = [], valuesCompared }: Report): string[] {
+export function caveatsOf({ onTrust = [], remarks = [], valuesCompared, broken, exercise }: Report): string[] {
+  // What a run has not exercised only distracts from the reason why it never began.
+  if (broken !== undefined && exercise && exercise.operations.due === exercise.operations.neverStarted) return [];
   const assumed = onTrust.length === 0 ? [] : [`Assumed, not checked: ${onTrust.join('; ')}.`];
   const compared =
     valuesCompared === undefined ? [] : [`Compared ${pluralize(valuesCompared, 'value')} of the output.`];

@@ -136,7 +136,8 @@ function createLedger(): MemberBank {
         'mutual-exclusion': 'members report the events "enter" and "leave"',
         'lamport-clock': REPORTS_CLOCKS,
         'hash-chain': 'members report each "block", with "prev" and "hash"',
-        'replica-agreement': 'members report each "block", or the system file adds the operation "read"',
+        'replica-agreement':
+          'members report each "block", or the system file has the operation "read" and the final reads succeed',
         'exactly-once': withTx('the "from", "to" and "amount" of each "block"'),
       },
     },

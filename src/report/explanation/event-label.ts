@@ -54,7 +54,7 @@ const RUN_LABELS = new Map([
   ['calm', 'the calm phase begins'],
   ['healed', 'all faults end'],
   ['catch-up', 'the wait for the replicas ends,'],
-  ['member-output', 'the members have left out expected output,'],
+  ['member-output', "the members' output has gaps or errors,"],
   ['done', 'the run ends'],
 ]);
 

@@ -1,5 +1,8 @@
+import { listMissingEvidence } from '../../../checkers/core/run-verdict.js';
 import type { UncheckedRule, Verdict } from '../../../checkers/core/verdict.js';
 import { formatFinalTotal } from '../../../checkers/money-conservation/total.js';
+import type { History } from '../../history/history.js';
+import { groupByKey } from '../../support/collections.js';
 import { joinWithAnd } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
@@ -33,6 +36,19 @@ export function formatCheckTable(
   const prefix = '  not exercised: ';
   const names = wrapOnTerminal(prefix, prefix.length, `${notExercised.join(', ')}${notExercisedHint}`, layout);
   return [...lines, ...names.map((line) => layout.palette.dim(line))];
+}
+
+/** Says what each check of an extended bank needs, unless its entry in the table does. */
+export function formatMissingEvidence(
+  { checks, notExercised }: Report,
+  history: History,
+  layout: TextLayout,
+): string[] {
+  const hasEntry = (name: string) => checks.some(({ checker }) => checker === name) && !notExercised.includes(name);
+  const missing = listMissingEvidence(history, checks).filter(([name]) => !hasEntry(name));
+  return [...groupByKey(missing, ([, needed]) => needed)].flatMap(([needed, entries]) =>
+    wrapText('  ', 4, `${joinWithAnd(entries.map(([name]) => name))} could be checked if ${needed}`, layout, 2),
+  );
 }
 
 /** Returns the checker's name, with its isolation level if it has one. */

@@ -27,7 +27,7 @@ import {
 } from '../report.js';
 import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
-import { formatCheckTable } from './check-table.js';
+import { formatCheckTable, formatMissingEvidence } from './check-table.js';
 import { formatEventLine } from './event-line.js';
 import { formatExerciseLine } from './exercise-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
@@ -63,6 +63,7 @@ export function renderTerminalReport(
       .filter((line) => line.trim() !== '')
       .flatMap((line) => wrapOnTerminal('  ', 4, line, layout, 2)),
     formatCheckTable(report, layout, ' (--json gives the reasons)'),
+    history !== undefined && layout.isVerbose ? formatMissingEvidence(report, history, layout) : [],
     formatViolations(report, history, layout),
     formatUnmetExpectations(report, history, layout),
     history === undefined || (report.asExpected && report.verdict !== 'fail')

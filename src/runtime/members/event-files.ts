@@ -35,12 +35,19 @@ export function createEventFiles(prefix: string, owner: number | undefined, secr
   };
 }
 
-/** Finds the event files that a member has opened, but never written. Its events may be in a buffer. */
-export function createEventFileUse(member: string) {
-  /** Has the files that were opened. */
-  const isWritten = new Map<string, boolean>();
-  const note = (variable: string, hasBytes: boolean) =>
-    void isWritten.set(variable, isWritten.get(variable) || hasBytes);
+/** An event file that a member has opened. */
+export interface OpenedEventFile extends EmptyEventFile {
+  /** The template of the member's command. */
+  command: string;
+  /** The fewest bytes that it was seen to write at once, or Infinity if it never wrote. */
+  smallestWrite: number;
+}
+
+/** Records how a member uses its event files, over all its incarnations. */
+export function createEventFileUse(member: string, command: string) {
+  const smallestWrites = new Map<string, number>();
+  const note = (variable: string, bytes: number) =>
+    void smallestWrites.set(variable, Math.min(smallestWrites.get(variable) ?? Infinity, bytes || Infinity));
   return {
     note,
     /** Notes the real files of one incarnation. Opening one to append leaves no trace, so `openPaths` must have it. */
@@ -48,14 +55,28 @@ export function createEventFileUse(member: string) {
       for (const [variable, path] of Object.entries(environment))
         try {
           const { size, mtimeMs } = statSync(path);
-          if (mtimeMs > 0 || openPaths.includes(realpathSync(path))) note(variable, size > 0);
+          if (mtimeMs > 0 || openPaths.includes(realpathSync(path))) note(variable, size);
         } catch {
           // Reading the file reports that.
         }
     },
-    listEmpty: (): EmptyEventFile[] =>
-      [...isWritten].flatMap(([variable, hasBytes]) => (hasBytes ? [] : { member, variable })),
+    listOpened: (): OpenedEventFile[] =>
+      Array.from(smallestWrites, ([variable, smallestWrite]) => ({ member, command, variable, smallestWrite })),
   };
+}
+
+/** The usual buffers hold 4 KiB or more, so a write of under half of that was not forced by a full one. */
+const MAX_FLUSHED_BYTES = 2048;
+
+/** Returns the empty files whose events may be in a buffer. A program that flushes on another member had nothing to report. */
+export function findEmptyEventFiles(files: readonly OpenedEventFile[]): EmptyEventFile[] {
+  const flushed = files.filter(({ smallestWrite }) => smallestWrite < MAX_FLUSHED_BYTES);
+  return files
+    .filter(({ smallestWrite }) => smallestWrite === Infinity)
+    .filter(
+      ({ command, variable }) => !flushed.some((other) => other.command === command && other.variable === variable),
+    )
+    .map(({ member, variable }) => ({ member, variable }));
 }
 
 /** Events without line breaks must reach the reader too, or a failed assertion would go unnoticed. */

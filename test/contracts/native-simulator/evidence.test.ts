@@ -70,6 +70,7 @@ const KEYS = {
   checks: ['invariants'],
 };
 const getKeys = Array.from({ length: 8 }, (_, i) => stepAt('n1', { get: { key: `a${2 - (i % 2)}` } }));
+const THREAD_DIED = /^UNKNOWN n\d printed an exception at faulty\.py:\d+: KeyError: 'append'.* unknown progress/;
 
 const CASES: [name: string, Case, expected: RegExp][] = [
   ['two members hold one lock', LOCK, /^FAIL mutual-exclusion\/physical-overlap.*reports locked/],
@@ -106,6 +107,9 @@ const CASES: [name: string, Case, expected: RegExp][] = [
   ],
   ['a slow follower catches up', { ...LOG, mode: 'converges slow' }, /^PASS/],
   ['a follower stops without converges', { ...LOG, mode: 'stops' }, /^PASS.{0,60} n2 may have stopped following/],
+  ['a member polls for its child process before it serves', { ...ONE_REQUEST, mode: 'polls' }, /^PASS/],
+  ['a thread dies of an exception', { ...ONE_REQUEST, mode: 'raises' }, THREAD_DIED],
+  ['a thread dies of an exception in real time', { ...ONE_REQUEST, mode: 'raises', isRealTime: true }, THREAD_DIED],
   [
     "an adapter's assertion fails",
     { ...ONE_REQUEST, statement: "assert(reply.free >= 0, 'oversold')" },

@@ -21,7 +21,13 @@ const PROGRAMS = {
 };
 type Bank = keyof typeof PROGRAMS;
 
-async function run(bank: Bank, behavior: string, system: object = {}, scenario: object = {}): Promise<string> {
+async function run(
+  bank: Bank,
+  behavior: string,
+  system: object = {},
+  scenario: object = {},
+  ...flags: string[]
+): Promise<string> {
   const folder = mkdtempSync(join(parent, 'project-'));
   const program = `${PACKAGE_ROOT}/test/support/saboteurs/bank-member.py ${PROGRAMS[bank]} '${behavior}'`;
   const members = {
@@ -36,7 +42,14 @@ async function run(bank: Bank, behavior: string, system: object = {}, scenario: 
     JSON.stringify({ name: 'own', extends: bank, adapter, members, ...system }),
   );
   writeFileSync(join(folder, 'scenario.yaml'), JSON.stringify({ system: './system.yaml', workload, ...scenario }));
-  const { out, err } = await runCli(['run', join(folder, 'scenario.yaml'), '--sim', '--out', join(folder, 'runs')]);
+  const { out, err } = await runCli([
+    'run',
+    join(folder, 'scenario.yaml'),
+    '--sim',
+    ...flags,
+    '--out',
+    join(folder, 'runs'),
+  ]);
   return (out + err).replace(/\s+/g, ' ');
 }
 
@@ -45,7 +58,7 @@ const MATRIX: [Bank, behavior: string, expected: RegExp][] = [
   [
     'mutex-ledger',
     'reports nothing',
-    /^PASS.*not checked: mutual-exclusion\. .*"enter".*not checked: replica-agreement/,
+    /^PASS(?!.*not checked.*not checked).*not checked: mutual-exclusion, .*replica-agreement/,
   ],
   ['mutex-ledger', 'ignores the lock', /^FAIL mutual-exclusion\/physical-overlap/],
   ['mutex-ledger', 'diverges', /^FAIL replica-agreement\/fork/],
@@ -54,7 +67,7 @@ const MATRIX: [Bank, behavior: string, expected: RegExp][] = [
   ['snapshot-bank', 'forgets the channels', /^FAIL snapshot-consistency\/channel/],
   ['branch-bank', 'is correct', /^PASS.*pass lamport-clock.*pass read-your-writes.*pass exactly-once/],
   ['branch-bank', 'ignores the session', /^FAIL read-your-writes\/stale-read/],
-  ['shard-bank', 'is correct', /^PASS.*not checked: consensus.*pass exactly-once.*pass replica-agreement/],
+  ['shard-bank', 'is correct', /^PASS.*not checked: .*consensus.*pass exactly-once.*pass replica-agreement/],
   ['shard-bank', 'loses credits from other shards', /^FAIL.*checks failed: .*money-conservation/],
   ['paxos-bank', 'applies a transfer twice', /^FAIL exactly-once\/twice/],
 ];
@@ -68,8 +81,15 @@ testNatively('a check that the file lists must have evidence', async () => {
 });
 
 testNatively('reads of the whole table compare the replicas without any event', async () => {
-  const output = await run('mutex-ledger', 'reports nothing', { operations: { read: {} } });
-  expect(output).toMatch(/^PASS.*pass replica-agreement/);
+  const output = await run('mutex-ledger', 'reports nothing', { operations: { read: {} } }, {}, '--verbose');
+  expect(output).toMatch(/^PASS.*pass replica-agreement.*hash-chain could be checked if members report each "block"/);
+});
+
+testNatively('a member that fails to start gets no notes on what was not checked', async () => {
+  const output = await run('mutex-ledger', '', {
+    members: { count: 3, ports: ['client'], command: 'false {config.initialBalance}' },
+  });
+  expect(output).toMatch(/^BROKEN the member n\d exited(?!.*Note:)/);
 });
 
 testNatively("a fault aims at a role that a member's own event gives", async () => {

@@ -231,7 +231,7 @@ export function createMemberSupervisor(
       pollEvents();
       const gaps = hasReviewed || !hasStarted ? undefined : host.findOutputGaps();
       hasReviewed = true;
-      if (gaps !== undefined && gaps.unmatched.length + gaps.emptyFiles.length > 0)
+      if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
         run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
       pollAdapters();
       const text = adapter.findPersistentError();

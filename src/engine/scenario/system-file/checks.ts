@@ -5,6 +5,9 @@ import { type Checker, CheckerError } from '../../../../checkers/core/checker.js
 import { adaptCustomChecker, type CustomChecker } from '../../../../checkers/core/custom-checker.js';
 import { CHECKERS, isReservedCheckerName } from '../../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../../history/header.js';
+import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
+import { listMemberGroups } from '../../../runtime/members/api/members.js';
+import { listPatternFields, listPrintPatterns } from '../../../runtime/members/api/prints.js';
 import type { System } from '../../../systems/api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
@@ -59,11 +62,16 @@ export function compileChecks(
   const implied = listImpliedChecks(document, system.spec).filter(
     (name) => name in evidence && inherited.includes(name) && !listed.has(name),
   );
+  // A run without a snapshot says nothing about snapshots, so only a listed check requires one.
+  const operationsOf = ({ name }: ListedChecker) =>
+    name === 'snapshot-consistency' && !listed.has(name)
+      ? [system.spec.snapshots!.begin]
+      : Object.keys(system.operations);
   const promises = [...listed.values(), ...implied.map((name) => CHECKERS[name]!)]
     .filter(({ name }) => !BASIC_CHECKS.includes(name) && (!base?.spec.checks.includes(name) || name in evidence))
-    .map((checker) => promiseOf(checker, Object.keys(system.operations), evidence[checker.name]));
+    .map((checker) => promiseOf(checker, operationsOf(checker), evidence[checker.name]));
   return {
-    checks: names,
+    checks: document.members === undefined ? names : withMoneyFirst(names),
     checkOptions,
     promises: [...(base?.spec.promises ?? []), ...promises],
     checkers,
@@ -71,16 +79,28 @@ export function compileChecks(
   };
 }
 
-/** The sections of a course bank whose checks every run with an update can decide. */
-const BINDING_SECTIONS = ['mutualExclusion', 'lamportClock', 'hashChain'] as const;
+/** A report leads with the earlier check, and a wrong total is plainer than a read that fits no order. */
+function withMoneyFirst(names: readonly string[]): string[] {
+  const [order, money] = [names.indexOf('linearizability'), names.indexOf('money-conservation')];
+  return order < 0 || money < order ? [...names] : names.toSpliced(money, 1).toSpliced(order, 0, names[money]!);
+}
 
-/** Returns the checks that a file asks for by writing their section, or a pattern for one of its events. */
+/** The checks that read a field of every message. */
+const CLOCK_READERS = { clock: 'lamport-clock', vclock: 'vector-clock' };
+
+/** Returns the checks that a file asks for by writing their section, or a pattern for one of its events or for their clock. */
 function listImpliedChecks(document: SystemDocument, spec: SystemSpec): string[] {
-  const printed: unknown[] = Object.keys(document.members?.prints ?? {});
-  const isPrinted = (section: object = {}) => Object.values(section).some((kind) => printed.includes(kind));
-  return BINDING_SECTIONS.filter((section) => document[section] !== undefined || isPrinted(spec[section])).map(
-    (section) => SECTION_READERS[section]![0]!,
+  const groups = document.members === undefined ? [] : listMemberGroups(document.members);
+  const patterns = groups.flatMap(({ group }) => listPrintPatterns(group.prints));
+  const isPrinted = (section: unknown) => patterns.some(({ kind }) => Object.values(section ?? {}).includes(kind));
+  const fields = patterns.filter(({ kind }) => MEMBER_MESSAGE_KINDS.includes(kind)).flatMap(listPatternFields);
+  const bySection = Object.entries(SECTION_READERS).flatMap(([section, [reader]]) =>
+    section in document || isPrinted(spec[section as keyof SystemSpec]) ? reader! : [],
   );
+  const byClock = Object.entries(CLOCK_READERS).flatMap(([clock, reader]) =>
+    fields.some((field) => field === clock || findIntendedField(field, [clock])) ? reader : [],
+  );
+  return [...new Set([...bySection, ...byClock])];
 }
 
 /** A check that the file lists is a property of the system, so a run that cannot decide it does not pass. */

@@ -8,7 +8,7 @@ import {
   type MemberGroupSection,
   type MembersSection,
 } from '../../../runtime/members/api/members.js';
-import { compilePrintPattern, listPrintPatterns } from '../../../runtime/members/api/prints.js';
+import { compilePrintPattern, listPatternFields, listPrintPatterns } from '../../../runtime/members/api/prints.js';
 import type { SystemFileSource } from './source.js';
 
 const BUILT_IN_KINDS = [...MEMBER_MESSAGE_KINDS, ...INVARIANT_KINDS, 'lead', 'resign'];
@@ -34,11 +34,13 @@ export function declarePrintedEvents(source: SystemFileSource, members: MembersS
   }
 }
 
-function findPatternProblem(pattern: string, fields: object): { message: string; expected: string } | undefined {
+function findPatternProblem(
+  pattern: string,
+  fields: Record<string, unknown>,
+): { message: string; expected: string } | undefined {
   try {
-    // The empty alternative matches, so the result has the names of all groups.
-    const groups = new RegExp(`|${compilePrintPattern(pattern).source}`).exec('')!.groups;
-    if ('kind' in { ...groups, ...fields })
+    compilePrintPattern(pattern);
+    if (listPatternFields({ pattern, fields }).includes('kind'))
       return { message: 'the field "kind" is the key under "prints"', expected: 'another name, such as "type"' };
   } catch (error) {
     const cause = (error as Error).message.split(': ').at(-1)!.toLowerCase();

@@ -20,6 +20,8 @@ export interface SimulatedCode {
   explainMissingReply?(): string | undefined;
   /** Returns the last lines that the code has printed. */
   outputTail?(): string;
+  /** Returns its log so far. */
+  outputText?(): string;
   /** Passes the code's stores through memory maps to the disk. */
   flushMappings?(): void;
   /** Handles an error that was thrown by `consume` or by a callback. */

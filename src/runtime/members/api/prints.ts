@@ -22,6 +22,12 @@ export function listPrintPatterns(prints: PrintsSection = {}): PrintPattern[] {
   );
 }
 
+/** Returns the names of the groups and constants of a pattern, which need not be valid. */
+export function listPatternFields({ pattern, fields }: Pick<PrintPattern, 'pattern' | 'fields'>): string[] {
+  const groups = Array.from(pattern.matchAll(/\\.|\(\?P?<(\w+)>/g)).flatMap(([, name]) => name ?? []);
+  return [...groups, ...Object.keys(fields)];
+}
+
 /** Also accepts Python's `(?P<name>...)`, `(?P=name)` and leading `(?i)`. Throws a SyntaxError. */
 export function compilePrintPattern(pattern: string): RegExp {
   const source = pattern.replace(/\\.|\(\?P<|\(\?P=(\w+)\)/g, (token, name) =>

@@ -3,15 +3,16 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { KILL_MARKER } from '../../../history/member-losses.js';
-import type { EmptyEventFile } from '../../../history/member-output.js';
+import type { PrintedException } from '../../../history/member-output.js';
 import { STOP_GRACE_MS } from '../../../support/child-processes.js';
 import type { MemberLine } from '../../hosts/member-host.js';
+import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { withDeadline } from '../adapter/adapter.js';
 import { expandMemberTemplate, type TemplateScope } from '../api/member-template.js';
 import type { MemberGroupSection } from '../api/members.js';
 import { expandMemberCommand } from '../cluster-layout.js';
-import { createEventFiles, createEventFileUse, type EventFiles } from '../event-files.js';
+import { createEventFiles, createEventFileUse, type EventFiles, type OpenedEventFile } from '../event-files.js';
 import {
   explainWrongAddress,
   findSurvivingPort,
@@ -19,7 +20,8 @@ import {
   listListeningSockets,
   sharesOwnNetwork,
 } from '../listening-ports.js';
-import { quoteLatestLogFile } from '../member-files.js';
+import { quoteLatestLogFile, readFileRange } from '../member-files.js';
+import { findPrintedException } from '../printed-exceptions.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 import { openPseudoTerminal, type PseudoTerminal } from './pseudo-terminal.js';
@@ -46,7 +48,9 @@ export interface MemberServer {
   /** The first of its current processes. */
   pid(): number | undefined;
   /** `openPaths` are the files that the members have open now. */
-  listEmptyFiles(openPaths?: readonly string[]): EmptyEventFile[];
+  listEventFiles(openPaths?: readonly string[]): OpenedEventFile[];
+  /** Searches the output of all its incarnations for a stack trace. */
+  findException(): PrintedException | undefined;
   /** Rejects if it turns out that pauses cannot have reached the server. */
   close(): Promise<void>;
 }
@@ -73,7 +77,8 @@ const NOT_FOUND = 127;
 export function createMemberServer(options: MemberServerOptions): MemberServer {
   const { group, scope, logFolder, secrets, now, owner, onExit } = options;
   const { name, dir } = scope.member;
-  const log = createOutputFile(join(logFolder, `${name}.member.log`), secrets, now);
+  const logPath = join(logFolder, `${name}.member.log`);
+  const log = createOutputFile(logPath, secrets, now);
   const output = new PassThrough();
   log.capture(output);
   let current: MemberProcess | undefined;
@@ -84,7 +89,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let incarnation = 0;
   /** By incarnation. Those of an earlier one are read once more, and then dropped. */
   const eventFiles = new Map<number, EventFiles>();
-  const fileUse = createEventFileUse(name);
+  const fileUse = createEventFileUse(name, group.command);
   let terminal: MemberTerminal | undefined;
   const isIsolated = options.prefix.length > 0;
 
@@ -103,6 +108,15 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
 
   function tail(): string {
     return log.tail().split(KILL_MARKER).at(-1)!.trim() || quoteLatestLogFile(dir, startedMs, secrets);
+  }
+
+  function readLog(): string {
+    try {
+      return readFileRange(logPath, 0, MAX_LOG_BYTES).toString();
+    } catch {
+      // The member may have removed the file.
+      return '';
+    }
   }
 
   async function describeExit(code: number | null): Promise<string> {
@@ -172,10 +186,11 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       !(isIsolated && sharesOwnNetwork(current.pid)) &&
       hasOwnPort(scope.member, listListeningSockets(current.pid)),
     pid: () => current?.pid,
-    listEmptyFiles(openPaths = []) {
+    listEventFiles(openPaths = []) {
       for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
-      return fileUse.listEmpty();
+      return fileUse.listOpened();
     },
+    findException: () => findPrintedException(name, readLog()),
     listExecutables: async () => current?.listExecutables() ?? [],
     hasProcess: () => current !== undefined,
     *readEvents() {

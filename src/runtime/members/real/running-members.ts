@@ -4,6 +4,7 @@ import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
 import type { MemberFault, MembersPlan } from '../api/members.js';
+import { findEmptyEventFiles } from '../event-files.js';
 import { findMissingServer } from '../requirements.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
@@ -137,8 +138,11 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       pollEvents: () => readEvents(printedEvents.splice(0)),
       findOutputGaps() {
         const openPaths = listOpenFiles(machines.servers.flatMap((server) => server.pid() ?? []));
-        const emptyFiles = machines.servers.flatMap((server) => server.listEmptyFiles(openPaths));
-        return { unmatched: machines.terminals.listUnmatched(), emptyFiles };
+        return {
+          unmatched: machines.terminals.listUnmatched(),
+          emptyFiles: findEmptyEventFiles(machines.servers.flatMap((server) => server.listEventFiles(openPaths))),
+          exceptions: machines.servers.flatMap((server) => server.findException() ?? []),
+        };
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
       executables: () => executables,

@@ -12,7 +12,7 @@ import { parseConsoleCall } from '../api/console-protocol.js';
 import { assignMemberPorts, requestMemberPorts } from '../api/member-ports.js';
 import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan } from '../api/members.js';
 import { assembleCluster, listTerminalMembers, planMembers } from '../cluster-layout.js';
-import { createEventSplitter } from '../event-files.js';
+import { createEventSplitter, findEmptyEventFiles } from '../event-files.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';
 import { listMemberSecrets } from '../secrets.js';
@@ -140,7 +140,8 @@ export function createClusterSimulator(
     pollEvents: () => events.splice(0),
     findOutputGaps: () => ({
       unmatched: terminals.listUnmatched(),
-      emptyFiles: all.flatMap((member) => member.listEmptyFiles()),
+      emptyFiles: findEmptyEventFiles(all.flatMap((member) => member.listEventFiles())),
+      exceptions: all.flatMap((member) => member.findException() ?? []),
     }),
     listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),
     executables: () => Object.fromEntries(all.map((member) => [member.name, member.listExecutables()])),

@@ -10,6 +10,7 @@ import { MEMBER_EVENT_VARIABLES } from '../api/members.js';
 import { createEventFileUse, createEventSplitter } from '../event-files.js';
 import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
 import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
+import { findPrintedException } from '../printed-exceptions.js';
 import type { MemberServer } from '../real/member-server.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { createDiskTrace, type DiskTrace } from './disk-trace.js';
@@ -19,7 +20,10 @@ import { createMemberProgram, type MemberSetup } from './programs.js';
 
 /** One member on a simulated machine, over the whole run. */
 export interface SimulatedMember
-  extends Pick<MemberServer, 'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess' | 'listEmptyFiles'> {
+  extends Pick<
+    MemberServer,
+    'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess' | 'listEventFiles' | 'findException'
+  > {
   program: LinkCommand;
   install(timeout: number): string | undefined;
   start(): void;
@@ -64,7 +68,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   let splitters: ReturnType<typeof createEventSplitter>[];
   let terminal: MemberTerminal | undefined;
   let typedCount = 0;
-  const fileUse = createEventFileUse(name);
+  const fileUse = createEventFileUse(name, setup.group.command);
   const type = (text: string) => simulator().deliver(name, incarnation, ++typedCount, Buffer.from(text));
 
   function start(): void {
@@ -85,7 +89,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       onCode: (path) => LIBRARY_PATH.test(path) || executables.add(path),
       onTerminalOutput: setup.group.terminal ? (bytes) => terminal!.read(bytes) : undefined,
       onOutput(index, bytes) {
-        fileUse.note(MEMBER_EVENT_VARIABLES[index]!, bytes.length > 0);
+        fileUse.note(MEMBER_EVENT_VARIABLES[index]!, bytes.length);
         for (const text of splitters[index]!(bytes)) ports.onEvent({ member: name, life: incarnation, text });
       },
     }),
@@ -116,7 +120,11 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       diskTrace.counts.clear();
     },
     hasProcess: () => isRunning,
-    listEmptyFiles: fileUse.listEmpty,
+    listEventFiles: fileUse.listOpened,
+    findException() {
+      const ended = simulator().output.flatMap(({ node, text }) => (node === name ? text : []));
+      return findPrintedException(name, [...ended, machine().latestCode?.outputText?.() ?? ''].join('\n'));
+    },
     isListening: () => hasOwnPort(setup.scope.member, listSockets()),
     explainAddress: () => explainWrongAddress(setup.scope, listSockets()),
     tail,

@@ -18,6 +18,8 @@ def append(entry):
 
 def handle(request):
     kind = request['type']
+    if mode == 'raises' and kind == 'append':
+        raise KeyError(kind)
     if kind == 'work':
         report('locked', lock=name if mode == 'own locks' else 'shared')
         time.sleep(0.3)
@@ -63,6 +65,12 @@ def follow():
         append(line)
 
 
+if mode == 'polls':
+    import multiprocessing
+    ready = multiprocessing.Event()
+    multiprocessing.Process(target=lambda: (time.sleep(0.01), ready.set())).start()
+    while not ready.is_set():
+        pass
 if name != 'n1':
     threading.Thread(target=follow).start()
 socketserver.ThreadingTCPServer((host, int(port)), Peer).serve_forever(poll_interval=None)

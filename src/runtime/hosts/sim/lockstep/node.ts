@@ -210,6 +210,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     },
     explainMissingReply: () => kind.transport.explainMissingReply(hasFailed, hasEnded),
     outputTail: output.log.tail,
+    outputText: output.log.text,
     flushMappings: () => isFolderAhead() || flushMappings(),
     handleError(error) {
       if (!hasEnded) link.terminate();
