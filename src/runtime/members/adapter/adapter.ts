@@ -82,6 +82,9 @@ const AMBIGUOUS_CODES: readonly unknown[] = [ERROR_CODES.nodeNotFound.code, ERRO
 
 export class DeadlineError extends Error {}
 
+/** The request never reached its member, so it has had no effect. */
+export class UnsentRequestError extends Error {}
+
 /** Without this pause, the clients of a member that is down would fill the history with refused connections. */
 const PAUSE_AFTER_ERROR_MS = 100;
 
@@ -179,7 +182,8 @@ export function createRequestHandler(
       if (isAdapterMistake(error)) return void onMistake(text);
       if (isSuspect(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
       if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
-      const { code } = isSent && !isRead ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
+      const mayHaveEffect = isSent && !isRead && !(error instanceof UnsentRequestError);
+      const { code } = mayHaveEffect ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
       return withRoute({ type: 'error', code, text });
     }
   };

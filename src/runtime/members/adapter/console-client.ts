@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { inspect, types } from 'node:util';
 import type { ConsoleAction, ConsoleCall, ConsoleReply } from '../api/console-protocol.js';
-import { type Adapter, AdapterMistakeError, type MemberConsole } from './adapter.js';
+import { type Adapter, AdapterMistakeError, type MemberConsole, UnsentRequestError } from './adapter.js';
 
 /** The adapter's side of the members' consoles. terminal/shared-console.ts is the run's. */
 export interface ConsoleClient {
@@ -26,8 +26,12 @@ interface Session {
   /** The end of the latest match, for each console that the session has used. */
   positions: Map<string, number>;
   sends: Promise<unknown>[];
+  /** The number of sends that were refused, and so will never be typed. */
+  refusedSends: number;
   hasEnded: boolean;
 }
+
+class ConsoleError extends Error {}
 
 /** A wait must fail before its request does, because only its error says what was printed. */
 const SHARE_OF_TIMEOUT = 0.95;
@@ -60,8 +64,11 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
   function ask(member: string, session: Session, action: ConsoleAction): Promise<ConsoleReply> {
     if (!session.positions.has(member)) session.positions.set(member, 0);
     return new Promise((resolve, reject) => {
-      const settle = (reply: ConsoleReply) =>
-        reply.error === undefined ? resolve(reply) : reject(new Error(reply.error));
+      function settle(reply: ConsoleReply): void {
+        if (reply.error === undefined) return resolve(reply);
+        if (action.do === 'send') session.refusedSends++;
+        reject(new ConsoleError(reply.error));
+      }
       pending.set(post(member, session, action), { session, settle });
     });
   }
@@ -85,6 +92,7 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
       readsEarlier: hook !== 'invoke',
       positions: new Map(),
       sends: [],
+      refusedSends: 0,
       hasEnded: false,
     };
     const timeoutMs = hook === 'invoke' || hook === 'open' ? requestTimeoutMs * SHARE_OF_TIMEOUT : HOOK_TIMEOUT_MS;
@@ -95,6 +103,9 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
       await Promise.all(session.sends);
       end(session, Object(result).error === 'unknown');
       return result;
+    } catch (error) {
+      const isUntyped = session.refusedSends > 0 && session.refusedSends === session.sends.length;
+      throw isUntyped && error instanceof ConsoleError ? new UnsentRequestError(error.message) : error;
     } finally {
       clearTimeout(timer);
       end(session, true);
