@@ -119,6 +119,7 @@ function createLedger(): MemberBank {
   return {
     ...accounts,
     ...LEVELS,
+    isLeaderless: true,
     operations: { transfer: ownTransferOperation('transfer'), balance: OWN_BALANCE_OPERATION, read: read! },
     defaultMix: { transfer: 3, balance: 1 },
     finalRead: { ...accounts.finalRead, operations: ['read'] },
@@ -148,6 +149,7 @@ function createSnapshotBank(): MemberBank {
   const message = (type: string, body: object) => ({ says: type, from: 'node' as const, to: 'node' as const, body });
   return {
     ...ownAccounts(100, 'eventual'),
+    isLeaderless: true,
     operations: {
       send: ownTransferOperation('send'),
       balance: OWN_BALANCE_OPERATION,
@@ -179,6 +181,8 @@ function createSnapshotBank(): MemberBank {
 function createBranchBank(nodes: string[]): MemberBank {
   const { initialBalance } = BRANCH_CONFIG_SCHEMA.properties;
   const oneClient = 'only one client writes, and it moves between the branches (clients: 1, route: any)';
+  // Withdrawals that miss each other can overdraw the account, and the assignment does not say what a branch must do then.
+  const setup = { nodes: nodes.length, serialOperations: ['withdraw'] };
   const otherGuarantees = ['monotonic-reads', 'monotonic-writes', 'writes-follow-reads'];
   return {
     configSchema: { type: 'object', additionalProperties: false, properties: { initialBalance } },
@@ -190,10 +194,12 @@ function createBranchBank(nodes: string[]): MemberBank {
       withdraw: branchOperation('withdraw'),
     },
     finalRead: { operations: ['query'], isComplete: reflectsAllChanges },
+    isLeaderless: true,
     // A balance shows whose writes it reflects only if one client has made them all.
     searchSetups: [
-      { nodes: nodes.length, anyNode: true, clients: 1 },
-      { nodes: nodes.length, anyNode: true },
+      { ...setup, anyNode: true, clients: 1, weight: 2 },
+      { ...setup, clients: 1 },
+      { ...setup, anyNode: true },
     ],
     spec: {
       messages: exchanges({ query: BALANCE, deposit: { properties: DECISION.properties }, withdraw: DECISION }),

@@ -4,7 +4,13 @@ import type { ClientOperation } from '../../runtime/clients/operation.js';
 import type { MembersDefinition } from '../../runtime/members/api/members.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { UserError } from '../../support/user-error.js';
-import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings, OutputWarning } from './assignment.js';
+import type {
+  AssignmentFile,
+  AssignmentInput,
+  AssignmentPrinter,
+  InputSettings,
+  OutputWarning,
+} from './assignment.js';
 import type { Prompt } from './prompt.js';
 
 /** A system under test, built in or the user's. `defineSystem` creates one from the fields that have no default. */
@@ -60,6 +66,8 @@ export interface System<Config = Record<string, unknown>> {
   defaultClients?: number | ((nodeCount: number) => number);
   /** What generated scenarios choose from. The default is three or five nodes, with the default configuration and mix. */
   searchSetups?: readonly SearchSetup[];
+  /** Whether the nodes elect no leader, so that a search need not point out that it saw none. */
+  isLeaderless?: boolean;
   /** The values from which each generated scenario draws one for a key of the configuration, unless its setup has that key. */
   searchSettings?: Readonly<Record<string, readonly unknown[]>>;
   /** Returns default options of checkers that depend on the configuration. They override `spec.checkOptions`. */
@@ -104,6 +112,8 @@ export interface SearchSetup {
   clients?: number;
   /** Whether a client may contact another node for each operation. */
   anyNode?: boolean;
+  /** The operations that are safe only if each sees the effects of all earlier ones. Other workloads omit them. */
+  serialOperations?: readonly string[];
   /** The types of request that a node must recognize if it receives them again. */
   idempotent?: readonly string[];
   /** Whether the nodes must work with wrong clocks. */

@@ -9,7 +9,14 @@ import { BACKGROUNDS } from './backgrounds.js';
 import { createDraws, toDuration } from './draws.js';
 import { type FaultChoice, isAllowedFault, labelFaultKinds, listRemovedKinds, permissionsOf } from './fault-model.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty } from './ingredient.js';
-import { drawBursts, drawWorkload, hasFinalRead, thinkTimeFor } from './load.js';
+import {
+  drawBursts,
+  drawLargeAmounts,
+  drawWorkload,
+  hasFinalRead,
+  restrictSerialOperations,
+  thinkTimeFor,
+} from './load.js';
 import { OUTAGES } from './outages.js';
 import { drawPrelude } from './preludes.js';
 import { isFragile, type SystemProfile } from './profile.js';
@@ -46,7 +53,8 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   const draw = createDraws(seed, 'plan');
   const setup = drawSetup(space, seed);
   const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
-  const workload = drawWorkload(createDraws(seed, 'workload'), pilot, setup, profile, scale);
+  const load = drawWorkload(createDraws(seed, 'workload'), pilot, setup, profile, scale);
+  const workload = restrictSerialOperations(load, setup, true);
   const meanDelay = profile.maxDelayMs * Math.min(1, scale / profile.scaleMs) * draw.pick(DELAYS);
   const length = drawStormLength(draw, scale, profile);
   const fromStartup: FaultContext = {
@@ -93,11 +101,12 @@ function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): num
  */
 function drawStorm(context: FaultContext, seed: number): { names: string[]; faults: FaultEntry[] } {
   const { draw, profile, allows } = context;
-  function prepare({ name, create }: Ingredient, sparseness = 1) {
+  function prepare({ name, leaderlessName = name, create }: Ingredient, sparseness = 1) {
     const all = create({ ...context, draw: createDraws(seed, name), sparseness });
     const faults = all.filter((fault) => isAllowedFault(fault, context));
+    const title = context.hasLeader ? name : leaderlessName;
     // An ingredient's name may describe the faults that were removed.
-    return { names: faults.length === all.length ? [name] : labelFaultKinds(faults), faults };
+    return { names: faults.length === all.length ? [title] : labelFaultKinds(faults), faults };
   }
   const isUsable = (ingredient: Ingredient) =>
     (ingredient.needs ?? []).every(allows) &&
@@ -128,20 +137,37 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
   // Nodes with a leader may need several elections before they serve a request. Others may have periodic work.
   const duration = 2 * startupMs + draw.pick(failoverMessages.length > 0 ? [3 * scaleMs] : [100, 300, 2 * scaleMs]);
   const clients = setup.clients ?? setup.nodes * draw.pick([3, 5]);
-  const workload = drawWorkload(draw, pilot, setup, profile, scaleMs);
-  const think = thinkTimeFor((clients * duration) / CONTENTION_OPERATIONS);
+  const load = drawWorkload(draw, pilot, setup, profile, scaleMs);
+  const workload = restrictSerialOperations({ ...load, clients }, setup, false);
+  const think = thinkTimeFor((workload.clients * duration) / CONTENTION_OPERATIONS);
   return deriveScenario(pilot, setup.nodes, {
     scenario: `${pilot.definition.name} with concurrent requests`,
     seed,
     config: setup.config,
-    workload: { ...workload, clients, think, operations: CONTENTION_OPERATIONS },
+    workload: { ...workload, think, operations: CONTENTION_OPERATIONS },
     network: { delay: { exponential: '1ms' } },
     ...(profile.shape.stallShare !== undefined && { stalls: 'random' }),
     ...chooseRequirements(space, duration),
   });
 }
 
-function drawSetup({ pilot, setups, profile }: ScenarioSpace, seed: number): SearchSetup {
+function drawSetup(space: ScenarioSpace, seed: number): SearchSetup {
+  const setup = drawDeployment(space, seed);
+  if (setup.amount !== undefined) return setup;
+  const { definition } = space.pilot;
+  const { nodes, config } = configureSetup(definition, setup);
+  const balances = Object.values(definition.accounts(config, nodes));
+  const amount = drawLargeAmounts(createDraws(seed, 'amounts'), balances, space.profile);
+  return amount === undefined ? setup : { ...setup, amount };
+}
+
+function configureSetup(definition: Scenario['definition'], setup: SearchSetup) {
+  const first = traitsOf(definition.spec).firstNodeNumber;
+  const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
+  return { nodes, config: definition.configure(setup.config ?? {}, nodes) };
+}
+
+function drawDeployment({ pilot, setups, profile }: ScenarioSpace, seed: number): SearchSetup {
   const { operations, searchSettings } = pilot.definition;
   const supported = setups.filter(({ mix = {} }) =>
     Object.keys(mix).every((name) => [undefined, ...profile.features].includes(operations[name]?.feature)),
@@ -160,9 +186,7 @@ function describeParticipants(
   setup: SearchSetup,
   clients: number,
 ) {
-  const first = traitsOf(definition.spec).firstNodeNumber;
-  const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
-  const config = definition.configure(setup.config ?? {}, nodes);
+  const { nodes, config } = configureSetup(definition, setup);
   return {
     nodes: [...nodes, ...(definition.spec.members?.others ?? [])],
     clients: Array.from({ length: clients }, (_, i) => `c${i + 1}`),
@@ -204,7 +228,7 @@ const BACKGROUND_COUNTS = [0, 1, 1, 1, 2, 2];
 export function findLeadership(
   { definition, config, nodes }: Pick<Scenario, 'definition' | 'config'> & { nodes: readonly { id: string }[] },
   { events, messages, failoverMessages }: SystemProfile,
-): Pick<FaultContext, 'leaders' | 'elections'> {
+): Pick<FaultContext, 'hasLeader' | 'leaders' | 'elections'> {
   const groups = definition.groups?.(
     config,
     nodes.map(({ id }) => id),
@@ -212,8 +236,17 @@ export function findLeadership(
   const roles = Object.entries(rolesOf({ spec: definition.spec, ...(groups && { groups }) }));
   const reported = roles.filter(([, { gained }]) => Object.hasOwn(events, gained));
   // Nodes that send each other nothing have no busiest one.
-  if (reported.length === 0 && !isNonEmpty(messages)) return { leaders: nodes.map(({ id }) => id), elections: [] };
+  if (reported.length === 0 && !isNonEmpty(messages))
+    return { hasLeader: false, leaders: nodes.map(({ id }) => id), elections: [] };
   if (reported.length === 0)
-    return { leaders: [BUSIEST], elections: failoverMessages.slice(-1).map((message) => ({ message })) };
-  return { leaders: reported.map(([name]) => name), elections: reported.map(([, { gained }]) => ({ event: gained })) };
+    return {
+      hasLeader: true,
+      leaders: [BUSIEST],
+      elections: failoverMessages.slice(-1).map((message) => ({ message })),
+    };
+  return {
+    hasLeader: true,
+    leaders: reported.map(([name]) => name),
+    elections: reported.map(([, { gained }]) => ({ event: gained })),
+  };
 }

@@ -32,6 +32,8 @@ export interface FaultContext extends FaultPermissions {
   sparseness: number;
   nodes: readonly string[];
   clients: readonly string[];
+  /** If false, `leaders` has all nodes. */
+  hasLeader: boolean;
   /** The targets that stand for a leader. A sharded system has one per cluster. */
   leaders: readonly string[];
   /** The signs of a new leader: an event that it reports, or else a message that it may receive last. */
@@ -43,6 +45,8 @@ export interface FaultContext extends FaultPermissions {
 export interface Ingredient {
   /** It appears in the scenario's title. */
   name: string;
+  /** It replaces `name` in the title if no node stands out as a leader. */
+  leaderlessName?: string;
   /** How often it is chosen. The default is 1. */
   weight?: number;
   /** It is chosen only if the search allows all of these kinds. Those with `isAssumed` in FAULT_KINDS need no mention. */

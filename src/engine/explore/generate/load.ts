@@ -38,6 +38,42 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
   };
 }
 
+/** The largest amount of a run, as a multiple of the mean initial balance. */
+const AMOUNT_FACTORS = [0.5, 1, 1, 1.5];
+/** The sum of all amounts of a run must remain exact. */
+const MAX_AMOUNT = 1e12;
+
+/** Draws amounts that empty accounts and get refused, for some of the runs. Returns undefined for the others. */
+export function drawLargeAmounts(
+  draw: Draws,
+  balances: readonly number[],
+  { shape }: SystemProfile,
+): [number, number] | undefined {
+  const mean = balances.reduce((sum, balance) => sum + balance, 0) / balances.length;
+  if (!(mean > 0) || !draw.chance(shape.load.largeAmountShare ?? 0)) return undefined;
+  return [1, Math.min(Math.ceil(mean * draw.pick(AMOUNT_FACTORS)), MAX_AMOUNT)];
+}
+
+type DrawnWorkload = ReturnType<typeof drawWorkload>;
+
+/**
+ * Keeps the `serialOperations` of a setup only if each is certain to see all earlier ones. That takes a single client. Under
+ * faults it must also stay with one node, because it loses its session after an unknown outcome.
+ */
+export function restrictSerialOperations(
+  workload: DrawnWorkload,
+  { serialOperations }: SearchSetup,
+  hasFaults: boolean,
+): DrawnWorkload {
+  if (serialOperations === undefined) return workload;
+  // The calm phase sends requests to every node.
+  if (workload.clients === 1 && (workload.route === 'own' || !hasFaults)) return { ...workload, calm: 'reads' };
+  const others = Object.entries(workload.mix).filter(([name]) => !serialOperations.includes(name));
+  return others.length > 0
+    ? { ...workload, mix: Object.fromEntries(others) }
+    : { ...workload, clients: 1, route: 'own', calm: 'reads' };
+}
+
 export function hasFinalRead({ definition: { finalRead, spec } }: Scenario): boolean {
   return finalRead !== undefined || traitsOf(spec).hasStandardFinalRead;
 }

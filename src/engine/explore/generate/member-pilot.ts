@@ -36,7 +36,8 @@ export function measureMemberProfile(
   const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
   const canFailOver = members.length > 1 && assumed.faultKinds!.includes('partition');
   const failoverMs = hasLeader && canFailOver ? measureFailover(pilot, shard, members.length) : undefined;
-  if (canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
+  const mayHaveLeader = hasLeader || pilot.definition.isLeaderless !== true;
+  if (mayHaveLeader && canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
     onNotice(hasLeader ? NO_FAILOVER : NO_LEADER);
   const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.25 * ms >= failoverMs) ?? SCALES_MS.at(-1));
   return {

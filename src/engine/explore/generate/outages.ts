@@ -33,6 +33,7 @@ export const OUTAGES: readonly Ingredient[] = [
   },
   {
     name: 'isolated leaders',
+    leaderlessName: 'isolated nodes',
     weight: 3,
     applies: hasPeers,
     create: repeat((context) => [cutOff(context, context.draw.pick(context.leaders))]),
@@ -139,6 +140,7 @@ export const OUTAGES: readonly Ingredient[] = [
   },
   {
     name: 'stopped leaders',
+    leaderlessName: 'stopped nodes',
     create: repeat(({ draw, scale, leaders, allows }) => [
       {
         for: toDuration(scale * draw.between(1, 3)),
@@ -149,6 +151,7 @@ export const OUTAGES: readonly Ingredient[] = [
   {
     // The leader wakes up without knowing how much time has passed, and before it can hear of its successor.
     name: 'frozen leaders',
+    leaderlessName: 'frozen nodes',
     weight: 2,
     applies: hasPeers,
     create: repeat((context) => {
@@ -162,6 +165,7 @@ export const OUTAGES: readonly Ingredient[] = [
   },
   {
     name: 'isolated leaders and restarts',
+    leaderlessName: 'isolated nodes and restarts',
     needs: ['crash'],
     applies: hasPeers,
     create: repeat((context) => {

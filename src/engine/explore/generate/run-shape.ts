@@ -32,6 +32,8 @@ export interface RunShape {
     minClients: number;
     /** Whether the clients are those for nodes that fail over, even if no pilot has seen a failover. */
     assumesFailover: boolean;
+    /** The share of the runs whose amounts follow the initial balances, unless their setup has amounts. The default is 0. */
+    largeAmountShare?: number;
   };
 }
 
@@ -63,7 +65,7 @@ export function shapeRealServerRuns(): RunShape {
     // The faults of servers end only when they have recovered.
     patienceMs: 30_000,
     // In real time, a run costs its length and not its operations.
-    load: { operationsPerScale: [200, 400, 800], minClients: 6, assumesFailover: true },
+    load: { operationsPerScale: [200, 400, 800], minClients: 6, assumesFailover: true, largeAmountShare: 0.6 },
   };
 }
 

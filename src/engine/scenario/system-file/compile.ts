@@ -60,8 +60,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks });
   const setup = compileSetup(source, document, operations, checks);
   const configuration = compileConfiguration(source, document, base);
-  const cluster = compileMembers(source, document, spec, configuration.configSchema);
-  if (base?.spec.evidence !== undefined && base.searchSetups) cluster.searchSetups = base.searchSetups;
+  const cluster = compileMembers(source, document, spec, configuration.configSchema, base);
   return defineSystem({
     ...base,
     ...configuration,

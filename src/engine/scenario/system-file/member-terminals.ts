@@ -53,7 +53,8 @@ function findPatternProblem(
 
 /** Returns the section with `terminal` set in each group that needs one. */
 export function withTerminals(members: MembersSection, adapter: string): MembersSection {
-  const isTypedAt = usesMemberConsole(adapter);
+  // A program chooses its buffering when it starts, before the adapter first types. The error of a missed use names `terminal`.
+  const isTypedAt = matchesAdapterCode(adapter, CONSOLE_USE);
   const complete = <Group extends MemberGroupSection>(group: Group): Group =>
     isTypedAt || group.prints !== undefined ? { terminal: true, ...group } : group;
   const groups = Object.entries(members.groups ?? {}).map(([name, group]) => [name, complete(group)]);
@@ -65,15 +66,17 @@ const CONSOLE_USE =
   /(?<!\b(?:globalThis|global|ports))\.console\b(?![-\w]|\.(?!send|waitFor))|\bconsole\s*\.\s*(?:send|waitFor)\b|[{,]\s*console\s*:\s*\w+[^{}]*\}\s*[=,)]/;
 const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"]+)['"]/g;
 
-/**
- * A program chooses its buffering when it starts, which is before the adapter first types. So this reads the adapter and the
- * files that it imports. If it misses a use, the error of that use names `terminal`.
- */
-function usesMemberConsole(adapter: string): boolean {
+/** Whether the adapter types at a console, and does not just read from it. */
+export function typesAtConsole(adapter: string): boolean {
+  return matchesAdapterCode(adapter, /\bconsole\s*\.\s*send\b/);
+}
+
+/** Searches the adapter and the files that it imports. */
+function matchesAdapterCode(adapter: string, pattern: RegExp): boolean {
   const files = new Set([adapter]);
   for (const file of files) {
     const code = readModule(file).replace(COMMENTS, '');
-    if (CONSOLE_USE.test(code)) return true;
+    if (pattern.test(code)) return true;
     for (const [, path] of code.matchAll(RELATIVE_IMPORT)) files.add(resolve(dirname(file), path!));
   }
   return false;

@@ -18,7 +18,7 @@ import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
 import { compileShards, validateStartOrder } from './member-layout.js';
-import { withTerminals } from './member-terminals.js';
+import { typesAtConsole, withTerminals } from './member-terminals.js';
 import type { SystemFileSource } from './source.js';
 
 const LEADER_EVENTS = {
@@ -35,6 +35,7 @@ export function compileMembers(
   document: SystemDocument,
   spec: SystemSpec,
   configSchema: object,
+  base: System | undefined,
 ): Pick<System, 'cluster' | 'node' | 'searchSetups'> {
   const { members, adapter } = document;
   const reject = (key: string, message: string, expected: string) => {
@@ -71,9 +72,13 @@ export function compileMembers(
   spec.members = { count, others, ...(shards && { shards }), ...(members.ids && { ids: members.ids }) };
   spec.roles = { leader: { gained: 'lead', lost: 'resign' }, ...spec.roles };
   spec.events = { ...LEADER_EVENTS, ...spec.events };
+  // The setups of an extended system have settings that the servers may not read, unless it is a course bank for members.
+  const setups = (base?.spec.evidence && base.searchSetups) ?? [{ nodes: count }];
   return {
-    // The setups of the extended system have settings that the servers may not read.
-    searchSetups: [{ nodes: count }],
+    // A console serves one request at a time, so further clients would only wait.
+    searchSetups: typesAtConsole(resolve(folder, adapter))
+      ? setups.map((setup) => ({ clients: count, ...setup }))
+      : setups,
     cluster: { members: withTerminals(members, resolve(folder, adapter)), adapter: resolve(folder, adapter), folder },
     node: {
       command: [process.execPath, compiledEntry('src/runtime/members/adapter/adapter-main.ts')],
