@@ -13,6 +13,7 @@ import { SETUP_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../app/options/option-tabl
 import type { RunRequest } from '../app/options/run-request.js';
 import { saveScenarioDocument } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
+import { generatesScenarios } from '../engine/explore/scenario-source.js';
 import { listViolatedRules } from '../engine/explore/tally.js';
 import {
   ensureSystemName,
@@ -112,7 +113,7 @@ export function toExploreResult(report: ExploreReport, code: number): ExploreRes
     violations: listViolatedRules(tally).map((rule) => {
       const { runs, seeds, summary } = tally.rules[rule]!;
       const pathsIn = (files: Map<number, string>) => seeds.flatMap((seed) => files.get(seed) ?? []);
-      const scenarios = report.scenario.generator && { scenarios: pathsIn(report.scenarioFiles) };
+      const scenarios = generatesScenarios(report.scenario) && { scenarios: pathsIn(report.scenarioFiles) };
       const needs = report.needs?.get(rule);
       return {
         ...parseFindingId(rule),

@@ -51,7 +51,7 @@ export interface CommonOptions extends UserProgramOptions, VerdictOptions {
 export interface WholeProgramOptions {
   /** The command. `{input}` is the input file, which otherwise arrives on stdin. */
   program?: string;
-  /** The path of the assignment input. */
+  /** The path of the assignment input. Without it, each seed of an exploration of snapshot-bank generates one. */
   input?: string;
   /** Check only these sets of the input, such as `1-9`. */
   sets?: string;

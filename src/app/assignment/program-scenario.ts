@@ -22,6 +22,7 @@ import { readTextArgument } from './read-text.js';
 const EXCLUDED_OPTIONS = [...PROGRAM_OPTIONS, 'nats', 'external', 'minOk'] as const;
 /** A run starts several interpreters, so it takes about a second. */
 const DEFAULT_SEEDS = 100;
+const GENERATED_FILE = 'input.txt';
 
 /** Returns whether the request is for a whole program. Throws UsageError if it has only options that go with one. */
 export function wantsWholeProgram(
@@ -36,29 +37,32 @@ export function wantsWholeProgram(
 
 /** Runs the program of `--program` once, and checks its output. Throws UsageError or AssignmentInputError. */
 export function runWholeProgram(system: unknown, request: RunRequest, context: AppContext): Promise<CompletedRun> {
-  const [planned] = planRuns([buildProgramScenario(system, request)], request, context);
+  const [planned] = planRuns([buildProgramScenario(system, request, false)], request, context);
   const source = ['--system', String(system), ...formatOptions(request.flags, [...WHOLE_PROGRAM_OPTIONS, 'config'])];
   return runAndReport(planned, rerunArguments(planned, request, source), request, context);
 }
 
-/** Simulates that program with many seeds. Like the search of a system, it stops at the first failure and shrinks it. */
+/**
+ * Simulates that program with many seeds, which without `--input` generate their own inputs. Like the search of a system, it
+ * stops at the first failure and shrinks it.
+ */
 export function exploreWholeProgram(
   system: unknown,
   request: RunRequest,
   context: AppContext,
   hooks?: ExploreHooks,
 ): Promise<ExploredScenario> {
-  const scenario = buildProgramScenario(system, request);
+  const scenario = buildProgramScenario(system, request, true);
   createOutputDirectory(request.out);
   // The report gives a command for each failing seed, which needs a file.
-  const file = saveScenarioDocument(scenario, request.out, 'program');
+  const file = scenario.program!.isGenerated ? scenario.system : saveScenarioDocument(scenario, request.out, 'program');
   const { failFast = true, shrink = true, seeds = request.for === undefined ? DEFAULT_SEEDS : undefined } = request;
   const search = { ...request, failFast, shrink, seeds, config: undefined };
   return exploreScenario({ ...scenario, file }, search, context, hooks);
 }
 
-function buildProgramScenario(name: unknown, request: RunRequest): Scenario {
-  const { program, input: file, programOutput: output, programTimeout } = request;
+function buildProgramScenario(name: unknown, request: RunRequest, mayGenerate: boolean): Scenario {
+  const { program, input: file = GENERATED_FILE, programOutput: output, programTimeout } = request;
   const banks = Object.values(SYSTEMS).filter(({ readOutput }) => readOutput !== undefined);
   const system = banks.find((bank) => bank.name === name);
   if (system === undefined)
@@ -66,7 +70,8 @@ function buildProgramScenario(name: unknown, request: RunRequest): Scenario {
       (nameOf) =>
         `${nameOf('--program')} needs the system of its assignment: ${banks.map((bank) => bank.name).join(', ')}.`,
     );
-  if (file === undefined || file === '-')
+  const generator = mayGenerate && request.input === undefined ? system.inputGenerator : undefined;
+  if (generator === undefined && (request.input === undefined || file === '-'))
     throw new UsageError((nameOf) => `${nameOf('--program')} requires ${nameOf('--input')} with the path of a file.`);
   const excluded =
     request.checkers.length > 0 ? 'checkers' : EXCLUDED_OPTIONS.find((one) => request[one] !== undefined);
@@ -77,18 +82,19 @@ function buildProgramScenario(name: unknown, request: RunRequest): Scenario {
   const command = splitCommand(program!, '--program');
   ensureNodeCommandRunnable(command, 'program');
   const { sets, ...config } = parseInputSettings(system, request);
-  const { text } = readTextArgument('--input', file, 'a file');
+  const text = generator?.generate(0) ?? readTextArgument('--input', file, 'a file').text;
   // A mistake in the input must not look like one of the program.
   system.readInput!(text, file, { ...config, sets });
   const document = {
-    scenario: `program on ${basename(file)}`.slice(0, 200),
+    scenario: `program on ${generator ? 'generated inputs' : basename(file)}`.slice(0, 200),
     system: system.name,
     nodes: { count: 1, run: { command, transport: 'stdio' } },
     ...(Object.keys(config).length > 0 && { config }),
     program: { name: basename(file), input: text, sets, output, timeout: programTimeout && `${programTimeout}ms` },
   };
   try {
-    return parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT);
+    const scenario = parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT);
+    return generator ? { ...scenario, program: { ...scenario.program!, isGenerated: true } } : scenario;
   } catch (error) {
     // The positions in a scenario that the user never wrote would only confuse.
     if (!(error instanceof ScenarioError)) throw error;

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { parseFindingId } from '../../../checkers/core/finding-id.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
 import { type ExplorationOutcome, isMostlyStarved } from '../../engine/explore/outcome.js';
-import { type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
+import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../engine/explore/seed-range.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
@@ -17,7 +17,7 @@ import { VERSION } from '../../support/package-root.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { asPathArgument, formatCommandLine } from '../options/command-line.js';
-import { SETUP_OPTIONS } from '../options/option-table.js';
+import { SETUP_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../options/option-table.js';
 import type { OptionFlags } from '../options/run-request.js';
 import { formatOptions } from '../options/run-request.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from '../run/host-choice.js';
@@ -202,7 +202,7 @@ export function explorationToJson(report: ExploreReport): object {
       seeds,
       summary,
       histories: seeds.flatMap((seed) => histories.get(seed) ?? []),
-      ...(scenario.generator && { scenarios: seeds.flatMap((seed) => report.scenarioFiles.get(seed) ?? []) }),
+      ...(generatesScenarios(scenario) && { scenarios: seeds.flatMap((seed) => report.scenarioFiles.get(seed) ?? []) }),
       ...(report.needs?.has(name) && { needs: report.needs.get(name) }),
       again: rerunSeedCommand(report, seeds[0]!),
     }));
@@ -302,7 +302,7 @@ export function sortByRunCount(findings: Readonly<Record<string, SeedFinding>>):
 
 export function rerunSeedCommand(report: ExploreReport, seed: number): string {
   const { scenario, scenarioFiles, hostChoice, flags, program } = report;
-  const file = scenario.generator === undefined ? scenario.file : scenarioFiles.get(seed);
+  const file = generatesScenarios(scenario) ? scenarioFiles.get(seed) : scenario.file;
   // The generated scenario could not be saved.
   if (file === undefined) return rerunRangeCommand(report, { first: seed, count: 1 });
   const args = [...hostChoiceFlags(hostChoice), '--seed', String(seed), ...formatOptions(flags)];
@@ -316,13 +316,12 @@ export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedR
   const host = needsBroker ? ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'] : [];
   if (!simulatesByDefault && hostChoice.kind === 'sim') host.push('--sim');
   const seeds = ['--first-seed', String(first), '--seeds', String(count)];
-  const search =
-    scenario.generator === undefined
-      ? formatOptions(flags, ['failFast'])
-      : [
-          ...formatOptions(flags, ['generate', ...SETUP_OPTIONS]),
-          ...(flags.failFast === false ? ['--no-fail-fast'] : []),
-        ];
+  const search = generatesScenarios(scenario)
+    ? [
+        ...formatOptions(flags, ['generate', ...SETUP_OPTIONS, ...WHOLE_PROGRAM_OPTIONS]),
+        ...(flags.failFast === false ? ['--no-fail-fast'] : []),
+      ]
+    : formatOptions(flags, ['failFast']);
   const args = [...host, ...seeds, ...search, ...formatOptions(flags)];
   return formatCommandLine(program, ['explore', asPathArgument(scenario.file), ...args]);
 }

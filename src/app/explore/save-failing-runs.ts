@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { scenarioOfSeed } from '../../engine/explore/scenario-source.js';
+import { generatesScenarios, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
@@ -27,9 +27,11 @@ export async function saveFailingRuns(
     const failing = { scenario: scenarioOfSeed(scenario, seed), hostChoice };
     const again = rerunArguments(failing, request);
     function amendReport(report: Report): Report {
-      if (scenario.generator === undefined || report.history === undefined) return report;
+      if (!generatesScenarios(scenario) || report.history === undefined) return report;
       const file = join(dirname(report.history), 'scenario.yaml');
       writeOutputFile('--out', file, formatScenarioFor(failing.scenario, dirname(file)));
+      const { input } = failing.scenario.program ?? {};
+      if (input !== undefined) writeOutputFile('--out', join(dirname(file), input.name), input.text);
       scenarioFiles.set(seed, file);
       return { ...report, file, again: rerunArguments(failing, request, [asPathArgument(file)]) };
     }
@@ -45,7 +47,7 @@ export async function saveFailingRuns(
 
 /** The report gives a command for each listed seed, so a generated scenario needs a file even if it has no history. */
 export function saveRemainingScenarios({ scenario, exploration, scenarioFiles }: ExploreReport, out: string): void {
-  if (scenario.generator === undefined) return;
+  if (!generatesScenarios(scenario)) return;
   const { tally, stop } = exploration;
   const listed = listReportedFindings(tally).flatMap(({ seeds }) => seeds);
   for (const seed of stop === undefined ? listed : [...listed, stop.seed])

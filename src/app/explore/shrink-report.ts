@@ -37,8 +37,9 @@ export function formatShrunkFile(
 }
 
 /** Formats the size of a shrunk scenario, and its steps, faults and stalls. */
-export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, { isVerbose }: TextLayout): string[] {
-  const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
+export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, layout: TextLayout): string[] {
+  const { isVerbose } = layout;
+  const { originalOperations, operations, faults, runs, timedOut, document, input } = file.shrunk;
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
   const change = document.program
     ? describeKeptStalls(document.stalls)
@@ -56,9 +57,10 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, {
     // The summary names an invariant.
     `shrunk   ${escapeTerminal(ruleOfFinding(file.rule))}: ${change}${isVerbose ? effort : ''}`,
     // With one operation and no fault, there is nothing left to remove.
-    ...(timedOut && (operations + faults > 1 || document.stalls === 'random')
+    ...(timedOut && (operations + faults > 1 || document.stalls === 'random' || input !== undefined)
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
+    ...(input === undefined ? [] : wrapText('  input    ', 11, input.trimEnd().split('\n').join('; '), layout)),
     ...(yaml ?? []).map((line) => `    ${escapeTerminal(line)}`),
     ...(Array.isArray(document.stalls) ? document.stalls.map((stall) => formatListedStall(stall, hasThreads)) : []),
   ];

@@ -102,7 +102,11 @@ export const RUN_OPTIONS = {
     help: 'run this whole program on --input, and check what it prints; {input} is the file, which otherwise arrives on stdin',
     value: VALUES.command,
   },
-  input: { flag: '--input <file>', help: 'the assignment input for --program', value: VALUES.text },
+  input: {
+    flag: '--input <file>',
+    help: 'the assignment input for --program (default for snapshot-bank: each seed generates one)',
+    value: VALUES.text,
+  },
   sets: { flag: '--sets <list>', help: 'use only these sets of --input, such as 1-9 or 1,3,5-7', value: VALUES.text },
   programOutput: {
     flag: '--program-output <file>',

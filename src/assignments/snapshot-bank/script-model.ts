@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../support/collections.js';
 import type { SnapshotCommand } from './script.js';
 
 /** The bank state that follows from the script and the output so far, regardless of any order that they leave open. */
@@ -5,6 +6,7 @@ export interface SnapshotScriptModel {
   /** The members, in ascending order. */
   members: readonly number[];
   create(node: number, balance: number): void;
+  balanceOf(node: number): number;
   hasFunds(node: number, amount: number): boolean;
   send(from: number, to: number, amount: number): void;
   begin(node: number): void;
@@ -12,6 +14,8 @@ export interface SnapshotScriptModel {
   receiveAll(): void;
   /** Whether the snapshot is complete: every node has recorded its state, and no marker is in flight. */
   isComplete(): boolean;
+  /** Returns the oldest message that is waiting for the node from `from`. */
+  peek(node: number, from: number): number | 'token' | undefined;
   /** Whether no message is waiting for the node from `from`, or from any node if `from` is undefined. */
   isEmpty(node: number, from: number | undefined): boolean;
 }
@@ -21,6 +25,9 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
   const balances = new Map<number, number>();
   /** The number of messages and the amount of money in flight, by receiver and sender. */
   const inFlight = new Map<string, { count: number; amount: number }>();
+  /** The messages that were sent. `inFlight` differs from them once an output names a message that nobody sent. */
+  const queues = new Map<string, (number | 'token')[]>();
+  const queueOf = (node: number, from: number) => getOrCreate(queues, `${node} ${from}`, () => []);
   const recorded = new Set<number>();
   let tokens = 0;
 
@@ -35,6 +42,7 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
     for (const other of members) {
       if (other === node) continue;
       updateChannel(other, node, 1, 0);
+      queueOf(other, node).push('token');
       tokens++;
     }
   };
@@ -46,10 +54,12 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
       members.sort((a, b) => a - b);
       add(node, balance);
     },
+    balanceOf: (node) => balances.get(node) ?? 0,
     hasFunds: (node, amount) => (balances.get(node) ?? 0) >= amount,
     send(from, to, amount) {
       add(from, -amount);
       updateChannel(to, from, 1, amount);
+      queueOf(to, from).push(amount);
     },
     begin(node) {
       recorded.clear();
@@ -57,6 +67,7 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
       record(node);
     },
     receive(node, from, amount) {
+      queueOf(node, from).shift();
       updateChannel(node, from, -1, amount === 'token' ? 0 : -amount);
       if (amount !== 'token') return add(node, amount);
       tokens--;
@@ -65,11 +76,13 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
     receiveAll() {
       for (const [channel, { amount }] of inFlight) add(Number(channel.split(' ')[0]), amount);
       inFlight.clear();
+      queues.clear();
       tokens = 0;
       // The markers of a snapshot in progress reach every node.
       if (recorded.size > 0) for (const node of members) recorded.add(node);
     },
     isComplete: () => tokens === 0 && members.every((node) => recorded.has(node)),
+    peek: (node, from) => queueOf(node, from)[0],
     isEmpty: (node, from) => (from === undefined ? members : [from]).every((other) => countOf(node, other) <= 0),
   };
 }

@@ -108,7 +108,7 @@ Examples:
   touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
   touchstone explore ./etcd/system.yaml --sim --for 10m
   touchstone explore mutex-ledger --mutant stale-replies
-  touchstone explore snapshot-bank --input script.txt --program "python3 master.py {input}"
+  touchstone explore snapshot-bank --program "python3 master.py {input}"
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
   touchstone explore my-scenario.yaml --seeds 100000 --first-seed 1 --jobs 8
   touchstone explore scenarios/mutex-ledger/mutant-stale-replies.yaml --seeds 100 --shrink --html seeds.html

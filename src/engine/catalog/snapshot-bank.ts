@@ -1,4 +1,5 @@
 import { readSnapshotInput } from '../../assignments/snapshot-bank/input.js';
+import { SNAPSHOT_INPUT_GENERATOR } from '../../assignments/snapshot-bank/input-generator.js';
 import { readSnapshotOutput } from '../../assignments/snapshot-bank/output.js';
 import { createSnapshotPrinter } from '../../assignments/snapshot-bank/printer.js';
 import { SNAPSHOT_PROMPT } from '../../assignments/snapshot-bank/prompt.js';
@@ -45,6 +46,7 @@ export const snapshotBank: System<SnapshotBankConfig> = {
   searchSetups: SETUPS.map((setup) => ({ ...setup, idempotent: ['send'] })),
   standardMix: { read: 'balance', others: { send: 18, snapshot: 1, collect: 1 } },
   readInput: (text, file) => [readSnapshotInput(text, file)],
+  inputGenerator: SNAPSHOT_INPUT_GENERATOR,
   prompt: SNAPSHOT_PROMPT,
   createPrinter: createSnapshotPrinter,
   readOutput: readSnapshotOutput,

@@ -12,6 +12,16 @@ export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'>;
 export type ScenarioSource = Scenario & { generator?: GeneratorInputs };
 
 export function scenarioOfSeed({ generator, ...scenario }: ScenarioSource, seed: number): Scenario {
-  if (generator === undefined) return withSeed(scenario, seed);
-  return generateScenario({ pilot: scenario, ...generator }, seed);
+  if (generator !== undefined) return generateScenario({ pilot: scenario, ...generator }, seed);
+  const { program, definition } = scenario;
+  if (!program?.isGenerated) return withSeed(scenario, seed);
+  const text = definition.inputGenerator!.generate(seed);
+  const document = scenario.source as { program: object };
+  const source = { ...document, program: { ...document.program, input: text } };
+  return withSeed({ ...scenario, source, program: { ...program, input: { ...program.input, text } } }, seed);
+}
+
+/** Whether each seed has a scenario of its own, which must be saved in order to run it again. */
+export function generatesScenarios({ generator, program }: ScenarioSource): boolean {
+  return generator !== undefined || program?.isGenerated === true;
 }

@@ -34,8 +34,8 @@ export interface Scenario {
   /** Exactly one of `workload`, `steps` and `program` is set. */
   workload?: ScenarioWorkload;
   steps?: ScenarioStep[];
-  /** Set if the command of the only node is a whole program. */
-  program?: Omit<WholeProgram, 'command'> & { settings: InputSettings; timeout: number };
+  /** Set if the command of the only node is a whole program. With `isGenerated`, each seed of a search generates the input. */
+  program?: Omit<WholeProgram, 'command'> & { settings: InputSettings; timeout: number; isGenerated?: true };
   /** Set while a live run is in progress. Its steps are not known yet, so this lists the clients that they may use. */
   live?: { clients: string[]; hasAdmin: boolean };
   /** The optional features that the nodes must support, such as `migration`. Absent if there are none. */

@@ -118,3 +118,10 @@ export class AssignmentInputError extends UserError {
     this.name = 'InputError';
   }
 }
+
+/** Generates inputs of an assignment. They use only commands whose result the assignment prescribes. */
+export interface InputGenerator {
+  generate(seed: number): string;
+  /** Makes such an input of some lines of another, by dropping those that have lost their basis. Returns undefined if none remains. */
+  repair(lines: readonly string[]): string | undefined;
+}

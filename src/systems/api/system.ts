@@ -8,6 +8,7 @@ import type {
   AssignmentFile,
   AssignmentInput,
   AssignmentPrinter,
+  InputGenerator,
   InputSettings,
   OutputWarning,
 } from './assignment.js';
@@ -81,6 +82,8 @@ export interface System<Config = Record<string, unknown>> {
    * AssignmentInputError. Absent if the system has no input format.
    */
   readInput?(text: string, file: string, settings?: InputSettings): AssignmentInput[];
+  /** The inputs for a whole program, if the user gives none. */
+  inputGenerator?: InputGenerator;
   /** The assignment's commands at a prompt. They go through the same parser as its input files. */
   prompt?: Prompt;
   /** Creates the printer for assignment output. Absent if the system has no output format. */

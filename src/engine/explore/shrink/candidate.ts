@@ -24,6 +24,8 @@ export interface ShrinkCandidate {
   stalls?: 'random' | 'off' | readonly ScenarioFields[];
   config: ScenarioFields;
   limits: ScenarioFields;
+  /** Replaces the input of a whole program. */
+  input?: string;
 }
 
 export type ScenarioFields = Readonly<Record<string, unknown>>;
@@ -54,7 +56,7 @@ export interface CandidateBase {
   /** The user's client, which a scenario file cannot name. */
   client?: Scenario['client'];
   /** The key `program`, which replaces the steps. */
-  program?: unknown;
+  program?: ScenarioFields | undefined;
 }
 
 /** Converts a candidate to the document of a scenario file. */
@@ -80,7 +82,7 @@ export function candidateToDocument(
     nodes: nodesToDocument(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),
     ...(base.program
-      ? { program: base.program }
+      ? { program: { ...base.program, ...(rest.input !== undefined && { input: rest.input }) } }
       : { steps: [...(isSequence ? steps : [{ together: steps }]), ...end] }),
     ...(isNonEmpty(rest.network) && { network: rest.network }),
     ...(isNonEmpty(rest.faults) && { faults: rest.faults }),

@@ -31,9 +31,9 @@ import { EVIDENCE_STRATEGY } from './evidence-passes.js';
 import { findFirstCandidate } from './first-candidate.js';
 import { extractOperations, freezeRandomFaults } from './freeze.js';
 import { type RemovalTrial, tryRemovals } from './necessity.js';
+import { createProgramStrategy } from './program-passes.js';
 import { SEARCH_STRATEGY } from './search-passes.js';
 import { showsAfterHealing, withPatienceOf, withShortWaits } from './short-waits.js';
-import { STALL_STRATEGY } from './stalls.js';
 import { applyPasses, type ShrinkStrategy } from './strategy.js';
 
 /** The result of shrinking a failing run. */
@@ -49,6 +49,8 @@ export interface ShrunkScenario {
   operations: number;
   /** Number of faults, including delays and stalls. */
   faults: number;
+  /** The input of a whole program, if it was shrunk too. */
+  input?: string | undefined;
   /** Number of operations before shrinking. */
   originalOperations: number;
   /** Number of runs that shrinking took. */
@@ -127,7 +129,7 @@ export async function shrink(
     return { isOver: () => hasPassed((deadline ??= now() + timeoutMs * CHECK_TIME_SHARE)) };
   }
   const strategy = original.program
-    ? STALL_STRATEGY
+    ? createProgramStrategy(original)
     : searchHostOf(original.definition, true).hasCostlyRuns
       ? EVIDENCE_STRATEGY
       : SEARCH_STRATEGY;
@@ -149,7 +151,7 @@ export async function shrink(
     simulator: scenario.simulator,
     revision: scenario.workloadRevision,
     client: scenario.client,
-    program,
+    program: program as ScenarioFields | undefined,
   };
   const originalOperations = extractOperations(log).length;
   const declaredFaults = ((scenario.source as ScenarioFields).faults as ScenarioFields[]) ?? [];
@@ -218,6 +220,7 @@ export async function shrink(
     summary: remaining.summary,
     operations: best.operations.length,
     faults: best.faults.length + (Array.isArray(best.stalls) ? best.stalls.length : 0),
+    input: best.input,
     originalOperations,
     runs,
     timedOut,

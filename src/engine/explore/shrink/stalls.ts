@@ -5,7 +5,6 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { hasStallableNodes } from '../user-programs.js';
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
-import type { ShrinkStrategy } from './strategy.js';
 
 /** A longer list explains a failure less well than random stalls do. */
 const MAX_LISTED_STALLS = 12;
@@ -14,14 +13,6 @@ const RACING_OPERATIONS = 20;
 const RACE_SEEDS = 12;
 /** The lengths descend, so that the shortest that still fails is kept. */
 const ROUND_LENGTHS_NS = [10e6, 5e6, 2e6, 1e6];
-
-/** For a whole program, whose runs have nothing else to remove. */
-export const STALL_STRATEGY: ShrinkStrategy = {
-  guess: (whole, _run, tester) => tester.search(whole, 0),
-  passes: [(candidate, tester) => reduceStalls(candidate, tester, 0), minimizeStalls],
-  remembersResults: true,
-  alwaysShortensWaits: false,
-};
 
 /** Returns a failing run's `stalls` for a candidate, which has no `targets` to turn them off. */
 export function readStallSetting(scenario: Scenario, history: History): Pick<ShrinkCandidate, 'stalls'> {
