@@ -11,14 +11,18 @@ const MASTER = join(PACKAGE_ROOT, 'examples/programs/chandy-lamport/master.py');
 const folder = mkdtempSync(join(tmpdir(), 'generated-inputs-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+const commandOf = (master: string) => `python3 -S ${master} {input}`;
 const explore = (master: string, ...flags: string[]) =>
   runCli([
-    ...['explore', 'snapshot-bank', '--program', `python3 -S ${master} {input}`],
+    ...['explore', 'snapshot-bank', '--program', commandOf(master)],
     ...['--first-seed', '1', '--seeds', '3', '--jobs', '1', '--out', folder, ...flags],
   ]);
 
-testNatively('a correct program passes on generated inputs', async () => {
-  expect(await explore(MASTER)).toMatchObject({ code: 0, out: expect.stringContaining('pass on 3 of 3 seeds') });
+testNatively('a correct program passes on generated inputs, also when its shard is merged', async () => {
+  const passed = { code: 0, out: expect.stringContaining('pass on 3 of 3 seeds') };
+  expect(await explore(MASTER, '--shard', '1/1')).toMatchObject(passed);
+  const merge = ['--merge', join(folder, 'shard-1-of-1.json'), '--out', folder];
+  expect(await runCli(['explore', 'snapshot-bank', '--program', commandOf(MASTER), ...merge])).toMatchObject(passed);
 });
 
 testNatively('a failure on a generated input is shrunk, and repeats from its files', async () => {

@@ -69,7 +69,9 @@ function parseShardFlag(text: string): ExplorationShard {
 
 /** Throws UsageError if `--merge` comes with a flag that selects seeds. */
 function validateMerge({ shard }: Distribution, request: RunRequest): void {
-  const given = { '--seeds': request.seeds, '--first-seed': request.firstSeed, '--for': request.for, '--shard': shard };
+  // The search of a whole program fills in a default for `request.seeds`.
+  const { seeds } = request.flags;
+  const given = { '--seeds': seeds, '--first-seed': request.firstSeed, '--for': request.for, '--shard': shard };
   const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (flag !== undefined)
     throw new UsageError(`${flag} cannot be combined with --merge, which reports the seeds that the shards have run.`);
