@@ -1,5 +1,6 @@
 import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { splitMessageLines } from '../../src/support/plain-text.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../analysis/operation-effects.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/transfer-groups.js';
@@ -202,7 +203,10 @@ function formatFailed(verdicts: readonly Verdict[]): string {
   const [{ name, violation }] = all;
   if (failed.length === 1) return `${name}: ${violation.summary}`;
   const caveat = isLikelyRootCause(name) ? ' The other violations may be consequences of this one.' : '';
-  return `${name}: ${endSentence(violation.summary)} ${failed.length} checks failed: ${failed.join(', ')}.${caveat}`;
+  // Further lines quote a program's output.
+  const [sentence, ...quoted] = splitMessageLines(violation.summary);
+  const headline = `${name}: ${endSentence(sentence!)} ${failed.length} checks failed: ${failed.join(', ')}.${caveat}`;
+  return [headline, ...quoted].join('\n');
 }
 
 function formatUndecided([first, ...others]: readonly Verdict[]): RunReason | undefined {

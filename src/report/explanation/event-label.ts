@@ -93,6 +93,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v === 'fault') return labelFault(history, row);
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';
   if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
+  if (v === 'run' && k === 'output') return 'the program ends its output';
   if (v === 'run' && k === 'member-event') {
     const { member, event } = history.body(row);
     const { kind, ...fields } = Object(event);

@@ -43,6 +43,7 @@ testNatively('a loop that polls for ever is reported', async () => {
 testNatively('a wrong output fails, also when its history is checked again', async () => {
   const { code, text, history } = await run(master('wrong {input}'), '--sim');
   expect([code, text]).toEqual([1, expect.stringMatching(/^FAIL snapshot-consistency/)]);
+  expect(text).toContain('> output line 5: ---Node states output line 6: node 1 = 301');
   expect((await call(['check', history])).text).toMatch(/^FAIL snapshot-consistency/);
   expect((await call(['replay', history])).text).toContain('replay never runs a command from a history');
 });

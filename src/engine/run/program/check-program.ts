@@ -6,6 +6,7 @@ import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { comparedValuesOf, setComparedValues } from '../../../history/import/warnings.js';
 import { PROGRAM_OUTPUT_FILE } from '../../../runtime/program/program-io.js';
+import { truncateText } from '../../../support/format-text.js';
 import { AssignmentInputError } from '../../../systems/api/assignment.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { earlyStopReason } from '../expectations.js';
@@ -13,6 +14,9 @@ import { qualifyImportedChecks } from '../imported-checks.js';
 import { convertOutput } from './output-history.js';
 
 const QUOTED_LINES = 8;
+const QUOTED_WIDTH = 100;
+/** More lines follow the wrong one than precede it, because a table is cited by its heading. */
+const CONTEXT = { before: 2, after: 5 };
 
 export interface CheckedProgram {
   checks: Verdict[];
@@ -44,13 +48,17 @@ export function checkProgramRun(scenario: Scenario, history: History, budget?: T
     throw error;
   }
   setComparedValues(history, comparedValuesOf(printed)!);
-  return checkOutput(printed, row!, budget);
+  return checkOutput(printed, text, row!, budget);
 }
 
 /** `row` is the event of the run that holds the output. A violation cites it, because `printed` is not saved. */
-function checkOutput(printed: History, row: number, budget: TimeBudget | undefined): CheckedProgram {
+function checkOutput(printed: History, text: string, row: number, budget: TimeBudget | undefined): CheckedProgram {
   const requests = printed.header.checks;
-  const checks = qualifyImportedChecks(printed, runCheckers(printed, requests, undefined, budget));
+  const lines = text.trimEnd().split('\n');
+  const checks = qualifyImportedChecks(printed, runCheckers(printed, requests, undefined, budget)).map((check) => ({
+    ...check,
+    violations: check.violations.map((violation) => withCitedLines(violation, printed, lines)),
+  }));
   const verdict = computeRunVerdict(checks, requests, printed);
   const cite = ({ details: _details, steps, ...violation }: Violation): Violation => ({
     ...violation,
@@ -64,6 +72,22 @@ function checkOutput(printed: History, row: number, budget: TimeBudget | undefin
     })),
     verdict: withoutExercise(verdict, verdict.remarks),
   };
+}
+
+/** Quotes the output around the violation's last line. If it has none, as when a line is missing, the one before stands in. */
+function withCitedLines(violation: Violation, printed: History, lines: readonly string[]): Violation {
+  const findLastLine = (events: readonly number[]) =>
+    events.map((event) => printed.body(event).line).findLast((line) => typeof line === 'number');
+  const cited = findLastLine(violation.events);
+  const anchor = cited ?? findLastLine([...Array(violation.events.at(-1) ?? 0).keys()]);
+  if (anchor === undefined) return violation;
+  const first = Math.max(1, anchor - CONTEXT.before);
+  const quoted = lines.slice(first - 1, anchor + CONTEXT.after).map((line, index) => {
+    const number = first + index;
+    return `${number === cited ? '>' : ' '} output line ${number}: ${truncateText(line, QUOTED_WIDTH)}`;
+  });
+  if (anchor >= lines.length) quoted.push('  end of the output');
+  return { ...violation, summary: [violation.summary, ...quoted].join('\n') };
 }
 
 /** The harness performs no operations, so there are none to account for. */
