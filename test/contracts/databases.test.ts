@@ -56,9 +56,9 @@ type Case = [database: string, scenario: string, verdict: RegExp, findForbidden?
 
 const ETCD_CASES: Case[] = [
   ['etcd', 'correct', /^PASS.* leader change/s, whyNoNamespaces],
+  ['etcd', 'power-loss-no-fsync', /^FAIL +linearizability/, whyNoLossyDisk],
   ['etcd', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
   ['etcd', 'power-loss', /^PASS/, whyNoLossyDisk],
-  ['etcd', 'power-loss-no-fsync', /^FAIL +linearizability/, whyNoLossyDisk],
 ];
 
 const SIMULATED_CASES: Case[] = [
@@ -73,7 +73,9 @@ const SIMULATED_CASES: Case[] = [
   ['nats', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
 ];
 
-for (const [database, scenario, verdict, findForbidden] of sample(ETCD_CASES, [...ETCD_CASES, ...SIMULATED_CASES]))
+const REAL_TIME_CASES = sample(ETCD_CASES.slice(0, 2), [...ETCD_CASES, ...SIMULATED_CASES]);
+
+for (const [database, scenario, verdict, findForbidden] of REAL_TIME_CASES)
   testWith(database, findForbidden?.({}), `${database} gets its verdict for ${scenario}`, async () => {
     await expectVerdict(await initialize(database, scenario), verdict);
   });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { buildGoNode, type ExampleLanguage, PYTHON, testWithLanguages } from '../support/examples/languages.js';
+import { sample } from '../support/sample.js';
 
 /** Each example node conforms to its contract, and a copy with a planted bug fails with the expected violation. */
 
@@ -187,7 +188,7 @@ function createBuggyCopy({
 
 /** Runs `conform` on the easiest scenarios and returns its exit code and final paragraph. */
 async function runConform(system: string, node: string, first: number): Promise<{ code: number; message: string }> {
-  const args = ['conform', system, '--node', node, '--first', String(first), '--out', join(folder, 'runs')];
+  const args = ['conform', system, '--node', node, '--first', String(sample(1, first)), '--out', join(folder, 'runs')];
   const { code, out } = await runCli(args);
   return { code, message: out.slice(out.lastIndexOf('\n\n')) };
 }

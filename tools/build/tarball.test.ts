@@ -7,6 +7,7 @@ import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { commandsOf } from '../../test/support/docs/commands.js';
 import { TUTORIAL } from '../../test/support/docs/pages.js';
 import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
+import { sample } from '../../test/support/sample.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -103,7 +104,9 @@ describe('the own-system template', () => {
     expect(JSON.parse(read('package-lock.json')).packages['node_modules/touchstone'].resolved).toMatch(/^file:vendor/);
     for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (?!sudo )(.*)/g)) {
       // The machine is set up and the packages are installed already, and a test must not depend on random seeds.
-      const command = line!.replace('npm ci', '$& --dry-run').replace(/--seeds \d+/, '--seeds 10 --first-seed 100');
+      const command = line!
+        .replace('npm ci', '$& --dry-run')
+        .replace(/--seeds \d+/, `--seeds ${sample(2, 10)} --first-seed 100`);
       await runInProject(command);
     }
     for (const report of ['failures', 'search']) expect(read(`reports/${report}.xml`)).toContain('<testcase');
@@ -112,7 +115,7 @@ describe('the own-system template', () => {
   test('fails its kept failure when the bug returns, also under ts-node', async () => {
     const install = "npm install ts-node@10.9.2 && perl -pi -e 's/LEASES = false/LEASES = true/' src/node.ts";
     await runInProject(install);
-    for (const runner of ['npx ts-node', 'node -r ts-node/register']) {
+    for (const runner of sample(['npx ts-node'], ['npx ts-node', 'node -r ts-node/register'])) {
       const result = await shell(`npx touchstone run failures/invariants-* --node '${runner} src/node.ts'`, project);
       expect(result).toMatchObject({ code: 1, out: expect.stringContaining('invariants/agree') });
     }

@@ -37,23 +37,28 @@ async function explore(...args: string[]) {
 }
 
 const BUGGY = ['echo', '--generate', '--node', wrongWith(5), '--no-shrink'];
-const SEEDS = ['--first-seed', '1', '--seeds', '24'];
 
 /** What must not depend on where the seeds ran. */
 function resultOf({ code, runs, violated, behaviours, reached, covered }: Awaited<ReturnType<typeof explore>>) {
   return { code, runs, seeds: violated[0].seeds, behaviours, reached, covered };
 }
 
+let lowestFailing: number;
+/** The flags for four seeds, of which the second fails. A seed that runs in processes costs seconds. */
+let seeds: string[];
 let single: Awaited<ReturnType<typeof explore>>;
 beforeAll(async () => {
-  single = await explore(...BUGGY, ...SEEDS, '--jobs', '1');
+  [lowestFailing] = (await explore(...BUGGY, '--first-seed', '1', '--jobs', '1')).violated[0].seeds;
+  seeds = ['--first-seed', String(lowestFailing - 1), '--seeds', '4'];
+  single = await explore(...BUGGY, ...seeds, '--jobs', '1');
 });
 
 test('stops at the lowest failing seed, and the printed command repeats its history', async () => {
-  const all = await explore(...BUGGY, ...SEEDS, '--no-fail-fast');
+  const all = await explore(...BUGGY, ...seeds, '--no-fail-fast');
   const [failure] = single.violated;
-  expect([all.runs, all.reached['size 5']]).toEqual([24, all.violated[0].runs]);
-  expect(single).toMatchObject({ code: 1, generated: true, runs: all.violated[0].seeds[0] });
+  expect([all.runs, all.reached['size 5']]).toEqual([4, all.violated[0].runs]);
+  expect(single).toMatchObject({ code: 1, generated: true, runs: 2 });
+  expect(all.violated[0].seeds[0]).toBe(lowestFailing);
   expect(failure.scenarios).toEqual([join(dirname(failure.histories[0]), 'scenario.yaml')]);
   const args = splitCommand(failure.again);
   const rerun = await runCli([...args.slice(args.indexOf('run')), '--json', '--out', newFolder()]);
@@ -61,9 +66,9 @@ test('stops at the lowest failing seed, and the printed command repeats its hist
 });
 
 test('parallel jobs and merged shards give the result of one process', async () => {
-  expect(resultOf(await explore(...BUGGY, ...SEEDS, '--jobs', '2'))).toEqual(resultOf(single));
+  expect(resultOf(await explore(...BUGGY, ...seeds, '--jobs', '2'))).toEqual(resultOf(single));
   const files = [];
-  for (const part of ['2/2', '1/2']) files.push((await explore(...BUGGY, ...SEEDS, '--shard', part)).shard.file);
+  for (const part of ['2/2', '1/2']) files.push((await explore(...BUGGY, ...seeds, '--shard', part)).shard.file);
   expect(resultOf(await explore(...BUGGY, '--merge', ...files))).toEqual(resultOf(single));
   const other = await runCli(['explore', ...BUGGY, '--nodes', '3', '--out', newFolder(), '--merge', ...files]);
   expect([other.code, other.err]).toEqual([2, expect.stringContaining('for the same clusters')]);
@@ -73,9 +78,9 @@ testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', 
   const servers = await startJetStream();
   try {
     startCliProcess(['worker', servers.url, '--jobs', '1', '--node', wrongWith(5)]);
-    const flags = [...BUGGY, ...SEEDS, '--no-fail-fast'];
+    const flags = [...BUGGY, ...seeds, '--no-fail-fast'];
     expect(resultOf(await explore(...flags, '--workers', servers.url))).toEqual(resultOf(await explore(...flags)));
-    expect(resultOf(await explore(...BUGGY, ...SEEDS, '--workers', servers.url))).toEqual(resultOf(single));
+    expect(resultOf(await explore(...BUGGY, ...seeds, '--workers', servers.url))).toEqual(resultOf(single));
   } finally {
     killCliProcesses();
     await servers.stop();
@@ -118,7 +123,7 @@ test('conform --sim fails if only its generated search does, and ends with the c
   const conform = (...more: string[]) => runCli(['conform', 'echo', '--node', wrongWith(5), ...flags, ...more]);
   const { code, out, err } = await conform('--json', '--badge', badge);
   const { conformance, search } = JSON.parse(out);
-  expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, single.runs]);
+  expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, lowestFailing]);
   expect(err).toMatch(/explore echo --generate --node '.*' --for 10m\n$/);
   expect(readFileSync(badge, 'utf8')).toContain('search failed');
   expect((await conform('--baseline', join(root, 'gaps.txt'))).code).toBe(0);

@@ -6,6 +6,7 @@ import { BANK_SYSTEMS } from '../../../src/engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
+import { sample } from '../../support/sample.js';
 
 const GO_RAFT = join(PACKAGE_ROOT, 'examples', 'go-raft');
 const testGo = testUnlessMissing(probeProgram('go and its modules', GO_RAFT, 'go', 'mod', 'download'));
@@ -47,7 +48,7 @@ async function createStarter(system: string): Promise<string> {
 }
 
 describe('the Go starter', () => {
-  for (const system of Object.keys(BANK_SYSTEMS))
+  for (const system of sample(['paxos-bank'], Object.keys(BANK_SYSTEMS)))
     testGo(`of ${system} passes its scenario in the simulator`, async () => {
       const to = await createStarter(system);
       expect(await run(join(to, 'scenario.yaml'), `go run -C ${to} .`, '--sim')).toMatchObject({ code: 0 });
