@@ -1,7 +1,6 @@
-import { SystemFileError } from '../../clients/system-file-error.js';
 import { createStreamNetwork, type NetworkLayout, type StreamNetwork } from '../../network/streams/stream-network.js';
 import type { NodeProgram } from '../../node-api/program.js';
-import { integerIn, type KeyedRandom, keyedRandom } from '../../node-api/random.js';
+import { keyedRandom } from '../../node-api/random.js';
 import type { LinkStalls } from '../../node-api/stalls.js';
 import type { ExitStatus, Host, HostListener } from '../host.js';
 import { startBuiltInNode } from './built-in-node.js';
@@ -11,6 +10,7 @@ import { createEventQueue } from './event-queue.js';
 import type { IncarnationContext, SimulatedCode } from './incarnation.js';
 import type { LinkCommand } from './lockstep/environment.js';
 import { startLockstepNode } from './lockstep/node.js';
+import { createNodeScheduler, type NodeScheduler } from './node-scheduler.js';
 
 export interface SimulatorOptions {
   seed: number;
@@ -62,10 +62,6 @@ export interface NodeOutput {
   /** Set for a log of a cluster's member, which covers all its incarnations. It is relative to the run's folder. */
   file?: string;
 }
-
-/** After `kill soon`, a node makes at most this many more context calls and runs for at most this many more ns. */
-const MAX_CALLS_BEFORE_CRASH = 4;
-const MAX_CRASH_DELAY = 2_000_000;
 
 /** How long a node that exits after a disk error takes to start again, in ns. Its disk may still be failing. */
 const REBOOT_TIME = 100e6;
@@ -120,24 +116,17 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
 
   function start(node: string, incarnation: number): void {
     const { disk, clock, bootedAt } = machineOf(node);
-    const alive = () => running.get(node) === instance;
-    const allowCall = (): boolean => {
-      if (!alive()) return false;
-      if (instance.callsLeft === undefined || instance.callsLeft-- > 0) return true;
-      crash(node, instance);
-      return false;
-    };
-    const runCallback = (action: () => void): void => {
-      if (!alive()) return;
-      if (instance.paused) return void instance.deferred.push(action);
-      try {
-        action();
-      } catch (error) {
-        // A node's send may reach a client at once. An error in the client is not the node's.
-        if (error instanceof SystemFileError) throw error;
-        instance.code.handleError(error);
-      }
-    };
+    const isAlive = () => running.get(node) === instance;
+    const scheduler = createNodeScheduler(queue, {
+      node,
+      incarnation,
+      seed,
+      inbox: options.inbox,
+      code: () => instance.code,
+      isAlive,
+      crash: () => crash(node, instance),
+    });
+    const { allowCall, runCallback } = scheduler;
     const context: IncarnationContext = {
       node,
       incarnation,
@@ -151,11 +140,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       now: queue.now,
       after(delay, action) {
         options.onTimer?.(delay);
-        // A timer that comes due during a pause is deferred, and an earlier deferred callback may still cancel it.
-        const timer = queue.schedule(queue.now() + delay, () =>
-          runCallback(instance.paused ? () => timer.isCanceled || action() : action),
-        );
-        return timer;
+        return scheduler.after(delay, action);
       },
       allowCall,
       runCallback,
@@ -177,17 +162,12 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
         typeof program === 'function'
           ? startBuiltInNode(program, context)
           : startLockstepNode(program, context, Math.max(0, bootedAt - queue.now())),
-      paused: false,
-      callsLeft: undefined,
-      deferred: [],
-      runCallback,
-      inboxLag: keyedRandom(seed, 'inbox lag', `${node}.${incarnation}`),
-      busyUntil: 0,
+      scheduler,
       hasDiskError: false,
     };
     running.set(node, instance);
     machineOf(node).latestCode = instance.code;
-    queue.schedule(bootedAt, () => alive() && listener.started(node, incarnation));
+    queue.schedule(bootedAt, () => isAlive() && listener.started(node, incarnation));
   }
 
   /** Ends an incarnation. Returns false if it has already ended. */
@@ -222,14 +202,6 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
   }
 
-  /** Crashes the node after a small random number of context calls, or after MAX_CRASH_DELAY at the latest. */
-  function crashSoon(node: string, instance: SimulatedNode): void {
-    const calls = integerIn(keyedRandom(seed, 'fall', node)(instance.incarnation), 0, MAX_CALLS_BEFORE_CRASH);
-    if (calls === 0 || instance.paused) return crash(node, instance);
-    instance.callsLeft ??= calls;
-    queue.schedule(queue.now() + MAX_CRASH_DELAY, () => crash(node, instance));
-  }
-
   return {
     kind: 'sim',
     network,
@@ -248,7 +220,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       if (instance?.incarnation !== incarnation) return;
       instance.losesPower ||= losesPower;
       if (how === 'kill') return crash(node, instance);
-      if (how === 'kill soon') return crashSoon(node, instance);
+      if (how === 'kill soon') return instance.scheduler.crashSoon();
       remove(node, instance);
       machineOf(node).disk.end('none', 'exit');
       const status = { code: null, signal: 'SIGTERM', planned: true };
@@ -257,9 +229,9 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     pause(node, incarnation, paused) {
       const instance = running.get(node);
       if (instance?.incarnation !== incarnation) return;
-      instance.paused = paused;
+      instance.scheduler.setPaused(paused);
       network.pause(node, paused);
-      if (!paused) for (const action of instance.deferred.splice(0)) instance.runCallback(action);
+      if (!paused) instance.scheduler.runDeferred();
     },
     explainMissingReply: (node) => machineOf(node).latestCode?.explainMissingReply?.(),
     flushTraffic: network.flushTraffic,
@@ -268,10 +240,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     setDisk: (node, faults) => void Object.assign(machineOf(node).disk.faults, faults),
     deliver(node, incarnation, delivery, payload) {
       const instance = running.get(node);
-      if (instance?.incarnation !== incarnation) return;
-      const wait = integerIn(instance.inboxLag(delivery), 0, options.inbox);
-      instance.busyUntil = Math.max(instance.busyUntil, queue.now() + wait);
-      queue.schedule(instance.busyUntil, () => instance.runCallback(() => instance.code.consume(delivery, payload)));
+      if (instance?.incarnation === incarnation) instance.scheduler.deliver(delivery, payload);
     },
     run(done) {
       while (failure === undefined && !done() && queue.step());
@@ -299,15 +268,7 @@ interface Machine {
 interface SimulatedNode {
   incarnation: number;
   code: SimulatedCode;
-  paused: boolean;
-  /** Context calls left before a pending crash. Undefined if no crash is pending. */
-  callsLeft: number | undefined;
-  /** Callbacks deferred while the node is paused. */
-  deferred: (() => void)[];
-  runCallback(action: () => void): void;
-  inboxLag: KeyedRandom;
-  /** The time at which the latest delivery will be consumed. */
-  busyUntil: number;
+  scheduler: NodeScheduler;
   hasDiskError: boolean;
   /** Set once a power loss has been ordered. The crash may follow a few calls later. */
   losesPower?: boolean | undefined;
