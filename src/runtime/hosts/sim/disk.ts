@@ -1,9 +1,9 @@
 import type { Disk } from '../../node-api/disk.js';
-import { type DurationDistribution, sampleDuration } from '../../node-api/duration.js';
 import type { DiskCall, DiskFaults } from '../../node-api/machine-faults.js';
 import { keyedRandom } from '../../node-api/random.js';
 import { createDiskContents } from './disk-contents.js';
 import { createDiskDamage, type FileInode } from './disk-damage.js';
+import { createDiskSyncs, type SyncCallback } from './disk-syncs.js';
 import { createDiskTree, type DiskEntry, type Inode } from './disk-tree.js';
 import type { EventQueue } from './event-queue.js';
 
@@ -75,9 +75,6 @@ export interface FileSystem {
 
 export type DiskEventRecorder = (incarnation: number, kind: string, fields: Record<string, unknown>) => void;
 
-/** Sync latency of a healthy disk. */
-const SYNC_LATENCY: DurationDistribution = { uniform: [50_000, 2_000_000] };
-
 /** A file's data is held in memory, and copied to the data folder at each restart. Holes do not count. */
 const MAX_FILE_MIB = 256;
 const MAX_LENGTH_TIB = 1;
@@ -97,12 +94,9 @@ export function createSimulatedDisk(
   const faults: DiskFaults = {};
   const randomFor = (purpose: string, inode: Inode = unnamed) =>
     keyedRandom(seed, `disk ${purpose}`, inode === unnamed ? node : `${node} ${inode.number}`);
-  const [latencies, failures] = [randomFor('sync'), randomFor('fail')];
+  const syncs = createDiskSyncs(queue, { faults, randomFor, beginSync });
   let incarnation = 0;
   let crashes = 0;
-  let syncCount = 0;
-  /** For each inode that is being synced: the callers that wait for its next sync. */
-  const waiting = new Map<Inode, SyncCallback[]>();
 
   const allFiles = () => [unnamed, ...new Set(tree.list().map(({ inode }) => inode))].filter(isFile);
   const damage = createDiskDamage({
@@ -130,38 +124,21 @@ export function createSimulatedDisk(
   }
 
   function sync(inode: Inode, done: SyncCallback): void {
-    if (waiting.has(inode)) waiting.get(inode)!.push(done);
-    else startSync(inode, [done]);
+    syncs.request(inode, done);
     afterCall('sync');
   }
 
-  function latencyOf(nth: number): number {
-    const slow = faults.slow === undefined ? 0 : sampleDuration(faults.slow, () => randomFor('slow')(nth));
-    return sampleDuration(SYNC_LATENCY, () => latencies(nth)) + slow;
-  }
-
-  const isFailure = (nth: number): boolean => failures(nth) < (faults.fail ?? 0);
-
   /** A sync covers only the changes that were made before it started. */
-  function startSync(inode: Inode, batch: readonly SyncCallback[]): void {
+  function beginSync(inode: Inode): (hasFailed: boolean) => void {
     const { contents, lastChange } = inode;
     const writes = contents?.unsynced.length ?? 0;
-    const owner = incarnation;
-    const nth = ++syncCount;
-    const next: SyncCallback[] = [];
-    waiting.set(inode, next);
-    queue.schedule(queue.now() + latencyOf(nth), () => {
-      if (owner !== incarnation) return;
-      waiting.delete(inode);
-      const error = isFailure(nth) ? 'the disk reports an error' : undefined;
-      if (error === undefined) {
-        contents?.markSynced(writes);
-        const changes = tree.markSynced(lastChange);
-        record('sync', inode, changes > 0 ? { writes, changes } : { writes });
-      } else record('failed', inode, { writes, lost: contents?.markSyncFailed(writes, keepsCache) ?? 0 });
-      if (next.length > 0) startSync(inode, next);
-      for (const done of batch) done(error);
-    });
+    return (hasFailed) => {
+      if (hasFailed)
+        return record('failed', inode, { writes, lost: contents?.markSyncFailed(writes, keepsCache) ?? 0 });
+      contents?.markSynced(writes);
+      const changes = tree.markSynced(lastChange);
+      record('sync', inode, changes > 0 ? { writes, changes } : { writes });
+    };
   }
 
   function writeBack(): void {
@@ -178,7 +155,7 @@ export function createSimulatedDisk(
     else if (loss === 'all') damage.dropAllWrites();
     else if (isCorrupted || !keepsCache) writeBack();
     if (isCorrupted) damage.flipBits(crashes);
-    waiting.clear();
+    syncs.abandon();
     incarnation = 0;
   }
 
@@ -262,16 +239,11 @@ export function createSimulatedDisk(
     },
     listing: tree.list,
     attributes: new Map(),
-    predictSync: (skipped) => ({
-      latency: latencyOf(syncCount + skipped + 1),
-      fails: isFailure(syncCount + skipped + 1),
-    }),
+    predictSync: syncs.predict,
     end,
     writeBack,
   };
 }
-
-type SyncCallback = (error?: string) => void;
 
 function isFile(inode: Inode): inode is FileInode {
   return inode.contents !== undefined;

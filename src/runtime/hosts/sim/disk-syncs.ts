@@ -1,0 +1,68 @@
+import { type DurationDistribution, sampleDuration } from '../../node-api/duration.js';
+import type { DiskFaults } from '../../node-api/machine-faults.js';
+import type { KeyedRandom } from '../../node-api/random.js';
+import type { Inode } from './disk-tree.js';
+import type { EventQueue } from './event-queue.js';
+
+export type SyncCallback = (error?: string) => void;
+
+/**
+ * Decides when the syncs of a disk end, and whether they fail. An inode has at most one sync in progress. The requests that
+ * arrive meanwhile share the next one.
+ */
+export interface DiskSyncs {
+  request(inode: Inode, done: SyncCallback): void;
+  /** See SimulatedDisk.predictSync. */
+  predict(skipped: number): { latency: number; fails: boolean };
+  /** Abandons the syncs in progress, without calling back. */
+  abandon(): void;
+}
+
+interface SyncedDisk {
+  faults: Readonly<DiskFaults>;
+  randomFor(purpose: string): KeyedRandom;
+  /** Called when a sync starts. Returns the function that applies its outcome to the disk. */
+  beginSync(inode: Inode): (hasFailed: boolean) => void;
+}
+
+/** Sync latency of a healthy disk. */
+const SYNC_LATENCY: DurationDistribution = { uniform: [50_000, 2_000_000] };
+
+export function createDiskSyncs(queue: EventQueue, { faults, randomFor, beginSync }: SyncedDisk): DiskSyncs {
+  const [latencies, failures] = [randomFor('sync'), randomFor('fail')];
+  /** For each inode that is being synced: the callers that wait for its next sync. */
+  const waiting = new Map<Inode, SyncCallback[]>();
+  let count = 0;
+
+  function latencyOf(nth: number): number {
+    const slow = faults.slow === undefined ? 0 : sampleDuration(faults.slow, () => randomFor('slow')(nth));
+    return sampleDuration(SYNC_LATENCY, () => latencies(nth)) + slow;
+  }
+
+  const isFailure = (nth: number): boolean => failures(nth) < (faults.fail ?? 0);
+
+  function start(inode: Inode, batch: readonly SyncCallback[]): void {
+    const finish = beginSync(inode);
+    const nth = ++count;
+    const next: SyncCallback[] = [];
+    waiting.set(inode, next);
+    queue.schedule(queue.now() + latencyOf(nth), () => {
+      const isAbandoned = waiting.get(inode) !== next;
+      if (isAbandoned) return;
+      waiting.delete(inode);
+      const hasFailed = isFailure(nth);
+      finish(hasFailed);
+      if (next.length > 0) start(inode, next);
+      for (const done of batch) done(hasFailed ? 'the disk reports an error' : undefined);
+    });
+  }
+
+  return {
+    request(inode, done) {
+      if (waiting.has(inode)) waiting.get(inode)!.push(done);
+      else start(inode, [done]);
+    },
+    predict: (skipped) => ({ latency: latencyOf(count + skipped + 1), fails: isFailure(count + skipped + 1) }),
+    abandon: () => waiting.clear(),
+  };
+}
