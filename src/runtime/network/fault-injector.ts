@@ -6,7 +6,6 @@ import {
   type FaultStartContext,
   type FaultTargets,
   type GeneratedFault,
-  type MessageInfo,
   matchesEvent,
   type NodeAction,
   type PlannedFault,
@@ -16,9 +15,10 @@ import type { MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
 import { FAULTS } from '../faults/registry.js';
 import type { DiskCall } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
-import { createFaultDecider, isLasting, type KeyedFault } from './fault-decisions.js';
+import { createFaultDecider, type KeyedFault } from './fault-decisions.js';
+import { createFaultFilter, type FaultFilter } from './fault-filter.js';
+import { createFaultRecorder } from './fault-recorder.js';
 import { createFaultTriggers } from './fault-triggers.js';
-import type { AttributedDecision } from './message-outcome.js';
 import type { RoleTracker } from './roles.js';
 import { createSlowFaults } from './slow-faults.js';
 
@@ -39,7 +39,7 @@ export interface FaultInjectorPorts {
   members?: MemberFaults | undefined;
 }
 
-export interface FaultInjector {
+export interface FaultInjector extends FaultFilter {
   /** Schedules the timed faults. Their start times are relative to this call. */
   start(): void;
   /** Ends all faults and prevents new ones. */
@@ -54,10 +54,6 @@ export interface FaultInjector {
   isAnyActive(options?: { orChanging: boolean }): boolean;
   /** Returns the latest end of the active entries of `faults` that have yet to hit a message, or 0 if there is none. */
   lastPlannedEnd(): number;
-  /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
-  onSend(message: MessageInfo): AttributedDecision[];
-  /** Returns the decisions of active lasting faults, such as partitions, on a message that is about to arrive. */
-  onArrival(message: MessageInfo): AttributedDecision[];
   /** Ends and begins the faults that a local event triggers, and retries those that wait for a role holder. */
   onReport(node: string, kind: string): void;
   /** Begins the faults that a call to a node's disk triggers. Calls before `start` do not count. */
@@ -86,8 +82,9 @@ export function createFaultInjector(
     begin: (plan, participants) => begin(plan, true, participants),
   });
   const { armed, postponed } = triggers;
+  const recorder = createFaultRecorder(ports.record);
   // A duration counts from when the fault is in effect, and the fault explains timeouts until the system has recovered.
-  const slowFaults = createSlowFaults({ begun: scheduleEnd, ended: recordEnd });
+  const slowFaults = createSlowFaults({ begun: scheduleEnd, ended: recorder.end });
   let generatedCount = 0;
   let isHealed = false;
 
@@ -110,13 +107,13 @@ export function createFaultInjector(
     };
     const options = fault.bind === undefined ? plan.options : fault.bind(plan.options, context);
     if (options === undefined) {
-      if ('when' in plan.trigger) recordMissed(plan);
+      if ('when' in plan.trigger) recorder.missed(plan);
       else awaitingRole.add(plan);
       return;
     }
     awaitingRole.delete(plan);
     active.set(plan, options);
-    ports.record({ v: 'fault', k: 'begin', fault: plan.number, body: describe(plan, options) });
+    recorder.begin(plan, options);
     const onMembers = ports.members && findMemberFault(fault, options, ports.targets.nodes);
     if (onMembers !== undefined) slowFaults.begin(plan, (onBegun) => ports.members!.begin(onMembers, onBegun));
     for (const action of actionsOf(plan, options, 'begin')) {
@@ -141,16 +138,6 @@ export function createFaultInjector(
     ports.schedule(ports.now() + plan.lasts, () => {
       if (startCounts.get(plan) === count) end(plan);
     });
-  }
-
-  function recordEnd(plan: KeyedFault, hits?: number): void {
-    const nothing = FAULTS[plan.fault]!.outside ? 'no connection' : 'no packet, data or process';
-    if (hits === 0) recordMissed(plan, `it affected ${nothing}`);
-    ports.record({ v: 'fault', k: 'end', fault: plan.number, ...(hits && { body: JSON.stringify({ hits }) }) });
-  }
-
-  function recordMissed(plan: KeyedFault, why = 'no node holds the role'): void {
-    ports.record({ v: 'fault', k: 'missed', fault: plan.number, why, body: describe(plan, plan.options) });
   }
 
   /** Schedules the `nth` generated fault of the `count`th activation of `parent`. */
@@ -181,17 +168,9 @@ export function createFaultInjector(
     active.delete(plan);
     if (plan.entry !== undefined) plans.splice(plans.indexOf(plan), 1);
     if (slowFaults.has(plan)) slowFaults.end(plan);
-    else recordEnd(plan);
+    else recorder.end(plan);
     for (const action of actionsOf(plan, options, 'end')) ports.apply(action, false, false);
     ports.onFaultEnd();
-  }
-
-  function fireOnce(plan: KeyedFault, message: MessageInfo): AttributedDecision[] {
-    const decisions = decide(plan, plan.options, message);
-    if (decisions.length > 0) {
-      ports.record({ v: 'fault', k: 'strike', fault: plan.number, body: describe(plan, plan.options, message) });
-    }
-    return decisions;
   }
 
   function beginStep(plan: KeyedFault, aliases: NodeAliases): void {
@@ -202,16 +181,27 @@ export function createFaultInjector(
   }
 
   function cancel(plan: KeyedFault): void {
-    if (armed.delete(plan)) recordMissed(plan, 'nothing matched its trigger');
-    else if (awaitingRole.delete(plan)) recordMissed(plan);
+    if (armed.delete(plan)) recorder.missed(plan, 'nothing matched its trigger');
+    else if (awaitingRole.delete(plan)) recorder.missed(plan);
     else if (postponed.has(plan)) {
       postponed.get(plan)!.cancel();
       postponed.delete(plan);
-      recordMissed(plan, 'it was healed before its delay had passed');
+      recorder.missed(plan, 'it was healed before its delay had passed');
     } else end(plan);
   }
 
+  const { onSend, onArrival } = createFaultFilter(plans, active, {
+    appliesTo,
+    decide,
+    triggers,
+    strike: recorder.strike,
+    isHealed: () => isHealed,
+    endSoon: (plan) => ports.schedule(ports.now(), () => end(plan)),
+  });
+
   return {
+    onSend,
+    onArrival,
     start() {
       const startTime = ports.now();
       triggers.start();
@@ -240,32 +230,6 @@ export function createFaultInjector(
       (orChanging && slowFaults.isChanging()) ||
       [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
     lastPlannedEnd: () => Math.max(0, ...[...active.keys()].map(({ endsAt = 0 }) => endsAt)),
-    onSend(message) {
-      // These two run for every message, and flatMap is several times slower than a loop.
-      const decisions: AttributedDecision[] = [];
-      for (const plan of plans) {
-        const when = isHealed ? undefined : triggers.matchMessage(plan, message);
-        if (when !== undefined) {
-          if (!isLasting(plan) && plan.lasts === undefined && !armed.has(plan)) {
-            decisions.push(...fireOnce(plan, message));
-            continue;
-          }
-          triggers.fire(plan, when, { sender: message.from, receiver: message.to });
-        }
-        if (active.has(plan) && appliesTo(plan, plan.only, message))
-          decisions.push(...decide(plan, active.get(plan), message));
-        // Ending a fault releases messages and restarts nodes, which must wait until this message is on its way.
-        if (plan.until && !('event' in plan.until) && active.has(plan) && appliesTo(plan, plan.until, message))
-          ports.schedule(ports.now(), () => end(plan));
-      }
-      return decisions;
-    },
-    onArrival(message) {
-      const decisions: AttributedDecision[] = [];
-      for (const [plan, options] of active)
-        if (isLasting(plan) && appliesTo(plan, plan.only, message)) decisions.push(...decide(plan, options, message));
-      return decisions;
-    },
     onReport(node, kind) {
       if (isHealed) return;
       for (const plan of [...active.keys()]) if (plan.until && matchesEvent(plan.until, node, kind)) end(plan);
@@ -284,9 +248,4 @@ function withKey(plan: PlannedFault): KeyedFault {
 
 function actionsOf(plan: KeyedFault, options: unknown, when: 'begin' | 'end'): NodeAction[] {
   return FAULTS[plan.fault]!.actions?.(options)[when] ?? [];
-}
-
-function describe({ fault, entry }: KeyedFault, options: unknown, message?: MessageInfo): string {
-  const at = message === undefined ? {} : { message: message.type, from: message.from, to: message.to };
-  return JSON.stringify({ name: fault, ...at, options, entry });
 }

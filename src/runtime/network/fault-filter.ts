@@ -1,0 +1,61 @@
+import type { MessageInfo } from '../faults/fault.js';
+import { type FaultDecider, isLasting, type KeyedFault } from './fault-decisions.js';
+import type { FaultRecorder } from './fault-recorder.js';
+import type { FaultTriggers } from './fault-triggers.js';
+import type { AttributedDecision } from './message-outcome.js';
+
+/** Passes each message through the faults of a run. */
+export interface FaultFilter {
+  /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
+  onSend(message: MessageInfo): AttributedDecision[];
+  /** Returns the decisions of active lasting faults, such as partitions, on a message that is about to arrive. */
+  onArrival(message: MessageInfo): AttributedDecision[];
+}
+
+interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<FaultRecorder, 'strike'> {
+  triggers: Pick<FaultTriggers, 'armed' | 'matchMessage' | 'fire'>;
+  isHealed(): boolean;
+  /** Ending a fault releases messages and restarts nodes, which must wait until the current message is on its way. */
+  endSoon(plan: KeyedFault): void;
+}
+
+/** The caller changes `plans` and `active` during the run. `active` gives the options of each active fault. */
+export function createFaultFilter(
+  plans: readonly KeyedFault[],
+  active: ReadonlyMap<KeyedFault, unknown>,
+  { appliesTo, decide, strike, triggers, isHealed, endSoon }: FilterPorts,
+): FaultFilter {
+  function fireOnce(plan: KeyedFault, message: MessageInfo): AttributedDecision[] {
+    const decisions = decide(plan, plan.options, message);
+    if (decisions.length > 0) strike(plan, message);
+    return decisions;
+  }
+
+  // These two run for every message, and flatMap is several times slower than a loop.
+  return {
+    onSend(message) {
+      const decisions: AttributedDecision[] = [];
+      for (const plan of plans) {
+        const when = isHealed() ? undefined : triggers.matchMessage(plan, message);
+        if (when !== undefined) {
+          if (!isLasting(plan) && plan.lasts === undefined && !triggers.armed.has(plan)) {
+            decisions.push(...fireOnce(plan, message));
+            continue;
+          }
+          triggers.fire(plan, when, { sender: message.from, receiver: message.to });
+        }
+        if (active.has(plan) && appliesTo(plan, plan.only, message))
+          decisions.push(...decide(plan, active.get(plan), message));
+        if (plan.until && !('event' in plan.until) && active.has(plan) && appliesTo(plan, plan.until, message))
+          endSoon(plan);
+      }
+      return decisions;
+    },
+    onArrival(message) {
+      const decisions: AttributedDecision[] = [];
+      for (const [plan, options] of active)
+        if (isLasting(plan) && appliesTo(plan, plan.only, message)) decisions.push(...decide(plan, options, message));
+      return decisions;
+    },
+  };
+}
