@@ -1,13 +1,9 @@
 import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
-import { type EventLine, HARNESS } from '../../history/event.js';
-import { createLazyJson } from '../../history/json/lazy-json.js';
+import type { EventLine } from '../../history/event.js';
 import type { ClientProcess } from '../../runtime/clients/client-process.js';
 import type { NodeAction } from '../../runtime/faults/fault.js';
-import type { ExitStatus, Host } from '../../runtime/hosts/host.js';
-import type { Relay } from '../../runtime/network/relay.js';
-import type { InitFields } from '../../runtime/node-api/program.js';
-import { STDIO_INIT_MSG_ID } from '../../runtime/node-api/transport.js';
-import { createTimeoutScheduler } from './timeouts.js';
+import type { ExitStatus } from '../../runtime/hosts/host.js';
+import { createInitHandshake, type InitSettings } from './init-handshake.js';
 
 /**
  * Manages the lifecycle of the nodes and client processes of a run: it starts, initializes, kills, pauses, restarts and
@@ -47,27 +43,12 @@ export interface Supervisor {
   allExited(): boolean;
 }
 
-export interface SupervisorPorts {
-  nodes: readonly string[];
+export interface SupervisorPorts extends InitSettings {
   /** The client processes, which are notified when their incarnations become ready and end. */
   clients: ReadonlyMap<string, Pick<ClientProcess, 'up' | 'down'>>;
-  /** The nodes that use stdio. Each of their incarnations gets exactly one `init`. */
-  stdioNodes?: ReadonlySet<string>;
-  /** The sender of `init`. The default is `harness`. */
-  harness?: string;
-  /** Whether stdio nodes get `init` without `config` and `seed`, as Maelstrom sends it. */
-  omitsConfig?: boolean | undefined;
-  config: Record<string, unknown>;
-  seed: number;
-  /** How long a node may take to reply to `init`, in ns. */
-  startTimeout: number;
   /** Whether a node that restarts during a pause runs at once, as it did before revision 3. */
   restartEndsPause?: boolean;
-  host: Host;
-  relay: Relay;
   record(event: EventLine): void;
-  /** Returns the type of the request that a starting incarnation must reply to next. The default is `init`. */
-  awaitedRequest?(node: string, incarnation: number): string;
   /** Called whenever the last starting node becomes ready, including after restarts. */
   onAllReady(): void;
   /** Called if a node fails to become ready. `why` completes a sentence whose subject is the node. */
@@ -78,17 +59,11 @@ export interface SupervisorPorts {
   onAllExited(): void;
 }
 
-const INIT_RETRY_INTERVAL = 100e6;
-/**
- * Each incarnation of a client gets its own range of message IDs, because a node's reply does not name the incarnation
- * that sent the request. The msg_id of `init` is the base of the range.
- */
-const MSG_IDS_PER_INCARNATION = 1e9;
 /** How long a node may take to exit after losing its connection, in ns. */
 const DISCONNECT_GRACE = 2e9;
 
 export function createSupervisor(ports: SupervisorPorts): Supervisor {
-  const { host, relay, record, harness = HARNESS } = ports;
+  const { host, relay, record } = ports;
   const nodes = new Map<string, NodeState>(
     [...ports.nodes, ...ports.clients.keys()].map((id) => [
       id,
@@ -101,14 +76,22 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
         restart: false,
         crashes: 0,
         pauses: 0,
-        startTimeouts: 0,
       },
     ]),
   );
-  const scheduleTimeout = createTimeoutScheduler(host);
   const featuresByNode = new Map<string, unknown[]>();
-  const isStdio = (id: string) => ports.stdioNodes?.has(id) === true;
   let stopping = false;
+  const handshake = createInitHandshake(ports, {
+    isStarting(id, incarnation) {
+      const node = nodes.get(id)!;
+      return !stopping && node.incarnation === incarnation && node.alive && !node.ready && !isLeaving(node);
+    },
+    isPaused: (id) => nodes.get(id)!.pauses > 0,
+    onTimeout(id, incarnation, request) {
+      const why = `did not reply to ${request} within ${ports.startTimeout / 1e9} s`;
+      failStart(id, incarnation, why, ' (limits.start)', request === 'init' ? withExplanation(id, why) : why);
+    },
+  });
 
   function start(id: string): void {
     const node = nodes.get(id)!;
@@ -118,25 +101,12 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     record({ v: 'run', k: 'start', node: id, life: incarnation });
     host.start(id, incarnation);
     keepPaused(id, incarnation);
-    awaitReady(id);
+    handshake.awaitReply(id, incarnation);
   }
 
   function keepPaused(id: string, incarnation: number): void {
     const node = nodes.get(id)!;
     if (node.pauses > 0 && !isLeaving(node) && !ports.restartEndsPause) host.pause(id, incarnation, true);
-  }
-
-  /** Starts the timeout for the reply to `init`. It starts again when a paused node resumes. */
-  function awaitReady(id: string): void {
-    const node = nodes.get(id)!;
-    const timeout = ++node.startTimeouts;
-    scheduleTimeout(host.now() + ports.startTimeout, () => {
-      if (stopping || node.startTimeouts !== timeout || node.ready || !node.alive || isLeaving(node)) return;
-      if (node.pauses > 0) return awaitReady(id);
-      const request = ports.awaitedRequest?.(id, node.incarnation) ?? 'init';
-      const why = `did not reply to ${request} within ${ports.startTimeout / 1e9} s`;
-      failStart(id, node.incarnation, why, ' (limits.start)', request === 'init' ? withExplanation(id, why) : why);
-    });
   }
 
   function failStart(id: string, incarnation: number, why: string, hint = '', explained = why): void {
@@ -155,31 +125,6 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     return explanation === undefined ? why : `${why}. ${explanation}`;
   }
 
-  /** Sends `init`. On NATS, it is resent until the node replies. */
-  function initialize(id: string, incarnation: number): void {
-    const node = nodes.get(id)!;
-    if (node.ready || !node.alive || isLeaving(node) || node.incarnation !== incarnation || stopping) return;
-    sendInit(id, incarnation);
-    if (!isStdio(id)) host.schedule(host.now() + INIT_RETRY_INTERVAL, () => initialize(id, incarnation));
-  }
-
-  function sendInit(id: string, incarnation: number): void {
-    const ids = { node_id: id, node_ids: [...ports.nodes] };
-    const init: InitFields = {
-      ...ids,
-      config: ports.config,
-      // Each incarnation gets different random numbers.
-      seed: ports.seed + (incarnation - 1) * 2 ** 32,
-    };
-    const nodeMsgId = isStdio(id) ? STDIO_INIT_MSG_ID : 0;
-    const body = createLazyJson({
-      type: 'init',
-      msg_id: ports.clients.has(id) ? (incarnation - 1) * MSG_IDS_PER_INCARNATION : nodeMsgId,
-      ...(ports.omitsConfig && isStdio(id) ? ids : init),
-    });
-    relay.publish(harness, 1, id, { src: harness, dest: id, body }, {});
-  }
-
   /** Closes all connections. A node must exit when it loses its connection, and is then restarted. */
   function disconnectAll(): void {
     for (const [id, node] of nodes) {
@@ -187,7 +132,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       const { incarnation, ready, pauses } = node;
       Object.assign(node, { killed: true, ready: false, restart: true });
       // A stdio node has no connection, a starting node may have none yet, and a paused node would not notice the loss.
-      if (isStdio(id) || !ready || pauses > 0) host.end(id, incarnation, 'kill');
+      if (ports.stdioNodes?.has(id) || !ready || pauses > 0) host.end(id, incarnation, 'kill');
       else host.schedule(host.now() + DISCONNECT_GRACE, () => killIfStillAlive(id, incarnation));
     }
     host.disconnectAll?.();
@@ -231,14 +176,14 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
           node.ready = false;
           host.end(id, node.incarnation, immediately ? 'kill' : 'kill soon', action.losesPower);
         } else host.pause(id, node.incarnation, what === 'pause');
-        if (what === 'resume' && !node.ready) awaitReady(id);
+        if (what === 'resume' && !node.ready) handshake.awaitReply(id, node.incarnation);
       }
     },
     started(id, incarnation) {
       // In real time, the process may not have existed when it was first paused.
       keepPaused(id, incarnation);
       relay.started(id, incarnation);
-      initialize(id, incarnation);
+      handshake.begin(id, incarnation);
     },
     exited(id, incarnation, status) {
       const node = nodes.get(id)!;
@@ -282,7 +227,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     incarnationOf: (id) => nodes.get(id)!.incarnation,
     ping(id) {
       const { alive, incarnation } = nodes.get(id)!;
-      if (alive && !stopping) sendInit(id, incarnation);
+      if (alive && !stopping) handshake.sendOnce(id, incarnation);
     },
     replace(id) {
       const node = nodes.get(id)!;
@@ -320,6 +265,4 @@ interface NodeState {
   /** The numbers of active crash and pause faults on this node. */
   crashes: number;
   pauses: number;
-  /** How often the timeout for `init` has been started. Only the latest one counts. */
-  startTimeouts: number;
 }
