@@ -1,8 +1,7 @@
-import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import { ADAPTER_LOAD_TIMEOUT } from '../../../runtime/members/api/adapter-protocol.js';
-import { type MemberFault, memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -13,6 +12,7 @@ import { createLeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { createMemberReadiness } from './readiness.js';
+import { createRecoveryTracker, type RecoveryTracker } from './recovery-tracker.js';
 import { aimsAtLeader, listStartStages } from './startup-plan.js';
 
 /**
@@ -49,10 +49,6 @@ export function createMemberSupervisor(
   const plan = run.scenario.members!;
   const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
-  const active = new Set<MemberFault>();
-  /** How many faults have ended, but wait for the cluster to recover. */
-  let recovering = 0;
-  let faultCount = 0;
   let hooks = { leader: false, recovered: false };
   let hasStarted = false;
   let isWatching = false;
@@ -67,7 +63,7 @@ export function createMemberSupervisor(
     now,
     schedule: run.scheduleTimeout,
     send: host.sendToAdapter,
-    isDisturbed: () => active.size + recovering > 0 || hasExit,
+    isDisturbed: () => faults.isDisturbed() || hasExit,
     onMistake: blameAdapter,
   });
   const states: MemberStates = createMemberStates(host, listStartStages(plan), (...args) =>
@@ -88,6 +84,13 @@ export function createMemberSupervisor(
     hasActiveFault,
     hooks: () => hooks,
     hasStarted: () => hasStarted,
+  });
+  const faults: RecoveryTracker = createRecoveryTracker(run, host, {
+    noteListeners: readiness.noteListeners,
+    waitForRecovery: readiness.waitForRecovery,
+    hasExit: () => hasExit,
+    whenChanged,
+    pollAdapters,
   });
 
   const memberCount = plan.nodes.length + run.header.spec.members!.others.length;
@@ -159,23 +162,8 @@ export function createMemberSupervisor(
     run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) });
   }
 
-  function awaitRecovery(then: () => void): void {
-    const faultsBefore = faultCount;
-    // The wait begins anew after a later fault, and an exit is a violation already.
-    const isPointless = () => active.size > 0 || faultCount > faultsBefore || hasExit;
-    readiness.waitForRecovery(isPointless, (problem, member = 'the cluster') => {
-      if (problem === undefined) return then();
-      const why = `${member} did not recover from a fault ${problem}`;
-      const isChecked = run.header.checks.some(({ name }) => name === 'progress');
-      if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
-      run.record({ v: 'run', k: 'unrecovered', why });
-      run.advanceTo('stopping');
-    });
-  }
-
   /** The injector applies a fault's actions after this call, so the wait for them begins a moment later. */
-  function changeFaults({ channels }: MemberFault, then: () => void): void {
-    if (channels.length > 0) host.cut([...active].flatMap((fault) => fault.channels));
+  function whenChanged(then: () => void): void {
     after(0, () => {
       pollEvents();
       for (const leader of leaders) leader.report();
@@ -186,6 +174,7 @@ export function createMemberSupervisor(
   return {
     has: states.has,
     apply: states.apply,
+    begin: faults.begin,
     hasStarted: () => hasStarted,
     listRunning: () => listStartStages(plan).flat().filter(states.isRunning),
     countPacket({ from, to }) {
@@ -236,26 +225,6 @@ export function createMemberSupervisor(
       pollAdapters();
       const text = adapter.findPersistentError();
       if (text !== undefined) blameAdapter(text);
-    },
-    begin(fault, onBegun) {
-      const finishMeasuring = host.measure?.(fault);
-      readiness.noteListeners();
-      faultCount++;
-      active.add(fault);
-      changeFaults(fault, onBegun);
-      return (onEnded) => {
-        let hits: number | undefined;
-        finishMeasuring?.((measured) => (hits = measured));
-        active.delete(fault);
-        recovering++;
-        changeFaults(fault, () =>
-          awaitRecovery(() => {
-            pollAdapters();
-            recovering--;
-            onEnded(hits);
-          }),
-        );
-      };
     },
   };
 }

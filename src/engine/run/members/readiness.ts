@@ -72,7 +72,8 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     return listMembersWithPorts(plan).every((name) => !members.includes(name) || listening.includes(name));
   }
 
-  // Opening a console shows nothing, and without a probe a request may overtake a real process. A member may never listen, so this ends anyway.
+  // A console opens before its member listens, and without a probe the first request may come before a real process is up.
+  // Some members never listen, so the wait ends after LISTEN_TIMEOUT.
   const haveHadTimeToListen: Condition = (remaining, then) => {
     const awaited = isRealTime && probeRequest === undefined ? plan.nodes : listTerminalMembers(plan);
     const isReady = hooks().recovered || areListening(awaited);

@@ -1,0 +1,70 @@
+import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
+import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
+import type { MemberHost } from '../../../runtime/hosts/member-host.js';
+import type { MemberFault } from '../../../runtime/members/api/members.js';
+import type { RunContext } from '../runner/run-context.js';
+import type { MemberReadiness } from './readiness.js';
+
+/** Follows each fault on members from its beginning until the cluster has recovered from it. */
+export interface RecoveryTracker extends MemberFaults {
+  /** Returns whether a fault is active, or has ended but waits for the cluster to recover. */
+  isDisturbed(): boolean;
+}
+
+interface RecoveryTrackerPorts extends Pick<MemberReadiness, 'noteListeners' | 'waitForRecovery'> {
+  /** Returns whether a member has exited on its own. */
+  hasExit(): boolean;
+  /** Calls `then` once the beginning or the end of a fault has taken effect. */
+  whenChanged(then: () => void): void;
+  /** Reads the adapter's replies, while their errors can still be put down to the fault. */
+  pollAdapters(): void;
+}
+
+export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: RecoveryTrackerPorts): RecoveryTracker {
+  const active = new Set<MemberFault>();
+  let recovering = 0;
+  let faultCount = 0;
+
+  function awaitRecovery(then: () => void): void {
+    const faultsBefore = faultCount;
+    // The wait begins anew after a later fault, and an exit is a violation already.
+    const isPointless = () => active.size > 0 || faultCount > faultsBefore || ports.hasExit();
+    ports.waitForRecovery(isPointless, (problem, member = 'the cluster') => {
+      if (problem === undefined) return then();
+      const why = `${member} did not recover from a fault ${problem}`;
+      const isChecked = run.header.checks.some(({ name }) => name === 'progress');
+      if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
+      run.record({ v: 'run', k: 'unrecovered', why });
+      run.advanceTo('stopping');
+    });
+  }
+
+  function changeFaults({ channels }: MemberFault, then: () => void): void {
+    if (channels.length > 0) host.cut([...active].flatMap((fault) => fault.channels));
+    ports.whenChanged(then);
+  }
+
+  return {
+    isDisturbed: () => active.size + recovering > 0,
+    begin(fault, onBegun) {
+      const finishMeasuring = host.measure?.(fault);
+      ports.noteListeners();
+      faultCount++;
+      active.add(fault);
+      changeFaults(fault, onBegun);
+      return (onEnded) => {
+        let hits: number | undefined;
+        finishMeasuring?.((measured) => (hits = measured));
+        active.delete(fault);
+        recovering++;
+        changeFaults(fault, () =>
+          awaitRecovery(() => {
+            ports.pollAdapters();
+            recovering--;
+            onEnded(hits);
+          }),
+        );
+      };
+    },
+  };
+}
