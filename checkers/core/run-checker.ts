@@ -118,6 +118,7 @@ function remedyFor(
   const { system, host, spec } = header;
   // Its `why` says what the output must show.
   if (isUnreadOutput(header, reason)) return undefined;
+  if (reason === 'incomplete-history' && history.ending === 'torn') return 'check a complete copy, or run again';
   if (code === 'only-errors' || isRemedyFutile(history, reason)) return undefined;
   if (host === 'import' && code === 'not-settled') return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (code === 'untolerated-fault') return UNTOLERATED_FAULT_REMEDY;

@@ -2,6 +2,7 @@ import { reportedStatisticsOf } from '../../checkers/analysis/maelstrom-statisti
 import type { TimeBudget } from '../../checkers/core/checker.js';
 import { endSentence } from '../../checkers/core/findings.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
+import type { RunVerdict } from '../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { type CheckOverrides, decideVerdict } from '../engine/run/check-run.js';
 import { earlyStopReason } from '../engine/run/expectations.js';
@@ -13,6 +14,7 @@ import { traitsOf } from '../history/traits.js';
 import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { describeRuledOutLevels } from '../report/violations.js';
+import { pluralize } from '../support/pluralize.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
 import { recoverScenario } from './recorded-scenario.js';
 import { readNodeLogs } from './reports/node-logs.js';
@@ -64,8 +66,10 @@ export function buildHistoryReport(
     { history, requests, checks, scenario, stopped, isSelection },
     selection,
   );
-  const { verdict, because, notExercised, remarks, onTrust, exercise } =
-    checkRecordedProgram(history, selection)?.verdict ?? decided;
+  const { verdict, because, notExercised, remarks, onTrust, exercise } = noteTruncation(
+    history,
+    checkRecordedProgram(history, selection)?.verdict ?? decided,
+  );
   const advice = isSelection ? [] : adviseOnStaleCounter(checks);
   const statistics = reportedStatisticsOf(history);
   const ruledOut = describeRuledOutLevels(checks);
@@ -97,6 +101,19 @@ export function buildHistoryReport(
     program,
     again: ['check', file],
   };
+}
+
+/** What a truncated history lacks may be in its missing part, so the truncation replaces the other doubts and warnings. */
+function noteTruncation({ ending, length }: History, verdict: RunVerdict): RunVerdict {
+  if (ending !== 'torn') return verdict;
+  const truncation = `the history is truncated after ${pluralize(length, 'event')}`;
+  if (verdict.verdict === 'fail')
+    return {
+      ...verdict,
+      remarks: [`${truncation}. The violation was found in that part, and the rest was not checked`],
+    };
+  const because = `${truncation}, so the run cannot pass. No violation was found in that part. Check a complete copy of the file, or run again`;
+  return { ...verdict, verdict: 'unknown', because, remarks: [], onTrust: [] };
 }
 
 /** Returns advice if the default check fails a counter only because of stale reads. */

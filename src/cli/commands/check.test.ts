@@ -117,10 +117,18 @@ describe('check', () => {
     expect([code, out]).toEqual([3, expect.stringMatching(/^UNKNOWN {2}the run ended early: interrupted\.\n/)]);
   });
 
+  test('reports a violation in a truncated history, and notes the truncation', async () => {
+    const torn = copyWithChange(bad, 'torn-bad.jsonl', (bytes) => bytes.subarray(0, bytes.length - 200));
+    const { code, out } = await runCli(['check', torn]);
+    expect([code, out]).toEqual([1, expect.stringMatching(/^FAIL .*\n +Note: the history is truncated after /)]);
+  });
+
   test('exits with 3 for a truncated history without violations', async () => {
     const torn = copyWithChange(good, 'torn.jsonl', (bytes) => bytes.subarray(0, bytes.length / 2 - 7));
     const { code, out } = await runCli(['check', torn]);
     expect(code).toBe(3);
+    expect(out).toMatch(/^UNKNOWN {2}the history is truncated after \d+ events, so the run cannot pass\./);
+    expect(out).not.toMatch(/Note:|limits\.settle/);
     expect(out).toMatch(/events in .*, the history is truncated\n/);
     const { checks } = JSON.parse((await runCli(['check', torn, '--json'])).out).runs[0];
     expect(checks).toContainEqual(
