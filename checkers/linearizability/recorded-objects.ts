@@ -41,7 +41,10 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
     });
     if (!Object.hasOwn(known, name)) {
       if (isHarness(index) || history.header.spec.readOnly?.[name] === true) continue;
-      return reject(`is not one of a ${kind}'s: ${Object.keys(known).join(', ')}`);
+      const advice = `. If it changes nothing, give it "readOnly: true" in the system file`;
+      return reject(
+        `is not one of a ${kind}'s: ${Object.keys(known).join(', ')}${history.header.custom ? advice : ''}`,
+      );
     }
     const operation = known[name];
     const isOk = ending[index] === ENDED_OK;

@@ -143,5 +143,6 @@ test.each([
   ['{}', 'unknown'],
 ])('with the operation "compact: %s", which the register lacks, the verdict is %s', (definition, verdict) => {
   const handle = `(b, data) => b.type === 'compact' ? {} : (${KEYED_STORE})(b, data)`;
-  expect(simulateWithServer([READ, WRITE, `compact: ${definition}`], REGISTER, handle)).toMatchObject({ verdict });
+  const result = simulateWithServer([READ, WRITE, `compact: ${definition}`], REGISTER, handle);
+  expect([result.verdict, result.because.includes('"readOnly: true"')]).toEqual([verdict, verdict === 'unknown']);
 });
