@@ -227,7 +227,7 @@ function findBlindReads(history: History, { unseenWrites, operations }: RunExerc
     gap(
       'effects',
       isDecisive,
-      `${group}${detail}. A node that stores none would give the same results${remedy}`,
+      `${group}${detail}. The results would be the same if the system had discarded every write${remedy}`,
       group,
     ),
   ];

@@ -216,6 +216,14 @@ describe('simulated members', () => {
     ]);
   });
 
+  test('shows a power loss that dropped writes, although later crashes are nearer to the evidence', () => {
+    const dropped = [{ file: 'log', bytes: 1 }];
+    const crash = runEvent('member-loss', { member: 'n1', cause: 'crash', peers: ['n2'] });
+    const loss = runEvent('member-loss', { member: 'n1', cause: 'power-loss', dropped });
+    const [first] = explain(record(loss, crash, crash, crash, wrong('n3')), [4]);
+    expect(first).toMatchObject({ subject: 'n1', text: 'loses power and its unsynced writes' });
+  });
+
   test("shows how a member's state changed around its report", () => {
     const report = (member: string, ms: number, event: object) => ({
       ...runEvent('member-event', { member, life: 1, event }),

@@ -10,7 +10,10 @@ import { formatElapsed } from '../format.js';
 import { witnessRowsOf } from '../violations.js';
 import { type ExplanationStep, RELEVANCE } from './step.js';
 
-type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' | 'text'>>;
+type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' | 'text'>> & {
+  /** Lost data can cause a violation long afterwards, so the nearest such fact comes before all others of its kind. */
+  losesData?: boolean;
+};
 
 /** The fault's own line may be left out for lack of room. */
 const LOSS_CAUSES = { crash: 'crashes', 'power-loss': 'loses power', 'disk-error': 'exits after a disk error' };
@@ -27,12 +30,15 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
   const end = moments.reduce((max, time) => Math.max(max, time), -Infinity);
   const distanceOf = ({ time }: MemberFact) =>
     moments.reduce((min, moment) => Math.min(min, Math.abs(moment - time)), Infinity);
+  const rankFacts = (facts: MemberFact[]): MemberFact[] => {
+    const nearest = facts.filter(({ time }) => time <= end).sort((a, b) => distanceOf(a) - distanceOf(b));
+    const first = nearest.find(({ losesData }) => losesData);
+    return first === undefined ? nearest : [first, ...nearest.filter((fact) => fact !== first)];
+  };
   const select = (facts: MemberFact[], relevance: number): ExplanationStep[] =>
-    facts
-      .filter(({ time }) => time <= end)
-      .sort((a, b) => distanceOf(a) - distanceOf(b))
+    rankFacts(facts)
       .slice(0, MAX_FACTS_OF_A_KIND)
-      .map((fact, rank) => ({
+      .map(({ losesData: _, ...fact }, rank) => ({
         ...fact,
         kind: 'event',
         text: truncateText(escapeTerminal(fact.text), MAX_TEXT_LENGTH),
@@ -74,15 +80,16 @@ function listStateChanges(history: History, violation: Violation): MemberFact[] 
 
 function listLosses(history: History): MemberFact[] {
   return [...rowsOfKind(history, 'run', 'member-loss')].flatMap((row) => {
-    const { member, cause, calls, peers } = readMemberLoss(history, row);
+    const { member, cause, calls, dropped, peers } = readMemberLoss(history, row);
+    const losesData = dropped.length > 0;
     const parts = [
-      LOSS_CAUSES[cause],
+      `${LOSS_CAUSES[cause]}${losesData ? ' and its unsynced writes' : ''}`,
       calls.length > 0 && `last disk calls: ${calls.map(formatDiskCall).join(', ')}`,
       peers.length > 0 && `its connections to ${peers.join(', ')} ${cause === 'power-loss' ? 'go silent' : 'close'}`,
     ].filter(Boolean);
-    return parts.length === 1 && cause !== 'disk-error'
+    return parts.length === 1 && cause !== 'disk-error' && !losesData
       ? []
-      : { events: [row], time: history.time[row]!, subject: member, text: parts.join('; ') };
+      : { events: [row], time: history.time[row]!, subject: member, text: parts.join('; '), losesData };
   });
 }
 
