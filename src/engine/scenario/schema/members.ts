@@ -144,7 +144,7 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
     },
     network: {
       description:
-        'Whether each member has its own address, or all share 127.0.0.1 with the clients. Members that share it cannot be partitioned.',
+        'Whether each member has its own address, or all share 127.0.0.1 with the clients. Only the simulator can partition members that share it.',
       enum: ['separate', 'shared'],
       default: 'separate',
     },
