@@ -48,6 +48,8 @@ export interface Report {
   notExercised: readonly string[];
   /** Warnings that do not affect the verdict, such as a fault that never fired. */
   remarks?: readonly string[];
+  /** Quotes an exception that a member printed, for a search, which omits the warnings of its failing run. */
+  printedException?: string | undefined;
   /** Properties that `--black-box` assumes, because only the nodes' local events could confirm them. */
   onTrust?: readonly string[];
   /** What the run exercised. Absent if there is no history. */

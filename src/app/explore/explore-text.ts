@@ -61,11 +61,13 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
   const [sentence, ...output] = splitMessageLines((file?.shrunk ?? finding).summary);
   const history = file === undefined ? report.histories.get(seed) : undefined;
+  const { printedException } = report.savedRuns.get(seed) ?? {};
+  const notes = printedException === undefined ? [] : [`Note: ${printedException}.`];
   const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
   return {
     head: [
       ...formatLabeledLine('fail', OUTCOME_LABELS.fail, `${ruleOfFinding(rule)}: ${sentence}`, layout),
-      ...[...output, ...listCaveats(report)].map((line) => `      ${escapeTerminal(line)}`),
+      ...[...output, ...notes, ...listCaveats(report)].map((line) => `      ${escapeTerminal(line)}`),
       ...wrapOnTerminal(
         'found in ',
         9,

@@ -1,4 +1,5 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
+import { quotePrintedException } from '../../../checkers/core/member-output.js';
 import { systemReference } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { comparedValuesOf } from '../../history/import/warnings.js';
@@ -34,6 +35,7 @@ export function buildRunReport(
       log && { explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log)) }),
     notExercised: verdict.notExercised,
     remarks: verdict.remarks,
+    ...(verdict.verdict === 'fail' && log && { printedException: quotePrintedException(log)?.text }),
     onTrust: verdict.onTrust,
     exercise: verdict.exercise,
     ...(log && comparedValuesOf(log) !== undefined && { valuesCompared: comparedValuesOf(log) }),

@@ -21,9 +21,10 @@ interface Case {
   /** A statement that the adapter executes after each request, on line 6. */
   statement?: string;
   isRealTime?: true;
+  isSearch?: true;
 }
 
-async function run({ mode = 'plain', system, scenario, statement = '', isRealTime }: Case): Promise<string> {
+async function run({ mode = 'plain', system, scenario, statement = '', isRealTime, isSearch }: Case): Promise<string> {
   const folder = mkdtempSync(join(parent, 'project-'));
   writeFileSync(
     join(folder, 'adapter.mjs'),
@@ -43,7 +44,8 @@ async function run({ mode = 'plain', system, scenario, statement = '', isRealTim
   );
   writeFileSync(join(folder, 'scenario.yaml'), JSON.stringify({ system: './system.yaml', ...scenario }));
   const host = isRealTime ? [] : ['--sim'];
-  const { out, err } = await runCli(['run', join(folder, 'scenario.yaml'), ...host, '--out', join(folder, 'runs')]);
+  const verb = isSearch ? ['explore', '--seeds', '1', '--jobs', '1', '--no-shrink'] : ['run'];
+  const { out, err } = await runCli([...verb, join(folder, 'scenario.yaml'), ...host, '--out', join(folder, 'runs')]);
   return (out + err).replace(/\s+/g, ' ');
 }
 
@@ -108,6 +110,11 @@ const CASES: [name: string, Case, expected: RegExp][] = [
   ['a slow follower catches up', { ...LOG, mode: 'converges slow' }, /^PASS/],
   ['a follower stops without converges', { ...LOG, mode: 'stops' }, /^PASS.{0,60} n2 may have stopped following/],
   ['a member polls for its child process before it serves', { ...ONE_REQUEST, mode: 'polls' }, /^PASS/],
+  [
+    'a failing search quotes an exception',
+    { ...LOCK, mode: 'loses a thread', isSearch: true },
+    /^FAIL mutual-exclusion.* Note: n1 and n2 printed an exception at faulty\.py:\d+: KeyError: 'a3'/,
+  ],
   ['a thread dies of an exception', { ...ONE_REQUEST, mode: 'raises' }, THREAD_DIED],
   ['a thread dies of an exception in real time', { ...ONE_REQUEST, mode: 'raises', isRealTime: true }, THREAD_DIED],
   [

@@ -65,6 +65,8 @@ def follow():
         append(line)
 
 
+if mode == 'loses a thread':
+    threading.Thread(target=lambda: balances['a3']).start()
 if mode == 'polls':
     import multiprocessing
     ready = multiprocessing.Event()
