@@ -31,6 +31,16 @@ export function isPrintedEvent(history: History, row: number): boolean {
   return memberEvidenceOf(history)?.events.get(row)?.isPrinted === true;
 }
 
+export function isPrintedSend(history: History, row: number): boolean {
+  return isPrintedEvent(history, row) && memberEvidenceOf(history)!.events.get(row)!.body!.kind === 'send';
+}
+
+/** Explains why a printed `send` whose clock is behind its member's is no violation. */
+export function describeLateSend(history: History, row: number): string {
+  const { participant } = history.processes[history.process[row]];
+  return `${participant} printed a "send" with an old clock (event ${row}). Either the clock is wrong, or the message was stamped earlier. Match a line that is printed when the message is stamped`;
+}
+
 /** Returns whether the event `later` may have taken effect before the event `earlier`, which was recorded first. */
 export function mayBeReordered(history: History, earlier: number, later: number): boolean {
   const event = memberEvidenceOf(history)?.events.get(later);

@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
+import { truncateText } from '../../src/support/format-text.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
@@ -32,20 +33,23 @@ export function reportLateDelivery(
       ? `${receiver} delivered ${firstName} before ${lateName}, which was sent first.`
       : `${receiver} delivered ${firstName} before ${lateName}, on which it causally depends.`,
     sendStep(history, late),
-    ...path.map((sent) => sendStep(history, sent, ', which carries the dependency')),
+    ...path.flatMap(({ sent, at }) => [
+      ...(sent === late ? [] : [sendStep(history, sent, ', which carries the dependency')]),
+      step(`${formatIncarnation(history, history.process[at])} delivers ${formatSentMessage(history, sent)}`, at),
+    ]),
     sendStep(history, first),
     step(`${receiver} delivers ${firstName}`, deliveries.at[earlier]),
     step(`${receiver} delivers ${lateName}`, row),
   ]);
 }
 
-/** Returns the earliest chain of messages through which the sender of `to` came to depend on `from`, in send order. */
+/** Returns the earliest chain of deliveries through which the sender of `to` came to depend on `from`, in send order. */
 function pathBetween(
   { process }: History,
   { at, sent, count }: ApplicationDeliveries,
   from: number,
   to: number,
-): number[] {
+): { sent: number; at: number }[] {
   /** For each process: the event from which it depends on `from`, and the message that brought the dependency. */
   const knows = new Map([[process[from], { since: from, via: from }]]);
   for (let k = firstAbove(at, from); k < count && at[k] <= to; k++) {
@@ -53,9 +57,9 @@ function pathBetween(
     if (sender !== undefined && sender.since <= sent[k])
       getOrCreate(knows, process[at[k]], () => ({ since: at[k], via: sent[k] }));
   }
-  const path: number[] = [];
-  for (let via = knows.get(process[to])?.via ?? from; via !== from; via = knows.get(process[via])!.via)
-    path.unshift(via);
+  const path: { sent: number; at: number }[] = [];
+  for (let link = knows.get(process[to]); link && link.since !== from; link = knows.get(process[link.via]))
+    path.unshift({ sent: link.via, at: link.since });
   return path;
 }
 
@@ -70,9 +74,12 @@ export function sendStep(history: History, sent: number, note = '') {
   return step(`${sender} sends ${formatTypeAndId(history, sent)}${note}`, sent);
 }
 
-/** A message is identified by its transaction or, if it has none, by its sequence number. */
+/** A message is identified by its transaction, by a single `id` field of the spec, or else by its sequence number. */
 function formatTypeAndId(history: History, sent: number): string {
-  return `${history.types[history.type[sent]]} ${history.txName(history.tx[sent]) || history.seq[sent]}`;
+  const fields = history.header.spec.delivery?.id ?? [];
+  const id = fields.length === 1 ? history.body(sent)[fields[0]] : undefined;
+  const name = typeof id === 'string' || typeof id === 'number' ? truncateText(String(id), 40) : history.seq[sent];
+  return `${history.types[history.type[sent]]} ${history.txName(history.tx[sent]) || name}`;
 }
 
 /**

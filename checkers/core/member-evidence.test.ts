@@ -156,6 +156,21 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
     /^unknown .*"too" instead of "to"/,
   ],
   ['a receipt before its send', late(ping(2)), /^fail receive/],
+  [
+    'a message that is printed after a delay',
+    [...ping(6), [900, 'n2', 'send', { to: 'n3', type: 'ping', clock: 2 }, 5]],
+    /^pass/,
+  ],
+  [
+    'a printed message with a tick that was used before',
+    [...ping(6), [900, 'n2', 'send', { to: 'n3', type: 'ping', clock: 1 }, 5]],
+    /^unknown n2 printed a "send" with an old clock/,
+  ],
+  [
+    'a message with an old clock in the event file',
+    [...ping(6), [900, 'n2', 'send', { to: 'n3', type: 'ping', clock: 2 }]],
+    /^fail/,
+  ],
   ['a clock that goes back', [...ping(6), [90, 'n2', 'other', { clock: 3 }, 5]], /^fail/],
   [
     'a line that may be printed late',
@@ -243,6 +258,11 @@ const vectors = (sent: unknown, received: unknown): Report[] => [
 test.each<[string, Report[], RegExp]>([
   ['lists', vectors([1, 0, 0], [1, 2, 0]), /^pass/],
   ['printed lists and maps', vectors('[1, 0, 0]', "{'1': 0, '2': 2}"), /^fail too-little/],
+  [
+    'a message that is printed after a delay',
+    [...vectors([1, 0, 0], [1, 3, 0]), [900, 'n2', 'send', { id: 2, to: 3, vclock: [0, 2, 0] }, 5]],
+    /^unknown n2 printed a "send" with an old clock/,
+  ],
   ['names that no member has', vectors({ A: 1 }, { A: 1, B: 2 }), /^unknown the "vclock" of event/],
   ['a message whose clock is not reported', vectors(undefined, [1, 2, 0]), /^unknown nothing to check/],
 ])('vector clocks: %s', (_, reports, expected) => {

@@ -94,9 +94,11 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
   'missing-checker': 'name the file that defines the checker: --system FILE',
 };
 
-/** More time does not help a member whose thread has died. */
+/** More time does not help a run that was aborted, or a member whose thread has died. */
 export function isRemedyFutile(history: History, reason: UnknownReason): boolean {
-  return reason === 'incomplete-history' && quotePrintedException(history) !== undefined;
+  if (reason !== 'incomplete-history') return false;
+  const { unsettled } = runMilestonesOf(history);
+  return (unsettled >= 0 && history.why(unsettled) !== '') || quotePrintedException(history) !== undefined;
 }
 
 export const UNTOLERATED_FAULT_REMEDY =

@@ -38,7 +38,7 @@ export function warnUnreadMemberFields({ header: { spec } }: History, events: re
   return [`no check reads the field${names.length > 1 ? 's' : ''} ${joinWithAnd(names)}`];
 }
 
-function listKnownFields({ events, messages, hashChain }: SystemSpec, { body }: MemberEvent): string[] {
+function listKnownFields({ events, messages, hashChain, delivery }: SystemSpec, { body }: MemberEvent): string[] {
   const kind = String(body!.kind);
   // A profile may hash any field of a block.
   if (kind === hashChain?.append && hashChain.profile !== 'opaque') return Object.keys(body!);
@@ -46,5 +46,6 @@ function listKnownFields({ events, messages, hashChain }: SystemSpec, { body }: 
   const { required = [], properties = {} } = Object(
     isMessage ? messages[String(body!.type)]?.body : events[kind].fields,
   );
-  return [...(isMessage ? ROUTE_FIELDS : []), ...COMMON_FIELDS, ...required, ...Object.keys(properties)];
+  const identity = isMessage || kind === delivery?.deliver ? (delivery?.id ?? []) : [];
+  return [...(isMessage ? ROUTE_FIELDS : []), ...COMMON_FIELDS, ...identity, ...required, ...Object.keys(properties)];
 }

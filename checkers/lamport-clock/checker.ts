@@ -6,7 +6,7 @@ import { localEventMask } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, step, uncheckedFindings, unsupportedFindings } from '../core/findings.js';
-import { checkEarlyReceipts, createMemberExemptions, findReportingMistake } from './members.js';
+import { checkEarlyReceipts, createLateSendFilter, createMemberExemptions, findReportingMistake } from './members.js';
 
 /**
  * Checks the clock condition of Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978): if e
@@ -50,12 +50,15 @@ function check(history: History): Findings {
     onMessage(state, incarnations[process], delivery, certain),
   );
   const isExempt = createMemberExemptions(history, state.mayShareTick);
+  const mayBeLate = createLateSendFilter(findings);
   for (let row = 0; row < history.length; row++) {
     inbox.step(row);
     if (history.position[row] < 0 || isExempt(row)) continue;
     const process = history.process[row];
     const incarnation = incarnations[process];
-    if (!Number.isNaN(history.clock[row])) onClaim(state, incarnation, row);
+    const clock = history.clock[row];
+    if (mayBeLate(row, clock < incarnation.clock || clock <= incarnation.highestReceived)) continue;
+    if (!Number.isNaN(clock)) onClaim(state, incarnation, row);
     else if (history.processes[process].role === 'node' && isStamped(row)) {
       // Clocks are optional. A missing clock is a violation only if the node reports clocks elsewhere.
       if (incarnation.last >= 0) reportMissing(state, row);

@@ -1,7 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { memberEvidenceOf } from '../analysis/member-order.js';
+import { describeLateSend, isPrintedSend, memberEvidenceOf } from '../analysis/member-order.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 import { describeMisspelledReceiver, describeUnpaired } from '../core/member-evidence.js';
 
@@ -15,16 +16,34 @@ export function createMemberExemptions(history: History, mayShareTick: boolean):
   const events = memberEvidenceOf(history)?.events;
   if (events === undefined) return () => false;
   const { process, type, clock, to } = history;
-  const broadcasts = new Map<string, { clock: number; receivers: Set<number> }>();
+  const receiversByTick = new Map<string, Set<number>>();
   return (row) => {
     if (!events.has(row)) return true;
     if (type[row] < 0 || !mayShareTick) return false;
-    const key = `${process[row]} ${type[row]}`;
-    const last = broadcasts.get(key);
-    const continues = last?.clock === clock[row] && !last.receivers.has(to[row]);
-    if (continues) last.receivers.add(to[row]);
-    else broadcasts.set(key, { clock: clock[row], receivers: new Set([to[row]]) });
-    return continues;
+    if (Number.isNaN(clock[row])) return false;
+    const receivers = getOrCreate(receiversByTick, `${process[row]} ${type[row]} ${clock[row]}`, () => new Set());
+    return addIfAbsent(receivers, to[row]) && receivers.size > 1;
+  };
+}
+
+/**
+ * Many programs stamp a message, and print it only after a simulated delay. Returns a function to call with each claim, in
+ * order. It returns true if a claim that is behind its member's clock may be such a line. The claim is right if it takes a
+ * tick that nothing else has, because the clocks of the receipts around that tick then prove its place.
+ */
+export function createLateSendFilter({ history, unjudged }: FindingsBuilder) {
+  const events = memberEvidenceOf(history)?.events;
+  const { process, clock } = history;
+  const ticks = new Set<string>();
+  const receipts = [...(events?.values() ?? [])].filter(({ body }) => body!.kind === 'recv');
+  const areReceiptsStamped = receipts.every(({ body }) => body!.clock !== undefined);
+  return (row: number, isBehind: boolean): boolean => {
+    if (events === undefined) return false;
+    const isNewTick = addIfAbsent(ticks, `${process[row]} ${clock[row]}`);
+    if (!isBehind || !isPrintedSend(history, row)) return false;
+    if (!isNewTick || !areReceiptsStamped)
+      unjudged(['program-order', 'receive'], 'ambiguous', describeLateSend(history, row));
+    return true;
   };
 }
 

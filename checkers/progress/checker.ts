@@ -15,7 +15,7 @@ import { formatWait } from '../diagnosis/gave-up.js';
 import { transactionNamedBy } from '../diagnosis/paxos-trace.js';
 import { explainUnsettled, explainWaitingOperation } from '../diagnosis/stuck-transaction.js';
 import { messageContractOf } from '../protocol/body-schema.js';
-import { checkAdapterErrors, findAdapterErrorReplies } from './adapter-errors.js';
+import { checkAdapterErrors, checkSilentMembers, findAdapterErrorReplies } from './adapter-errors.js';
 import { checkRecovery } from './unrecovered.js';
 
 /**
@@ -95,6 +95,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     checkRecovery(findings, everyNode !== false);
     checkEndOfRun(findings, mayIgnoreRequests);
     checkAdapterErrors(findings, adapterErrors);
+    if (everyNode !== false) checkSilentMembers(findings, adapterErrors);
   } else findings.unjudged(Object.keys(progress.rules), ...notChecked);
   return findings.done(counts);
 }

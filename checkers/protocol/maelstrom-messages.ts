@@ -39,8 +39,9 @@ export function createClientMessageCheck(findings: FindingsBuilder): ClientMessa
     const count = replyCounts.get(key) ?? 0;
     if (count === REPLIES_SEARCHED) return;
     replyCounts.set(key, count + 1);
-    const { properties = {} } = schema as { properties?: object };
-    const isExtra = (field: string) => !STANDARD_FIELDS.includes(field) && !Object.hasOwn(properties, field);
+    const { properties = {}, required = [] } = schema as { properties?: object; required?: string[] };
+    const isExtra = (field: string) =>
+      ![...STANDARD_FIELDS, ...required].includes(field) && !Object.hasOwn(properties, field);
     const extra = Object.keys(history.body(row)).filter(isExtra);
     if (extra.length === 0) return;
     const list = truncateNodeText(extra.join(', '));

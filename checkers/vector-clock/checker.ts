@@ -6,7 +6,7 @@ import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../a
 import { consumptionOf, createConsumptionCursor } from '../analysis/consumption.js';
 import { createCountReader } from '../analysis/count-reader.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
-import { memberEvidenceOf } from '../analysis/member-order.js';
+import { describeLateSend, isPrintedSend, memberEvidenceOf } from '../analysis/member-order.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, step, uncheckedFindings } from '../core/findings.js';
 import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/preconditions.js';
@@ -169,7 +169,9 @@ function onOwnEvent(state: State, row: number): void {
   if (memberEvents?.has(row) === false) return;
   const offset = fields.scan(row) ? fields.offsets[0] : -1;
   if (offset >= 0 && reader.read(fields.bytes(), offset)) {
-    if (isNode) onClaim(state, row, p, isSend);
+    const mayBeLate = isPrintedSend(history, row) && incarnations[p].known.some((n, k) => reader.counts[k] < n);
+    if (mayBeLate) findings.unjudged(['own', 'too-little'], 'ambiguous', describeLateSend(history, row));
+    else if (isNode) onClaim(state, row, p, isSend);
     if (isSend) state.claimSlots[row] = state.claims.put(reader.counts, 0, 1);
   } else if (memberEvents !== undefined) {
     if (offset >= 0)

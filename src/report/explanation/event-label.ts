@@ -1,5 +1,5 @@
 import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
-import { ASKED_MEMBER } from '../../history/event.js';
+import { ASKED_MEMBER, TIMED_OUT } from '../../history/event.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
@@ -17,7 +17,17 @@ const MAX_ELEMENTS = 3;
 const MAX_DEPTH = 3;
 
 /** Fields that the label or the arrow already shows, or that only route a message. */
-const ENVELOPE_FIELDS = new Set(['type', 'kind', 'do', 'msg_id', 'in_reply_to', 'handed', 'answers', ASKED_MEMBER]);
+const ENVELOPE_FIELDS = new Set([
+  'type',
+  'kind',
+  'do',
+  'msg_id',
+  'in_reply_to',
+  'handed',
+  'answers',
+  ASKED_MEMBER,
+  TIMED_OUT,
+]);
 /** Fields that are shown only if they are in focus. */
 const DETAIL_FIELDS = new Set([
   'clock',

@@ -15,8 +15,7 @@ import { convertOutput } from './output-history.js';
 
 const QUOTED_LINES = 8;
 const QUOTED_WIDTH = 100;
-/** More lines follow the wrong one than precede it, because a table is cited by its heading. */
-const CONTEXT = { before: 2, after: 5 };
+const CONTEXT = { before: 3, after: 1 };
 
 export interface CheckedProgram {
   checks: Verdict[];

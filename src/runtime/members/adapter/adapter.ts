@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
-import { ASKED_MEMBER } from '../../../history/event.js';
+import { ASKED_MEMBER, TIMED_OUT } from '../../../history/event.js';
 import { isUpdate } from '../../../history/updates.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { redactSecrets } from '../../../support/redact.js';
@@ -87,6 +87,8 @@ export class UnsentRequestError extends Error {}
 
 /** Without this pause, the clients of a member that is down would fill the history with refused connections. */
 const PAUSE_AFTER_ERROR_MS = 100;
+/** An error in this last share of a request's time is a timeout, because a wait at a console ends a little early. */
+const LAST_SHARE = 0.1;
 
 /** The adapter has broken its contract, as with a result of `invoke` that is not a reply. */
 export class AdapterMistakeError extends Error {}
@@ -181,10 +183,11 @@ export function createRequestHandler(
       const text = describeAdapterError(error, secrets);
       if (isAdapterMistake(error)) return void onMistake(text);
       if (isSuspect(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
-      if (performance.now() + PAUSE_AFTER_ERROR_MS < deadline) await sleep(PAUSE_AFTER_ERROR_MS);
+      const leftMs = deadline - performance.now();
+      if (leftMs > PAUSE_AFTER_ERROR_MS) await sleep(PAUSE_AFTER_ERROR_MS);
       const mayHaveEffect = isSent && !isRead && !(error instanceof UnsentRequestError);
       const { code } = mayHaveEffect ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
-      return withRoute({ type: 'error', code, text });
+      return withRoute({ type: 'error', code, text, ...(leftMs < timeoutMs * LAST_SHARE && { [TIMED_OUT]: true }) });
     }
   };
 }

@@ -23,3 +23,12 @@ test('cuts the tail between lines', () => {
   log.append(`${'/long/path'.repeat(300)}\n  File "node.py"\nKeyError\n`, 0);
   expect(log.tail()).toBe('...\n  File "node.py"\nKeyError');
 });
+
+test('gives text that comes long after a prompt its own line and time', () => {
+  const log = createStampedLog();
+  log.append('> ', 0, true);
+  log.append('typed', 1e6, true);
+  log.append('received', 2e9, true);
+  log.append('\n', 3e9, true);
+  expect(log.text()).toBe('[t=0.000000] > typed\n[t=2.000000] received\n');
+});

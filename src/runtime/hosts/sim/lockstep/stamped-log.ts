@@ -4,24 +4,31 @@ import { LOG_TAIL_BYTES, trimLogTail } from '../../process/output-file.js';
 /** The output of one incarnation, within the size limit of a log on a broker. */
 export interface StampedLog {
   /** Appends output. Each line that it begins is stamped with `time`, in ns, unless that is undefined. */
-  append(text: string, time: number | undefined): void;
+  append(text: string, time: number | undefined, hasPrompts?: boolean): void;
   /** Returns the last lines, trimmed and without stamps. They are kept even past the size limit. */
   tail(): string;
   text(): string;
 }
+
+/** Text that follows a prompt after this many ns begins a line of its own, because it needs its own time. */
+const LONGEST_LINE = 50e6;
 
 export function createStampedLog(): StampedLog {
   const beginning: Buffer[] = [];
   const log = createBoundedLog((bytes) => beginning.push(bytes));
   let tail = '';
   let isAtLineStart = true;
+  let lineStartedAt = 0;
   return {
-    append(text, time) {
+    append(text, time, hasPrompts = false) {
       if (text === '') return;
       tail += text;
       if (tail.length > 2 * LOG_TAIL_BYTES) tail = tail.slice(-LOG_TAIL_BYTES);
       const stamp = time === undefined ? '' : `[t=${(time / 1e9).toFixed(6)}] `;
-      const stamped = (isAtLineStart ? stamp : '') + text.replace(/\n(?!$)/g, `\n${stamp}`);
+      const followsPrompt = hasPrompts && (time ?? 0) - lineStartedAt > LONGEST_LINE && !/^\r?\n/.test(text);
+      const start = isAtLineStart ? stamp : followsPrompt ? `\n${stamp}` : '';
+      const stamped = start + text.replace(/\n(?!$)/g, `\n${stamp}`);
+      if (start !== '' || text.includes('\n')) lineStartedAt = time ?? 0;
       isAtLineStart = text.endsWith('\n');
       log.append(Buffer.from(stamped));
     },

@@ -38,7 +38,7 @@ export function createServerKind(node: LinkedNode, server: NativeServer): LinkKi
     ...createFrameTransport(node),
     readStdout({ payload }) {
       if (server.onStdout) server.onStdout(payload);
-      else output.log.append(payload.toString(), context.now());
+      else output.log.append(payload.toString(), context.now(), server.onTerminalOutput !== undefined);
       server.onTerminalOutput?.(payload);
     },
   }));
