@@ -6,6 +6,7 @@ import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
 import { type ApplicationDeliveries, readApplicationDeliveries } from './deliveries.js';
 import { duplicationWaiver, formatSentMessage, reportLateDelivery, sendStep } from './explain.js';
+import { checkSkippedMessages } from './members.js';
 import { checkTotalOrder } from './total-order.js';
 
 /**
@@ -34,7 +35,7 @@ function check(history: History): Findings {
   const findings = createFindings(history, ['fifo', 'causal', 'total']);
   const deliveries = readApplicationDeliveries(history, delivery, findings);
   if (deliveries === undefined) {
-    const why = `the spec of ${name} names a delivery event but no fields that identify a message`;
+    const why = `the spec of ${name} names a delivery event but not the fields that identify a message ("id")`;
     return unsupportedFindings(causalDelivery, why);
   }
   const compared =
@@ -137,6 +138,11 @@ function checkCausalOrder(
     for (; next < deliveries.count && deliveries.at[next] === row; next++) onDelivery(next);
     if (deliveries.messageOf[row] === row) onSend(row);
   }
+  const dependentOf = (process: number, sent: number) => {
+    const cell = incarnations[process] * width + incarnationAt(sent);
+    return joined[cell] >= number[sent] ? raisedBy[cell] : -1;
+  };
+  if (isCausal) checkSkippedMessages(deliveries, dependentOf, findings);
   return compared;
 }
 

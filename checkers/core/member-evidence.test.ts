@@ -217,6 +217,23 @@ test.each<[string, Report[], RegExp]>([
   expect(check('causal-delivery', reports)).toMatch(expected);
 });
 
+test.each([
+  ['to it', { to: 'n3' }, /^unknown n3 delivered write b from n2 .*, but never write a from n1/],
+  ['to another member', { to: 'n2' }, /^pass/],
+])('causal order: a member that skips a message %s', (_, address, expected) => {
+  const reports: Report[] = [
+    [0, 'n1', 'send', { id: 'a', type: 'write', to: 'n2' }],
+    [1, 'n1', 'send', { id: 'a', type: 'write', ...address }],
+    [10, 'n2', 'post', { id: 'a' }],
+    [20, 'n2', 'send', { id: 'b', type: 'write' }],
+    [21, 'n2', 'send', { id: 'c', type: 'write' }],
+    [30, 'n3', 'post', { id: 'b' }],
+    [31, 'n3', 'post', { id: 'c' }],
+  ];
+  const delivery = { order: 'causal' as const, messages: ['write'], deliver: 'post', id: ['id'] };
+  expect(check('causal-delivery', reports, { delivery })).toMatch(expected);
+});
+
 /** n2 pays n1 3 while n1 begins a snapshot, so the payment is in the channel. */
 const snapshot = (inChannel: number, balance: unknown = 7, printed?: number): Report[] =>
   (

@@ -1,6 +1,7 @@
 import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { splitMessageLines } from '../../src/support/plain-text.js';
+import { memberEventsOf } from '../analysis/member-events.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../analysis/operation-effects.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/transfer-groups.js';
@@ -130,6 +131,7 @@ export function computeRunVerdict(
       unchecked.filter((property) => !trusted.includes(property)),
     ) ??
     formatUndecided(unknown.filter(({ reason }) => reason === 'bad-evidence' && !blackBox)) ??
+    formatUndecided(unknown.filter(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'only-errors'))) ??
     formatDecisiveGap(gaps) ??
     whyNoSafetyPass(
       history,
@@ -246,8 +248,8 @@ function formatUnchecked(history: History, [first, ...others]: readonly Unchecke
       : (REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${evidence}`);
   const more = others.length === 0 ? '' : `. Also not checked: ${others.map(({ says }) => says).join('; ')}`;
   const groupKey = `could not check that ${first.says}`;
-  // The members of an extended bank did report such evidence, and `why` says what is wrong with it.
-  const isUnclear = history.header.spec.evidence !== undefined && ['ambiguous', 'bad-evidence'].includes(first.reason);
+  // The members did report such evidence, and `why` says what is wrong with it.
+  const isUnclear = ['ambiguous', 'bad-evidence'].includes(first.reason) && memberEventsOf(history).length > 0;
   const advice =
     isUnclear || isRemedyFutile(history, first.reason) ? '' : `. ${remedy[0].toUpperCase()}${remedy.slice(1)}`;
   const because = `${groupKey}: ${first.why}${advice}${more}`;

@@ -291,6 +291,11 @@ function checkBankConvergence(history: History): Findings {
     const expected = new Map(first.balances);
     const [account, balance] = read.balances.find(([name, value]) => expected.get(name) !== value) ?? [];
     if (account === undefined) continue;
+    if (first.node === read.node) {
+      const why = `${read.node}'s balance for account ${formatAccount(history, account)} changed between its final reads`;
+      findings.unjudged('final-balances', 'incomplete-history', why);
+      continue;
+    }
     findings.violation(
       'final-balances',
       `the nodes did not converge: the final balance of account ${formatAccount(history, account)} is ${expected.get(account) ?? 'missing'} on ${first.node} but ${balance} on ${read.node}.`,

@@ -1,3 +1,4 @@
+import type { ConsoleCall } from '../api/console-protocol.js';
 import { type AdapterMember, createRequestHandler } from './adapter.js';
 import { createConsoleClient } from './console-client.js';
 
@@ -30,4 +31,33 @@ test.each([
     ...{ replyFields: {}, readOnly: {}, ownCodes: [], secrets: [], notify() {} },
   });
   expect(await handle('c1', { type: 'transfer' })).toEqual({ type: 'error', code, text: 'n1 is down' });
+});
+
+test('a request that has timed out fails, and its function still types the rest', async () => {
+  const calls: ConsoleCall[] = [];
+  let onLastLine: () => void;
+  const lastLine = new Promise<void>((resolve) => (onLastLine = resolve));
+  const answerWait = (reply: object) =>
+    client.receive({ consoleReply: calls.find((call) => call.do === 'wait')!.id, ...reply });
+  const client = createConsoleClient({
+    requestTimeoutMs: 1,
+    send(call) {
+      calls.push(call);
+      if (call.do === 'overdue') answerWait({ error: 'too slow', isOverdue: true });
+      if (call.do === 'send' && call.text === '5') onLastLine();
+    },
+  });
+  const terminal = client.consoleOf('n1');
+  const adapter = client.withSessions({
+    open() {},
+    async invoke() {
+      terminal.send('transfer');
+      await terminal.waitFor(/amount/);
+      terminal.send('5');
+    },
+  });
+  await expect((adapter.invoke as () => Promise<unknown>)()).rejects.toThrow('too slow');
+  answerWait({ match: { text: 'amount', end: 7 } });
+  await lastLine;
+  expect(calls.map((call) => call.do)).toEqual(['send', 'wait', 'overdue', 'send']);
 });

@@ -29,6 +29,8 @@ interface Session {
   /** The number of sends that were refused, and so will never be typed. */
   refusedSends: number;
   hasEnded: boolean;
+  /** Fails the request, while the adapter's function goes on. */
+  giveUp(error: Error): void;
 }
 
 class ConsoleError extends Error {}
@@ -50,7 +52,9 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
   let lastId = 0;
 
   function receive(reply: ConsoleReply): void {
-    pending.get(reply.consoleReply)?.settle(reply);
+    const call = pending.get(reply.consoleReply);
+    if (reply.isOverdue) return call?.session.giveUp(new ConsoleError(reply.error));
+    call?.settle(reply);
     pending.delete(reply.consoleReply);
   }
 
@@ -85,18 +89,29 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
     for (const member of session.positions.keys()) post(member, session, { do: 'end', isUnanswered });
   }
 
-  async function runSession(hook: string, work: () => unknown): Promise<unknown> {
-    const name = `${process.pid}.${++lastId}`;
-    const session: Session = {
-      name,
-      readsEarlier: hook !== 'invoke',
-      positions: new Map(),
-      sends: [],
-      refusedSends: 0,
-      hasEnded: false,
-    };
+  function startSession(hook: string, work: () => unknown): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const session: Session = {
+        name: `${process.pid}.${++lastId}`,
+        readsEarlier: hook !== 'invoke',
+        positions: new Map(),
+        sends: [],
+        refusedSends: 0,
+        hasEnded: false,
+        giveUp: reject,
+      };
+      runSession(session, hook, work).then(resolve, reject);
+    });
+  }
+
+  function expire(session: Session, hook: string): void {
+    if (hook !== 'invoke' || session.sends.length === 0) return end(session, true);
+    for (const member of session.positions.keys()) post(member, session, { do: 'overdue' });
+  }
+
+  async function runSession(session: Session, hook: string, work: () => unknown): Promise<unknown> {
     const timeoutMs = hook === 'invoke' || hook === 'open' ? requestTimeoutMs * SHARE_OF_TIMEOUT : HOOK_TIMEOUT_MS;
-    const timer = hook === 'prepare' ? undefined : setTimeout(() => end(session, true), timeoutMs);
+    const timer = hook === 'prepare' ? undefined : setTimeout(() => expire(session, hook), timeoutMs);
     try {
       const result = await sessions.run(session, work);
       // A request has not been made until its lines have been typed.
@@ -121,7 +136,7 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
         get(_, hook: string) {
           const value = Reflect.get(adapter, hook);
           if (typeof value !== 'function') return value;
-          return (...args: unknown[]) => runSession(hook, () => value.apply(adapter, args));
+          return (...args: unknown[]) => startSession(hook, () => value.apply(adapter, args));
         },
       }),
     consoleOf: (member) => ({

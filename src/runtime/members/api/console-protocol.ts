@@ -4,6 +4,8 @@ export type ConsoleAction =
   | { do: 'send'; text: string }
   /** `after` is the `end` of the session's latest match. `readsEarlier` admits all that the incarnation has printed. */
   | { do: 'wait'; source: string; flags: string; after: number; readsEarlier: boolean }
+  /** The request has run out of time. If it has typed, it keeps the console in order to finish its dialogue. */
+  | { do: 'overdue' }
   /** `isUnanswered` is set if the member may still reply. */
   | { do: 'end'; isUnanswered: boolean };
 
@@ -16,6 +18,8 @@ export interface ConsoleReply {
   /** The text that matched, and the position after it. */
   match?: { text: string; end: number };
   error?: string;
+  /** If set, the error is the request's, and the wait goes on. */
+  isOverdue?: boolean;
 }
 
 /** Returns undefined for any other line. */

@@ -31,6 +31,7 @@ function openTerminal(prints: PrintsSection = {}) {
     wait: (session: string, { source }: RegExp, readsEarlier = false) =>
       call(session, { do: 'wait', source, flags: '', after: 0, readsEarlier }),
     end: (session: string, isUnanswered = false) => call(session, { do: 'end', isUnanswered }),
+    expire: (session: string) => call(session, { do: 'overdue' }),
     restart() {
       terminal.close();
       terminal = start();
@@ -118,6 +119,21 @@ describe('a console', () => {
       ...['typed A', `A: ${silence}`],
       ...Array(2).fill(`B: the console of n1 was busy with an earlier request: ${silence}`),
       ...['A: ok A', 'typed C', 'C: ok C'],
+    ]);
+  });
+
+  test('lets a request that has timed out finish its dialogue', () => {
+    const { print, send, wait, expire, end, log } = openTerminal();
+    send('A', 'transfer');
+    wait('A', /amount/);
+    send('B', 'balance');
+    expire('A');
+    print('amount?\n');
+    send('A', '5');
+    end('A');
+    expect(log).toEqual([
+      ...['typed transfer', 'A: the request timed out (limits.timeout): n1 printed nothing that matches /amount/'],
+      ...['A: amount?', 'typed 5', 'typed balance'],
     ]);
   });
 

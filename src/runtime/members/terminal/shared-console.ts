@@ -145,15 +145,24 @@ export function createSharedConsole({
     if (!isUnanswered || session !== holder || session.waits.size === 0) release(name);
   }
 
+  /** A program that was left at an inner prompt would take the next request's line for the answer. */
+  function expire(name: string, session: Session): void {
+    if (turns[0] !== name || session.typedFrom === undefined) return end(name, session, true);
+    const error = `the request timed out (limits.timeout): ${describeSilence(session)}`;
+    for (const { settle } of session.waits) settle({ error, isOverdue: true });
+  }
+
   return {
     serve(call, reply) {
       const settle = (outcome: Outcome) => reply({ consoleReply: call.id, ...outcome });
-      if (isClosed) return call.do === 'end' ? undefined : settle({ error: `${member} is down` });
+      if (isClosed)
+        return call.do === 'send' || call.do === 'wait' ? settle({ error: `${member} is down` }) : undefined;
       const session = getOrCreate(sessions, call.session, () => ({
         ...{ queued: [], waits: new Set<Wait>() },
         ...{ typedAt: 0, isTyping: false, hasEnded: false },
       }));
       if (call.do === 'end') end(call.session, session, call.isUnanswered);
+      else if (call.do === 'overdue') expire(call.session, session);
       else session.queued.push({ call, settle });
       if (call.do === 'send' && !turns.includes(call.session)) turns.push(call.session);
       advance();
