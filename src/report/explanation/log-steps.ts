@@ -28,6 +28,8 @@ interface LogWindow {
   to: number;
   lines: number;
   relevance: number;
+  /** The period ends at the last line with this word, if there is one. Many lines may have the same time. */
+  lastWord?: string | undefined;
 }
 
 /**
@@ -52,13 +54,15 @@ export function selectLogSteps(history: History, violation: Violation, logs: rea
     );
   }
   const steps = new Map<string, ExplanationStep>();
-  for (const { process, from, to, lines: count, relevance } of windows) {
+  for (const { process, from, to, lines: count, relevance, lastWord } of windows) {
     for (const { file, member, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
       const { lines, times } = read();
       const isAdapter = !traitsOf(history.header.spec).recordsTestedProcesses && member === undefined;
       const isInside = (time = Number.NaN) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
       const isPrinted = (line: string) => line.trim() !== '' && !line.includes(KILL_MARKER);
-      const quoted = lines.flatMap((line, i) => (isInside(times[i]) && isPrinted(line) ? [i] : [])).slice(-count);
+      const inside = lines.flatMap((line, i) => (isInside(times[i]) && isPrinted(line) ? [i] : []));
+      const last = inside.findLast((i) => lastWord !== undefined && lines[i]!.split(/\W+/).includes(lastWord));
+      const quoted = inside.filter((i) => i <= (last ?? i)).slice(-count);
       for (const i of quoted)
         steps.set(`${file} ${i}`, {
           kind: 'log',
@@ -100,9 +104,13 @@ function findMemberMoments(history: History, witness: readonly number[], logs: r
     .flatMap((row) => {
       const { process } = logs.find(({ member }) => member === history.body(row).member) ?? {};
       const to = history.time[row]!;
+      const { kind: _kind, type: _type, ...fields } = Object(history.body(row).event);
+      const [lastWord] = Object.values(fields)
+        .map(String)
+        .sort((a, b) => b.length - a.length);
       return process === undefined
         ? []
-        : { process, from: to - MOMENT_NS, to, lines: LINES_PER_MOMENT, relevance: RELEVANCE.log };
+        : { process, from: to - MOMENT_NS, to, lines: LINES_PER_MOMENT, relevance: RELEVANCE.log, lastWord };
     });
 }
 
