@@ -180,6 +180,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   commander: ['bench', 'src/cli', 'test/campaigns', 'tools/docs'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
+  'jest-light-runner': ['tools/jest/runner.ts'],
   esbuild: ['src/support/typescript/compiler-main.ts', 'tools'],
   'get-tsconfig': ['src/support/typescript/project.ts'],
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],

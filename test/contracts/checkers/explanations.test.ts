@@ -6,6 +6,7 @@ test.each<[string, string[]]>([
     [
       'n3 delivered PAY t2 from n2 before PAY t1 from n1, on which it causally depends.',
       '  n1 sends PAY t1: 0',
+      '  n2 delivers PAY t1 from n1: 3',
       '  n2 sends PAY t2: 4',
       '  n3 delivers PAY t2 from n2: 6',
       '  n3 delivers PAY t1 from n1: 8',
@@ -16,7 +17,9 @@ test.each<[string, string[]]>([
     [
       'n3 delivered PAY t3 from n4 before PAY t1 from n1, on which it causally depends.',
       '  n1 sends PAY t1: 0',
+      '  n2 delivers PAY t1 from n1: 3',
       '  n2 sends PAY t2, which carries the dependency: 4',
+      '  n4 delivers PAY t2 from n2: 6',
       '  n4 sends PAY t3: 7',
       '  n3 delivers PAY t3 from n4: 9',
       '  n3 delivers PAY t1 from n1: 11',
