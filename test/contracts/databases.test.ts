@@ -92,7 +92,9 @@ function thinWorkload(file: string): void {
 
 const readHistory = (out: string) => readFileSync(/history\s+(\S+\.jsonl)/.exec(out)![1]!, 'utf8').split('\n');
 
-for (const [database, scenario, verdict] of SIMULATED_CASES) {
+const SAMPLED_CASES = SIMULATED_CASES.filter(([database]) => !['mariadb', 'redis-cluster'].includes(database));
+
+for (const [database, scenario, verdict] of sample(SAMPLED_CASES, SIMULATED_CASES)) {
   const repeats = REPEATED_CASES.includes(`${database} ${scenario}`);
   const name = `simulated ${database} gets its verdict for ${scenario}${repeats ? ', and repeats exactly' : ''}`;
   testUnlessMissing(probeNativeLink(), findMissing(database))(name, async () => {

@@ -5,3 +5,6 @@
 export function sample<T>(few: T, all: T): T {
   return process.env.TOUCHSTONE_TEST_SAMPLE === 'true' ? few : all;
 }
+
+/** Like `test`, but the sample leaves it out. For a costly variation of what another test covers. */
+export const testUnlessSampled = sample(test.skip, test);

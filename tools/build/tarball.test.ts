@@ -7,7 +7,7 @@ import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { commandsOf } from '../../test/support/docs/commands.js';
 import { TUTORIAL } from '../../test/support/docs/pages.js';
 import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
-import { sample } from '../../test/support/sample.js';
+import { testUnlessSampled } from '../../test/support/sample.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -66,7 +66,7 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
   expect([code, out]).toEqual([1, expect.stringContaining('Fix next: ')]);
 });
 
-(MISSING_NATS_SERVER === undefined || process.env.CI ? test : test.skip)(
+(MISSING_NATS_SERVER === undefined || process.env.CI ? testUnlessSampled : test.skip)(
   'the nats-service template passes its test, and fails with its bug',
   async () => {
     const project = join(top, 'service');
@@ -99,23 +99,21 @@ describe('the own-system template', () => {
     expect(readdirSync(join(project, 'failures'))).toHaveLength(2);
   });
 
-  test('passes its workflow, with its own copy of this package', async () => {
+  testUnlessSampled('passes its workflow, with its own copy of this package', async () => {
     const read = (file: string) => readFileSync(join(project, file), 'utf8');
     expect(JSON.parse(read('package-lock.json')).packages['node_modules/touchstone'].resolved).toMatch(/^file:vendor/);
     for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (?!sudo )(.*)/g)) {
       // The machine is set up and the packages are installed already, and a test must not depend on random seeds.
-      const command = line!
-        .replace('npm ci', '$& --dry-run')
-        .replace(/--seeds \d+/, `--seeds ${sample(2, 10)} --first-seed 100`);
+      const command = line!.replace('npm ci', '$& --dry-run').replace(/--seeds \d+/, '--seeds 10 --first-seed 100');
       await runInProject(command);
     }
     for (const report of ['failures', 'search']) expect(read(`reports/${report}.xml`)).toContain('<testcase');
   });
 
-  test('fails its kept failure when the bug returns, also under ts-node', async () => {
+  testUnlessSampled('fails its kept failure when the bug returns, also under ts-node', async () => {
     const install = "npm install ts-node@10.9.2 && perl -pi -e 's/LEASES = false/LEASES = true/' src/node.ts";
     await runInProject(install);
-    for (const runner of sample(['npx ts-node'], ['npx ts-node', 'node -r ts-node/register'])) {
+    for (const runner of ['npx ts-node', 'node -r ts-node/register']) {
       const result = await shell(`npx touchstone run failures/invariants-* --node '${runner} src/node.ts'`, project);
       expect(result).toMatchObject({ code: 1, out: expect.stringContaining('invariants/agree') });
     }
