@@ -29,3 +29,14 @@ test('with a list, only the listed passes stall', () => {
   const lengthsAt = (at: string) => [0, 1, 2].map((now) => findSite(at, false).pass(now));
   expect(['a.go:1', 'a.go:2', 'a.go:3'].map(lengthsAt).join(' ')).toBe('0,5,0 7,7,7 0,0,0');
 });
+
+test('counts the passes before the next listed one', () => {
+  const listed = [3, 7].map((nth) => ({ at: 'some', nth, length: 5 }));
+  const findSite = createStallSites(1, { longest: MS, listed: [...listed, { at: 'all', length: 5 }] });
+  function countAfterEachPass(at: string): number {
+    findSite(at, false).pass(0);
+    return findSite(at, false).countFreePasses();
+  }
+  expect(Array(8).fill('some').map(countAfterEachPass)).toEqual([1, 0, 3, 2, 1, 0, 0, 0]);
+  expect(countAfterEachPass('all')).toBe(0);
+});

@@ -15,6 +15,8 @@ export interface StallSite {
   passes: number;
   /** Returns whether any later pass may stall. */
   canStall(): boolean;
+  /** Returns how many of the next passes are certain not to stall. It looks ahead only for listed stalls. */
+  countFreePasses(): number;
   /** Counts a pass at the monotonic time `now`. Returns the length of the stall in ns, or 0. */
   pass(now: number): number;
 }
@@ -77,6 +79,10 @@ export function createStallSites(
         at,
         passes: 0,
         canStall: () => own?.some(({ nth = Infinity }) => nth > site.passes) ?? choose !== undefined,
+        countFreePasses() {
+          const later = own?.map(({ nth = site.passes + 1 }) => nth - site.passes - 1).filter((gap) => gap >= 0) ?? [];
+          return later.length === 0 ? 0 : later.reduce((a, b) => Math.min(a, b));
+        },
         pass(now) {
           site.passes++;
           return choose?.(site.passes, now) ?? 0;

@@ -56,7 +56,7 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['exit', [1, 1]],
   ['unsupported', [0, 2]],
   // Only the native link sends these.
-  ['ask', [1, 3]],
+  ['ask', [1, 4]],
   ['volatile', [0, 0]],
   ['output', [1, 1]],
   ['scratch', [0, 0]],

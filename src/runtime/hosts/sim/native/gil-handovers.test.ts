@@ -8,7 +8,7 @@ const createForSeeds = (plan: LinkStalls = { longest: 20 * MS }) =>
 
 /** Releases a lock every millisecond, and returns the time at which a release stalls. */
 function releaseUntilStall(handovers: GilHandovers, from = 0): number {
-  for (let now = from; now < from + 1000 * MS; now += MS) if (handovers('release', now) > 0) return now;
+  for (let now = from; now < from + 1000 * MS; now += MS) if (handovers.pass('release', now) > 0) return now;
   throw new Error('no release stalled');
 }
 
@@ -30,7 +30,7 @@ test('only some incarnations with long random stalls have handovers', () => {
 
 test('only the second mutex after a stalled release stalls', () => {
   const handovers = createForSeeds()[0]!;
-  const lockThrice = (now: number) => [1, 2, 3].map(() => handovers('mutex', now));
+  const lockThrice = (now: number) => [1, 2, 3].map(() => handovers.pass('mutex', now));
   expect(lockThrice(0)).toEqual([0, 0, 0]);
   const stalledAt = releaseUntilStall(handovers);
   expect(lockThrice(stalledAt + 5 * MS)).toEqual([0, 0, 0]);

@@ -10,8 +10,12 @@ import type { LinkStalls } from '../../../node-api/stalls.js';
 /** `release` frees a lock of the program. `mutex` takes one of the mutexes that implement the GIL. */
 export type GilRole = 'release' | 'mutex';
 
-/** Returns the length in ns of the stall at a site, or 0. */
-export type GilHandovers = (role: GilRole, now: number) => number;
+export interface GilHandovers {
+  /** Returns the length in ns of the stall at a site, or 0. */
+  pass(role: GilRole, now: number): number;
+  /** Returns whether a handover has had only its first stall. Otherwise no mutex stalls before a release does. */
+  isUnderWay(): boolean;
+}
 
 /** A thread demands the GIL after waiting for 5 ms. */
 const RELEASE_STALL = 6e6;
@@ -36,7 +40,7 @@ export function createGilHandovers(seed: number, { longest, listed }: LinkStalls
   const random = keyedRandom(seed, 'GIL handovers', '');
   if (listed !== undefined || longest < RELEASE_STALL || random(0) >= SHARE_OF_INCARNATIONS) return undefined;
   let [releases, handovers, resumesAt, callsToRetake] = [0, 0, 0, 0];
-  return (role, now) => {
+  function pass(role: GilRole, now: number): number {
     if (now < resumesAt) return 0;
     if (role === 'mutex') return --callsToRetake === 0 ? RETAKE_STALL : 0;
     const pause = handovers < BURST_HANDOVERS ? RETAKE_STALL : HANDOVER_INTERVAL - RELEASE_STALL;
@@ -45,5 +49,6 @@ export function createGilHandovers(seed: number, { longest, listed }: LinkStalls
     resumesAt = now + RELEASE_STALL;
     callsToRetake = RETAKE_CALL;
     return RELEASE_STALL;
-  };
+  }
+  return { pass, isUnderWay: () => callsToRetake > 0 };
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../../support/collections.js';
 import { createStallSites, type StallSite } from '../../../node-api/stall-sites.js';
 import type { LinkStalls } from '../../../node-api/stalls.js';
 import { type Frame, integerArgument, malformedFrame } from '../lockstep/frames.js';
@@ -40,7 +41,6 @@ const POLL_KINDS = { plain: 8, withStalls: 9 };
 const QUESTION_BURST = 2000;
 const QUESTION_INTERVAL = 1e6;
 
-const NO_STALL = { payload: Buffer.from('0') };
 const NEVER_AGAIN = { payload: Buffer.from('-') };
 
 export function createQuestionHandler(
@@ -53,6 +53,7 @@ export function createQuestionHandler(
   // These two are so frequent that they stall as rarely as a library's lines.
   const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex' || name === 'write');
   const numbered: StallSite[] = [];
+  const numbers = new Map<StallSite, number>();
   /** A site may have several instructions. All must stop counting together, or a listed pass would be another one. */
   const hotSites = new Set<StallSite>();
   const handovers = createGilHandovers(seed, plan);
@@ -80,7 +81,7 @@ export function createQuestionHandler(
       const pollKind = canStall ? POLL_KINDS.withStalls : POLL_KINDS.plain;
       const record = Buffer.alloc(RECORD_BYTES);
       record.writeUInt32LE(offset, 0);
-      record.writeUInt32LE(site === undefined ? 0 : numbered.push(site) - 1, 4);
+      record.writeUInt32LE(site === undefined ? 0 : getOrCreate(numbers, site, () => numbered.push(site) - 1), 4);
       record.set([mayPoll ? pollKind : kind, length], 8);
       records.push(record);
     }
@@ -89,13 +90,16 @@ export function createQuestionHandler(
 
   function decideStall(site: StallSite, time: number): ReturnType<Answerer> {
     firstAskedAt ??= time;
-    if (plan.listed === undefined && site.passes > QUESTION_BURST + (time - firstAskedAt) / QUESTION_INTERVAL)
-      hotSites.add(site);
+    const maxPasses = plan.listed ? Infinity : QUESTION_BURST + (time - firstAskedAt) / QUESTION_INTERVAL;
+    if (site.passes > maxPasses) hotSites.add(site);
     if (isHealed() || hotSites.has(site) || !isArmed(site)) return NEVER_AGAIN;
     const [usualLength, role] = [site.pass(time), gilRoles.get(site)];
-    const longLength = role === undefined ? (gilRoles.size > 0 ? 0 : usualLength) : handovers!(role, time);
+    const longLength = role === undefined ? (gilRoles.size > 0 ? 0 : usualLength) : handovers!.pass(role, time);
     const length = longLength || (briefSites.has(site) ? briefStalls!(site.at, site.passes) : 0);
-    if (length === 0) return NO_STALL;
+    if (length === 0) {
+      const free = role === 'mutex' && !handovers!.isUnderWay() ? Infinity : site.countFreePasses();
+      return { payload: Buffer.from(`0 ${Math.max(0, Math.min(free, Math.floor(maxPasses) - site.passes))}`) };
+    }
     const frame: Frame = { words: ['stall', String(site.passes), String(length)], payload: Buffer.from(site.at) };
     return { payload: Buffer.from(String(length)), frame };
   }
@@ -106,7 +110,8 @@ export function createQuestionHandler(
       const { words, payload } = question;
       if (words[1] === 'code') return { payload: listInstructions(payload.toString()) };
       const site = words[1] === 'call' ? siteOfCall(words[2]!) : numbered[Number(words[2])];
-      if (site === undefined || words.length !== 4) throw malformedFrame(words);
+      if (site === undefined || words.length !== 5) throw malformedFrame(words);
+      site.passes += integerArgument(question, 4);
       return decideStall(site, integerArgument(question, 3));
     },
   };
