@@ -70,6 +70,19 @@ static bool is_offload(int level, int name) {
 
 static int open_real_socket(const Socket *simulated) { return MUST(socket(simulated->family, simulated->type, 0)); }
 
+// Lets Linux judge an option. A real socket is slow to create, and programs set the same options on every connection.
+static bool is_valid_option(const Socket *simulated, const SocketOption *option) {
+  static uint64_t valid[64];
+  static int valid_count;
+  uint64_t hash = hash_bytes((uint64_t)simulated->family << 8 | simulated->type, option, sizeof *option);
+  for (int i = 0; i < valid_count; i++)
+    if (valid[i] == hash) return true;
+  SCOPED_FD real = open_real_socket(simulated);
+  if (set_option_on(real, option) < 0) return false;
+  if (valid_count < COUNT_OF(valid)) valid[valid_count++] = hash;
+  return true;
+}
+
 Outcome set_socket_option(Thread *thread, const long *args) {
   SCOPED_FD fd = borrow_descriptor(thread, args[0]);
   Socket *socket = socket_of(fd);
@@ -78,8 +91,8 @@ Outcome set_socket_option(Thread *thread, const long *args) {
   if (option.size > sizeof option.value || joins_multicast_group(option.level, option.name)) refuse_variant(thread, option.name);
   if (is_offload(option.level, option.name)) return finish(thread, -ENOPROTOOPT);
   if (!read_memory(thread, args[3], option.value, option.size)) return finish(thread, -EFAULT);
-  SCOPED_FD real = open_real_socket(socket);
-  if (set_option_on(is_call_timeout(&option) ? fd : real, &option) < 0) return finish_like(thread, -1);
+  bool is_valid = is_call_timeout(&option) ? set_option_on(fd, &option) >= 0 : is_valid_option(socket, &option);
+  if (!is_valid) return finish_like(thread, -1);
   store_option(socket, &option);
   report_timeouts(socket);
   return finish(thread, 0);

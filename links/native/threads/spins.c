@@ -9,6 +9,8 @@
 #include "calls/calls.h"
 
 #define WATCH_INTERVAL (10 * MILLISECOND)
+// A probe takes over 20 ms, and most programs never spin. So a machine that has not spun yet may compute this long.
+#define FIRST_PATIENCE (100 * MILLISECOND)
 enum { USUAL_CYCLE = 600, LONGEST_CYCLE = 6000, PUSHF_OPCODE = 0x9c, POPF_OPCODE = 0x9d, RESUME_FLAG = 0x10000 };
 // A counter in memory shows only in the parity flag, whose pattern can repeat twice but no more.
 enum { CYCLES_TO_CONFIRM = 4 };
@@ -140,7 +142,8 @@ bool run_to_stop(Thread *thread) {
   if (thread->was_spinning && thread->spun_at == change_count && !is_signaled(thread, 0)) return false;
   Probe result = thread->was_spinning ? probe_for_cycle(thread, LONGEST_CYCLE) : COMPUTES;
   if (result != SPINS) note_change();
-  for (patience = WATCH_INTERVAL / 2; result == COMPUTES || is_interrupted(thread); patience *= 4) {
+  static bool has_spun;
+  for (patience = has_spun ? WATCH_INTERVAL / 2 : FIRST_PATIENCE; result == COMPUTES || is_interrupted(thread); patience *= 4) {
     computing = is_creating_child(thread) ? NULL : thread;
     resume(thread, PTRACE_CONT);
     computing = NULL;
@@ -149,6 +152,7 @@ bool run_to_stop(Thread *thread) {
     result = is_interrupted(thread) ? probe_for_cycle(thread, is_long ? LONGEST_CYCLE : USUAL_CYCLE) : HAS_STOPPED;
     if (result == COMPUTES && is_long) report_stack(thread, 0);
   }
+  has_spun |= result == SPINS;
   thread->was_spinning = result == SPINS;
   thread->spun_at = change_count;
   return result != SPINS;
