@@ -1,5 +1,6 @@
 import type { History } from '../../../history/history.js';
 import { traitsOf } from '../../../history/traits.js';
+import { hasNativeNodes } from '../../run/native-nodes.js';
 import { recordInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { PlannedOperation } from '../shrink/candidate.js';
@@ -96,7 +97,9 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
 /** Runs a scenario without its checks. `timers` has the delay of each timer that a node set, in ms. */
 function observe(scenario: Scenario, { skipsSettling = true } = {}) {
   const timers: number[] = [];
-  const run = recordInSimulation(scenario, Infinity, { skipsSettling, onTimer: (ns) => timers.push(ns / 1e6) });
+  // Stalls are most of the cost of a native run. Only the first run needs them, for the latency that they add.
+  const measured = skipsSettling && hasNativeNodes(scenario) ? { ...scenario, stalls: [] } : scenario;
+  const run = recordInSimulation(measured, Infinity, { skipsSettling, onTimer: (ns) => timers.push(ns / 1e6) });
   return { ...run, timers };
 }
 
