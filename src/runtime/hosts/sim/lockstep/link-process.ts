@@ -182,7 +182,15 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
       finalOutput = '';
       return text;
     },
-    terminate: () => void (state === 'terminated' || terminate()),
+    terminate() {
+      // The CPU time of an incarnation counts as this process's only once the native link has waited for its end.
+      try {
+        if (state === 'resetting' && hasLink && command.native) exchange();
+      } catch (error) {
+        if (!(error instanceof LinkError)) throw error;
+      }
+      if (state !== 'terminated') terminate();
+    },
   };
 }
 

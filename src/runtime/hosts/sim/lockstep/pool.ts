@@ -15,7 +15,11 @@ export function acquireProcess(command: LinkCommand): LinkProcess {
   // The process that has been idle longest is the most likely to have finished its reset.
   const index = idle.findIndex((candidate) => candidate.command.key === command.key);
   if (index >= 0) return idle.splice(index, 1)[0]!;
-  monitor ??= startProcessMonitor();
+  if (monitor === undefined) {
+    monitor = startProcessMonitor();
+    // A process that is killed but not waited for would be missing from what `time` reports.
+    process.prependListener('exit', discardPooledProcesses);
+  }
   return startLinkProcess(command, monitor);
 }
 
@@ -30,6 +34,7 @@ export function releaseProcess(link: LinkProcess): void {
 export function discardPooledProcesses(): void {
   for (const link of idle) link.terminate();
   idle = [];
+  process.off('exit', discardPooledProcesses);
   monitor?.stop();
   monitor = undefined;
 }
