@@ -10,6 +10,7 @@ import { benchRelaying } from './relaying.js';
 import { benchReportPage } from './report-page.js';
 import { benchReshard } from './reshard.js';
 import { benchRuns } from './runs.js';
+import { benchSearching } from './searching.js';
 import { benchSessions } from './sessions.js';
 import { benchSharded } from './sharded.js';
 import { benchShrinking } from './shrinking.js';
@@ -35,6 +36,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   'report-page': () => benchReportPage(1_000_000),
   reshard: benchReshard,
   runs: ({ beside }) => benchRuns(beside),
+  searching: benchSearching,
   sessions: ({ beside }) => benchSessions(1_000_000, beside),
   sharded: ({ only, beside }) => benchSharded(only, beside),
   shrinking: benchShrinking,
@@ -53,6 +55,7 @@ For the transactions benchmark, --only selects rows by these keywords:
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
 For linearizability, --only selects a part: built-in, or porcupine (users' models beside Porcupine, which needs Go)
 For real-bugs, --only selects bugs by their beginning, such as pysyncobj or etcd/14370
+For searching, --only selects programs: etcd, pysyncobj, sqlite
 For sharded, --only selects loads: within, 20%, 80%, reads
 For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
@@ -79,19 +82,19 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all but real-bugs)`)
   .option(
     '--only <keywords...>',
-    'finding, linearizability, outputs, real-bugs, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions: select rows by keyword',
+    'finding, linearizability, outputs, real-bugs, searching, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions: select rows by keyword',
   )
   .option(
     '--beside <folder>',
-    'runs, sessions, sharded, shrinking, simulating, snapshots: compare with another built checkout (except for sharded and shrinking, with the same source layout)',
+    'runs, searching, sessions, sharded, shrinking, simulating, snapshots: compare with another built checkout (except for searching, sharded and shrinking, with the same source layout)',
   )
   .option(
     '--seed <n>',
-    'finding, real-bugs: the first seed; linearizability (porcupine), transactions: the seed for the generated logs',
+    'finding, real-bugs, searching: the first seed; linearizability (porcupine), transactions: the seed for the generated logs',
     parseIntegerOption,
     1,
   )
-  .option('--seeds <n>', 'distributed, finding: the number of seeds in each exploration', parseIntegerOption)
+  .option('--seeds <n>', 'distributed, finding, searching: the number of seeds in each exploration', parseIntegerOption)
   .option('--minutes <n>', 'real-bugs: the CPU time of each search (default: 10)', parseIntegerOption)
   .addOption(new Option('--release <which>', 'real-bugs: search only these releases').choices(['affected', 'fixed']))
   .option('--replay', 'real-bugs: run the stored failing scenarios instead of searching')
