@@ -291,8 +291,9 @@ function checkBankConvergence(history: History): Findings {
     const expected = new Map(first.balances);
     const [account, balance] = read.balances.find(([name, value]) => expected.get(name) !== value) ?? [];
     if (account === undefined) continue;
-    if (first.node === read.node) {
-      const why = `${read.node}'s balance for account ${formatAccount(history, account)} changed between its final reads`;
+    const changed = findChangedNode(finalReads, account);
+    if (changed !== undefined) {
+      const why = `${changed}'s balance for account ${formatAccount(history, account)} changed between its final reads`;
       findings.unjudged('final-balances', 'incomplete-history', why);
       continue;
     }
@@ -308,4 +309,12 @@ function checkBankConvergence(history: History): Findings {
   const isOwn = ({ isFull, balances, invoke }: ReadCall) => !isFull && balances[0][0] === history.body(invoke).at;
   const isCompared = transfers.length > 0 && !finalReads.every(isOwn);
   return findings.done({ comparisons: blocks + (isCompared ? finalReads.length : 0) });
+}
+
+/** Finds a node that has returned two balances for an account, which shows that the state was not final. */
+function findChangedNode(reads: readonly ReadCall[], account: string): string | undefined {
+  const firstBalances = new Map<string, unknown>();
+  return reads.find(({ node, balances }) =>
+    balances.some(([name, balance]) => name === account && getOrCreate(firstBalances, node, () => balance) !== balance),
+  )?.node;
 }

@@ -41,7 +41,7 @@ const FAILOVERS_PER_ISOLATION = 10;
  * under generated faults. Their verdicts do not matter. Throws NotSimulableError.
  */
 export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): SystemProfile {
-  const calm = observe({ ...pilot, seed: 1 }, { skipsSettling: false });
+  const calm = observe({ ...pilot, seed: 1 }, { skipsSettling: false, needsStalls: true });
   const triggers = countTriggers([calm.log]);
   const unscaled: SystemProfile = {
     ...measureOperations(calm.log),
@@ -95,10 +95,10 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
 }
 
 /** Runs a scenario without its checks. `timers` has the delay of each timer that a node set, in ms. */
-function observe(scenario: Scenario, { skipsSettling = true } = {}) {
+function observe(scenario: Scenario, { skipsSettling = true, needsStalls = false } = {}) {
   const timers: number[] = [];
-  // Stalls are most of the cost of a native run. Only the first run needs them, for the latency that they add.
-  const measured = skipsSettling && hasNativeNodes(scenario) ? { ...scenario, stalls: [] } : scenario;
+  // Stalls are most of the cost of a native run. Only the runs that measure or limit a latency need them.
+  const measured = !needsStalls && hasNativeNodes(scenario) ? { ...scenario, stalls: [] } : scenario;
   const run = recordInSimulation(measured, Infinity, { skipsSettling, onTimer: (ns) => timers.push(ns / 1e6) });
   return { ...run, timers };
 }
@@ -130,7 +130,7 @@ function findMaxDelay(pilot: Scenario, { startupMs, scaleMs }: SystemProfile, ca
   const steps = [{ wait: toDuration(2 * (startupMs + scaleMs)) }, ...requestEachKindAtEachNode(calm)];
   const answeredAt = (ms: number) => {
     const settings = { network: { delay: toDuration(ms) }, limits: { timeout: toDuration(4 * scaleMs) } };
-    return measureAnsweredShare([observe(createStepScenario(pilot, steps, settings)).log]);
+    return measureAnsweredShare([observe(createStepScenario(pilot, steps, settings), { needsStalls: true }).log]);
   };
   const usual = answeredAt(MIN_DELAY_MS);
   let delay = scaleMs * MAX_DELAY_SHARE;

@@ -62,7 +62,9 @@ const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE
 Object.assign(process.env, settings.eventFiles);
 const portNames = createPortNameWatch();
 // Most adapters need no console, and loading one more module takes time in each simulated run.
-const consoles = settings.terminals && (await import('./console-client.js')).createConsoleClient({ ...settings, send });
+const consoles =
+  settings.terminals &&
+  (await import('./console-client.js')).createConsoleClient({ ...settings, send, onLateError: reportFailedAssertion });
 const cluster = withConsoles(portNames.watch(settings.cluster));
 const options = {
   ...settings,

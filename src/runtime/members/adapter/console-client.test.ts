@@ -35,16 +35,16 @@ test.each([
 
 test('a request that has timed out fails, and its function still types the rest', async () => {
   const calls: ConsoleCall[] = [];
-  let onLastLine: () => void;
-  const lastLine = new Promise<void>((resolve) => (onLastLine = resolve));
+  let onLateError!: (error: unknown) => void;
+  const lateError = new Promise((resolve) => (onLateError = resolve));
   const answerWait = (reply: object) =>
     client.receive({ consoleReply: calls.find((call) => call.do === 'wait')!.id, ...reply });
   const client = createConsoleClient({
     requestTimeoutMs: 1,
+    onLateError,
     send(call) {
       calls.push(call);
       if (call.do === 'overdue') answerWait({ error: 'too slow', isOverdue: true });
-      if (call.do === 'send' && call.text === '5') onLastLine();
     },
   });
   const terminal = client.consoleOf('n1');
@@ -54,10 +54,11 @@ test('a request that has timed out fails, and its function still types the rest'
       terminal.send('transfer');
       await terminal.waitFor(/amount/);
       terminal.send('5');
+      throw new Error('a wrong reply');
     },
   });
   await expect((adapter.invoke as () => Promise<unknown>)()).rejects.toThrow('too slow');
   answerWait({ match: { text: 'amount', end: 7 } });
-  await lastLine;
-  expect(calls.map((call) => call.do)).toEqual(['send', 'wait', 'overdue', 'send']);
+  expect(await lateError).toEqual(new Error('a wrong reply'));
+  expect(calls.map((call) => call.do)).toEqual(['send', 'wait', 'overdue', 'send', 'end']);
 });

@@ -18,6 +18,8 @@ export interface ConsoleClientOptions {
   /** The path of the run's socket. Without one, calls go to `send`. */
   consoleSocket?: string | undefined;
   send(call: ConsoleCall): void;
+  /** Gets what a function throws after its request has timed out. */
+  onLateError?(error: unknown): void;
 }
 
 interface Session {
@@ -29,6 +31,7 @@ interface Session {
   /** The number of sends that were refused, and so will never be typed. */
   refusedSends: number;
   hasEnded: boolean;
+  isOverdue: boolean;
   /** Fails the request, while the adapter's function goes on. */
   giveUp(error: Error): void;
 }
@@ -41,7 +44,8 @@ const HOOK_TIMEOUT_MS = 4500;
 /** The line buffer of a terminal on Linux. */
 const MAX_LINE_BYTES = 4095;
 
-export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: ConsoleClientOptions): ConsoleClient {
+export function createConsoleClient(options: ConsoleClientOptions): ConsoleClient {
+  const { requestTimeoutMs, consoleSocket, send, onLateError } = options;
   const sessions = new AsyncLocalStorage<Session>();
   const pending = new Map<number, { session: Session; settle(reply: ConsoleReply): void }>();
   const socket = consoleSocket === undefined ? undefined : connect(consoleSocket).on('error', () => {});
@@ -79,7 +83,8 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
 
   function requireSession(): Session {
     const session = sessions.getStore();
-    if (session?.hasEnded === false) return session;
+    // A dialogue whose beginning was refused must not go on.
+    if (session?.hasEnded === false && !(session.isOverdue && session.refusedSends > 0)) return session;
     throw new Error('a console was used after the request, or the function of the adapter, had ended or timed out');
   }
 
@@ -91,6 +96,7 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
 
   function startSession(hook: string, work: () => unknown): Promise<unknown> {
     return new Promise((resolve, reject) => {
+      let hasGivenUp = false;
       const session: Session = {
         name: `${process.pid}.${++lastId}`,
         readsEarlier: hook !== 'invoke',
@@ -98,14 +104,19 @@ export function createConsoleClient({ requestTimeoutMs, consoleSocket, send }: C
         sends: [],
         refusedSends: 0,
         hasEnded: false,
-        giveUp: reject,
+        isOverdue: false,
+        giveUp(error) {
+          hasGivenUp = true;
+          reject(error);
+        },
       };
-      runSession(session, hook, work).then(resolve, reject);
+      runSession(session, hook, work).then(resolve, (error) => (hasGivenUp ? onLateError?.(error) : reject(error)));
     });
   }
 
   function expire(session: Session, hook: string): void {
     if (hook !== 'invoke' || session.sends.length === 0) return end(session, true);
+    session.isOverdue = true;
     for (const member of session.positions.keys()) post(member, session, { do: 'overdue' });
   }
 

@@ -21,12 +21,12 @@ const SHARES_OF_PASSES = [0.1, 0.3, 0.6];
 const MICROSECONDS = { shortest: 20, longest: 2000 };
 
 /** Returns undefined if the scenario lists its stalls. */
-export function createBriefStalls(seed: number, { listed }: LinkStalls): BriefStalls | undefined {
+export function createBriefStalls(seed: number, { listed, longest: limit }: LinkStalls): BriefStalls | undefined {
   if (listed !== undefined) return undefined;
   const chance = SHARES_OF_PASSES[Math.floor(keyedRandom(seed, 'brief stalls', '')(0) * SHARES_OF_PASSES.length)]!;
   return (at, nth) => {
     const sample = keyedRandom(seed, 'brief stall', at)(nth) / chance;
     const { shortest, longest } = MICROSECONDS;
-    return sample < 1 ? Math.ceil(shortest * (longest / shortest) ** sample) * 1000 : 0;
+    return sample < 1 ? Math.min(limit, Math.ceil(shortest * (longest / shortest) ** sample) * 1000) : 0;
   };
 }
