@@ -3,10 +3,11 @@ import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { rowsOfKind } from './event-index.js';
 import { nodeAt } from './incarnations.js';
+import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
 
 /** Returns the body of the last error that each unsuccessful operation got, also for those of the harness. */
-export function readLastErrors(history: History): Map<number, Record<string, unknown>> {
+export const lastErrorsOf = oncePerHistory((history: History): ReadonlyMap<number, Record<string, unknown>> => {
   const { invoke, end, ending } = clientOperationsOf(history);
   const error = history.typeOf('error');
   const sends = rowsOfKind(history, 'relay', 'send').filter((row) => error >= 0 && history.type[row] === error);
@@ -18,4 +19,4 @@ export function readLastErrors(history: History): Map<number, Record<string, unk
     if (last > first) errors.set(i, history.body(last));
   }
   return errors;
-}
+});

@@ -2,7 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { truncateText } from '../../src/support/format-text.js';
 import { finalDisagreementsOf } from '../analysis/final-disagreements.js';
-import { readLastErrors } from '../analysis/last-errors.js';
+import { lastErrorsOf } from '../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
 import { warnSilentReplicas } from '../invariants/convergence.js';
@@ -75,7 +75,7 @@ function findUnavailableData(history: History): UnreadEvidence[] {
   const { invoke, end, ending, at, args, isHarness } = clientOperationsOf(history);
   if (ending.every((one) => one === ENDED_OK)) return [];
   const { lastEnd } = faultImpactOf(history);
-  const errors = readLastErrors(history);
+  const errors = lastErrorsOf(history);
   if (errors.size < MIN_RECOVERY_ATTEMPTS) return [];
   const isServed = (i: number) => ending[i] === ENDED_OK || isFinalAnswerCode(errors.get(i)?.code);
   const subjectOf = (i: number) => {

@@ -3,7 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { askedNodeOf } from '../analysis/asked-members.js';
-import { readLastErrors } from '../analysis/last-errors.js';
+import { lastErrorsOf } from '../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_INFO } from '../analysis/operations.js';
 import { isUnavailableCode, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
@@ -19,7 +19,7 @@ import { formatWait } from '../diagnosis/gave-up.js';
 export function findAdapterErrorReplies(history: History): Set<number> {
   if (!traitsOf(history.header.spec).hasAdapterErrors) return new Set();
   return new Set(
-    [...readLastErrors(history)].flatMap(([operation, { code }]) => (isUnavailableCode(code) ? operation : [])),
+    [...lastErrorsOf(history)].flatMap(([operation, { code }]) => (isUnavailableCode(code) ? operation : [])),
   );
 }
 
@@ -53,20 +53,20 @@ export function checkAdapterErrors({ history, unjudged }: FindingsBuilder, error
 }
 
 /** How long a member may stay silent in a run without `limits.patience`, in ns. */
-const DEFAULT_PATIENCE = 10e9;
+const MAX_SILENCE = 10e9;
 
 /** Leaves a rule unchecked if every request to one member timed out in the end. A follower may refuse, but must answer. */
 export function checkSilentMembers({ history, unjudged }: FindingsBuilder, errors: ReadonlySet<number>): void {
   if (errors.size === 0) return;
   const { invoke, end } = clientOperationsOf(history);
-  const bodies = readLastErrors(history);
+  const bodies = lastErrorsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const undisturbed = [...invoke.keys()].filter((i) => invoke[i] > lastEnd && end[i] >= 0);
   for (const [member, operations] of groupByKey(undisturbed, (i) => askedNodeOf(history, invoke[i]))) {
     const timeouts = operations.slice(operations.findLastIndex((i) => bodies.get(i)?.[TIMED_OUT] !== true) + 1);
     if (timeouts.length < MIN_RECOVERY_ATTEMPTS) continue;
     const length = history.time[end[timeouts.at(-1)!]] - history.time[invoke[timeouts[0]]];
-    if (length < (history.header.patience ?? DEFAULT_PATIENCE)) continue;
+    if (length < (history.header.patience ?? MAX_SILENCE)) continue;
     const why = `the last ${timeouts.length} requests to ${member} timed out, in ${formatWait(length)} without any fault. See its log. If followers may ignore requests, add "progress: {everyNode: false}" to the checks`;
     unjudged('unrecovered', 'ambiguous', why, 'only-errors');
   }

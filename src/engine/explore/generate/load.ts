@@ -1,5 +1,6 @@
 import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { sum } from '../../../support/numbers.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { type Draws, toDuration } from './draws.js';
@@ -49,7 +50,7 @@ export function drawLargeAmounts(
   balances: readonly number[],
   { shape }: SystemProfile,
 ): [number, number] | undefined {
-  const mean = balances.reduce((sum, balance) => sum + balance, 0) / balances.length;
+  const mean = sum(balances) / balances.length;
   if (!(mean > 0) || !draw.chance(shape.load.largeAmountShare ?? 0)) return undefined;
   return [1, Math.min(Math.ceil(mean * draw.pick(AMOUNT_FACTORS)), MAX_AMOUNT)];
 }
