@@ -15,7 +15,7 @@ export function warnMemberOutputGaps(history: History): Warning[] {
   });
 }
 
-/** Quotes an exception that a member printed. It accuses nobody, but may explain why a run did not pass. */
+/** Quotes an exception that a member printed. It is not a violation, but may explain why a run did not pass. */
 export function quotePrintedException(history: History): Warning | undefined {
   const all = listOutputReviews(history).flatMap(({ exceptions }) => listObjects(exceptions));
   const quoted = all.find(({ isLostConnection }) => !isLostConnection) ?? all.at(0);

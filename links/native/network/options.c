@@ -70,7 +70,7 @@ static bool is_offload(int level, int name) {
 
 static int open_real_socket(const Socket *simulated) { return MUST(socket(simulated->family, simulated->type, 0)); }
 
-// Lets Linux judge an option. A real socket is slow to create, and programs set the same options on every connection.
+// Has Linux validate an option. A real socket is slow to create, and programs set the same options on every connection.
 static bool is_valid_option(const Socket *simulated, const SocketOption *option) {
   static uint64_t valid[64];
   static int valid_count;

@@ -25,7 +25,7 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
   const balances = new Map<number, number>();
   /** The number of messages and the amount of money in flight, by receiver and sender. */
   const inFlight = new Map<string, { count: number; amount: number }>();
-  /** The messages that were sent. `inFlight` differs from them once an output names a message that nobody sent. */
+  /** The messages that were sent. `inFlight` differs from them if the output reports a message that was never sent. */
   const queues = new Map<string, (number | 'token')[]>();
   const queueOf = (node: number, from: number) => getOrCreate(queues, `${node} ${from}`, () => []);
   const recorded = new Set<number>();

@@ -12,7 +12,7 @@ export interface FaultFilter {
   onArrival(message: MessageInfo): AttributedDecision[];
 }
 
-interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<FaultRecorder, 'strike'> {
+interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<FaultRecorder, 'fired'> {
   triggers: Pick<FaultTriggers, 'armed' | 'matchMessage' | 'fire'>;
   isHealed(): boolean;
   /** Ending a fault releases messages and restarts nodes, which must wait until the current message is on its way. */
@@ -23,11 +23,11 @@ interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<F
 export function createFaultFilter(
   plans: readonly KeyedFault[],
   active: ReadonlyMap<KeyedFault, unknown>,
-  { appliesTo, decide, strike, triggers, isHealed, endSoon }: FilterPorts,
+  { appliesTo, decide, fired, triggers, isHealed, endSoon }: FilterPorts,
 ): FaultFilter {
   function fireOnce(plan: KeyedFault, message: MessageInfo): AttributedDecision[] {
     const decisions = decide(plan, plan.options, message);
-    if (decisions.length > 0) strike(plan, message);
+    if (decisions.length > 0) fired(plan, message);
     return decisions;
   }
 

@@ -194,7 +194,7 @@ export function createFaultInjector(
     appliesTo,
     decide,
     triggers,
-    strike: recorder.strike,
+    fired: recorder.fired,
     isHealed: () => isHealed,
     endSoon: (plan) => ports.schedule(ports.now(), () => end(plan)),
   });

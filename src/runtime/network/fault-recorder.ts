@@ -10,7 +10,7 @@ export interface FaultRecorder {
   end(plan: KeyedFault, hits?: number): void;
   missed(plan: KeyedFault, why?: string): void;
   /** Records a fault that affects only the message that triggered it. */
-  strike(plan: KeyedFault, message: MessageInfo): void;
+  fired(plan: KeyedFault, message: MessageInfo): void;
 }
 
 export function createFaultRecorder(record: (event: EventLine) => void): FaultRecorder {
@@ -26,7 +26,7 @@ export function createFaultRecorder(record: (event: EventLine) => void): FaultRe
       if (hits === 0) missed(plan, `it affected ${nothing}`);
       record({ v: 'fault', k: 'end', fault: plan.number, ...(hits && { body: JSON.stringify({ hits }) }) });
     },
-    strike: (plan, message) =>
+    fired: (plan, message) =>
       record({ v: 'fault', k: 'strike', fault: plan.number, body: describe(plan, plan.options, message) }),
   };
 }

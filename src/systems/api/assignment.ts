@@ -122,6 +122,6 @@ export class AssignmentInputError extends UserError {
 /** Generates inputs of an assignment. They use only commands whose result the assignment prescribes. */
 export interface InputGenerator {
   generate(seed: number): string;
-  /** Makes such an input of some lines of another, by dropping those that have lost their basis. Returns undefined if none remains. */
+  /** Builds a valid input from a subset of another's lines, without those that depend on a removed line. Returns undefined if it cannot. */
   repair(lines: readonly string[]): string | undefined;
 }
