@@ -14,8 +14,9 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * 3: a variable delay reorders messages by default only if the system tolerates that. Machines have their own
  * monotonic clocks, readings advance them, and wall clocks can be set back past the start of the run. A pause outlasts a
  * restart, and a fault that has hit no message outlasts the last step.
+ * 4: the native simulator takes fewer steps. Timers have slack, the adapter is hosted, and the leader is asked for less often.
  */
-export const WORKLOAD_REVISION = 3;
+export const WORKLOAD_REVISION = 4;
 
 /** Whether a scenario must run as it did before `revision`. */
 export function predatesRevision(scenario: { workloadRevision?: number | undefined }, revision: number): boolean {
