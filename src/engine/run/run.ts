@@ -13,7 +13,6 @@ import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { openRealProgram } from '../../runtime/program/real-program.js';
 import { withErrorPath } from '../../support/error-path.js';
-import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
@@ -26,7 +25,7 @@ import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { formatRunProgress, type RunProgress } from './runner/progress.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
-import { type Simulation, type SimulationOutcome, startSimulation } from './simulate.js';
+import { advanceInSlices, type Simulation, type SimulationOutcome, startSimulation } from './simulate.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
 
 export interface ScenarioRunOptions {
@@ -263,7 +262,6 @@ async function runProcesses(
   return { stepRows: driver.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
 
-/** A simulation blocks the event loop, so it pauses regularly to report progress and to let an interrupt be handled. */
 async function runSimulated(
   scenario: Scenario,
   path: string,
@@ -278,18 +276,17 @@ async function runSimulated(
   try {
     const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver);
     onStart?.({ path, header: simulation.header, runner: simulation.runner });
-    for (;;) {
-      if (signal?.aborted) simulation.runner.abort('interrupted');
-      const pauseAt = performance.now() + PROGRESS_EVERY_MS;
-      if (simulation.advance(() => whileIdle?.() !== undefined || performance.now() >= pauseAt))
-        return simulation.outcome();
-      reportProgress(simulation.runner.progress(), onProgress);
-      if (signal !== undefined) await yieldToEventLoop();
-      for (let idle = whileIdle?.(); idle !== undefined; idle = whileIdle?.()) {
-        simulation.runner.flush();
-        await idle;
-      }
-    }
+    await advanceInSlices(simulation, signal, {
+      shouldPause: () => whileIdle?.() !== undefined,
+      async onPause() {
+        reportProgress(simulation.runner.progress(), onProgress);
+        for (let idle = whileIdle?.(); idle !== undefined; idle = whileIdle?.()) {
+          simulation.runner.flush();
+          await idle;
+        }
+      },
+    });
+    return simulation.outcome();
   } catch (error) {
     // The history stays unsealed, so that it can never pass a later check.
     if (error instanceof NotSimulableError) sink.close();

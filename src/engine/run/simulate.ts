@@ -13,6 +13,7 @@ import { createClusterSimulator } from '../../runtime/members/simulated/cluster-
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { createProgramSimulator } from '../../runtime/program/simulated-program.js';
+import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { System } from '../../systems/api/system.js';
 import { faultModelOf } from '../scenario/conditions.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
@@ -62,32 +63,106 @@ export function checkInSimulation(
   maxEvents = Infinity,
   overrides?: CheckOverrides,
   { skipsSettling, budget }: Shortcuts = {},
-): RunResult & Pick<MemoryRecorder, 'serialize'> {
-  const run = recordInSimulation(scenario, maxEvents, { skipsSettling });
+): CheckedRecording {
+  return checkRecording(scenario, recordInSimulation(scenario, maxEvents, { skipsSettling }), overrides, budget);
+}
+
+/** Like checkInSimulation, but lets the event loop run now and then. Returns undefined soon after `signal` is aborted. */
+export async function checkInterruptibly(
+  signal: AbortSignal | undefined,
+  ...[scenario, maxEvents = Infinity, overrides, { skipsSettling, budget } = {}]: Parameters<typeof checkInSimulation>
+): Promise<CheckedRecording | undefined> {
+  const run = await recordInterruptibly(signal, scenario, maxEvents, { skipsSettling });
+  return run && checkRecording(scenario, run, overrides, budget);
+}
+
+/** A simulated run whose history is in memory. `isCut` means that it reached the limit in `cutAt`. */
+export type Recording = SimulationOutcome & { log: History; isCut: boolean } & Pick<MemoryRecorder, 'serialize'>;
+export type CheckedRecording = RunResult & Recording;
+
+export function checkRecording(
+  scenario: Scenario,
+  run: Recording,
+  overrides?: CheckOverrides,
+  budget?: TimeBudget,
+): CheckedRecording {
   const checked = checkRun(scenario, run.log, run.broken ?? run.silent, overrides, undefined, budget);
   return { scenario, seed: scenario.seed, host: 'sim', ...run, ...checked };
 }
 
+export interface RecordingOptions extends Pick<Shortcuts, 'skipsSettling'>, Pick<SimulatorOptions, 'onTimer'> {
+  /** Aborts the run at this many events, or this many steps of the simulator after start-up. */
+  cutAt?: { steps?: number; events?: number };
+}
+
 /** Like checkInSimulation, but without the checks. */
-export function recordInSimulation(
-  scenario: Scenario,
-  maxEvents: number,
-  { skipsSettling, onTimer }: Pick<Shortcuts, 'skipsSettling'> & Pick<SimulatorOptions, 'onTimer'>,
-): SimulationOutcome & { log: History } & Pick<MemoryRecorder, 'serialize'> {
+export function recordInSimulation(scenario: Scenario, maxEvents: number, options: RecordingOptions): Recording {
+  const { advance, finish } = startRecording(scenario, maxEvents, options);
+  advance(() => false);
+  return finish();
+}
+
+/** Like checkInterruptibly, but without the checks. */
+export async function recordInterruptibly(
+  signal: AbortSignal | undefined,
+  ...recording: Parameters<typeof recordInSimulation>
+): Promise<Recording | undefined> {
+  await yieldToEventLoop();
+  if (signal?.aborted) return undefined;
+  const { finish, ...simulation } = startRecording(...recording);
+  await advanceInSlices(simulation, signal);
+  return signal?.aborted ? undefined : finish();
+}
+
+function startRecording(scenario: Scenario, maxEvents: number, { skipsSettling, onTimer, cutAt }: RecordingOptions) {
+  const { steps: lastStep = Infinity, events: lastEvent = Infinity } = cutAt ?? {};
   let recorder: MemoryRecorder;
-  const simulation = startSimulation(
+  let steps = 0;
+  let isCut = false;
+  const { runner, advance, outcome } = startSimulation(
     scenario,
     (header) => (now) => (recorder = createMemoryRecorder(header, now)),
     undefined,
     onTimer,
   );
-  simulation.advance(() => {
-    if (recorder.count > maxEvents) throw new EventLimitError(`more than ${maxEvents} events`);
-    if (skipsSettling && simulation.runner.phase() === 'settling')
-      simulation.runner.abort('only the workload was simulated');
-    return false;
-  });
-  return { ...simulation.outcome(), log: recorder!.history(), serialize: recorder!.serialize };
+  function cutIfDue(): void {
+    if (runner.phase() !== 'starting') steps++;
+    if ((steps <= lastStep && recorder.count < lastEvent) || runner.broken() !== undefined) return;
+    isCut = true;
+    runner.abort('only the start was simulated');
+  }
+  return {
+    runner,
+    advance: (shouldPause: () => boolean) =>
+      advance(() => {
+        if (shouldPause()) return true;
+        if (recorder.count > maxEvents) throw new EventLimitError(`more than ${maxEvents} events`);
+        if (skipsSettling && runner.phase() === 'settling') runner.abort('only the workload was simulated');
+        if (cutAt !== undefined) cutIfDue();
+        return false;
+      }),
+    finish: (): Recording => ({ ...outcome(), log: recorder.history(), serialize: recorder.serialize, isCut }),
+  };
+}
+
+const SLICE_MS = 200;
+
+/**
+ * Advances a simulation to its end, and aborts it when `signal` is aborted. A simulation blocks the event loop, so it pauses
+ * regularly to let an interrupt be handled. It also pauses while `shouldPause` says so. `onPause` is awaited each time.
+ */
+export async function advanceInSlices(
+  { advance, runner }: Pick<Simulation, 'advance' | 'runner'>,
+  signal: AbortSignal | undefined,
+  { shouldPause, onPause }: { shouldPause?(): boolean; onPause?(): Promise<void> } = {},
+): Promise<void> {
+  for (;;) {
+    if (signal?.aborted) runner.abort('interrupted');
+    const pauseAt = performance.now() + SLICE_MS;
+    if (advance(() => shouldPause?.() === true || performance.now() >= pauseAt)) return;
+    if (signal !== undefined) await yieldToEventLoop();
+    await onPause?.();
+  }
 }
 
 /** Simulates a scenario and records it to `sink`, which is then sealed and closed. Rethrows the sink's errors. */
