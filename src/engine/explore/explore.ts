@@ -97,7 +97,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
       retryInProcesses(task, problem);
     },
     onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
-    timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
+    hangLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
   });
   if (!signal?.aborted) confirmFirstSeed();
   return collector.finish();

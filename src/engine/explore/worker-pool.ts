@@ -2,6 +2,11 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { NODE_LINK_FLAGS } from '../../runtime/hosts/sim/lockstep/environment.js';
+import {
+  createHangDetector,
+  HANG_CHECK_MS,
+  sampleProcessTree,
+} from '../../runtime/hosts/sim/lockstep/hang-detector.js';
 import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 
@@ -22,8 +27,8 @@ export interface WorkerPoolOptions<Task, TaskResult> {
    * "code 1". A new worker takes over the remaining tasks. Without this callback, the pool throws.
    */
   onWorkerExit?(task: Task, cause: string): void;
-  /** Returns the real time after which the worker of a task is killed, if there is such a limit. */
-  timeLimitMs?(task: Task): number | undefined;
+  /** Returns for how long the worker of a task may compute or sleep before it is killed. Waiting for a CPU does not count. */
+  hangLimitMs?(task: Task): number | undefined;
   /** Stops the pool. Results that were already delivered remain valid. */
   signal?: AbortSignal;
   /**
@@ -114,7 +119,7 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
       const task = await options.next();
       if (task === undefined || isStopped()) break;
       if (child === undefined || !child.connected || child.killed || !children.has(child)) child = startWorker();
-      const reply = await sendTask<TaskResult>(child, task as object, options.timeLimitMs?.(task));
+      const reply = await sendTask<TaskResult>(child, task as object, options.hangLimitMs?.(task));
       if (isClosed || (signal?.aborted && (killSignal === undefined || 'cause' in reply))) break;
       if ('result' in reply) options.onResult(reply.result, task);
       else if ('error' in reply) {
@@ -156,11 +161,11 @@ function sendTask<TaskResult>(
   limitMs: number | undefined,
 ): Promise<WorkerReply<TaskResult> | { cause: string }> {
   return new Promise((resolve, reject) => {
-    const timer = limitMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), limitMs).unref();
+    const timer = limitMs === undefined ? undefined : killWhenHung(child, limitMs);
     const finish = (outcome: WorkerReply<TaskResult> | { cause: string }): void => {
       // A reply can arrive after the exit event. Its task is about to be reported as lost, so it must not count twice.
       child.off('message', finish).off('exit', onExit).off('error', reject);
-      clearTimeout(timer);
+      clearInterval(timer);
       resolve(outcome);
     };
     const onExit = (code: number | null, signal: string | null): void => finish({ cause: signal ?? `code ${code}` });
@@ -168,4 +173,13 @@ function sendTask<TaskResult>(
     // Send errors are ignored: the exit handler reports a worker that has died.
     child.send(task, () => {});
   });
+}
+
+/** The processes that a worker starts have hang detectors of their own, so their work counts neither as computing nor as sleeping. */
+function killWhenHung(child: ChildProcess, limitMs: number): NodeJS.Timeout {
+  const check = createHangDetector(limitMs, false, () => {
+    const tree = sampleProcessTree(child.pid!);
+    return tree && { cpuMs: tree.rootCpuMs, isRunnable: tree.isRunnable };
+  });
+  return setInterval(() => check() === undefined || child.kill('SIGKILL'), HANG_CHECK_MS).unref();
 }

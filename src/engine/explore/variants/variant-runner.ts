@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { stepLimitSeconds } from '../../../runtime/hosts/sim/lockstep/link-process.js';
+import { hasNativeNodes } from '../../run/native-nodes.js';
 import { isBuiltInSystem, toPortableScenario } from '../../run/open-system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { MAX_RETRIED_SHARE } from '../hosted-work.js';
@@ -35,7 +36,9 @@ export interface VariantRunnerOptions {
 export function openVariantRunner(original: Scenario, { jobs, signal }: VariantRunnerOptions): VariantRunner {
   const isHostable = hasHostablePrograms(original);
   const isLoadable = original.definition.file !== undefined || isBuiltInSystem(original.definition);
-  if (jobs === undefined || !isLoadable || (jobs === 1 && !isHostable)) return createLocalRunner(signal);
+  // A native run can take minutes, and an interrupt ends it at once only in a worker.
+  const needsWorker = isHostable || hasNativeNodes(original);
+  if (jobs === undefined || !isLoadable || (jobs === 1 && !needsWorker)) return createLocalRunner(signal);
   return isHostable ? openHostingRunner(jobs, signal) : openPooledRunner(jobs, undefined, signal);
 }
 
@@ -149,7 +152,7 @@ function openPooledRunner(jobs: number, hosting: VariantTask['hosting'], signal?
     onResult: (result, { key }) => settle(key, result),
     onTaskError: retryInProcesses,
     onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
-    timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
+    hangLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
   }).catch((error) => {
     poolError = error;
     closer.abort();

@@ -1,4 +1,6 @@
-import { createHangDetector, type GroupSample, HANG_CHECK_MS } from './hang-detector.js';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createHangDetector, type GroupSample, HANG_CHECK_MS, sampleProcessTree } from './hang-detector.js';
 
 /** Returns after how many seconds, and why, a process in the given state is declared hung under a limit of 10 s. */
 function detect(sampleAt: (ms: number) => GroupSample | undefined, isStarting = false): [number, string] {
@@ -26,4 +28,14 @@ test('lets a starting process compute for longer, but not sleep for longer', () 
 
 test('falls back to real time if processes cannot be inspected', () => {
   expect(detect(() => undefined)).toEqual([30, 'ran for 30 s']);
+});
+
+(process.platform === 'linux' ? test : test.skip)('a process that waits for a busy child is not asleep', async () => {
+  const parent = spawn('/bin/sh', ['-c', '(echo; while :; do :; done) & wait'], { detached: true });
+  try {
+    await once(parent.stdout, 'data');
+    expect(sampleProcessTree(parent.pid!)).toMatchObject({ isRunnable: true });
+  } finally {
+    process.kill(-parent.pid!, 'SIGKILL');
+  }
 });

@@ -48,25 +48,67 @@ const MS_PER_TICK = 10;
 
 /** Inspects a process group. Returns undefined on systems without Linux's /proc. */
 export function sampleProcessGroup(group: number): GroupSample | undefined {
-  if (!existsSync('/proc/self/stat')) return undefined;
-  const sample = { cpuMs: 0, isRunnable: false };
-  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
-    try {
-      const stat = readStat(`/proc/${pid}`);
-      if (stat.group !== group) continue;
-      sample.cpuMs += stat.ticks * MS_PER_TICK;
-      const threads = readdirSync(`/proc/${pid}/task`);
-      sample.isRunnable ||= threads.some((thread) => 'RD'.includes(readStat(`/proc/${pid}/task/${thread}`).state));
-    } catch {
-      // The process or thread has just exited.
-    }
+  const stats = listProcesses()?.filter((stat) => stat.group === group);
+  return stats && { cpuMs: sumCpuMs(stats, ({ ticks }) => ticks), isRunnable: stats.some(hasRunnableThread) };
+}
+
+/** Like `sampleProcessGroup`, for a process and its descendants. `cpuMs` includes those that have been waited for. */
+export function sampleProcessTree(root: number): (GroupSample & { rootCpuMs: number }) | undefined {
+  const all = listProcesses();
+  if (all === undefined) return undefined;
+  const tree = all.filter(({ pid }) => pid === root);
+  const rootCpuMs = sumCpuMs(tree, ({ ticks }) => ticks);
+  for (const { pid } of tree) tree.push(...all.filter(({ parent }) => parent === pid));
+  const cpuMs = sumCpuMs(tree, ({ ticks, childTicks }) => ticks + childTicks);
+  return { cpuMs, rootCpuMs, isRunnable: tree.some(hasRunnableThread) };
+}
+
+interface ProcessStat {
+  pid: number;
+  state: string;
+  parent: number;
+  group: number;
+  ticks: number;
+  childTicks: number;
+}
+
+function sumCpuMs(stats: readonly ProcessStat[], ticksOf: (stat: ProcessStat) => number): number {
+  return stats.reduce((sum, stat) => sum + ticksOf(stat) * MS_PER_TICK, 0);
+}
+
+function listProcesses(): ProcessStat[] | undefined {
+  return existsSync('/proc/self/stat') ? readStats('/proc') : undefined;
+}
+
+function hasRunnableThread({ pid }: ProcessStat): boolean {
+  return readStats(`/proc/${pid}/task`).some(({ state }) => 'RD'.includes(state));
+}
+
+/** Reads the processes or threads in a folder, except those that have just exited. */
+function readStats(folder: string): ProcessStat[] {
+  const ids = unlessExited(() => readdirSync(folder)).filter((name) => /^\d+$/.test(name));
+  return ids.flatMap((id) => unlessExited(() => [readStat(folder, Number(id))]));
+}
+
+function unlessExited<Item>(read: () => Item[]): Item[] {
+  try {
+    return read();
+  } catch {
+    return [];
   }
-  return sample;
 }
 
 /** See proc_pid_stat(5). The fields are counted from the end of the command name, which may contain spaces. */
-function readStat(folder: string): { state: string; group: number; ticks: number } {
-  const text = readFileSync(`${folder}/stat`, 'latin1');
+function readStat(folder: string, pid: number): ProcessStat {
+  const text = readFileSync(`${folder}/${pid}/stat`, 'latin1');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  return { state: fields[0]!, group: Number(fields[2]), ticks: Number(fields[11]) + Number(fields[12]) };
+  const sumAt = (index: number) => Number(fields[index]) + Number(fields[index + 1]);
+  return {
+    pid,
+    state: fields[0]!,
+    parent: Number(fields[1]),
+    group: Number(fields[2]),
+    ticks: sumAt(11),
+    childTicks: sumAt(13),
+  };
 }
