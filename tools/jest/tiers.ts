@@ -24,7 +24,7 @@ export const SLOW_TESTS = [
   'test/contracts/cli/{github-action,misbehaving-nodes,one-screen}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
   'src/app/distributed/job/admit-job',
-  'src/engine/explore/{explore,hosting,generate/generate,shrink/shrink,shrink/slice-search}',
+  'src/engine/explore/{explore,hosting,pilot-runs,generate/generate,shrink/shrink,shrink/slice-search}',
   'src/history/{io/read,json/body-shape}',
   'src/runtime/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/diagram',

@@ -90,8 +90,8 @@ export async function explorePlanned(
   const { report, onSaved, saveRemoteHistories } = searched;
   const { scenario, hostChoice, exploration, outcome, hasRemoteHistories } = report;
   const { stop } = exploration;
-  const isRepeatable =
-    hostChoice.kind === 'sim' && !hasRemoteHistories && !exploration.interrupted && stop?.reason !== 'nondeterministic';
+  const isReproducible = hostChoice.kind === 'sim' && !hasRemoteHistories && stop?.reason !== 'nondeterministic';
+  const isRepeatable = isReproducible && !exploration.interrupted;
   const rules = isRepeatable ? rulesToShrink(scenario, exploration, request) : [];
   const hasFailure =
     isRepeatable &&
@@ -101,7 +101,7 @@ export async function explorePlanned(
 
   let { error } = searched;
   error ??= await catchWriteError(async () => {
-    if (isRepeatable) await saveFailingRuns(report, request, context, onSaved);
+    if (isReproducible) await saveFailingRuns(report, request, context, onSaved);
     for (const [seed, path] of saveRemoteHistories?.() ?? []) report.histories.set(seed, path);
     saveRemainingScenarios(report, request.out);
   });

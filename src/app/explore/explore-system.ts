@@ -1,6 +1,8 @@
+import { createExplorationCollector } from '../../engine/explore/collector.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import { listFaultKinds } from '../../history/fault-kinds.js';
@@ -17,7 +19,14 @@ import { UsageError, unknownValueError } from '../usage-error.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, type NeedsFinder } from './explore-scenario.js';
 import { findFailureNeeds } from './failure-needs.js';
 import { parseFaultChoice, refuseFaultKinds, refuseForeignKinds } from './fault-choice.js';
-import { runMemberPilot, runNodePilot, runNodePilotOnce } from './pilots.js';
+import {
+  confirmPilot,
+  type FailedPilot,
+  findFailedPilot,
+  runMemberPilot,
+  runNodePilot,
+  runNodePilotOnce,
+} from './pilots.js';
 
 /**
  * Explores a system with one generated scenario per seed. By default it stops at the first failure and shrinks it. Throws
@@ -52,12 +61,9 @@ async function exploreGenerated(
   const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
   const runPilot = showsMessages ? runNodePilot : runMemberPilot;
-  const { pilot, hostChoice, request, stop, measure } = await runPilot(
-    unplanned,
-    { faults, isAlone },
-    { ...given, ...defaults },
-    context,
-  );
+  const piloted = await runPilot(unplanned, { faults, isAlone }, { ...given, ...defaults }, context);
+  const { pilot, hostChoice, request, first, measure } = piloted;
+  const stop = first?.batch.stop;
   const findNeeds: NeedsFinder = (report, rules, signal) => findFailureNeeds(report, rules, planSingleNode, signal);
 
   function planSingleNode(): ScenarioSource | undefined {
@@ -66,7 +72,7 @@ async function exploreGenerated(
     try {
       const small = restrictSetups(system, { ...request, nodes: '1' });
       const run = runNodePilotOnce(createPilot(small[0]!), faults, request, createSilentContext(context));
-      if (run.stop !== undefined || faults.partition) return undefined;
+      if (run.first?.batch.stop !== undefined || faults.partition) return undefined;
       return { ...run.pilot, generator: { setups: small, profile: run.measure(), faults } };
     } catch (error) {
       if ([UsageError, ScenarioError, NotSimulableError].some((type) => error instanceof type)) return undefined;
@@ -74,25 +80,39 @@ async function exploreGenerated(
     }
   }
 
-  /** The pilot is an ordinary scenario, so its failure is reported, saved and shrunk like that of any other. */
-  function reportPilot(): Promise<ExploredScenario> {
-    const file = saveScenarioDocument(pilot, request.out, `${system.name}-pilot`);
-    const name = `the pilot run of ${system.name}, without faults`;
-    const seeds = { firstSeed: pilot.seed, seeds: 1, for: undefined };
-    const planned = { scenario: { ...pilot, name, file }, hostChoice };
-    return explorePlanned(planned, { ...request, ...seeds }, context, { ...hooks, search: undefined }, findNeeds);
+  /** A pilot run has an ordinary scenario, so its failure is reported, saved and shrunk like that of any other. */
+  function reportPilot({ scenario, result, seconds }: FailedPilot): Promise<ExploredScenario> {
+    const file = saveScenarioDocument(scenario, request.out, `${system.name}-pilot`);
+    const name =
+      scenario.faults.length === 0 && scenario.steps === undefined
+        ? `the pilot run of ${system.name}, without faults`
+        : `a pilot run of ${system.name}`;
+    const seeds = { firstSeed: scenario.seed, seeds: 1 };
+    const collector = createExplorationCollector(seeds);
+    collector.add(result);
+    const search = async () => ({ exploration: { ...collector.finish(), seconds } });
+    const planned = { scenario: { ...scenario, name, file }, hostChoice };
+    return explorePlanned(planned, { ...request, ...seeds, for: undefined }, context, { ...hooks, search }, findNeeds);
   }
 
   if (stop?.reason === 'not-simulable')
     throw stop.runsInRealTime === false ? new UsageError(stop.message) : notSimulableError(stop.message);
-  if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure')) return reportPilot();
+  if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure'))
+    return reportPilot(confirmPilot(pilot, first!));
   const profile = measure();
   if (Object.keys(profile.diskCalls).length === 0)
     refuseFaultKinds(faults, DISK_KINDS, 'the nodes did not use their disks in the pilot runs');
+  // Where seeds are fast, they go first, so that a search still reports its lowest failing seed.
+  const reportsPilotFirst = defaults.failFast && hasNativeNodes(pilot);
+  const early = reportsPilotFirst ? findFailedPilot(piloted) : undefined;
+  if (early !== undefined) return reportPilot(early);
   const source = { ...pilot, generator: { setups, profile, faults } };
   const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks, findNeeds);
-  const hidesFailure = stop !== undefined && (explored.code === EXIT.asExpected || explored.code === EXIT.undecided);
-  return hidesFailure && explored.error === undefined ? reportPilot() : explored;
+  const mayHideFailure =
+    (explored.code === EXIT.asExpected || explored.code === EXIT.undecided) && explored.error === undefined;
+  if (!mayHideFailure || reportsPilotFirst) return explored;
+  const late = stop === undefined ? findFailedPilot(piloted) : confirmPilot(pilot, first!);
+  return late === undefined ? explored : reportPilot(late);
 }
 
 const DISK_KINDS = listFaultKinds(({ target }) => target === 'disk');

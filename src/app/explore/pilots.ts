@@ -3,14 +3,17 @@ import { measureMemberProfile } from '../../engine/explore/generate/member-pilot
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
 import type { SystemProfile } from '../../engine/explore/generate/profile.js';
 import { assumeMemberProfile } from '../../engine/explore/generate/profile.js';
-import { type SearchStop, trySeeds } from '../../engine/explore/try-seeds.js';
+import { createPilotRuns, PILOT_LABEL, type PilotRuns } from '../../engine/explore/pilot-runs.js';
+import { type FirstSeed, runFirstSeed, type SeedBatchResult } from '../../engine/explore/try-seeds.js';
+import { checkRecording } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { hasLeaderHook } from '../../runtime/members/adapter/adapter-process.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
+import { withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
-import type { RunRequest } from '../options/run-request.js';
+import { type RunRequest, requirementsOf } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
 import { withNativeFallback } from '../run/native-fallback.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
@@ -31,8 +34,9 @@ interface PilotRun {
   hostChoice: HostChoice;
   /** The request, with what the pilot has chosen. */
   request: RunRequest;
-  /** Set if a checked run without faults failed or cannot be explored. */
-  stop?: SearchStop | undefined;
+  /** The run without faults, if it has been checked. */
+  first?: FirstSeed;
+  runs: PilotRuns;
   /** Measures the system, which may take further runs. */
   measure(): SystemProfile;
 }
@@ -45,7 +49,7 @@ interface NodePilotRun extends PilotRun {
 export const runNodePilot: Pilot = (unplanned, { faults }, request, context) =>
   chooseTransport(unplanned, faults, request, context);
 
-/** The pilot of members. It checks no run, because that takes seconds and the first seed shows the same failures. */
+/** The pilot of members. It runs nothing to its end, because that takes seconds and the first seed shows the same failures. */
 export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, request, context) => {
   const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
   const kinds = listInjectableFaults(unplanned, { ...faults, ...(isAlone && { partition: false }) }, context.onNotice);
@@ -54,8 +58,9 @@ export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, requ
   });
   const isSimulated = hostChoice.kind === 'sim';
   const assumed = assumeMemberProfile(hasLeader, kinds, isSimulated);
-  const measure = () => (isSimulated ? measureMemberProfile(pilot, assumed, context.onNotice) : assumed);
-  return { pilot, hostChoice, request, measure };
+  const runs = createPilotRuns();
+  const measure = () => (isSimulated ? measureMemberProfile(pilot, assumed, context.onNotice, runs) : assumed);
+  return { pilot, hostChoice, request, runs, measure };
 };
 
 /** Runs the pilot. A program that cannot start on NATS may be written for stdio, so that is tried unless the user has chosen. */
@@ -113,9 +118,49 @@ export function runNodePilotOnce(
   context: AppContext,
 ): NodePilotRun {
   const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
-  const { stop, tally } = trySeeds(() => pilot, pilot.seed, 1, undefined, undefined, { failFast: true });
+  const runs = createPilotRuns();
+  const first = runPilotAsSeed(pilot, request, (scenario, requirements) => {
+    const run = runs.observe(scenario);
+    return { ...checkRecording(scenario, run, requirements), bytes: run.serialize() };
+  });
+  const { stop, tally } = first.batch;
   if (stop?.reason === 'not-simulable' && stop.linkLimit !== undefined && isAutomaticSimulator(pilot))
     throw new LinkLimitError(stop.message, stop.linkLimit);
-  const measure = () => measureProfile(pilot, faults);
-  return { pilot, hostChoice, request, stop, measure, hasStarted: tally.covered.operations > 0 };
+  const measure = () => measureProfile(pilot, faults, runs);
+  return { pilot, hostChoice, request, first, runs, measure, hasStarted: tally.covered.operations > 0 };
+}
+
+/** A pilot run that is reported in place of the seeds. */
+export interface FailedPilot {
+  scenario: Scenario;
+  /** The result of its only seed, which has been repeated. */
+  result: SeedBatchResult;
+  /** How long the repetition took. */
+  seconds: number;
+}
+
+/** Returns the first of the runs that only measured and yet violated a rule, if it also does so when it runs to its end. */
+export function findFailedPilot({ pilot, runs, request }: PilotRun): FailedPilot | undefined {
+  const { scenario, rules } = runs.findViolation(pilot) ?? {};
+  if (scenario === undefined) return undefined;
+  const first = withActivity(PILOT_LABEL, 'completing a run that violated a rule', () =>
+    runPilotAsSeed(scenario, request),
+  );
+  return rules!.some((rule) => Object.hasOwn(first.batch.tally.rules, rule))
+    ? confirmPilot(scenario, first)
+    : undefined;
+}
+
+export function confirmPilot(scenario: Scenario, first: FirstSeed): FailedPilot {
+  const startedAt = performance.now();
+  return { scenario, result: first.confirm(), seconds: (performance.now() - startedAt) / 1000 };
+}
+
+function runPilotAsSeed(
+  scenario: Scenario,
+  request: RunRequest,
+  simulate?: Parameters<typeof runFirstSeed>[3],
+): FirstSeed {
+  const options = { requirements: requirementsOf(request), failFast: true, keepsRuns: true };
+  return runFirstSeed(scenario, scenario.seed, options, simulate);
 }

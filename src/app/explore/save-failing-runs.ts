@@ -12,8 +12,8 @@ import { formatScenarioFor, saveScenarioDocument } from '../scenario-files.js';
 import { type ExploreReport, listReportedFindings } from './explore-report.js';
 
 /**
- * Reruns the first failing seeds to save their histories and output, and a generated scenario beside them. Marks the
- * exploration if it is interrupted.
+ * Saves the histories and output of the first failing seeds, and a generated scenario beside them. A seed that the search has
+ * not recorded is run again, except after an interrupt. Marks the exploration if it is interrupted.
  */
 export async function saveFailingRuns(
   { scenario, hostChoice, exploration, scenarioFiles }: ExploreReport,
@@ -24,6 +24,8 @@ export async function saveFailingRuns(
   const { rules, unmet } = exploration.tally;
   const findings = [...Object.values(rules), ...Object.values(unmet)];
   for (const seed of new Set(findings.flatMap(({ seeds }) => withoutHungSeed(seeds, exploration.stop)))) {
+    const recorded = exploration.recordings?.get(seed);
+    if (exploration.interrupted && recorded === undefined) continue;
     const failing = { scenario: scenarioOfSeed(scenario, seed), hostChoice };
     const again = rerunArguments(failing, request);
     function amendReport(report: Report): Report {
@@ -38,10 +40,10 @@ export async function saveFailingRuns(
     const { report, result, interrupted } = await runAndReport(failing, again, request, withMinorProgress(context), {
       amendReport,
       isConfirmed: true,
+      ...(recorded && { recorded: () => recorded }),
     });
-    exploration.interrupted = interrupted;
-    if (interrupted) return;
-    onSaved(report, result.log);
+    exploration.interrupted ||= interrupted;
+    if (!interrupted || recorded !== undefined) onSaved(report, result.log);
   }
 }
 

@@ -2,7 +2,7 @@ import { addBehaviours, createBehaviourSample } from './behaviours.js';
 import { type Exploration, type ExploreOptions, toSeedBatch } from './exploration.js';
 import { addToOrderSample, countSampledOrders, type OrderSample } from './order-sample.js';
 import type { SeedRange } from './seed-range.js';
-import { createSeedTally, limitFindings, mergeTally } from './tally.js';
+import { createSeedTally, limitFindings, listNewFailingSeeds, mergeTally } from './tally.js';
 import { countBatchSeeds, type SearchStop, type SeedBatchResult } from './try-seeds.js';
 
 /**
@@ -42,6 +42,7 @@ export function createExplorationCollector(options: ExploreOptions): Exploration
   const behaviours = createBehaviourSample();
   const ran: SeedRange[] = [];
   const notRun: Exploration['notRun'] = [];
+  let recordings: Exploration['recordings'];
   /** Entries that wait for lower seeds, by their first seed. */
   const waiting = new Map<number, RangeEntry>();
   let nextSeed = firstSeed;
@@ -74,6 +75,10 @@ export function createExplorationCollector(options: ExploreOptions): Exploration
     appendRange(ran, { first: from, count: nextSeed - from });
     mergeTally(tally, result.tally);
     limitFindings(tally);
+    if (result.recordings !== undefined) {
+      const listed = listNewFailingSeeds(tally);
+      recordings = new Map([...(recordings ?? []), ...result.recordings].filter(([seed]) => listed.includes(seed)));
+    }
     addToOrderSample(orderSample, result.orders, result.orderLevel);
     if (result.behaviours !== undefined) addBehaviours(behaviours, result.behaviours);
     stop = result.stop;
@@ -103,6 +108,7 @@ export function createExplorationCollector(options: ExploreOptions): Exploration
     notRun,
     ...(durationMs !== undefined && { durationMs }),
     ...(stop && { stop }),
+    ...(recordings && { recordings }),
   });
 
   return {

@@ -4,8 +4,9 @@ import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { mutexLedger } from '../catalog/mutex-ledger.js';
 import { openScenario } from '../run/open-scenario.js';
+import { runInSimulation } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { firstDivergence } from './determinism.js';
+import { countEventsToRepeat, firstDivergence, repeatRun } from './determinism.js';
 
 type Program = NodeProgram<never>;
 const reference = mutexLedger.program as Program;
@@ -73,6 +74,21 @@ test('finds no divergence for a node that uses only its context', () => {
   expect(runTwice(scenarioWith(withExtraField(() => 1))).divergence).toBeUndefined();
   const deterministic: Program = (node, config) => withExtraField(() => [node.random(), node.now()])(node, config);
   expect(runTwice(scenarioWith(deterministic)).divergence).toBeUndefined();
+});
+
+test('a repetition of the start finds a divergence there, and none at its own end', () => {
+  const scenario = scenarioWith(withExtraField(() => ++ticks));
+  const { bytes } = runInSimulation(scenario);
+  const { row } = repeatRun(scenario, bytes!)!;
+  expect(repeatRun(scenario, bytes!, { events: row })).toBeUndefined();
+  expect(repeatRun(scenario, bytes!, { events: row + 10 })).toMatchObject({ row });
+});
+
+test('only a long native run is repeated in part', () => {
+  const portable = scenarioWith(reference);
+  const native: Scenario = { ...portable, simulator: 'native', nodes: [{ id: 'n1', run: { command: ['./node'] } }] };
+  expect([400, 1000, 8000].map((events) => countEventsToRepeat(native, events))).toEqual([undefined, 500, 2000]);
+  expect(countEventsToRepeat(portable, 8000)).toBeUndefined();
 });
 
 test('reports a divergence if one history is shorter or has a different header', () => {

@@ -2,8 +2,10 @@ import { createHash } from 'node:crypto';
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import { isHostingEnabled } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import { withActivity } from '../../support/activity.js';
 import { hasNativeNodes } from '../run/native-nodes.js';
-import { simulate } from '../run/simulate.js';
+import type { RecordedSimulation } from '../run/run.js';
+import { recordInSimulation, simulate } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { MAX_SEEDS_PER_FINDING } from './tally.js';
 import { hasUserPrograms } from './user-programs.js';
@@ -26,20 +28,47 @@ const SAMPLE_INTERVAL = 50;
 const HOSTED_SAMPLE_INTERVAL = 4 * SAMPLE_INTERVAL;
 /** A process grows with every run that it repeats, so it is replaced after this many hosted runs. */
 const HOSTED_RUNS_PER_PROCESS = 10 * HOSTED_SAMPLE_INTERVAL;
-/** Every failing run is repeated until this many have failed in the same way. That limits the cost if all seeds fail. */
+/** State in a reused process can cause failures, so they are repeated there until this many have failed in the same way. */
 const MAX_REPEATED_FAILURES = 10;
+/** The share of a passing native run that is repeated, and the least number of its events. */
+const REPEATED_START = { share: 0.25, minEvents: 500 };
+
+export interface RepeatOptions {
+  /** Repeats only this many events from the start. */
+  events?: number | undefined;
+  /** Receives a whole repetition. It is never hosted, so its history and output are those that `run` would give. */
+  onRepeated?: ((run: RecordedSimulation) => void) | undefined;
+}
 
 /**
  * Repeats the run that produced `history`. The histories differ if a node reads a real clock, generates its own random
  * numbers, or keeps state between runs. A user's program runs both in reused processes, which shows such state, and in new
  * ones, which shows a dependence on memory addresses or process IDs.
  */
-export function repeatThoroughly(scenario: Scenario, history: Uint8Array): Divergence | undefined {
-  // The native link never reuses a program's process.
-  if (hasNativeNodes(scenario) && scenario.client === undefined) return repeatInNewProcesses(scenario, history);
+export function repeatThoroughly(
+  scenario: Scenario,
+  history: Uint8Array,
+  options?: RepeatOptions,
+): Divergence | undefined {
+  if (!reusesProcesses(scenario)) return repeatInNewProcesses(scenario, history, options);
   return (
-    repeatRun(scenario, history) ?? (hasUserPrograms(scenario) ? repeatInNewProcesses(scenario, history) : undefined)
+    repeatRun(scenario, history, options) ??
+    (hasUserPrograms(scenario) ? repeatInNewProcesses(scenario, history, options) : undefined)
   );
+}
+
+/**
+ * Returns how many events of a passing first seed must be repeated, or undefined for all. Native runs are slow, and what
+ * escapes that simulator mostly does so at once. The rest shows in the repetitions of failures and of the sample.
+ */
+export function countEventsToRepeat(scenario: Scenario, events: number): number | undefined {
+  const start = Math.max(REPEATED_START.minEvents, Math.ceil(REPEATED_START.share * events));
+  return hasNativeNodes(scenario) && start < events ? start : undefined;
+}
+
+/** The native link never reuses a program's process. */
+function reusesProcesses(scenario: Scenario): boolean {
+  return !hasNativeNodes(scenario) || scenario.client !== undefined;
 }
 
 /**
@@ -51,25 +80,51 @@ export function repeatIfDue(
   history: () => Uint8Array,
   position: number,
   occurrences: number,
+  options?: RepeatOptions,
 ): Divergence | undefined {
   // Starting processes is slow, so it is reserved for the seeds that the report asks the user to repeat.
-  if (occurrences < MAX_SEEDS_PER_FINDING) return repeatInNewProcesses(scenario, history());
+  if (occurrences < MAX_SEEDS_PER_FINDING) return repeatInNewProcesses(scenario, history(), options);
   if (isHostingEnabled() && position % HOSTED_RUNS_PER_PROCESS === 0) discardPooledProcesses();
   const interval = isHostingEnabled() ? HOSTED_SAMPLE_INTERVAL : SAMPLE_INTERVAL;
-  const isDue = occurrences < MAX_REPEATED_FAILURES || position % interval === interval - 1;
-  return isDue ? repeatRun(scenario, history()) : undefined;
+  const isDue =
+    (occurrences < MAX_REPEATED_FAILURES && reusesProcesses(scenario)) || position % interval === interval - 1;
+  return isDue ? repeatRun(scenario, history(), options) : undefined;
 }
 
-function repeatInNewProcesses(scenario: Scenario, history: Uint8Array): Divergence | undefined {
+function repeatInNewProcesses(
+  scenario: Scenario,
+  history: Uint8Array,
+  options?: RepeatOptions,
+): Divergence | undefined {
   discardPooledProcesses();
-  return repeatRun(scenario, history);
+  return repeatRun(scenario, history, options);
 }
 
-export function repeatRun(scenario: Scenario, history: Uint8Array): Divergence | undefined {
-  const sink = memorySink();
-  simulate(scenario, sink);
-  const divergence = firstDivergence(history, sink.bytes());
+export function repeatRun(
+  scenario: Scenario,
+  history: Uint8Array,
+  { events, onRepeated }: RepeatOptions = {},
+): Divergence | undefined {
+  const divergence = withActivity('repeating', `seed ${scenario.seed}, to test that it is deterministic`, () =>
+    events === undefined ? repeatWhole(scenario, history, onRepeated) : repeatStart(scenario, history, events),
+  );
   return divergence && { seed: scenario.seed, ...divergence };
+}
+
+function repeatWhole(scenario: Scenario, history: Uint8Array, onRepeated: RepeatOptions['onRepeated']) {
+  const sink = memorySink();
+  const startedAt = performance.now();
+  const outcome = simulate(scenario, sink);
+  const repeated = sink.bytes();
+  onRepeated?.({ history: repeated, outcome, seconds: (performance.now() - startedAt) / 1000 });
+  return firstDivergence(history, repeated);
+}
+
+function repeatStart(scenario: Scenario, history: Uint8Array, events: number) {
+  const repeated = recordInSimulation(scenario, Infinity, { cutAt: { events } }).serialize();
+  // The header and the checkpoints have lines too, so these end before the cut.
+  const startOf = (bytes: Uint8Array) => Buffer.from(splitLines(bytes).slice(0, events).join('\n'));
+  return firstDivergence(startOf(history), startOf(repeated));
 }
 
 /** Returns the first line in which two histories differ, or undefined if they record the same run. */

@@ -1,4 +1,5 @@
 import type { CheckOverrides } from '../run/check-run.js';
+import type { RecordedSimulation } from '../run/run.js';
 import { type BehaviourSample, listBehaviours } from './behaviours.js';
 import type { OrderSample } from './order-sample.js';
 import type { SeedRange, SkippedSeeds } from './seed-range.js';
@@ -27,6 +28,8 @@ export interface Exploration {
   durationMs?: number;
   /** Why the remaining seeds were not run. */
   stop?: SearchStop | undefined;
+  /** The runs of the first failing seeds, if they were simulated on this machine. */
+  recordings?: Map<number, RecordedSimulation>;
 }
 
 export interface ExploreOptions {

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { nodeArgvOf } from '../../runtime/hosts/sim/lockstep/hosted/node-script.js';
 import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
-import { searchHostOf } from '../run/host-traits.js';
+import { hasNativeNodes } from '../run/native-nodes.js';
 import { toPortableScenario } from '../run/open-system.js';
 import { createExplorationCollector } from './collector.js';
 import { digestRun } from './determinism.js';
@@ -18,8 +18,8 @@ import { runWorkerPool } from './worker-pool.js';
 const MAX_BATCH_SIZE = 10;
 
 /**
- * Simulates the scenarios of `seeds` consecutive seeds, in parallel worker processes. Except for a cluster, the first runs in this process if it
- * may end the exploration, as when a user's program cannot be simulated. No worker then has to start.
+ * Simulates the scenarios of `seeds` consecutive seeds, in parallel worker processes. Unless it is native, the first runs in this
+ * process if it may end the exploration, as when a user's program cannot be simulated. No worker then has to start.
  */
 export async function explore(scenario: ScenarioSource, options: ExploreOptions): Promise<Exploration> {
   const { firstSeed, seeds, jobs = availableParallelism(), requirements, failFast, signal } = options;
@@ -32,11 +32,10 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   };
   const commands = userCommandsOf(scenario);
   const hasUserCode = commands.length > 0 || scenario.definition.file !== undefined;
-  // A costly run can take minutes, for which this process could neither show progress nor handle an interrupt.
-  const { hasCostlyRuns } = searchHostOf(scenario.definition, true);
-  const mayEndAtOnce = !hasCostlyRuns && (hasUserCode || failFast === true || seeds === 1);
+  // A native run can take minutes, for which this process could not handle an interrupt.
+  const mayEndAtOnce = !hasNativeNodes(scenario) && (hasUserCode || failFast === true || seeds === 1);
   /** The first seed, if it has run here and is not counted yet. */
-  let pending = mayEndAtOnce ? runFirstSeed(scenario, firstSeed, options) : undefined;
+  let pending = mayEndAtOnce ? runFirstSeed(scenario, firstSeed, { ...options, keepsRuns: true }) : undefined;
   let hosting = hasHostablePrograms(scenario)
     ? pending!.history && { seed: firstSeed, digest: digestRun(pending!.history) }
     : undefined;
@@ -81,6 +80,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
         earlier: collector.current().tally,
         requirements,
         failFast,
+        keepsRuns: true,
         hosting,
       };
     },

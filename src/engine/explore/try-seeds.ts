@@ -3,14 +3,22 @@ import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
+import type { RecordedSimulation } from '../run/run.js';
 import { checkInSimulation, runInSimulation } from '../run/simulate.js';
 import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
 import { hashDeliveryOrder } from './coverage.js';
-import { type Divergence, repeatIfDue, repeatThoroughly } from './determinism.js';
+import { countEventsToRepeat, type Divergence, repeatIfDue, repeatThoroughly } from './determinism.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SkippedSeeds } from './seed-range.js';
-import { countEarlierOccurrences, createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
+import {
+  countEarlierOccurrences,
+  createSeedTally,
+  listNewFailingSeeds,
+  mergeTally,
+  type SeedTally,
+  tallyRun,
+} from './tally.js';
 import { hasUserPrograms } from './user-programs.js';
 
 /** A result after which more seeds would only waste time or mislead. */
@@ -30,10 +38,12 @@ export interface SearchPolicy {
   failFast?: boolean | undefined;
   /** Whether the scenarios are generated. See `tallyRun`. */
   isGenerated?: boolean;
+  /** Return the `recordings`, so that nobody has to simulate those runs again. */
+  keepsRuns?: boolean | undefined;
 }
 
-export function searchPolicyOf({ generator }: ScenarioSource, failFast?: boolean): SearchPolicy {
-  return { failFast, isGenerated: generator !== undefined };
+export function searchPolicyOf({ generator }: ScenarioSource, failFast?: boolean, keepsRuns?: boolean): SearchPolicy {
+  return { failFast, keepsRuns, isGenerated: generator !== undefined };
 }
 
 /** The result of a batch of seeds, as a worker returns it. */
@@ -50,6 +60,8 @@ export interface SeedBatchResult {
   notRun?: SkippedSeeds[];
   /** Why the batch ended before its last seed. */
   stop?: SearchStop | undefined;
+  /** The runs of the failing seeds that the report may list, by seed. Unlike the other fields, this is not JSON. */
+  recordings?: Map<number, RecordedSimulation>;
 }
 
 /** Returns the number of seeds that a batch accounts for, whether or not they ran. */
@@ -76,13 +88,17 @@ export function trySeeds(
 ): SeedBatchResult {
   const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
   for (let seed = first; seed < first + count && batch.stop === undefined; seed++) {
-    addRun(batch, scenario(seed), policy, (seeded) => {
+    addRun(batch, scenario(seed), policy, earlier, (seeded) => {
+      const startedAt = performance.now();
       const result = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements));
+      let repeated: RecordedSimulation | undefined;
+      const record = () => repeated ?? toRecordedSimulation(result, result.serialize(), performance.now() - startedAt);
       // Built-in nodes are repeated on the first seed only.
-      if (!hasUserPrograms(seeded) || result.hung) return { result };
+      if (!hasUserPrograms(seeded) || result.hung) return { result, record };
       const run = tallyRun(result, policy);
       const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
-      return { result, divergence: repeatIfDue(seeded, result.serialize, seed, occurrences) };
+      const onRepeated = (again: RecordedSimulation) => void (repeated = again);
+      return { result, record, divergence: repeatIfDue(seeded, result.serialize, seed, occurrences, { onRepeated }) };
     });
   }
   return batch;
@@ -101,33 +117,54 @@ export interface FirstSeed {
 export function runFirstSeed(
   source: ScenarioSource,
   seed: number,
-  { requirements, failFast }: { requirements?: CheckOverrides | undefined; failFast?: boolean | undefined } = {},
+  { requirements, failFast, keepsRuns }: SearchPolicy & { requirements?: CheckOverrides | undefined } = {},
+  simulate: (scenario: Scenario, requirements?: CheckOverrides) => RunResult = runInSimulation,
 ): FirstSeed {
   const scenario = scenarioOfSeed(source, seed);
-  const batchOf = (run: Parameters<typeof addRun>[3]): SeedBatchResult => {
+  const batchOf = (run: () => SeedRun): SeedBatchResult => {
     const batch: SeedBatchResult = { first: seed, tally: createSeedTally(), orders: [] };
-    addRun(batch, scenario, searchPolicyOf(source, failFast), run);
+    addRun(batch, scenario, searchPolicyOf(source, failFast, keepsRuns), createSeedTally(), run);
     return batch;
   };
-  let result: RunResult | undefined;
-  const batch = batchOf(() => ({ result: (result = runInSimulation(scenario, requirements)) }));
-  const history = result?.hung ? undefined : result?.bytes;
-  const confirm = () =>
-    history === undefined
-      ? batch
-      : batchOf(() => ({ result: result!, divergence: repeatThoroughly(scenario, history) }));
+  let first: SeedRun | undefined;
+  const batch = batchOf(() => {
+    const startedAt = performance.now();
+    const result = simulate(scenario, requirements);
+    const recorded = toRecordedSimulation(result, result.bytes!, performance.now() - startedAt);
+    first = { result, record: () => recorded };
+    return first;
+  });
+  const history = first?.result.hung ? undefined : first?.result.bytes;
+  function confirm(): SeedBatchResult {
+    if (first === undefined || history === undefined) return batch;
+    const hasFinding = countEarlierOccurrences(batch.tally, createSeedTally()) === 0;
+    const events = hasFinding ? undefined : countEventsToRepeat(scenario, first.result.log!.length);
+    return batchOf(() => ({ ...first!, divergence: repeatThoroughly(scenario, history, { events }) }));
+  }
   return { batch, history, confirm };
+}
+
+interface SeedRun {
+  result: RunResult;
+  record(): RecordedSimulation;
+  divergence?: Divergence | undefined;
+}
+
+function toRecordedSimulation(result: RunResult, history: Uint8Array, ms: number): RecordedSimulation {
+  const { stepRows, broken, silent, output } = result;
+  return { history, outcome: { stepRows, broken, silent, ...(output && { output }) }, seconds: ms / 1000 };
 }
 
 function addRun(
   batch: SeedBatchResult,
   scenario: Scenario,
   policy: SearchPolicy,
-  run: (scenario: Scenario) => { result: RunResult; divergence?: Divergence | undefined },
+  earlier: SeedTally,
+  run: (scenario: Scenario) => SeedRun,
 ): void {
   const { seed } = scenario;
   try {
-    const { result, divergence } = run(scenario);
+    const { result, record, divergence } = run(scenario);
     // A run that its seed does not reproduce is not counted, because the command for repeating it would be wrong.
     if (divergence !== undefined) {
       batch.stop = { seed, reason: 'nondeterministic', divergence };
@@ -135,6 +172,8 @@ function addRun(
     }
     const tally = tallyRun(result, policy);
     mergeTally(batch.tally, tally);
+    if (policy.keepsRuns && !result.hung && listNewFailingSeeds(batch.tally, earlier).includes(seed))
+      batch.recordings = new Map(batch.recordings).set(seed, record());
     batch.orders.push(hashDeliveryOrder(result.log!));
     batch.behaviours ??= { firstSeeds: [], level: 0 };
     const { firstSeeds } = batch.behaviours;

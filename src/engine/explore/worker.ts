@@ -2,11 +2,10 @@ import { gzipSync } from 'node:zlib';
 import { HostingError } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import { fromPortableScenario, type PortableScenario } from '../run/open-system.js';
-import { runInSimulation } from '../run/simulate.js';
 import { performHosted } from './hosted-work.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
-import { listNewFailingSeeds, type SeedTally } from './tally.js';
-import { runFirstSeed, type SeedBatchResult, searchPolicyOf, trySeeds, withoutHungSeed } from './try-seeds.js';
+import type { SeedTally } from './tally.js';
+import { runFirstSeed, type SeedBatchResult, searchPolicyOf, trySeeds } from './try-seeds.js';
 import { serveTasks } from './worker-pool.js';
 
 /** A range of seeds of one scenario or generator. */
@@ -20,7 +19,9 @@ export interface ExploreTask {
   earlier: SeedTally;
   requirements: CheckOverrides | undefined;
   failFast?: boolean | undefined;
-  /** Asks for the histories of the failing seeds that the report may list. */
+  /** Asks for the `recordings` of the failing seeds that the report may list. */
+  keepsRuns?: boolean;
+  /** Asks for only their `histories`, which can be sent to another machine. */
   keepHistories?: boolean;
   /**
    * Asks for Node.js programs to be hosted in the worker. This is the digest of a seed's run in their own processes, which
@@ -54,13 +55,13 @@ function sourceOf({ scenario }: ExploreTask): ScenarioSource {
 }
 
 function runTask(task: ExploreTask): ExploreTaskResult {
-  const { first, count, earlier, requirements, failFast, keepHistories } = task;
+  const { first, count, earlier, requirements, failFast, keepsRuns, keepHistories } = task;
   const source = sourceOf(task);
   if (task.isFirstSeed) return runFirstSeed(source, first, task).confirm();
   const seeded = (seed: number) => scenarioOfSeed(source, seed);
-  const batch = trySeeds(seeded, first, count, earlier, requirements, searchPolicyOf(source, failFast));
-  if (keepHistories !== true) return batch;
-  const seeds = withoutHungSeed(listNewFailingSeeds(batch.tally, earlier), batch.stop);
-  const record = (seed: number) => gzipSync(runInSimulation(seeded(seed), requirements).bytes!);
-  return { ...batch, histories: new Map(seeds.map((seed) => [seed, record(seed)])) };
+  const policy = searchPolicyOf(source, failFast, keepsRuns || keepHistories);
+  const result = trySeeds(seeded, first, count, earlier, requirements, policy);
+  if (keepHistories !== true) return result;
+  const { recordings = [], ...batch } = result;
+  return { ...batch, histories: new Map([...recordings].map(([seed, { history }]) => [seed, gzipSync(history)])) };
 }

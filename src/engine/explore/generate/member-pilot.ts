@@ -1,9 +1,8 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
-import { recordInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { createPilotRuns, type PilotObservation, type PilotRuns } from '../pilot-runs.js';
 import { createStepScenario } from './pilot.js';
 import { countTriggers, measureOperations, type SystemProfile } from './profile.js';
 
@@ -13,11 +12,15 @@ const LONGEST_FAILOVER_SECONDS = 90;
 const ISOLATIONS = ['first', 'second'];
 /** A failover takes a random time. Coarse steps give a seed the same scenario on most machines. */
 const SCALES_MS = [250, 500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000];
+/** The steps after which a run is cut. Three idle members of etcd take about this many in 90 s. */
+const MAX_STEPS = 40_000;
 
 const MANY_MEMBERS = 15;
 const NO_LEADER =
   'Note: the pilot run saw no leader, so faults last only seconds and none targets a leader. If the members elect one, they must do so within seconds, and a "lead" event or the adapter must name it.';
 const NO_FAILOVER = `Note: no isolated leader was replaced in the pilot run, so the search may test no failover. If the members should fail over, they must do so within ${LONGEST_FAILOVER_SECONDS} s.`;
+const CUT_FAILOVER =
+  'Note: the members are so busy that the pilot run was cut before an isolated leader was replaced, so the search may test no failover. Shorten their election timeout, or use fewer members.';
 
 /**
  * Improves the assumed profile of simulated members with two runs: one without faults, and one in which the leader is
@@ -27,18 +30,21 @@ export function measureMemberProfile(
   pilot: Scenario,
   assumed: SystemProfile,
   onNotice: (text: string) => void,
+  runs = createPilotRuns(),
 ): SystemProfile {
   if (pilot.nodes.length >= MANY_MEMBERS)
     onNotice(`Note: each run of ${pilot.nodes.length} members can take minutes, and up to two pilot runs come first.`);
-  const calm = observeMembers({ ...pilot, seed: 1 });
+  const calm = observeMembers({ ...pilot, seed: 1 }, runs)?.log;
   if (calm === undefined) return assumed;
   const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };
   const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
   const canFailOver = members.length > 1 && assumed.faultKinds!.includes('partition');
-  const failoverMs = hasLeader && canFailOver ? measureFailover(pilot, shard, members.length) : undefined;
+  const isolation =
+    hasLeader && canFailOver ? observeMembers(createFailoverScenario(pilot, shard, members.length), runs) : undefined;
+  const failoverMs = isolation && measureFailover(isolation);
   const mayHaveLeader = hasLeader || pilot.definition.isLeaderless !== true;
   if (mayHaveLeader && canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
-    onNotice(hasLeader ? NO_FAILOVER : NO_LEADER);
+    onNotice(!hasLeader ? NO_LEADER : isolation?.isCut ? CUT_FAILOVER : NO_FAILOVER);
   const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.25 * ms >= failoverMs) ?? SCALES_MS.at(-1));
   return {
     ...assumed,
@@ -48,8 +54,7 @@ export function measureMemberProfile(
   };
 }
 
-/** Returns the time until an isolated leader is replaced, in ms. */
-function measureFailover(pilot: Scenario, shard: string | undefined, size: number): number | undefined {
+function createFailoverScenario(pilot: Scenario, shard: string | undefined, size: number): Scenario {
   const role = shard === undefined ? 'leader' : `leader of ${shard}`;
   const steps = ISOLATIONS.flatMap((name) => {
     const others = Array.from({ length: size - 1 }, (_, index) => `${name}-follower${index}`);
@@ -60,10 +65,11 @@ function measureFailover(pilot: Scenario, shard: string | undefined, size: numbe
       { heal: name },
     ];
   });
-  const history = observeMembers(
-    createStepScenario(pilot, steps, { limits: { settle: `${LONGEST_FAILOVER_SECONDS}s` } }),
-  );
-  if (history === undefined) return undefined;
+  return createStepScenario(pilot, steps, { limits: { settle: `${LONGEST_FAILOVER_SECONDS}s` } });
+}
+
+/** Returns the time until an isolated leader is replaced, in ms. */
+function measureFailover({ log: history }: PilotObservation): number | undefined {
   const { process, time } = history;
   const leads = rowsOfKind(history, 'node', 'lead');
   const failovers = [...rowsOfKind(history, 'fault', 'begin')].flatMap((cut) => {
@@ -74,9 +80,9 @@ function measureFailover(pilot: Scenario, shard: string | undefined, size: numbe
   return failovers.length === 0 ? undefined : Math.min(...failovers);
 }
 
-function observeMembers(scenario: Scenario): History | undefined {
+function observeMembers(scenario: Scenario, runs: PilotRuns): PilotObservation | undefined {
   try {
-    return recordInSimulation(scenario, Infinity, { skipsSettling: true }).log;
+    return runs.observe(scenario, MAX_STEPS);
   } catch (error) {
     if (error instanceof NotSimulableError) return undefined;
     throw error;

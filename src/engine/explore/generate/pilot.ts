@@ -1,8 +1,8 @@
 import type { History } from '../../../history/history.js';
 import { traitsOf } from '../../../history/traits.js';
 import { hasNativeNodes } from '../../run/native-nodes.js';
-import { recordInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { createPilotRuns, type PilotObservation } from '../pilot-runs.js';
 import type { PlannedOperation } from '../shrink/candidate.js';
 import { extractOperations } from '../shrink/freeze.js';
 import { toDuration } from './draws.js';
@@ -35,13 +35,28 @@ const MIN_ISOLATION_MS = 8000;
 const TIMERS_PER_ISOLATION = 30;
 /** An isolation must last this many failovers, for the heartbeats after one to outnumber its own messages. */
 const FAILOVERS_PER_ISOLATION = 10;
+/**
+ * The steps after which a run is cut. A native step costs about ten times as much as another. A storm is useful however early
+ * it is cut. The run without faults is never cut, because it has a verdict, and every seed would take at least as long.
+ */
+const MAX_STEPS = { portable: { probe: 60_000, storm: 30_000 }, native: { probe: 10_000, storm: 2000 } };
+
+/** Runs a scenario up to the end of its workload, or to its limit in `MAX_STEPS`. */
+type Observe = (scenario: Scenario, options?: { isStorm?: boolean; needsStalls?: boolean }) => PilotObservation;
 
 /**
  * Measures a system's nodes with a few simulated runs: some without faults, one in which the leader is isolated, and some
- * under generated faults. Their verdicts do not matter. Throws NotSimulableError.
+ * under generated faults. It does not check them. Throws NotSimulableError.
  */
-export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): SystemProfile {
-  const calm = observe({ ...pilot, seed: 1 }, { skipsSettling: false, needsStalls: true });
+export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs = createPilotRuns()): SystemProfile {
+  const isNative = hasNativeNodes(pilot);
+  const observe: Observe = (scenario, { isStorm, needsStalls } = {}) =>
+    runs.observe(
+      // Stalls are most of the cost of a native run. Only the runs that measure or limit a latency need them.
+      isNative && !needsStalls ? { ...scenario, stalls: [] } : scenario,
+      MAX_STEPS[isNative ? 'native' : 'portable'][isStorm ? 'storm' : 'probe'],
+    );
+  const calm = runs.observe({ ...pilot, seed: 1 });
   const triggers = countTriggers([calm.log]);
   const unscaled: SystemProfile = {
     ...measureOperations(calm.log),
@@ -62,17 +77,24 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
   if (calm.broken !== undefined) return unscaled;
   const profile = {
     ...unscaled,
-    idleStepsPerSecond: measureIdleRate(pilot, unscaled, calm.log),
-    ignoresRequests: traitsOf(pilot.definition.spec).toleratesErrors && probeForSilence(pilot, unscaled, calm.log),
+    idleStepsPerSecond: measureIdleRate(pilot, unscaled, calm.log, observe),
+    ignoresRequests:
+      traitsOf(pilot.definition.spec).toleratesErrors && probeForSilence(pilot, unscaled, calm.log, observe),
   };
-  const { isolation, failoverMs, failoverMessages, retryMs } = observeIsolation(pilot, profile, calm.log, faults);
+  const { isolation, failoverMs, failoverMessages, retryMs } = observeIsolation(
+    pilot,
+    profile,
+    calm.log,
+    faults,
+    observe,
+  );
   // The period of a rare message, such as a nightly repair, must not make every run that long.
   const retries = Math.min(RETRIES_PER_SCALE * retryMs, affordableMs(profile) / FAILOVERS_PER_ISOLATION);
   const scaleMs = Math.round(Math.max(MIN_SCALE_MS, failoverMs, retries, OPERATIONS_PER_SCALE * profile.latencyMs));
   const scaled = {
     ...profile,
     scaleMs,
-    maxDelayMs: findMaxDelay(pilot, { ...profile, scaleMs }, calm.log),
+    maxDelayMs: findMaxDelay(pilot, { ...profile, scaleMs }, calm.log, observe),
     timersMs: summarizeTimers([...calm.timers, ...isolation.timers]),
     retryStepsPerSecond: measureRetryRate(isolation.log),
     failoverMessages,
@@ -81,7 +103,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
   const { config } = pilot.source as { config?: Record<string, unknown> };
   const setups = [{ nodes: pilot.nodes.length, ...(config && { config }), mix: pilot.workload!.mix }];
   const storms = STORM_SEEDS.map(
-    (seed) => observe(generateStorm({ pilot, setups, profile: scaled, faults }, seed)).log,
+    (seed) => observe(generateStorm({ pilot, setups, profile: scaled, faults }, seed), { isStorm: true }).log,
   );
   const stormy = countTriggers(storms);
   return {
@@ -94,23 +116,20 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}): Syste
   };
 }
 
-/** Runs a scenario without its checks. `timers` has the delay of each timer that a node set, in ms. */
-function observe(scenario: Scenario, { skipsSettling = true, needsStalls = false } = {}) {
-  const timers: number[] = [];
-  // Stalls are most of the cost of a native run. Only the runs that measure or limit a latency need them.
-  const measured = !needsStalls && hasNativeNodes(scenario) ? { ...scenario, stalls: [] } : scenario;
-  const run = recordInSimulation(measured, Infinity, { skipsSettling, onTimer: (ns) => timers.push(ns / 1e6) });
-  return { ...run, timers };
-}
-
 /**
  * Sends each kind of request to each node, and returns true if one gets no reply. The first run cannot tell, because it may
- * end with the first election, before which nodes treat requests differently.
+ * end with the first election, before which nodes treat requests differently. A run that is cut cannot rule it out.
  */
-function probeForSilence(pilot: Scenario, { startupMs, latencyMs }: SystemProfile, calm: History): boolean {
+function probeForSilence(
+  pilot: Scenario,
+  { startupMs, latencyMs }: SystemProfile,
+  calm: History,
+  observe: Observe,
+): boolean {
   const pause = { wait: toDuration(IDLE_SAMPLE_MS + 2 * startupMs + OPERATIONS_PER_SCALE * latencyMs) };
   const steps = [pause, ...requestEachKindAtEachNode(calm), pause];
-  return hasIgnoredRequest(observe(createStepScenario(pilot, steps)).log);
+  const { log, isCut } = observe(createStepScenario(pilot, steps));
+  return isCut || hasIgnoredRequest(log);
 }
 
 function requestEachKindAtEachNode(calm: History): object[] {
@@ -126,33 +145,51 @@ const MAX_DELAY_SHARE = 1 / 15;
  * Lowers the delay until the nodes answer as they do on a fast network. The delay lasts through the calm phase, so nodes with
  * a long lease and a short timeout for their calls would otherwise be blamed for it.
  */
-function findMaxDelay(pilot: Scenario, { startupMs, scaleMs }: SystemProfile, calm: History): number {
+function findMaxDelay(pilot: Scenario, { startupMs, scaleMs }: SystemProfile, calm: History, observe: Observe): number {
   const steps = [{ wait: toDuration(2 * (startupMs + scaleMs)) }, ...requestEachKindAtEachNode(calm)];
   const answeredAt = (ms: number) => {
     const settings = { network: { delay: toDuration(ms) }, limits: { timeout: toDuration(4 * scaleMs) } };
-    return measureAnsweredShare([observe(createStepScenario(pilot, steps, settings), { needsStalls: true }).log]);
+    const { log, isCut } = observe(createStepScenario(pilot, steps, settings), { needsStalls: true });
+    return isCut ? undefined : measureAnsweredShare([log]);
   };
   const usual = answeredAt(MIN_DELAY_MS);
   let delay = scaleMs * MAX_DELAY_SHARE;
-  while (delay > MIN_DELAY_MS && answeredAt(delay) < 0.95 * usual) delay /= 3;
+  for (; delay > MIN_DELAY_MS; delay /= 3) {
+    const answered = usual && answeredAt(delay);
+    if (usual === undefined || answered === undefined) return MIN_DELAY_MS;
+    if (answered >= 0.95 * usual) break;
+  }
   return delay;
 }
 
 const IDLE_SAMPLE_MS = 3000;
 
 /** Compares two runs that differ only in how long the nodes are left alone. */
-function measureIdleRate(pilot: Scenario, { startupMs, timersMs }: SystemProfile, calm: History): number {
+function measureIdleRate(
+  pilot: Scenario,
+  { startupMs, timersMs }: SystemProfile,
+  calm: History,
+  observe: Observe,
+): number {
   const sampleMs = Math.max(IDLE_SAMPLE_MS, Math.min(LONGEST_HIDDEN_TIMEOUT_MS, 2 * Math.max(...timersMs)));
   const [short, long] = [1, 1 + sampleMs].map((ms) => {
     const steps = [...repeatRequests(calm, 1), { wait: toDuration(startupMs + ms) }];
-    const { log, timers } = observe(createStepScenario(pilot, steps));
-    return log.length + timers.length;
+    const { log, timers, isCut } = observe(createStepScenario(pilot, steps));
+    return { work: log.length + timers.length, seconds: log.time[log.length - 1]! / 1e9, isCut };
   });
-  return Math.max(0, (1000 * (long! - short!)) / sampleMs);
+  return long!.isCut
+    ? long!.work / Math.max(long!.seconds, 0.001)
+    : Math.max(0, (1000 * (long!.work - short!.work)) / sampleMs);
 }
 
 /** Isolates the leader, and does so again for longer if the reaction was slow or absent. */
-function observeIsolation(pilot: Scenario, profile: SystemProfile, calm: History, faults: FaultChoice) {
+function observeIsolation(
+  pilot: Scenario,
+  profile: SystemProfile,
+  calm: History,
+  faults: FaultChoice,
+  observe: Observe,
+) {
   const limit = Math.max(MIN_ISOLATION_MS, affordableMs(profile));
   const isolateFor = (ms: number) => {
     const isolation = observe(createIsolationScenario(pilot, profile, calm, ms, faults));
@@ -161,7 +198,10 @@ function observeIsolation(pilot: Scenario, profile: SystemProfile, calm: History
   const first = Math.min(limit, Math.max(MIN_ISOLATION_MS, TIMERS_PER_ISOLATION * Math.max(...profile.timersMs)));
   const reaction = isolateFor(first);
   const second = Math.min(2 * limit, FAILOVERS_PER_ISOLATION * (reaction.failoverMs || LONGEST_HIDDEN_TIMEOUT_MS / 4));
-  return second > first ? isolateFor(second) : reaction;
+  if (second <= first || reaction.isolation.isCut) return reaction;
+  const longer = isolateFor(second);
+  // The retries are measured at the end of the run.
+  return longer.isolation.isCut && longer.failoverMs === 0 ? reaction : longer;
 }
 
 /** Isolates the leader of an idle system and waits. Then it repeats some of the calm run's operations, and waits for retries. */

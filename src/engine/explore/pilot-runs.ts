@@ -1,0 +1,69 @@
+import { listFindingIds } from '../../../checkers/core/finding-id.js';
+import { withActivity } from '../../support/activity.js';
+import { checkRecording, type Recording, recordInSimulation } from '../run/simulate.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { deriveScenario } from './generate/setups.js';
+
+/** What a pilot run has shown. */
+export interface PilotObservation extends Recording {
+  /** The delay of each timer that a node set, in ms. */
+  timers: number[];
+}
+
+/** Simulates the pilot runs of one search, and remembers them. */
+export interface PilotRuns {
+  /**
+   * Runs a scenario without its checks, unless it has run before. With `maxSteps`, the run ends with its workload, or else is
+   * cut after that many steps. Real time cannot be the limit, because a seed must generate the same scenario on every machine.
+   * Throws NotSimulableError.
+   */
+  observe(scenario: Scenario, maxSteps?: number): PilotObservation;
+  /** Checks the runs that had `maxSteps`. Returns the first that violates a rule, as a scenario that runs to its end. */
+  findViolation(pilot: Scenario): { scenario: Scenario; rules: string[] } | undefined;
+}
+
+export const PILOT_LABEL = 'pilot runs';
+
+export function createPilotRuns(): PilotRuns {
+  const runs = new Map<string, { scenario: Scenario; isPartial: boolean; observation: PilotObservation }>();
+  return {
+    observe(scenario, maxSteps) {
+      const key = JSON.stringify([scenario.source, scenario.seed, scenario.stalls, maxSteps]);
+      if (!runs.has(key)) {
+        const timers: number[] = [];
+        const isPartial = maxSteps !== undefined;
+        const options = {
+          ...(isPartial && { skipsSettling: true, cutAt: { steps: maxSteps } }),
+          onTimer: (ns: number) => timers.push(ns / 1e6),
+        };
+        const text = `run ${runs.size + 1}, which measures the system before the first seed`;
+        const recording = withActivity(PILOT_LABEL, text, () => recordInSimulation(scenario, Infinity, options));
+        runs.set(key, { scenario, isPartial, observation: { ...recording, timers } });
+      }
+      return runs.get(key)!.observation;
+    },
+    findViolation(pilot) {
+      for (const { scenario, isPartial, observation } of runs.values()) {
+        if (!isPartial || observation.hung) continue;
+        // These runs wait too briefly to show that a system makes no progress.
+        const checks = checkRecording(scenario, observation).checks.filter(({ checker }) => checker !== 'progress');
+        const rules = listFindingIds(checks);
+        if (rules.length > 0) return { scenario: withPatienceOfPilot(scenario, pilot), rules };
+      }
+      return undefined;
+    },
+  };
+}
+
+/** Keeps the short timeouts of a measuring run from being held against the system. */
+function withPatienceOfPilot(scenario: Scenario, pilot: Scenario): Scenario {
+  type Fields = { checks?: unknown; limits?: { patience?: string } };
+  const [own, { checks, limits }] = [scenario.source as Fields, pilot.source as Fields];
+  return deriveScenario(pilot, scenario.nodes.length, {
+    checks,
+    ...own,
+    seed: scenario.seed,
+    limits: { patience: limits?.patience, ...own.limits },
+    ...(scenario.stalls?.length === 0 && { stalls: 'off' }),
+  });
+}
