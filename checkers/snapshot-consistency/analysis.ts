@@ -1,8 +1,9 @@
 import { NODE_KINDS } from '../../src/history/event.js';
-import type { SnapshotSpec, TransitSpec } from '../../src/history/header.js';
+import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, type FieldScanner } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
+import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';

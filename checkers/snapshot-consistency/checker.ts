@@ -1,5 +1,6 @@
-import type { Conditions, SnapshotSpec, TransitSpec } from '../../src/history/header.js';
+import type { Conditions, TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, unsupportedFindings } from '../core/findings.js';

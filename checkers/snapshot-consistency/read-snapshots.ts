@@ -1,8 +1,9 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { NODE_KINDS } from '../../src/history/event.js';
-import type { SnapshotSpec, TransitSpec } from '../../src/history/header.js';
+import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { parseIntegerAt } from '../../src/history/json/field-scanner.js';
+import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { consumptionOf } from '../analysis/consumption.js';
 import {
   type ChannelState,

@@ -1,5 +1,5 @@
-import type { SnapshotSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { sum } from '../../src/support/numbers.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { safetyRules } from '../core/checker.js';

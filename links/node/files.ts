@@ -202,7 +202,7 @@ function writeBytes(fd: number, bytes: Uint8Array, position?: unknown, flush = f
   unwindIfEnded();
   const file = openFiles().get(fd);
   const stream = standardStreamOf(fd);
-  if (stream === 1 || stream === 2) {
+  if (stream !== undefined && stream > 0) {
     sendFrame(outputFrameOf(stream), bytes);
     return bytes.length;
   }

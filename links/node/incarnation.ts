@@ -1,5 +1,10 @@
 /** The state of the running incarnation, and its exchanges with the simulator. */
-import type { InputFrame, LinkChannel, ProgramLaunch } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
+import type {
+  AdapterMachine,
+  InputFrame,
+  LinkChannel,
+  ProgramLaunch,
+} from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
 import { formatCallSite } from './call-site.js';
 import { realm } from './real.js';
 
@@ -11,6 +16,9 @@ export interface Incarnation {
   readonly slots: unknown[];
   readonly seed: number;
   readonly env: Readonly<Record<string, string>>;
+  /** Set for a cluster's adapter, which alone has sockets. */
+  readonly machine: AdapterMachine | undefined;
+  receivePackets?(payload: Buffer): void;
   readonly startNs: number;
   /** The monotonic clock. */
   nowNs: number;
@@ -65,7 +73,7 @@ export function createIncarnation(
   launch: ProgramLaunch,
   { words, payload }: InputFrame,
 ): Incarnation {
-  const { seed, env, frozenClocks = false } = JSON.parse(payload.toString());
+  const { seed, env, machine, frozenClocks = false } = JSON.parse(payload.toString());
   return {
     channel,
     launch,
@@ -73,6 +81,7 @@ export function createIncarnation(
     slots: [],
     seed,
     env,
+    machine,
     startNs: Number(words[1]),
     nowNs: Number(words[1]),
     leadNs: 0,
@@ -128,6 +137,8 @@ export function applyInput({ words, payload }: InputFrame): void {
   incarnation.isDiskFull = words.includes('full');
   if (words[0] === 'deliver') {
     incarnation.deliveries.push({ number: words[3], data: payload });
+  } else if (words[0] === 'packets') {
+    incarnation.receivePackets?.(payload);
   } else if (words[0] === 'synced') {
     const id = Number(words[3]);
     incarnation.syncs.get(id)?.(words[4] === 'ok');

@@ -54,14 +54,22 @@ const loadNatsPackage = memoize((file) => {
   return standIn;
 });
 
+/** Returns the exports that take the place of a package's, or undefined if it has no stand-in. */
+let findStandIn = (specifier: string, id: string, parent: string): Untyped => {
+  if (JETSTREAM_PACKAGE.test(specifier)) refuseNatsService(`uses ${specifier}`, locateImport(specifier, parent));
+  return NATS_PACKAGE.test(specifier) ? loadNatsPackage(id) : undefined;
+};
+
+export function replaceStandIns(find: typeof findStandIn): void {
+  findStandIn = find;
+}
+
 /** Returns the exports of a module that all incarnations share, or undefined for any other module. */
 function loadShared(specifier: string, id: string, parent: string): Untyped {
-  if (JETSTREAM_PACKAGE.test(specifier)) refuseNatsService(`uses ${specifier}`, locateImport(specifier, parent));
   if (id === 'node:sqlite')
     refuse('uses node:sqlite, which writes files from native code,', locateImport(specifier, parent));
-  if (NATS_PACKAGE.test(specifier)) return loadNatsPackage(id);
   if (id === 'node:console') return registry().console;
-  return id.startsWith('node:') ? loadBuiltin(id) : undefined;
+  return id.startsWith('node:') ? loadBuiltin(id) : findStandIn(specifier, id, parent);
 }
 
 function compileInFile(source: string, parameters: string[], file: string) {

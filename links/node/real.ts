@@ -10,6 +10,9 @@ export const realRequire = createRequire(import.meta.url);
 // biome-ignore lint/suspicious/noExplicitAny: replacements accept every overload of the function that they replace.
 export type Untyped = any;
 
+/** Returns one of the native modules on which Node.js's own are built. */
+export const realBinding = (name: string): Untyped => (process as Untyped).binding(name);
+
 /** Whose code is running. Only a hosted link shares its process with the simulator. */
 export const realm = {
   isHosted: false,

@@ -19,7 +19,21 @@ const INCARNATIONS_PER_MEMORY_CHECK = 16;
  */
 const TURNS_PER_BATCH = 256;
 
-export function serveSimulator(inputPath: string, outputPath: string, launch: ProgramLaunch): void {
+const measureResidentBytes = process.memoryUsage.rss;
+
+/** Adds to the virtual environment. */
+export interface LinkExtension {
+  install(): void;
+  /** Called before each incarnation's program. */
+  start(): void;
+}
+
+export function serveSimulator(
+  inputPath: string,
+  outputPath: string,
+  launch: ProgramLaunch,
+  extension?: LinkExtension,
+): void {
   const channel = openChannel(inputPath, outputPath);
   const cwd = process.cwd();
   let incarnations = 0;
@@ -29,7 +43,7 @@ export function serveSimulator(inputPath: string, outputPath: string, launch: Pr
     if (incarnations++ > 0) {
       for (const cleanup of incarnation.cleanups) cleanup();
       const isTooLarge =
-        incarnations % INCARNATIONS_PER_MEMORY_CHECK === 0 && process.memoryUsage.rss() > MAX_RESIDENT_BYTES;
+        incarnations % INCARNATIONS_PER_MEMORY_CHECK === 0 && measureResidentBytes() > MAX_RESIDENT_BYTES;
       if (incarnations > MAX_INCARNATIONS || isTooLarge || !restoreSharedState()) realExit(0);
     }
     // On a hang, the simulator sends the named signal, and --trace-sigint prints the stack.
@@ -37,7 +51,10 @@ export function serveSimulator(inputPath: string, outputPath: string, launch: Pr
     channel.flush();
     switchIncarnation(createIncarnation(channel, launch, channel.read()));
     process.exitCode = undefined;
-    if (process.cwd() !== cwd) process.chdir(cwd);
+    const { machine } = incarnation;
+    // The folder of an earlier adapter may be gone, and process.cwd() would then throw.
+    if (machine !== undefined || process.cwd() !== cwd) process.chdir(machine?.cwd ?? cwd);
+    extension?.start();
   }
 
   function serveTurn(): void {
@@ -55,6 +72,7 @@ export function serveSimulator(inputPath: string, outputPath: string, launch: Pr
   }
 
   installEnvironment(() => (areQueuesDrained = false));
+  extension?.install();
   protectGlobals();
   scheduleTurns();
 }

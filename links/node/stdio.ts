@@ -4,12 +4,14 @@ import { awaitInput, incarnation, perIncarnation, unwindIfEnded } from './incarn
 
 const STREAM_NAMES = ['stdin', 'stdout', 'stderr'];
 
-/** For each descriptor that refers to a standard stream: 0, 1 or 2. Opening a path such as /dev/stdin adds one. */
+/** For each descriptor that refers to a standard stream: 0, 1, 2, or more for an adapter's outputs. Opening a path such as /dev/stdin adds one. */
 export const standardStreams = perIncarnation(() => new Map<unknown, number>(STREAM_NAMES.map((_, fd) => [fd, fd])));
 
 /** Returns the standard stream that a descriptor or a path refers to, if any. */
 export function standardStreamOf(file: unknown): number | undefined {
   if (typeof file !== 'string') return standardStreams().get(file);
+  const output = incarnation.machine?.outputs.indexOf(file) ?? -1;
+  if (output >= 0) return STREAM_NAMES.length + output;
   const [, name, fd] = /^\/dev\/(std\w+)$|^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(file) ?? [];
   return standardStreams().get(name === undefined ? Number(fd) : STREAM_NAMES.indexOf(name));
 }
@@ -80,7 +82,8 @@ export function readStdin(target: Uint8Array): number {
   return count;
 }
 
-/** Returns the word of the frame that carries what the program writes to standard stream 1 or 2. */
-export function outputFrameOf(stream: number): 'stdout' | 'log' {
+/** Returns the header of the frame that carries what the program writes to a standard stream other than 0. */
+export function outputFrameOf(stream: number): string {
+  if (stream >= STREAM_NAMES.length) return `output ${stream - STREAM_NAMES.length}`;
   return incarnation.isStdio && stream === 1 ? 'stdout' : 'log';
 }

@@ -1,4 +1,5 @@
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
+import type { SnapshotSpec } from './snapshot-spec.js';
 
 /** The format of a history without `groups`. */
 export const HISTORY_FORMAT = 1;
@@ -14,7 +15,7 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * 3: a variable delay reorders messages by default only if the system tolerates that. Machines have their own
  * monotonic clocks, readings advance them, and wall clocks can be set back past the start of the run. A pause outlasts a
  * restart, and a fault that has hit no message outlasts the last step.
- * 4: the native simulator takes fewer steps. Timers have slack, the adapter is hosted, and the leader is asked for less often.
+ * 4: the native simulator takes fewer steps. Timers have slack, the adapter runs under the Node.js link, and the leader is asked for less often.
  */
 export const WORKLOAD_REVISION = 4;
 
@@ -69,9 +70,14 @@ export interface Header {
   patience?: number;
   /** Set if the native simulator ran nodes: the CPU model, and the SHA-256 digests of executables, scripts and jars. */
   native?: { cpu: string; executables: string[] };
+  /** What ran the adapter of simulated members. Before revision 4, it was native and this is absent. */
+  adapterSimulator?: AdapterSimulator;
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }
+
+/** The Node.js link, or a machine under the native link. */
+export type AdapterSimulator = 'portable' | 'native';
 
 /** What a history records about a user's system besides its spec. It holds no code and no path. */
 export interface CustomSystemRecord {
@@ -319,43 +325,6 @@ export interface MigrationSpec {
   stage?: string;
   /** Local event: the source unfreezes the accounts, or the target discards its copies: `{tx}`. */
   rollback?: string;
-}
-
-/**
- * Distributed snapshots (Chandy and Lamport 1985). The field `snapshot` names a snapshot and is unique within a run.
- */
-export interface SnapshotSpec {
-  /** The client request that makes its receiver start a snapshot: `{snapshot}`. */
-  begin: string;
-  /** The marker message between nodes: `{snapshot}`. */
-  marker: string;
-  /** Local event: the node recorded its state: `{snapshot, balance}`. */
-  record: string;
-  /**
-   * Local event: the node finished recording the channel from `from`: `{snapshot, from, amount, transfers: [tx, ...]}`.
-   * The transfers are in order of arrival.
-   */
-  channel: string;
-  /** The operation that returns one node's part: `{snapshot, account, balance, channels: [{from, amount}, ...]}`. */
-  collect?: string;
-  /** Local event: the node joined the system. If absent, every node takes part from its start. */
-  join?: string;
-  script?: SnapshotScriptSpec;
-}
-
-/**
- * The operations of a system whose nodes consume messages only when a client asks them to, one operation at a time. The
- * results of the operations are then enough to check the snapshots, and nodes need not report local events.
- */
-export interface SnapshotScriptSpec {
-  /** Makes a node join with `{balance}`. If it is absent or never used, every node takes part from its start. */
-  create?: string;
-  /** Sends `{to, amount}` and returns `{result: 'applied' | 'refused'}`. */
-  send: string;
-  /** Consumes one message, from `{from?}` or any sender. Returns `{from, message, amount?}`; `message` is the type. */
-  receive: string;
-  /** Makes all nodes consume messages, in any order, until none are left. */
-  drain: string;
 }
 
 /**

@@ -24,8 +24,8 @@ export function ensureNativeFallback(error: unknown, choice: Choice): asserts er
   if (obstacle !== undefined) throw new NotSimulableError(`${error.message}\n${obstacle}`);
 }
 
-export function describeNativeFallback({ reason }: LinkLimitError): string {
-  return redactUrls(`Note: the node runs with --simulator native, because ${reason}.`);
+export function describeNativeFallback({ reason, subject }: LinkLimitError): string {
+  return redactUrls(`Note: ${subject} runs with --simulator native, because ${reason}.`);
 }
 
 /** Calls `work`, and calls it again with a request for the native simulator if a language's link refuses a program. */
@@ -64,5 +64,5 @@ export function probeLanguageLinks(scenario: Scenario): void {
 
 /** Returns a planned scenario as it ran. A single run may have fallen back to the native simulator. */
 export function withReportedSimulator(scenario: Scenario, { isNative }: Report): Scenario {
-  return isNative ? withSimulator(scenario, 'native') : scenario;
+  return isNative && !hasNativeNodes(scenario) ? withSimulator(scenario, 'native') : scenario;
 }

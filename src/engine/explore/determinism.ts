@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
+import type { Header } from '../../history/header.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import { isHostingEnabled } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { withActivity } from '../../support/activity.js';
-import { hasNativeNodes } from '../run/native-nodes.js';
+import { chooseAdapterSimulator, hasNativeNodes } from '../run/native-nodes.js';
 import type { RecordedSimulation } from '../run/run.js';
 import { recordInSimulation, simulate } from '../run/simulate.js';
+import { withSimulator } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { MAX_SEEDS_PER_FINDING } from './tally.js';
 import { hasUserPrograms } from './user-programs.js';
@@ -121,7 +123,11 @@ function repeatWhole(scenario: Scenario, history: Uint8Array, onRepeated: Repeat
 }
 
 function repeatStart(scenario: Scenario, history: Uint8Array, events: number) {
-  const repeated = recordInSimulation(scenario, Infinity, { cutAt: { events } }).serialize();
+  // The adapter may have been refused only after the cut.
+  const { adapterSimulator }: Header = JSON.parse(splitLines(history)[0]!);
+  const wasRefused = adapterSimulator === 'native' && chooseAdapterSimulator(scenario) === 'portable';
+  const chosen = wasRefused ? withSimulator(scenario, 'native') : scenario;
+  const repeated = recordInSimulation(chosen, Infinity, { cutAt: { events } }).serialize();
   // The header and the checkpoints have lines too, so these end before the cut.
   const startOf = (bytes: Uint8Array) => Buffer.from(splitLines(bytes).slice(0, events).join('\n'));
   return firstDivergence(startOf(history), startOf(repeated));

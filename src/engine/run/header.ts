@@ -16,7 +16,7 @@ import { recordSystem } from './recorded-system.js';
 export function createRunHeader(
   scenario: Scenario,
   system: System,
-  where: Pick<Header, 'run' | 'host' | 'identities' | 'native'>,
+  where: Pick<Header, 'run' | 'host' | 'identities' | 'native' | 'adapterSimulator'>,
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
   // Only the input of a whole program describes its bank.
@@ -47,6 +47,7 @@ export function createRunHeader(
     workloadRevision: scenario.workloadRevision ?? WORKLOAD_REVISION,
     ...(scenario.limits.patience !== undefined && { patience: scenario.limits.patience }),
     ...(where.native && { native: where.native }),
+    ...(where.adapterSimulator && { adapterSimulator: where.adapterSimulator }),
     identities: where.identities,
   };
 }

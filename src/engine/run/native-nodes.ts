@@ -1,5 +1,7 @@
+import { type AdapterSimulator, predatesRevision } from '../../history/header.js';
 import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
+import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 
 export function canRunNatively(run: NodeRun): boolean {
   return 'command' in run && !isWasmFile(run.command[0]!);
@@ -12,4 +14,14 @@ export function runsNatively({ simulator }: Pick<Scenario, 'simulator'>, run: No
 /** Returns whether a simulation of the scenario needs the native link. Members always do. */
 export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 'members'>): boolean {
   return scenario.members !== undefined || scenario.nodes.some(({ run }) => runsNatively(scenario, run));
+}
+
+/**
+ * Returns what runs the adapter of simulated members, or undefined without members. A refusal by the Node.js link starts the run
+ * again, which a live run cannot do.
+ */
+export function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator | undefined {
+  if (scenario.members === undefined) return undefined;
+  const isAutomatic = isAutomaticSimulator(scenario) && scenario.members.members.adapterSimulator !== 'native';
+  return isAutomatic && scenario.live === undefined && !predatesRevision(scenario, 4) ? 'portable' : 'native';
 }

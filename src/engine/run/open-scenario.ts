@@ -46,7 +46,7 @@ function withCommandsFrom(folder: string, scenario: Scenario): Scenario {
  * pass that system. Throws ScenarioError if this version does not accept the scenario.
  */
 export function parseRecordedScenario(history: Pick<History, 'header'>, file: string, system?: System): Scenario {
-  const { scenario: source, workloadRevision = 1 } = history.header;
+  const { scenario: source, workloadRevision = 1, adapterSimulator } = history.header;
   const isOld = source !== null && workloadRevision < WORKLOAD_REVISION;
   const scenario = parseScenario(
     JSON.stringify(isOld ? { ...(source as object), revision: workloadRevision } : source),
@@ -54,8 +54,16 @@ export function parseRecordedScenario(history: Pick<History, 'header'>, file: st
     RECORDED_SCENARIO_CONTEXT,
     system,
   );
+  const { members: plan } = scenario;
   return {
     ...scenario,
+    // The system file may have chosen otherwise since.
+    ...(plan && {
+      members: {
+        ...plan,
+        members: { ...plan.members, adapterSimulator: adapterSimulator === 'native' ? 'native' : 'auto' },
+      },
+    }),
     workloadRevision,
     // A history records one schedule, and a replay must not try others.
     ...(scenario.kept && { kept: undefined }),

@@ -7,7 +7,7 @@ import { memorySink } from '../../history/io/recorder/sinks.js';
 import type { HistorySink } from '../../history/recorder.js';
 import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime/hosts/sim/lockstep/environment.js';
 import { identifyNativeRun } from '../../runtime/hosts/sim/native/identity.js';
-import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
@@ -16,11 +16,12 @@ import { createProgramSimulator } from '../../runtime/program/simulated-program.
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { System } from '../../systems/api/system.js';
 import { faultModelOf } from '../scenario/conditions.js';
+import { withSimulator } from '../scenario/overrides.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioProcesses, wholeProgramOf } from './header.js';
-import { runsNatively } from './native-nodes.js';
+import { chooseAdapterSimulator, runsNatively } from './native-nodes.js';
 import { findAdapterNeeds } from './outside.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
@@ -64,7 +65,8 @@ export function checkInSimulation(
   overrides?: CheckOverrides,
   { skipsSettling, budget }: Shortcuts = {},
 ): CheckedRecording {
-  return checkRecording(scenario, recordInSimulation(scenario, maxEvents, { skipsSettling }), overrides, budget);
+  const run = withAdapterFallback(scenario, (chosen) => recordInSimulation(chosen, maxEvents, { skipsSettling }));
+  return checkRecording(scenario, run, overrides, budget);
 }
 
 /** Like checkInSimulation, but lets the event loop run now and then. Returns undefined soon after `signal` is aborted. */
@@ -72,8 +74,26 @@ export async function checkInterruptibly(
   signal: AbortSignal | undefined,
   ...[scenario, maxEvents = Infinity, overrides, { skipsSettling, budget } = {}]: Parameters<typeof checkInSimulation>
 ): Promise<CheckedRecording | undefined> {
-  const run = await recordInterruptibly(signal, scenario, maxEvents, { skipsSettling });
+  const record = (chosen: Scenario) => recordInterruptibly(signal, chosen, maxEvents, { skipsSettling });
+  const run = await record(scenario).catch((error) => record(fallBackAfter(error, scenario)));
   return run && checkRecording(scenario, run, overrides, budget);
+}
+
+function withAdapterFallback<Result>(scenario: Scenario, run: (scenario: Scenario) => Result): Result {
+  try {
+    return run(scenario);
+  } catch (error) {
+    return run(fallBackAfter(error, scenario));
+  }
+}
+
+/**
+ * Returns the scenario for the native simulator if the Node.js link has refused the adapter, and throws any other error. Runs of
+ * members are too costly to discard a whole search, as a refused node does, so each decides for itself.
+ */
+function fallBackAfter(error: unknown, scenario: Scenario): Scenario {
+  if (!(error instanceof LinkLimitError) || chooseAdapterSimulator(scenario) !== 'portable') throw error;
+  return withSimulator(scenario, 'native');
 }
 
 /** A simulated run whose history is in memory. `isCut` means that it reached the limit in `cutAt`. */
@@ -95,14 +115,14 @@ export interface RecordingOptions extends Pick<Shortcuts, 'skipsSettling'>, Pick
   cutAt?: { steps?: number; events?: number };
 }
 
-/** Like checkInSimulation, but without the checks. */
+/** Like checkInSimulation, but without the checks, and without the fallback for a refused adapter. */
 export function recordInSimulation(scenario: Scenario, maxEvents: number, options: RecordingOptions): Recording {
   const { advance, finish } = startRecording(scenario, maxEvents, options);
   advance(() => false);
   return finish();
 }
 
-/** Like checkInterruptibly, but without the checks. */
+/** Like recordInSimulation, but can be interrupted as checkInterruptibly can. */
 export async function recordInterruptibly(
   signal: AbortSignal | undefined,
   ...recording: Parameters<typeof recordInSimulation>
@@ -167,6 +187,18 @@ export async function advanceInSlices(
 
 /** Simulates a scenario and records it to `sink`, which is then sealed and closed. Rethrows the sink's errors. */
 export function simulate(scenario: Scenario, sink: HistorySink): SimulationOutcome {
+  if (chooseAdapterSimulator(scenario) !== 'portable') return simulateOnce(scenario, sink);
+  // A refused attempt must not reach the sink.
+  const { outcome, buffer } = withAdapterFallback(scenario, (chosen) => {
+    const buffer = memorySink();
+    return { outcome: simulateOnce(chosen, buffer), buffer };
+  });
+  sink.write(buffer.bytes());
+  sink.close();
+  return outcome;
+}
+
+function simulateOnce(scenario: Scenario, sink: HistorySink): SimulationOutcome {
   const simulation = startSimulation(scenario, (header) => sinkRecorderFactory(sink, header));
   simulation.advance(() => false);
   return simulation.outcome();
@@ -198,11 +230,13 @@ export function startSimulation(
   const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));
   const plan = scenario.members;
   if (plan) nativeCommands.push([process.execPath], ...listMemberPrograms(plan));
+  const adapterSimulator = chooseAdapterSimulator(scenario);
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
     host: 'sim',
     identities: 'enforced',
     ...(nativeCommands.length > 0 && { native: identifyNativeRun(nativeCommands) }),
+    ...(!predatesRevision(scenario, 4) && { adapterSimulator }),
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
   const options: SimulatorOptions = {
@@ -216,7 +250,11 @@ export function startSimulation(
   };
   const program = wholeProgramOf(scenario);
   const simulator = plan
-    ? createClusterSimulator({ plan, config: scenario.config, ...findAdapterNeeds(scenario) }, options, runner.listener)
+    ? createClusterSimulator(
+        { plan, config: scenario.config, adapterSimulator: adapterSimulator!, ...findAdapterNeeds(scenario) },
+        options,
+        runner.listener,
+      )
     : program
       ? createProgramSimulator(scenario.nodes[0]!.id, program, options, runner.listener)
       : createSimulator(options, runner.listener);

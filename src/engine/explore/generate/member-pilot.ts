@@ -1,6 +1,6 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
+import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { createPilotRuns, type PilotObservation, type PilotRuns } from '../pilot-runs.js';
 import { createStepScenario } from './pilot.js';
@@ -84,7 +84,8 @@ function observeMembers(scenario: Scenario, runs: PilotRuns): PilotObservation |
   try {
     return runs.observe(scenario, MAX_STEPS);
   } catch (error) {
-    if (error instanceof NotSimulableError) return undefined;
+    // After a LinkLimitError, the search starts again with a native adapter, so that no seed pays for a refused attempt.
+    if (error instanceof NotSimulableError && !(error instanceof LinkLimitError)) return undefined;
     throw error;
   }
 }

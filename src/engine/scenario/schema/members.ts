@@ -148,6 +148,12 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
       enum: ['separate', 'shared'],
       default: 'separate',
     },
+    adapterSimulator: {
+      description:
+        'What runs the adapter in the simulator: the Node.js link if it can, which is much faster (auto), or always a native machine (native).',
+      enum: ['auto', 'native'],
+      default: 'auto',
+    },
     nonRoot: {
       description:
         'Whether the server refuses to run as root. Without namespaces, root then runs it under the account "nobody".',

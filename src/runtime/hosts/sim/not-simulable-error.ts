@@ -19,6 +19,7 @@ export class LinkLimitError extends NotSimulableError {
     message: string,
     /** A clause, such as "it starts a thread at node.py:4". */
     readonly reason: string,
+    readonly subject = 'the node',
   ) {
     super(message);
   }

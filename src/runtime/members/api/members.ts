@@ -24,6 +24,7 @@ export interface MembersSection extends MemberGroupSection {
   requires?: Record<string, string>;
   path?: string[];
   network?: 'separate' | 'shared';
+  adapterSimulator?: 'auto' | 'native';
   nonRoot?: boolean;
   timeout?: string;
   /** How many shards of equal size the members form, or the members of each by its name. */

@@ -1,5 +1,6 @@
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { AdapterSimulator } from '../../../history/header.js';
 import type { HostListener } from '../../hosts/host.js';
 import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-host.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
@@ -26,14 +27,15 @@ import { createAdapterProgram, type MemberSetup } from './programs.js';
 export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter' | 'cluster' | 'eventFiles'> {
   plan: MembersPlan;
   config: Cluster['config'];
+  adapterSimulator: AdapterSimulator;
 }
 
 /** Nothing can reach a simulated member, and with one password all seeds share the result of `install`. */
 const PASSWORD = 'c0ffee00'.repeat(4);
 
-/** Simulates a system with `members`. Each member is a machine under the native link, and one more runs the adapter. */
+/** Simulates a system with `members`. Each member is a machine under the native link, and the adapter has one more. */
 export function createClusterSimulator(
-  { plan, config, ...settings }: SimulatedClusterOptions,
+  { plan, config, adapterSimulator, ...settings }: SimulatedClusterOptions,
   options: SimulatorOptions,
   listener: HostListener,
 ): Simulator {
@@ -85,6 +87,7 @@ export function createClusterSimulator(
           for (const text of splitters[index]!(bytes)) onEvent({ member: ADAPTER_NAME, life: 1, text });
         },
       },
+      adapterSimulator,
     ),
   };
   const simulator: Simulator = createSimulator(

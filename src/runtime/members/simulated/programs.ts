@@ -1,8 +1,14 @@
 import { delimiter, dirname } from 'node:path';
+import type { AdapterSimulator } from '../../../history/header.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import { locateExecutable } from '../../hosts/process/executable-check.js';
-import { createNativeLinkCommand, type LinkCommand } from '../../hosts/sim/lockstep/environment.js';
+import { refusePortableAdapter } from '../../hosts/sim/lockstep/adapter-kind.js';
+import {
+  createAdapterLinkCommand,
+  createNativeLinkCommand,
+  type LinkCommand,
+} from '../../hosts/sim/lockstep/environment.js';
 import { type NativeServer, resolveShim } from '../../hosts/sim/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
@@ -12,7 +18,7 @@ import { MEMBER_EVENT_VARIABLES, type MemberGroupSection } from '../api/members.
 import { expandMemberCommand, NO_PROXY, planMembers } from '../cluster-layout.js';
 import { memberSearchPath } from '../requirements.js';
 
-/** What the native link starts for the members of a cluster and for their adapter. */
+/** What the links start for the members of a cluster and for their adapter. */
 
 export interface MemberSetup {
   plan: MembersPlan;
@@ -32,6 +38,9 @@ const ADAPTER_FLAGS = [
   '--no-wasm-dynamic-tiering',
   '--min-semi-space-size=16',
 ];
+
+/** Such a module would run before the Node.js link, in real time and with real sockets. */
+const PRELOAD_FLAG = /(^|\s)(-r|--(require|import|loader|experimental-loader))\b/;
 
 /** Asking a version manager is slow. */
 const shimTargets = new Map<string, string | undefined>();
@@ -57,9 +66,11 @@ export function createAdapterProgram(
   plan: MembersPlan,
   settings: Omit<AdapterSettings, 'eventFiles'>,
   listeners: Pick<NativeServer, 'onStdout' | 'onOutput'>,
+  simulator: AdapterSimulator,
 ): LinkCommand {
+  const script = [compiledEntry('src/runtime/members/adapter/adapter-main.ts'), 'cluster'];
   const program = {
-    argv: [process.execPath, ...ADAPTER_FLAGS, compiledEntry('src/runtime/members/adapter/adapter-main.ts'), 'cluster'],
+    argv: simulator === 'native' ? [process.execPath, ...ADAPTER_FLAGS, ...script] : script,
     cwd: plan.folder,
     variables: {
       ...NO_PROXY,
@@ -68,8 +79,14 @@ export function createAdapterProgram(
       UV_THREADPOOL_SIZE: '1',
     },
   };
+  const command = (simulator === 'native' ? createNativeLinkCommand : createAdapterLinkCommand)(
+    [plan.adapter],
+    program,
+  );
+  if (simulator === 'portable' && PRELOAD_FLAG.test(command.environment.NODE_OPTIONS ?? ''))
+    throw refusePortableAdapter(command, 'NODE_OPTIONS preloads a module');
   return {
-    ...createNativeLinkCommand([plan.adapter], program),
+    ...command,
     server: {
       ...listeners,
       files: { [SETTINGS_FILE]: JSON.stringify({ ...settings, eventFiles: EVENT_FILES }) },

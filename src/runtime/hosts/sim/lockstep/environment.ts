@@ -24,6 +24,8 @@ export interface LinkCommand {
   typescript?: TypeScriptLaunch;
   /** Set if the native link runs the program. Its `command` and `variables` start the link. */
   native?: { command: string[]; variables: Record<string, string>; program: NativeProgram };
+  /** Set if the Node.js link runs a cluster's adapter. Its `command` starts the link. */
+  adapter?: { command: string[]; program: NativeProgram };
   /** Set if the program is no node. Deliveries reach its stdin as they are. */
   server?: NativeServer;
   /** Identifies all of the above. A process can be reused only for the same key. */
@@ -36,6 +38,9 @@ const PYTHON_LINK = join(PACKAGE_ROOT, 'links', 'python');
 const NODE_LINK = join(PACKAGE_ROOT, 'dist', 'links', 'node', 'preload.mjs');
 /** The flags without which Node.js cannot load the link. */
 export const NODE_LINK_FLAGS = ['--experimental-vm-modules', '--experimental-import-meta-resolve'];
+const ADAPTER_LINK = join(PACKAGE_ROOT, 'dist', 'links', 'node', 'adapter', 'main.mjs');
+/** The process takes turns with the members on one core, so V8's helper threads would only add switches. */
+const ADAPTER_LINK_FLAGS = ['--trace-sigint', '--single-threaded', '--min-semi-space-size=16'];
 
 /** Returns a function that prepares commands. It captures the environment once, because reading it is slow. */
 export function createLinkCommandFactory(): (command: readonly string[], transport?: Transport) => LinkCommand {
@@ -61,6 +66,14 @@ export function createNativeLinkCommand(command: readonly string[], program = fi
   const native = { command: [findNativeLink()], variables, program };
   const key = JSON.stringify([native.command, variables]);
   return { command, transport: 'stdio', cwd: process.cwd(), environment: readUserEnvironment(), native, key };
+}
+
+/** Prepares a cluster's adapter for the Node.js link. `program.argv` is a script and its arguments. One process can serve any cluster. */
+export function createAdapterLinkCommand(command: readonly string[], program: NativeProgram): LinkCommand {
+  const link = [process.execPath, ...NODE_LINK_FLAGS, ...ADAPTER_LINK_FLAGS, ADAPTER_LINK, ...program.argv];
+  const environment = { ...readUserEnvironment(), TZ: 'UTC' };
+  const key = JSON.stringify([link, environment]);
+  return { command, transport: 'stdio', cwd: PACKAGE_ROOT, environment, adapter: { command: link, program }, key };
 }
 
 function readUserEnvironment(): Record<string, string> {

@@ -55,7 +55,7 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['block', [1, 1]],
   ['exit', [1, 1]],
   ['unsupported', [0, 2]],
-  // Only the native link sends these.
+  // Only the native link sends these, and the link for adapters some of them.
   ['ask', [1, 4]],
   ['volatile', [0, 0]],
   ['output', [1, 1]],

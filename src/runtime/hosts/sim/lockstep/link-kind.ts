@@ -8,7 +8,7 @@ import type { Answerer } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
 
 /**
- * What differs between portable nodes (portable-kind.ts), and native nodes and servers (native/machine.ts).
+ * What differs between portable nodes (portable-kind.ts), adapters (adapter-kind.ts), and native nodes and servers (native/machine.ts).
  * An instance serves one incarnation.
  */
 export interface LinkKind {

@@ -5,6 +5,7 @@ import { guardGroup, releaseGroup, removeGuardedFolder } from '../../../../suppo
 import { openUnnamedFile } from '../../../../support/unnamed-file.js';
 import { MAX_LOG_BYTES } from '../../process/bounded-log.js';
 import { createFifos } from '../../process/pipes.js';
+import { findSharedCore, moveToSharedCore } from '../native/shared-core.js';
 import { createScratchFolder } from './data-folder.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';
@@ -55,7 +56,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
   // Output goes to a file because, unlike a pipe, a file never blocks the writer while the simulator is blocked too.
   const output = openUnnamedFile(join(tmpdir(), `${basename(folder)}.log`));
   const spawned = monitor.spawn({
-    command: (command.native ?? command.wasi ?? command.typescript ?? command).command,
+    command: (command.native ?? command.adapter ?? command.wasi ?? command.typescript ?? command).command,
     cwd: command.wasi?.cwd ?? command.cwd,
     environment: {
       ...command.environment,
@@ -85,6 +86,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
   let hasLink = false;
   let stackSignal = 0;
   let finalOutput = '';
+  let core: number | undefined;
 
   function removeFiles(): void {
     for (const descriptor of [toLink.writer, fromLink.reader, output]) closeSync(descriptor);
@@ -162,6 +164,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
     isUsable: () => state !== 'terminated',
     isAhead: () => false,
     awaitReady() {
+      if (command.adapter && core !== findSharedCore()) core = moveToSharedCore(pid);
       const result = exchange();
       if (result.last?.words[0] === 'ready') acceptReady(result.last);
       return result;

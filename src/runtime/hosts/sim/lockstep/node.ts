@@ -4,6 +4,7 @@ import { integerIn, keyedRandom } from '../../../node-api/random.js';
 import { selectIncarnationStalls } from '../../../node-api/stalls.js';
 import type { IncarnationContext, SimulatedCode } from '../incarnation.js';
 import { createNativeKind, createServerKind } from '../native/machine.js';
+import { createAdapterKind } from './adapter-kind.js';
 import { createAlarm } from './alarm.js';
 import { findUnreportedChange, rebuildDataFolder, saveFileAttributes } from './data-folder.js';
 import type { LinkCommand } from './environment.js';
@@ -222,7 +223,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
 
 function createLinkKind(node: LinkedNode): LinkKind {
   const { server, native } = node.command;
-  if (server) return createServerKind(node, server);
+  if (server) return native ? createServerKind(node, server) : createAdapterKind(node, server);
   return native ? createNativeKind(node) : createPortableKind(node);
 }
 

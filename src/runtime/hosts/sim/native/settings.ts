@@ -53,7 +53,9 @@ export function encodeSettings(settings: MachineSettings): Buffer {
     `address=${addresses[node]}`,
     `cwd=${program.cwd}`,
     ...program.argv.map((argument) => `arg=${argument}`),
-    ...listVariables(settings).map((variable) => `env=${variable}`),
+    ...Object.entries(listMachineVariables(settings))
+      .map(([name, value]) => `env=${name}=${value}`)
+      .sort(),
     ...listPrivateFolders(program.cwd).map((folder) => `private=${folder}`),
     ...Object.entries(listFixedFiles(addresses, server === undefined, cores)).map(
       ([path, lines]) => `file=${path}\n${lines.join('\n')}\n`,
@@ -67,14 +69,20 @@ export function encodeSettings(settings: MachineSettings): Buffer {
   return Buffer.from(`${records.join('\0')}\0`);
 }
 
-function listVariables({ node, program, environment, server, natsVariables }: MachineSettings): string[] {
+export function listMachineVariables({
+  node,
+  program,
+  environment,
+  server,
+  natsVariables,
+}: Pick<MachineSettings, 'node' | 'program' | 'environment' | 'server' | 'natsVariables'>): Record<string, string> {
   const ofTransport = natsVariables
     ? { ...natsVariables, TOUCHSTONE_DATA_DIR: NATIVE_DATA_FOLDER }
     : stdioVariables(NATIVE_DATA_FOLDER);
   const stable = Object.entries(environment).filter(
     ([name]) => !UNSTABLE_VARIABLES.some((pattern) => pattern.test(name)),
   );
-  const variables = {
+  return {
     ...Object.fromEntries(stable),
     ...program.variables,
     ...(!server && { ...ofTransport, TOUCHSTONE_NODE: node }),
@@ -84,9 +92,6 @@ function listVariables({ node, program, environment, server, natsVariables }: Ma
     TZ: 'UTC',
     PYTHONDONTWRITEBYTECODE: '1',
   };
-  return Object.entries(variables)
-    .map(([name, value]) => `${name}=${value}`)
-    .sort();
 }
 
 /** A folder inside another is private already. */

@@ -30,6 +30,12 @@ export function bindToCurrentCore(): () => void {
   };
 }
 
+/** Binds the main thread of a process that has no native link to do that. Returns the core, if there is a shared one. */
+export function moveToSharedCore(pid: number): number | undefined {
+  if (sharedCore !== undefined) setAffinity(String(pid), String(sharedCore));
+  return sharedCore;
+}
+
 function readThread(): { id: string; core: string; allowed: string } | undefined {
   try {
     const [, id, fields] = /^(\d+) .*\) (.*)/s.exec(readFileSync('/proc/thread-self/stat', 'latin1'))!;

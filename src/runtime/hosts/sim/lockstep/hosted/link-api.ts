@@ -28,6 +28,18 @@ export interface ProgramLaunch {
   env: Readonly<Record<string, string | undefined>>;
 }
 
+/** What a cluster's adapter sees of its machine. */
+export interface AdapterMachine {
+  name: string;
+  cwd: string;
+  /** The IPv4 address of each machine, by name. */
+  addresses: Readonly<Record<string, string>>;
+  /** Further text files that it can read, by path. */
+  files: Readonly<Record<string, string>>;
+  /** The paths of the files whose contents become `output` frames. */
+  outputs: readonly string[];
+}
+
 export interface LinkHost {
   start(channel: LinkChannel, launch: ProgramLaunch, start: InputFrame): HostedIncarnation;
   /** Returns the name of a global, or of a property of a built-in object, that a program has changed. */
