@@ -22,9 +22,9 @@ export interface ProgressLine {
 }
 
 export interface ProgressOptions {
-  /** The time between progress lines in a log. */
+  /** The longest time between progress lines in a log. */
   logIntervalMs?: number | undefined;
-  /** True for a minor step, which is worth showing only if it takes as long as that interval. */
+  /** True for a minor step, which is worth showing only if it takes a while. */
   isMinor?: boolean;
 }
 

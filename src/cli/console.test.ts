@@ -29,12 +29,8 @@ test('on a terminal, cuts the progress line to the width and clears it once', ()
   expect(written).toEqual(['\r\u001b[Ka scenario with a l…: 122 of 600 opera…', '\r\u001b[K']);
 });
 
-test('in a log, prints a progress line once a minute', () => {
-  for (const fake of [fakeConsole(undefined), fakeConsole(80, { TERM: 'dumb' })]) {
-    let now = 0;
-    const progress = createProgressLine(fake.console, () => now);
-    for (; now <= 130_000; now += 10_000) progress.show('slow replies', `${now / 1000} s`);
-    progress.clear();
-    expect(fake.written).toEqual(['slow replies: 60 s\n', 'slow replies: 120 s\n']);
-  }
+test('TOUCHSTONE_PROGRESS=off hides the progress line', () => {
+  const { console, written } = fakeConsole(40, { TOUCHSTONE_PROGRESS: 'off' });
+  createProgressLine(console).show('slow replies', '1 operation');
+  expect(written).toEqual([]);
 });

@@ -1,9 +1,13 @@
 import type { Readable, Writable } from 'node:stream';
-import type { AppContext, ProgressLine } from '../app/context.js';
+import type { AppContext, ProgressLine, ProgressOptions } from '../app/context.js';
 import { escapeTerminal } from '../report/escape.js';
 import { PLAIN_LAYOUT, type TextLayout, truncateToWidth } from '../report/terminal/layout.js';
 import { ANSI_COLORS, NO_COLORS } from '../report/terminal/palette.js';
+import type { Activity } from '../support/activity.js';
 import { formatJoinEvent } from './output/join-events.js';
+import { ERASE_LINE } from './progress/board.js';
+import { ELAPSED_COLUMNS } from './progress/schedule.js';
+import type { ProgressTicker } from './progress/ticker.js';
 
 /** A command's access to its process: output streams, environment and signals. Tests substitute their own. */
 export interface CliConsole extends Pick<AppContext, 'program' | 'env' | 'interruptible'> {
@@ -18,6 +22,8 @@ export interface CliConsole extends Pick<AppContext, 'program' | 'env' | 'interr
    * user types the input. Absent if there is no input.
    */
   openInput?(): { stream: Readable; terminal?: Writable | undefined };
+  /** Without it, progress appears only on a terminal, and only when it changes. */
+  ticker?: ProgressTicker | undefined;
 }
 
 /**
@@ -31,46 +37,60 @@ export function layoutFor(console: CliConsole, stream: 'out' | 'err', isVerbose?
   return { palette: isPlain ? NO_COLORS : ANSI_COLORS, width, isTerminal: true, isVerbose };
 }
 
-/** The default time between progress lines when the output is not a terminal. */
-const LOG_INTERVAL_MS = 60_000;
+/** Returns false if the user has switched progress off. */
+export function wantsProgress(env: CliConsole['env']): boolean {
+  return env.TOUCHSTONE_PROGRESS !== 'off';
+}
+
+/** Returns the width of the terminal on which a line can be overwritten, if standard error is one. */
+function progressColumns(console: CliConsole): number | undefined {
+  return console.env.TERM === 'dumb' ? undefined : console.columns('err');
+}
 
 /**
- * On a terminal, progress is one line that is overwritten. In a log, an occasional line shows that the process is not
- * hung.
+ * On a terminal, progress is one line that is overwritten. The console's ticker redraws it while it stands still, and prints
+ * it now and then to a log.
  */
 export function createProgressLine(
   console: CliConsole,
-  now: () => number = () => performance.now(),
-  logIntervalMs = LOG_INTERVAL_MS,
+  { logIntervalMs, isMinor }: ProgressOptions = {},
 ): ProgressLine {
-  const isDumb = console.env.TERM === 'dumb';
-  let lastWrittenAt = now();
   let isVisible = false;
-  return {
+  const progress: ProgressLine = {
     show(label, text) {
-      const columns = isDumb ? undefined : console.columns('err');
+      if (!wantsProgress(console.env)) return;
+      const columns = progressColumns(console);
       const name = escapeTerminal(label);
-      if (columns !== undefined) {
-        // The text must fit on one row, because a wrapped line cannot be overwritten.
-        console.err(
-          `\r\u001b[K${truncateToWidth(`${truncateToWidth(name, Math.floor(columns / 2))}: ${escapeTerminal(text)}`, columns - 1)}`,
-        );
-        isVisible = true;
-      } else if (now() - lastWrittenAt >= logIntervalMs) {
-        console.err(`${name}: ${escapeTerminal(text)}\n`);
-        lastWrittenAt = now();
-      }
+      const line = `${columns === undefined ? name : truncateToWidth(name, Math.floor(columns / 2))}: ${escapeTerminal(text)}`;
+      // The text must fit on one row, because a wrapped line cannot be overwritten.
+      const fit = (margin: number) =>
+        columns === undefined ? line : truncateToWidth(line, Math.max(1, columns - 1 - margin));
+      const isTerminal = columns !== undefined;
+      console.ticker?.setStatus(progress, { label, line: fit(ELAPSED_COLUMNS), isTerminal, logIntervalMs });
+      if (!isTerminal || isMinor) return;
+      console.err(`${ERASE_LINE}${fit(0)}`);
+      isVisible = true;
     },
     clear() {
-      if (isVisible) console.err('\r\u001b[K');
+      console.ticker?.setStatus(progress, undefined);
+      if (isVisible) console.err(ERASE_LINE);
       isVisible = false;
     },
   };
+  return progress;
+}
+
+/** Shows an activity if it takes a while. Returns the function that ends it. */
+export function showActivity(console: CliConsole, { label, text }: Activity): () => void {
+  const progress = createProgressLine(console, { isMinor: true });
+  progress.show(label, text);
+  console.ticker?.expectBlocking();
+  return progress.clear;
 }
 
 /** Returns a function that prints a line in place of the progress line. A notice may quote text from the queue. */
 export function createNotifier(console: CliConsole): (notice: string) => void {
-  const clearLine = console.columns('err') === undefined || console.env.TERM === 'dumb' ? '' : '\r\u001b[K';
+  const clearLine = progressColumns(console) === undefined ? '' : ERASE_LINE;
   return (notice) => console.err(`${clearLine}${escapeTerminal(notice)}\n`);
 }
 
@@ -81,8 +101,7 @@ export function contextOf(console: CliConsole): AppContext {
     program,
     env,
     interruptible,
-    openProgress: ({ logIntervalMs, isMinor } = {}) =>
-      createProgressLine(isMinor ? { ...console, columns: () => undefined } : console, undefined, logIntervalMs),
+    openProgress: (options) => createProgressLine(console, options),
     onJoin: (event) => console.err(`${formatJoinEvent(event, program).map(escapeTerminal).join('\n')}\n`),
     onNotice: createNotifier(console),
   };

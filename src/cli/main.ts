@@ -3,11 +3,13 @@ import { realpathSync } from 'node:fs';
 import { formatThrown } from '../../checkers/core/custom-checker.js';
 import { EXIT } from '../app/exit-code.js';
 import { escapeTerminal } from '../report/escape.js';
+import { observeActivities } from '../support/activity.js';
 import { runningUserCheck } from '../support/user-code-guards.js';
-import type { CliConsole } from './console.js';
+import { type CliConsole, showActivity, wantsProgress } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
 import { detectInvocation } from './invocation.js';
 import { runCommandLine } from './program.js';
+import { createProgressTicker } from './progress/ticker.js';
 
 // This module is the entry point of the CLI. It connects the commands to the process's streams, signals and exit code.
 
@@ -17,9 +19,14 @@ if ((process.env.TOUCHSTONE_DEBUG ?? '') !== '') process.setSourceMapsEnabled(tr
 /** The first error that prevented output from being written. */
 let writeError: Error | undefined;
 
+const writeOut = createWriter(process.stdout, 'standard output');
+const writeErr = createWriter(process.stderr, 'standard error');
+const ticker = wantsProgress(process.env) ? createProgressTicker(writeErr) : undefined;
+
 const console: CliConsole = {
-  out: createWriter(process.stdout, 'standard output'),
-  err: createWriter(process.stderr, 'standard error'),
+  out: (text) => print(writeOut, text),
+  err: (text) => print(writeErr, text),
+  ticker,
   columns(stream) {
     const { isTTY, columns } = stream === 'out' ? process.stdout : process.stderr;
     // Some terminals report a width of 0.
@@ -35,6 +42,8 @@ const console: CliConsole = {
   program: detectInvocation(process.cwd(), process.env.PATH, realpathSync(process.argv[1]!)),
 };
 
+observeActivities((activity) => showActivity(console, activity));
+
 const args = process.argv.slice(2);
 const reportError = (error: unknown): number => translateExitCode(args, handleCliError(error, console));
 
@@ -47,6 +56,11 @@ process.exitCode = code;
 // Writes to a pipe are asynchronous, and `process.exit` would discard them.
 for (const stream of [process.stdout, process.stderr]) await flush(stream);
 exit(writeError === undefined ? code : reportError(writeError));
+
+function print(write: (text: string) => void, text: string): void {
+  if (ticker === undefined) write(text);
+  else ticker.aroundOutput(() => write(text));
+}
 
 function exit(code: number): never {
   process.off('exit', reportEarlyExit);
@@ -84,6 +98,7 @@ async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Prom
   const interrupt = (): void => {
     if (controller.signal.aborted) exit(EXIT.interrupted);
     console.err('\nInterrupted: stopping the run. Interrupt again to exit immediately.\n');
+    ticker?.flushNotice();
     controller.abort();
   };
   // A terminal that closes can send SIGHUP twice, and the second must not prevent the history from being sealed.

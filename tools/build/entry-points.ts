@@ -5,6 +5,7 @@ export const LIBRARY_ENTRIES = ['src/api/exports.ts', 'src/api/jest.ts'];
 export const BUNDLE_ENTRIES = [
   ...LIBRARY_ENTRIES,
   'src/cli/main.ts',
+  'src/cli/progress/ticker-worker.ts',
   'src/app/run/run-worker.ts',
   'src/app/distributed/conformance/record-worker.ts',
   'src/engine/explore/shrink/confirm-worker.ts',

@@ -111,11 +111,16 @@ export async function explorePlanned(
     if (request.saveFailures !== undefined && !exploration.interrupted)
       await keepUnshrunkFailures(report, rules, request, context);
   });
-  if (findNeeds !== undefined && hasFailure && !exploration.interrupted)
-    await context.interruptible(async (signal) => {
-      report.needs = await findNeeds(report, rules, signal);
-      exploration.interrupted = signal.aborted;
-    });
+  if (findNeeds !== undefined && hasFailure && !exploration.interrupted) {
+    const progress = context.openProgress({ isMinor: true });
+    progress.show('rerunning', 'finding out which faults the failure needs');
+    await context
+      .interruptible(async (signal) => {
+        report.needs = await findNeeds(report, rules, signal);
+        exploration.interrupted = signal.aborted;
+      })
+      .finally(progress.clear);
+  }
   error ??= notSimulableErrorOf(report);
   return { report, code: exitCodeOfExploration(exploration, outcome), error };
 }

@@ -1,5 +1,7 @@
+import { dirname } from 'node:path';
 import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
+import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { ExplanationStep } from '../../report/explanation/step.js';
 import { OUTCOME_LABELS } from '../../report/outcome.js';
@@ -37,6 +39,30 @@ export function formatExploration(report: ExploreReport, layout: TextLayout): st
   return [formatExploreReport(report, layout), ...shrunk].join('\n');
 }
 
+/** Formats the first unexpected violation and its files in a few lines, for the time until the report. */
+export function formatFindingNotice(report: ExploreReport, layout: TextLayout): string {
+  const rule = listUnexpectedRules(report)[0]!;
+  const { seeds, summary } = report.exploration.tally.rules[rule]!;
+  const text = `${ruleOfFinding(rule)} on seed ${seeds[0]}: ${splitMessageLines(summary)[0]}`;
+  const lines = [
+    ...wrapOnTerminal('found    ', 9, text, layout),
+    ...formatSavedFiles(report, seeds[0]!, true),
+    `rerun    ${rerunSeedCommand(report, seeds[0]!)}`,
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function formatSavedFiles(
+  { histories, scenario, hasRemoteHistories }: ExploreReport,
+  seed: number,
+  wantsOutput: boolean,
+): string[] {
+  const history = histories.get(seed);
+  if (history === undefined) return [];
+  const showsOutput = wantsOutput && hasUserPrograms(scenario) && !hasRemoteHistories;
+  return [`history  ${history}`, ...(showsOutput ? [`output   ${dirname(history)}/*.log`] : [])].map(escapeTerminal);
+}
+
 /** Whether a search has found an unexpected violation, and has no other problem that needs the full report. */
 export function isSearchCutToScreen(report: ExploreReport, { isVerbose }: TextLayout): boolean {
   const { stop, notRun } = report.exploration;
@@ -60,7 +86,6 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   const share = `${formatThousands(finding.runs)} of ${pluralize(exploration.tally.runs, 'seed')}`;
   // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
   const [sentence, ...output] = splitMessageLines((file?.shrunk ?? finding).summary);
-  const history = file === undefined ? report.histories.get(seed) : undefined;
   const { printedException } = report.savedRuns.get(seed) ?? {};
   const notes = printedException === undefined ? [] : [`Note: ${printedException}.`];
   const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
@@ -84,7 +109,7 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
       ...formatOtherFindings(listOtherFindings(report, rule), layout),
       ...shrunk.filter((one) => 'problem' in one).map((one) => formatShrunkFile(one, flags, program, layout).trimEnd()),
       ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
-      ...(history === undefined ? [] : [`history  ${escapeTerminal(history)}`]),
+      ...(file === undefined || exploration.interrupted ? formatSavedFiles(report, seed, exploration.interrupted) : []),
       `rerun    ${rerun}`,
     ],
   };

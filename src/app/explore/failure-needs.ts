@@ -5,6 +5,7 @@ import { runTrial, type TrialLimits } from '../../engine/explore/shrink/necessit
 import { findNeededFaults, type NeededFault } from '../../engine/explore/shrink/needed-faults.js';
 import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
 import { FAULT_KINDS } from '../../history/fault-kinds.js';
+import { createCpuBudget } from '../../runtime/hosts/sim/lockstep/hang-detector.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { FailureNeed } from './exploration-progress.js';
 import type { ExploreReport } from './explore-report.js';
@@ -12,7 +13,7 @@ import type { ExploreReport } from './explore-report.js';
 /** Returns what the same command would search with `--nodes 1`, or undefined if that is impossible or its pilot fails. */
 export type SingleNodePlanner = () => ScenarioSource | undefined;
 
-const TIME_LIMIT_MS = 60_000;
+const CPU_LIMIT_MS = 60_000;
 const MAX_EVENTS_PER_RUN = 500_000;
 const SINGLE_NODE_SEEDS = 5;
 
@@ -23,8 +24,8 @@ export async function findFailureNeeds(
   planSingleNode: SingleNodePlanner,
   signal: AbortSignal,
 ): Promise<Map<string, FailureNeed[]>> {
-  const deadline = performance.now() + TIME_LIMIT_MS;
-  const isOutOfTime = () => signal.aborted || performance.now() > deadline;
+  const isSpent = createCpuBudget(CPU_LIMIT_MS);
+  const isOutOfTime = () => signal.aborted || isSpent();
   const limits = {
     maxEventsPerRun: MAX_EVENTS_PER_RUN,
     isOutOfTime,

@@ -6,8 +6,10 @@ import { scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { withoutHungSeed } from '../../engine/explore/try-seeds.js';
 import { findRuleViolation, listFaultsHit } from '../../engine/explore/variants/variant.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
-import { checkInSimulation } from '../../engine/run/simulate.js';
+import type { RunResult } from '../../engine/run/result.js';
+import { checkInterruptibly } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { pluralize } from '../../support/pluralize.js';
 import type { AppContext } from '../context.js';
 import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
 import type { ExploreReport } from './explore-report.js';
@@ -22,20 +24,37 @@ const FRAGILE_BELOW = 3;
 
 /**
  * Keeps a scenario that violates `rule` in the folder of `--save-failures`, unless a file there still fails in the same
- * way. Returns the file, or undefined if the failure does not repeat.
+ * way. `run` is its result, if that is at hand. Returns the file, or undefined if the failure does not repeat.
  */
-export async function keepFailure(
-  failing: Scenario,
+export function keepFailure(
+  failure: { scenario: Scenario; run?: RunResult },
   rule: string,
   request: RunRequest,
-  { onNotice }: AppContext,
+  context: AppContext,
   signal: AbortSignal,
-): Promise<{ path: string; isNew: boolean } | undefined> {
+): Promise<KeptFile | undefined> {
+  const progress = context.openProgress({ isMinor: true });
+  const onProgress = (text: string): void => progress.show('keeping the failure', text);
+  return measureAndKeep(failure, rule, request, { ...context, signal, onProgress }).finally(progress.clear);
+}
+
+interface KeptFile {
+  path: string;
+  isNew: boolean;
+}
+
+async function measureAndKeep(
+  { scenario: failing, run }: { scenario: Scenario; run?: RunResult },
+  rule: string,
+  request: RunRequest,
+  { onNotice, onProgress, signal }: AppContext & { signal: AbortSignal; onProgress(text: string): void },
+): Promise<KeptFile | undefined> {
   const folder = request.saveFailures!;
   const options = { jobs: request.jobs ?? availableParallelism(), signal, overrides: checkOverridesOf(request) };
 
   async function stillFails(kept: Scenario): Promise<boolean> {
-    const { checks } = checkInSimulation(kept, Infinity, options.overrides);
+    onProgress(`running ${kept.file}, which may show it already`);
+    const { checks = [] } = (await checkInterruptibly(signal, kept, Infinity, options.overrides)) ?? {};
     if (findRuleViolation(checks, rule) !== undefined) return true;
     for await (const { violated } of tryNearbySchedules(kept, kept.kept!.nearby, options))
       if (violated.some((id) => selectsFinding(rule, id))) return true;
@@ -47,7 +66,8 @@ export async function keepFailure(
     onNotice(`Note: ${similar.file} still violates the same rule, so no second file is kept.`);
     return { path: similar.file, isNew: false };
   }
-  const { checks, log } = checkInSimulation(failing, Infinity, options.overrides);
+  onProgress('trying nearby schedules');
+  const { checks = [], log } = run ?? (await checkInterruptibly(signal, failing, Infinity, options.overrides)) ?? {};
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
   const schedules = searchHostOf(failing.definition, true).hasCostlyRuns ? COSTLY_SCHEDULES : SCHEDULES;
@@ -56,6 +76,7 @@ export async function keepFailure(
     tried = nearby.index;
     failures += Number(nearby.violated.length > 0);
     events += nearby.events;
+    onProgress(`${failures} of ${pluralize(tried, 'nearby schedule')} failed`);
     if (failures === schedules.failures || events > MAX_EVENTS) break;
   }
   const hit = listFaultsHit(log!);
@@ -80,7 +101,7 @@ export async function keepUnshrunkFailures(
     for (const rule of rules.filter((one) => !shrunk.some((file) => file.rule === one && 'path' in file))) {
       const [seed] = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], exploration.stop);
       if (seed === undefined || signal.aborted) continue;
-      const kept = await keepFailure(scenarioOfSeed(scenario, seed), rule, request, context, signal);
+      const kept = await keepFailure({ scenario: scenarioOfSeed(scenario, seed) }, rule, request, context, signal);
       if (kept?.isNew) context.onNotice(`Note: seed ${seed} is kept in ${kept.path} without shrinking.`);
     }
     exploration.interrupted = signal.aborted;

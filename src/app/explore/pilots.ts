@@ -11,7 +11,7 @@ import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js'
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { hasLeaderHook } from '../../runtime/members/adapter/adapter-process.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
-import { withActivity } from '../../support/activity.js';
+import { beginActivity, withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
 import { type RunRequest, requirementsOf } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
@@ -53,9 +53,12 @@ export const runNodePilot: Pilot = (unplanned, { faults }, request, context) =>
 export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, request, context) => {
   const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
   const kinds = listInjectableFaults(unplanned, { ...faults, ...(isAlone && { partition: false }) }, context.onNotice);
-  const hasLeader = await hasLeaderHook(pilot.definition.cluster!.adapter).catch((error: Error) => {
-    throw new UsageError(`${error.message}.`);
-  });
+  const endLoading = beginActivity({ label: 'preparing', text: 'loading the adapter' });
+  const hasLeader = await hasLeaderHook(pilot.definition.cluster!.adapter)
+    .catch((error: Error) => {
+      throw new UsageError(`${error.message}.`);
+    })
+    .finally(endLoading);
   const isSimulated = hostChoice.kind === 'sim';
   const assumed = assumeMemberProfile(hasLeader, kinds, isSimulated);
   const runs = createPilotRuns();

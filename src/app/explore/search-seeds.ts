@@ -51,8 +51,6 @@ export function searchSeeds(
   });
 }
 
-const WAITING_INTERVAL_MS = 20_000;
-
 /** Runs a search that can be interrupted and has a progress line. */
 export function withSearchProgress<T>(
   { name }: Scenario,
@@ -60,16 +58,7 @@ export function withSearchProgress<T>(
   search: (signal: AbortSignal, showProgress: (text: string) => void) => Promise<T>,
 ): Promise<T> {
   const progress = context.openProgress();
-  // A run of many members takes minutes, and would look like a hang.
-  const waiting = setInterval(() => progress.show(name, 'no seed has finished yet'), WAITING_INTERVAL_MS).unref();
-  function showProgress(text: string): void {
-    clearInterval(waiting);
-    progress.show(name, text);
-  }
-  return context
-    .interruptible((signal) => search(signal, showProgress))
-    .finally(() => {
-      clearInterval(waiting);
-      progress.clear();
-    });
+  const showProgress = (text: string): void => progress.show(name, text);
+  showProgress('no seed has finished yet');
+  return context.interruptible((signal) => search(signal, showProgress)).finally(progress.clear);
 }

@@ -32,20 +32,20 @@ export async function shrinkFailure(
   const hasCostlyRuns = failures.some(({ definition }) => searchHostOf(definition, true).hasCostlyRuns);
   const defaultTimeout = DEFAULT_SHRINK_TIMEOUTS[hasCostlyRuns ? 'members' : 'nodes'];
   const { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', defaultTimeout) } = request;
-  const progress = context.openProgress({ logIntervalMs: PROGRESS_INTERVAL_MS });
+  const progress = context.openProgress();
   observer.onShrinkStart?.(rule, String(request.flags.shrinkTimeout ?? defaultTimeout));
+  progress.show('shrinking', `reproducing ${ruleOfFinding(rule)}`);
   const file = await context
     .interruptible(async (signal): Promise<ShrunkFile> => {
       const file = await shrinkToFile(failures, rule, out, {
         timeoutMs: shrinkTimeout,
         jobs: request.jobs ?? availableParallelism(),
         signal,
-        // The report follows only at the end, and a CI job may be killed before that.
         onProgress: (text, seed) => progress.show('shrinking', `${text}; ${ruleOfFinding(rule)} of seed ${seed}`),
       });
       if (request.saveFailures === undefined || 'problem' in file) return file;
       progress.clear();
-      const kept = await keepFailure(file.shrunk.evidence.scenario, rule, request, context, signal);
+      const kept = await keepFailure(file.shrunk.evidence, rule, request, context, signal);
       return {
         ...file,
         ...(kept && { kept: kept.path }),
@@ -57,6 +57,3 @@ export async function shrinkFailure(
   observer.onShrunk?.(file);
   return file;
 }
-
-/** The time between progress lines in a log. The usual interval is as long as the default timeout. */
-const PROGRESS_INTERVAL_MS = 15_000;

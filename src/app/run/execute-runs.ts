@@ -140,6 +140,7 @@ async function runInWorkers(
     finish(result);
     progress.show('scenarios', `${++done} of ${tasks.length} done`);
   };
+  progress.show('scenarios', `0 of ${tasks.length} done`);
   try {
     await runWorkerPool<PortableRunTask, RunTaskResult>({
       entry: 'src/app/run/run-worker.ts',

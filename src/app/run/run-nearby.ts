@@ -30,8 +30,9 @@ export async function runNearbySchedules(
   // A hit in an undecided schedule does not show that the system survives the fault.
   const faultsHit = new Set(exact.asExpected ? listFaultsHit(exact.log!) : []);
   const passed: number[] = [];
+  onProgress?.(`0 of ${pluralize(count, 'nearby schedule')}`);
   for await (const nearby of tryNearbySchedules(scenario, count, { jobs, signal, overrides })) {
-    onProgress?.(`nearby schedule ${nearby.index} of ${count}`);
+    onProgress?.(`${nearby.index} of ${pluralize(count, 'nearby schedule')}`);
     if (nearby.violated.length > 0 || nearby.end !== 'complete') {
       const result = await runInstead(nearby.index);
       return result.asExpected

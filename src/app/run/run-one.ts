@@ -2,12 +2,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
-import { repeatRun } from '../../engine/explore/determinism.js';
+import { firstDivergence } from '../../engine/explore/determinism.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import type { RunProgress } from '../../engine/run/runner/progress.js';
+import { recordInterruptibly } from '../../engine/run/simulate.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { HistoryError } from '../../history/io/errors.js';
@@ -27,7 +28,7 @@ import { createProgramPreparer } from './simulated-programs.js';
 
 /** Lets a command add to the progress line and the report of a run in this process. */
 export interface RunHooks {
-  /** The time between progress lines when the output is not a terminal. */
+  /** The longest time between progress lines when the output is not a terminal. */
   logIntervalMs?: number;
   /** Returns the text of the progress line, or undefined for the usual one. */
   describeProgress?(progress: RunProgress): string | undefined;
@@ -75,6 +76,7 @@ export async function runAndReport(
         },
         signal,
       };
+      if (hostChoice.kind === 'sim') onProgress('starting');
       let result = await runInSuitableSimulator(scenario, options, () => (recorded = hooks.recorded?.()), context);
       if (scenario.kept !== undefined) {
         const { runNearbySchedules } = await import('./run-nearby.js');
@@ -85,7 +87,7 @@ export async function runAndReport(
           Math.ceil(availableParallelism() / (request.jobs ?? 1)),
         );
       }
-      if (!signal.aborted && !hooks.isConfirmed) result = confirmNativeFailure(result);
+      if (!signal.aborted && !hooks.isConfirmed) result = await confirmNativeFailure(result, options);
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
       const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
       return { report, result, interrupted: signal.aborted };
@@ -115,11 +117,13 @@ async function runInSuitableSimulator(
 }
 
 /** Withdraws the verdict of a failing native run that does not repeat, because something has escaped the simulator. */
-function confirmNativeFailure(result: RunResult): RunResult {
+async function confirmNativeFailure(result: RunResult, { signal, onProgress }: ScenarioRunOptions): Promise<RunResult> {
   const { scenario, host, history, verdict, unmet } = result;
   const hasFailed = verdict.verdict === 'fail' || unmet.length > 0;
   if (!hasFailed || host !== 'sim' || !hasNativeNodes(scenario) || history === undefined) return result;
-  const divergence = repeatRun(scenario, readFileSync(history));
+  onProgress?.('repeating the failing run');
+  const repeated = await recordInterruptibly(signal, scenario, Infinity, {});
+  const divergence = repeated && firstDivergence(readFileSync(history), repeated.serialize());
   if (divergence === undefined) return result;
   const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
   const unknown = { verdict: 'unknown' as const, because, notExercised: [], remarks: [], onTrust: [] };

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { scenarioProcesses } from '../../engine/run/header.js';
 import { runsNatively } from '../../engine/run/native-nodes.js';
 import { isSystemCommand } from '../../engine/run/open-system.js';
@@ -11,6 +12,7 @@ import { rebuildGoModule } from '../../runtime/hosts/sim/lockstep/wasi/go-module
 import { findNativeLink } from '../../runtime/hosts/sim/native/build.js';
 import { prepareNativeProgram } from '../../runtime/hosts/sim/native/program.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
+import { withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
 import { UsageError } from '../usage-error.js';
 import type { HostChoice } from './host-choice.js';
@@ -36,8 +38,12 @@ export function createProgramPreparer(
       try {
         if (!prepared.has(key)) {
           if (host.kind !== 'sim') rejectModule(command);
-          else if (runsNatively(scenario, run)) prepareForNativeLink(command);
-          else prepareForSimulator(command, transport, onNotice);
+          else
+            withActivity('preparing', `${basename(command[0]!)} for the simulator`, () =>
+              runsNatively(scenario, run)
+                ? prepareForNativeLink(command)
+                : prepareForSimulator(command, transport, onNotice),
+            );
         }
       } catch (error) {
         ensureNativeFallback(error, scenario);

@@ -7,6 +7,7 @@ import { mutexLedger } from '../../engine/catalog/mutex-ledger.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { createProgressTicker } from '../progress/ticker.js';
 
 const scenario = (name: string): string => join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`);
 const folders: string[] = [];
@@ -196,6 +197,30 @@ test('reports its coverage so far when interrupted', async () => {
   expect(out).toContain(': 0 of 1,000,000 seeds starting at 1');
   expect(out).toMatch(/^INTERRUPTED {2}nothing failed so far\n/);
   expect(out).toContain('reference-contention.yaml --first-seed 1 --seeds 1000000\n');
+});
+
+test.each([
+  ['the search', ' violated', '1000000'],
+  ['shrinking', 'shrinking: ', '10'],
+])('an interrupt during %s keeps the history of the finding', async (phase, progress, seeds) => {
+  const controller = new AbortController();
+  const notices: (string | undefined)[] = [];
+  const ticker = createProgressTicker(
+    () => {},
+    () => {},
+  );
+  const args = ['explore', 'mutex-ledger', '--mutant', 'release-before-block', '--first-seed', '1', '--seeds', seeds];
+  const { code, out } = await runCli([...args, '--no-fail-fast', '--jobs', '1', '--out', newFolder()], {
+    interruptible: (work) => work(controller.signal),
+    ticker: {
+      ...ticker,
+      setStatus: (_, status) => status?.line.includes(progress) && controller.abort(),
+      setNotice: (notice) => notices.push(controller.signal.aborted ? undefined : notice),
+    },
+  });
+  const [line, history] = /history {2}(\S+)/.exec(out)!;
+  expect([code, existsSync(history!)]).toEqual([EXIT.interrupted, true]);
+  if (phase === 'shrinking') expect(notices[0]).toContain(line);
 });
 
 test('accepts the name of one bundled scenario, but not a folder of several', async () => {

@@ -9,7 +9,7 @@ import {
 import { type ExploreHooks, exploreScenario } from '../../app/explore/explore-scenario.js';
 import { exploreSystem } from '../../app/explore/explore-system.js';
 import { openExploredScenario } from '../../app/explore/explore-target.js';
-import { formatExploration, isSearchCutToScreen } from '../../app/explore/explore-text.js';
+import { formatExploration, formatFindingNotice, isSearchCutToScreen } from '../../app/explore/explore-text.js';
 import { DEFAULT_EXPLORE_SEEDS } from '../../app/explore/seed-selection.js';
 import { PROGRAM_OPTIONS, VERDICT_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
@@ -20,7 +20,7 @@ import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { AddCommand } from '../command.js';
-import { type CliConsole, contextOf } from '../console.js';
+import { type CliConsole, contextOf, layoutFor } from '../console.js';
 import { addOptions, declareOption } from '../flags/option-flags.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../flags/queue-flags.js';
 import { renderExploreJunit } from '../output/explore-junit.js';
@@ -170,6 +170,11 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
     onExplored(report) {
       const { stop, tally } = report.exploration;
       isPrintedLast = isSearchCutToScreen(report, layout);
+      const isFollowedByRuns =
+        !report.exploration.interrupted &&
+        (scenario === undefined || request.shrink === true || request.saveFailures !== undefined);
+      if (isPrintedLast && isFollowedByRuns)
+        console.ticker?.setNotice(formatFindingNotice(report, layoutFor(console, 'err')));
       // If not even the first seed could be simulated, the error says all that there is to say.
       if (stop?.reason !== 'not-simulable' || tally.runs > 0) printPart(formatExploreReport(report, layout));
       if (report.outcome.kind === 'as expected' && scenario && hasUndisturbedWorkload(scenario))
@@ -182,6 +187,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const { report, code, error } = await (scenario === undefined
     ? (isProgram ? exploreWholeProgram : exploreSystem)(file, request, context, hooks)
     : exploreScenario(scenario, request, context, hooks));
+  console.ticker?.setNotice(undefined);
   if (isPrintedLast) print(formatExploration(report, layout));
   else for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
   if (report.shrunk.length > 0) writeHtml(report);

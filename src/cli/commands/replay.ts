@@ -19,6 +19,7 @@ import { parseHistory } from '../../history/io/read.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { wrapText } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
+import { withActivity } from '../../support/activity.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, declareOption } from '../flags/option-flags.js';
@@ -119,7 +120,7 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
     reports.add(replay.report, replay.history, replay.code);
     return reports.finish();
   }
-  const result = replayRecordedRun(history, bytes, file, system);
+  const result = withActivity('replaying', file, () => replayRecordedRun(history, bytes, file, system));
   printReplayResult(result, print);
   printSentences(missing === undefined ? [] : [missing]);
   const systemFlags = formatOptions(options, ['system']);

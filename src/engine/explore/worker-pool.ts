@@ -7,6 +7,7 @@ import {
   HANG_CHECK_MS,
   sampleProcessTree,
 } from '../../runtime/hosts/sim/lockstep/hang-detector.js';
+import { type Activity, beginActivity, observeActivities } from '../../support/activity.js';
 import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 
@@ -68,9 +69,15 @@ const INTERRUPT_GRACE_MS = 60_000;
 
 /** A worker's result for a task, or the error that the task threw. */
 type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
+/** Before its reply, a worker may report that an activity has begun, or with undefined that the latest one has ended. */
+type WorkerMessage<TaskResult> = WorkerReply<TaskResult> | { activity: Activity | undefined };
 
 /** Worker side: runs the parent's tasks one at a time until the parent disconnects. */
 export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | Promise<TaskResult>): void {
+  observeActivities((activity) => {
+    sendToParent({ activity });
+    return () => sendToParent({ activity: undefined });
+  });
   process.on('message', async (task: Task) => {
     let reply: WorkerReply<TaskResult>;
     try {
@@ -78,9 +85,13 @@ export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | 
     } catch (error) {
       reply = { error: error instanceof Error ? `${error.name}: ${error.message}` : String(error) };
     }
-    // The parent may have been killed in the meantime.
-    if (process.connected) process.send!(reply, undefined, undefined, () => {});
+    sendToParent(reply);
   });
+}
+
+function sendToParent(message: WorkerMessage<unknown>): void {
+  // The parent may have been killed in the meantime.
+  if (process.connected) process.send!(message, undefined, undefined, () => {});
 }
 
 /** Distributes tasks over worker processes, one task per worker at a time. */
@@ -162,14 +173,21 @@ function sendTask<TaskResult>(
 ): Promise<WorkerReply<TaskResult> | { cause: string }> {
   return new Promise((resolve, reject) => {
     const timer = limitMs === undefined ? undefined : killWhenHung(child, limitMs);
+    const activityEnds: (() => void)[] = [];
+    const onMessage = (message: WorkerMessage<TaskResult>): void => {
+      if (!('activity' in message)) finish(message);
+      else if (message.activity === undefined) activityEnds.pop()?.();
+      else activityEnds.push(beginActivity(message.activity));
+    };
     const finish = (outcome: WorkerReply<TaskResult> | { cause: string }): void => {
       // A reply can arrive after the exit event. Its task is about to be reported as lost, so it must not count twice.
-      child.off('message', finish).off('exit', onExit).off('error', reject);
+      child.off('message', onMessage).off('exit', onExit).off('error', reject);
       clearInterval(timer);
+      for (const end of activityEnds) end();
       resolve(outcome);
     };
     const onExit = (code: number | null, signal: string | null): void => finish({ cause: signal ?? `code ${code}` });
-    child.on('message', finish).on('exit', onExit).on('error', reject);
+    child.on('message', onMessage).on('exit', onExit).on('error', reject);
     // Send errors are ignored: the exit handler reports a worker that has died.
     child.send(task, () => {});
   });

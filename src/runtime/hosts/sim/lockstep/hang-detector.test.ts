@@ -1,6 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createHangDetector, type GroupSample, HANG_CHECK_MS, sampleProcessTree } from './hang-detector.js';
+import {
+  createCpuBudget,
+  createHangDetector,
+  type GroupSample,
+  HANG_CHECK_MS,
+  sampleProcessTree,
+} from './hang-detector.js';
 
 /** Returns after how many seconds, and why, a process in the given state is declared hung under a limit of 10 s. */
 function detect(sampleAt: (ms: number) => GroupSample | undefined, isStarting = false): [number, string] {
@@ -24,6 +30,20 @@ test('counts CPU time, so a process on a loaded machine gets longer', () => {
 test('lets a starting process compute for longer, but not sleep for longer', () => {
   expect(detect(computing(1), true)).toEqual([120, 'computed for 120 s']);
   expect(detect(() => ({ cpuMs: 0, isRunnable: false }), true)).toEqual([10, 'was blocked for 10 s of real time']);
+});
+
+test('a budget of CPU time lasts longer on a loaded machine', () => {
+  const lastsAt = (share: number) => {
+    let ms = 0;
+    const isSpent = createCpuBudget(
+      60_000,
+      () => ms,
+      () => 7000 + share * ms,
+    );
+    while (!isSpent()) ms += 100;
+    return Math.round(ms / 1000);
+  };
+  expect([1, 0.25].map(lastsAt)).toEqual([60, 240]);
 });
 
 test('falls back to real time if processes cannot be inspected', () => {

@@ -43,6 +43,26 @@ export function createHangDetector(
   };
 }
 
+/**
+ * Returns a function that says whether this process and its descendants have computed for `limitMs` since this call. Where
+ * processes cannot be inspected, it measures real time.
+ */
+export function createCpuBudget(
+  limitMs: number,
+  now = () => performance.now(),
+  readCpuMs = () => sampleProcessTree(process.pid)?.cpuMs ?? now(),
+): () => boolean {
+  const end = readCpuMs() + limitMs;
+  let leftMs = limitMs;
+  let sampledAt = now();
+  return () => {
+    // A sample is slow, and the work is sequential, so the budget lasts at least as long in real time.
+    if (leftMs > 0 && now() - sampledAt >= Math.max(leftMs, HANG_CHECK_MS))
+      [leftMs, sampledAt] = [end - readCpuMs(), now()];
+    return leftMs <= 0;
+  };
+}
+
 /** Linux reports CPU time in hundredths of a second. */
 const MS_PER_TICK = 10;
 

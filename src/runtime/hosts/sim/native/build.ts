@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { join, resolve } from 'node:path';
+import { withActivity } from '../../../../support/activity.js';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
 import { locateExecutable } from '../../process/executable-check.js';
 import { NotSimulableError } from '../not-simulable-error.js';
@@ -17,7 +18,7 @@ let builtFolder: string | undefined;
 export function findNativeLink(): string {
   ensurePlatformSupported();
   const folder =
-    process.env.TOUCHSTONE_NATIVE_LINK || (builtFolder ??= findCachedFolder('link', readSources(), compile));
+    process.env.TOUCHSTONE_NATIVE_LINK || (builtFolder ??= findCachedFolder('link', readSources(), compileVisibly));
   return resolve(folder, 'native-link');
 }
 
@@ -61,6 +62,10 @@ function compilerCommand(): string[] {
   return (process.env.CC?.trim() || (['cc', 'gcc', 'clang'].find((name) => locateExecutable(name)) ?? 'cc')).split(
     /\s+/,
   );
+}
+
+function compileVisibly(folder: string): void {
+  withActivity('native simulator', 'compiling its link, which is needed only once', () => compile(folder));
 }
 
 function compile(folder: string): void {

@@ -1,5 +1,6 @@
 import { readFileSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { withActivity } from '../../../../../support/activity.js';
 import { locateExecutable } from '../../../process/executable-check.js';
 import { NotSimulableError } from '../../not-simulable-error.js';
 import { findCachedFolder, pruneCachedFolders } from '../cache.js';
@@ -51,7 +52,9 @@ export function identifyFile(path: string, { ino, size, mtimeMs, ctimeMs }: Stat
 
 function analyzeOrRefuse(path: string): CodeSite[] {
   try {
-    return analyzeCode(path);
+    return withActivity('native simulator', `analyzing ${basename(path)}, which is needed only once`, () =>
+      analyzeCode(path),
+    );
   } catch (error) {
     throw new NotSimulableError(`the native simulator cannot read the code in ${path}: ${(error as Error).message}`);
   }

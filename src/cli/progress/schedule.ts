@@ -1,0 +1,39 @@
+import { type BoardState, ERASE_LINE } from './board.js';
+
+/** A command that ends sooner prints no progress to a log. */
+export const FIRST_LINE_MS = 5000;
+/** The time between the lines of one phase doubles up to this. */
+const MAX_LOG_INTERVAL_MS = 30_000;
+const REDRAW_MS = 1000;
+/** A status that has not changed for this long gets its age, which shows that the command is alive. */
+const STALE_MS = 2000;
+/** The room for that age. */
+export const ELAPSED_COLUMNS = ' (9999 s)'.length;
+
+/** Returns a function to call several times a second. It returns the text to print now, and records that in `state`. */
+export function createProgressSchedule(): (state: BoardState, now: number) => string {
+  let logged: { label: string; intervalMs: number } | undefined;
+
+  function takeStatus(state: BoardState, now: number): string {
+    if (state.status === undefined) return '';
+    const { label, line, shownAt, isTerminal, logIntervalMs = MAX_LOG_INTERVAL_MS } = state.status;
+    const intervalMs = Math.min(label === logged?.label ? 2 * logged.intervalMs : FIRST_LINE_MS, logIntervalMs);
+    if (now - state.printedAt < (isTerminal ? REDRAW_MS : intervalMs)) return '';
+    logged = { label, intervalMs };
+    state.printedAt = now;
+    state.isDrawn = isTerminal;
+    const text = now - shownAt < STALE_MS ? line : `${line} (${Math.floor((now - shownAt) / 1000)} s)`;
+    return isTerminal ? `${ERASE_LINE}${text}` : `${text}\n`;
+  }
+
+  return (state, now) =>
+    (now - state.startedAt >= FIRST_LINE_MS ? takeNotice(state, now) : '') || takeStatus(state, now);
+}
+
+/** Returns the waiting notice, if there is one, and records that it has been printed. */
+export function takeNotice(state: BoardState, now: number): string {
+  const { notice, status, isDrawn } = state;
+  if (notice === undefined) return '';
+  Object.assign(state, { notice: undefined, printedAt: now, isDrawn: false });
+  return isDrawn || status?.isTerminal ? `${ERASE_LINE}${notice}` : notice;
+}
