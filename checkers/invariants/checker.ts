@@ -18,6 +18,7 @@ import {
   truncateMessage,
 } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
+import { createAgreementTracker, createSeriesTracker, seriesOf } from './conflicts.js';
 import { checkConvergence } from './convergence.js';
 import { type InvariantClaim as Claim, type InvariantKind, invariantClaimsOf, isName } from './events.js';
 import { createNameLimiter, nameOfInvariantKey } from './names.js';
@@ -129,41 +130,30 @@ function checkAgree(
   { history, lazyViolation, reportedKeys, limitName }: InvariantFindings,
   claims: readonly Claim[],
 ): void {
-  const firstByKey = new Map<string, { claim: Claim; value: string }>();
+  const findDisagreement = createAgreementTracker();
   for (const claim of claims) {
-    const [key, value] = [canonicalJson(claim.body.key), canonicalJson(claim.body.value)];
-    const first = firstByKey.get(key);
-    if (first === undefined) firstByKey.set(key, { claim, value });
-    if (first === undefined || first.value === value || !addIfAbsent(reportedKeys, `agree ${key}`)) continue;
+    const first = findDisagreement(claim);
+    if (first === undefined || !addIfAbsent(reportedKeys, `agree ${canonicalJson(claim.body.key)}`)) continue;
     lazyViolation(limitName({ rule: 'agree', name: nameOfInvariantKey(claim.body.key) }), () => {
-      const [a, b] = [first.claim, claim].map(formatAuthor);
-      const [x, y] = formatDifference(first.claim.body.value, claim.body.value);
+      const [a, b] = [first, claim].map(formatAuthor);
+      const [x, y] = formatDifference(first.body.value, claim.body.value);
       return [
         `${formatReported(claim.body.key)} is ${x} at ${a}, but ${a === b ? 'later ' : ''}${y} at ${b}. All reports of a key must have the same value.`,
-        ...explainPair(history, first.claim, claim),
+        ...explainPair(history, first, claim),
       ];
     });
   }
 }
 
 function checkMonotonic(findings: InvariantFindings, claims: readonly Claim[]): void {
-  /** By node and key: the last report, and the last one that is not volatile. */
-  const [latest, latestDurable] = [new Map<string, Claim>(), new Map<string, Claim>()];
+  const listBounds = createSeriesTracker();
   // On a broker, the last events of a crashed process may be recorded after the first ones of its successor.
-  for (const claim of claims.toSorted((a, b) => a.life - b.life)) {
-    const series = `${claim.node} ${canonicalJson(claim.body.key)}`;
-    const previous = latest.get(series);
-    if (previous?.life === claim.life) checkOrder(findings, series, previous, claim);
-    latest.set(series, claim);
-    if (claim.body.volatile === true) continue;
-    const durable = latestDurable.get(series);
-    if (durable !== undefined && durable.life !== claim.life) checkOrder(findings, series, durable, claim);
-    latestDurable.set(series, claim);
-  }
+  for (const claim of claims.toSorted((a, b) => a.life - b.life))
+    for (const earlier of listBounds(claim)) checkOrder(findings, earlier, claim);
 }
 
 /** Reports each series of values, which is one key of one node, at most once per rule. */
-function checkOrder(findings: InvariantFindings, series: string, earlier: Claim, later: Claim): void {
+function checkOrder(findings: InvariantFindings, earlier: Claim, later: Claim): void {
   const { history, lazyViolation, reportedKeys, limitName } = findings;
   const order = compareOrdered(earlier.body.value, later.body.value);
   if (order !== undefined && order <= 0) return;
@@ -174,7 +164,7 @@ function checkOrder(findings: InvariantFindings, series: string, earlier: Claim,
     const why = `a bit flipped on ${nodeAt(history, flip)}'s disk (event ${flip}), so even a correct node may have lost a synced value`;
     return findings.unjudged(rule, 'precondition', why);
   }
-  if (!addIfAbsent(reportedKeys, `${rule} ${series}`)) return;
+  if (!addIfAbsent(reportedKeys, `${rule} ${seriesOf(later)}`)) return;
   lazyViolation(rule === 'malformed' ? rule : limitName({ rule, name: nameOfInvariantKey(later.body.key) }), () => {
     const [node, key] = [later.node, formatReported(later.body.key)];
     const [x, y] = formatDifference(earlier.body.value, later.body.value);

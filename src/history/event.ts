@@ -40,6 +40,7 @@ export const EVENT_KINDS = {
     'silent',
     'stalled',
     'warmed-up',
+    'episode',
     'skipped',
     'planned',
     'resharded',

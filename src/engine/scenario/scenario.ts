@@ -79,10 +79,12 @@ export type NodeRun =
 
 export interface ScenarioWorkload {
   clients: number;
-  /** The total over all clients, after the warm-up. Exactly one of `operations` and `duration` is set. */
+  /** The total over all clients, after the warm-up. Exactly one of `operations`, `duration` and `episodes` is set. */
   operations?: number;
   /** How long operations start after the warm-up. */
   duration?: number;
+  /** The times in the schedule at which episodes end, ascending. See drivers/episodes.ts. */
+  episodes?: number[];
   warmup?: number;
   /** Operations per second over all clients. If absent, the workload is a closed loop. */
   rate?: number;
@@ -105,6 +107,8 @@ export interface ScenarioWorkload {
    * of each cluster until it stops replying.
    */
   route: 'own' | 'any' | 'sticky';
+  /** Whether a client whose node is unavailable tries the others at once. */
+  redirect?: boolean;
   /** Reshards while the clients keep running: `after` ns from the end of the warm-up, or after that many operations. */
   reshard?: ReshardRequest & { at: { after: number } | { operations: number } };
 }
@@ -214,4 +218,6 @@ export interface ScenarioLimits {
   recovery?: number;
   /** How long the system may take to reply, to recover or to converge while no fault is active. */
   patience?: number;
+  /** How late a simulated member's timer may expire. By default it is drawn from the seed. */
+  timerSlack?: number;
 }

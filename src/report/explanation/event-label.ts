@@ -61,6 +61,7 @@ const RUN_LABELS = new Map([
   ['stop', 'stops'],
   ['settled', 'the system settles'],
   ['unsettled', 'the system does not settle'],
+  ['episode', 'an episode of faults begins,'],
   ['calm', 'the calm phase begins'],
   ['healed', 'all faults end'],
   ['catch-up', 'the wait for the replicas ends,'],

@@ -186,6 +186,12 @@ export interface PlannedFault {
   entry?: Record<string, unknown>;
 }
 
+/** A part of the schedule, in ns. It has the faults whose `at` or `since` lies within it, excluding `to`. */
+export interface Episode {
+  from: number;
+  to: number;
+}
+
 /**
  * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message, event or disk call.
  * `step` means that a scenario step begins the fault, at once or at the next match of `when`, and another may end it.

@@ -2,6 +2,7 @@ import type { EventLine } from '../../history/event.js';
 import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
 import type { TriggerParticipants } from '../faults/dynamic-targets.js';
 import {
+  type Episode,
   type FaultGenerator,
   type FaultStartContext,
   type FaultTargets,
@@ -40,8 +41,10 @@ export interface FaultInjectorPorts {
 }
 
 export interface FaultInjector extends FaultFilter {
-  /** Schedules the timed faults. Their start times are relative to this call. */
-  start(): void;
+  /** Starts the schedule, or continues it with an episode. */
+  start(episode?: Episode): void;
+  /** Ends an episode. Its faults with a duration run their course, and `then` is called once all are over. */
+  stop(then: () => void): void;
   /** Ends all faults and prevents new ones. */
   heal(): void;
   /** Adds a fault that is controlled by scenario steps. Its number must be new. */
@@ -59,6 +62,8 @@ export interface FaultInjector extends FaultFilter {
   /** Begins the faults that a call to a node's disk triggers. Calls before `start` do not count. */
   onDiskCall(node: string, call: DiskCall): void;
 }
+
+const WHOLE_SCHEDULE: Episode = { from: 0, to: Infinity };
 
 /** Begins and ends a scenario's faults as their triggers fire, and applies the active ones to messages. */
 export function createFaultInjector(
@@ -87,6 +92,8 @@ export function createFaultInjector(
   const slowFaults = createSlowFaults({ begun: scheduleEnd, ended: recorder.end });
   let generatedCount = 0;
   let isHealed = false;
+  /** Set by `stop`. */
+  let onAllOver: (() => void) | undefined;
 
   function resolveNode(name: string, participants: TriggerParticipants): string | undefined {
     if (nodes.has(name)) return name;
@@ -171,6 +178,13 @@ export function createFaultInjector(
     else recorder.end(plan);
     for (const action of actionsOf(plan, options, 'end')) ports.apply(action, false, false);
     ports.onFaultEnd();
+    reportIfAllOver();
+  }
+
+  function reportIfAllOver(): void {
+    if (onAllOver === undefined || active.size > 0) return;
+    slowFaults.whenSteady(onAllOver);
+    onAllOver = undefined;
   }
 
   function beginStep(plan: KeyedFault, aliases: NodeAliases): void {
@@ -202,16 +216,23 @@ export function createFaultInjector(
   return {
     onSend,
     onArrival,
-    start() {
-      const startTime = ports.now();
-      triggers.start();
+    start(episode = WHOLE_SCHEDULE) {
+      const startTime = ports.now() - episode.from;
+      triggers.start(episode);
       for (const plan of plans) {
         const { trigger } = plan;
-        if (!('at' in trigger)) continue;
+        if (!('at' in trigger) || trigger.at < episode.from || trigger.at >= episode.to) continue;
         // A fault at time 0 must be active before the first request is sent.
-        if (trigger.at === 0) begin(plan, false);
+        if (trigger.at === episode.from) begin(plan, false);
         else ports.schedule(startTime + trigger.at, () => begin(plan, false));
       }
+    },
+    stop(then) {
+      triggers.stop();
+      for (const plan of [...awaitingRole, ...postponed.keys()]) cancel(plan);
+      for (const plan of [...active.keys()]) if (plan.lasts === undefined) end(plan);
+      onAllOver = then;
+      reportIfAllOver();
     },
     heal() {
       isHealed = true;

@@ -1,13 +1,15 @@
 import type { TriggerParticipants } from '../faults/dynamic-targets.js';
-import { type FaultCondition, type MessageInfo, matchesEvent } from '../faults/fault.js';
+import { type Episode, type FaultCondition, type MessageInfo, matchesEvent } from '../faults/fault.js';
 import type { DiskCall } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
 import type { FaultDecider, KeyedFault } from './fault-decisions.js';
 
 /** Counts the matches of each fault's `when`, and begins the fault when its trigger fires. */
 export interface FaultTriggers {
-  /** Marks the start of the workload, from which `since` counts. */
-  start(): void;
+  /** Marks the start of the workload or of an episode, from which `since` counts. */
+  start(episode: Episode): void;
+  /** Marks the end of an episode, after which its triggers never fire. */
+  stop(): void;
   /** Faults whose step has run, and which wait for a match of their `when`. */
   readonly armed: Set<KeyedFault>;
   /** Faults that have been triggered, and wait for the `after` of their `when`. */
@@ -33,6 +35,7 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
   const armed = new Set<KeyedFault>();
   const postponed = new Map<KeyedFault, Timer>();
   let startTime: number | undefined;
+  let episode: Episode | undefined;
 
   /** Returns the pattern that would trigger the fault now. That of a step applies from that step until it has fired. */
   function pendingTrigger(plan: KeyedFault): FaultCondition | undefined {
@@ -42,6 +45,7 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
 
   function countMatch(plan: KeyedFault, { nth, since }: FaultCondition): boolean {
     if (since !== undefined && ports.now() < (startTime ?? Infinity) + since) return false;
+    if (episode !== undefined && ((since ?? 0) < episode.from || (since ?? 0) >= episode.to)) return false;
     const count = (matchCounts.get(plan) ?? 0) + 1;
     matchCounts.set(plan, count);
     return nth === undefined || nth === count;
@@ -62,8 +66,12 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     armed,
     postponed,
     fire,
-    start() {
-      startTime = ports.now();
+    start(next) {
+      episode = next;
+      startTime = ports.now() - next.from;
+    },
+    stop() {
+      episode = { from: 0, to: 0 };
     },
     matchMessage(plan, message) {
       const when = pendingTrigger(plan);

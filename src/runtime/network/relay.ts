@@ -1,7 +1,7 @@
 import type { ScopedRole } from '../../history/groups.js';
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
-import type { FaultTargets, MessageInfo, NodeAction, PlannedFault } from '../faults/fault.js';
+import type { Episode, FaultTargets, MessageInfo, NodeAction, PlannedFault } from '../faults/fault.js';
 import type { MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
@@ -68,8 +68,10 @@ export interface Relay
   dropRoles(node: string): void;
   /** Returns what happens to a TCP or UDP packet between two simulated machines. It may trigger faults. */
   decidePacket(packet: MessageInfo): MessageOutcome | undefined;
-  /** Schedules the timed faults. Their start times are relative to this call. */
-  startFaults(): void;
+  /** See FaultInjector.start. */
+  startFaults(episode?: Episode): void;
+  /** See FaultInjector.stop. */
+  stopFaults(then: () => void): void;
   /** Ends all faults and prevents new ones. */
   heal(): void;
   /** Returns true if no fault is active and no message with a long delay is in flight. */
@@ -185,6 +187,7 @@ export function createRelay(options: RelayOptions): Relay {
     },
     decidePacket: createPacketFaults(targetNodes, options, injector),
     startFaults: injector.start,
+    stopFaults: injector.stop,
     heal: injector.heal,
     step: injector.step,
     lastPlannedEnd: injector.lastPlannedEnd,

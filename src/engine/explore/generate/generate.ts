@@ -6,7 +6,7 @@ import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { AIMED_FAULTS } from './aimed-faults.js';
 import { BACKGROUNDS } from './backgrounds.js';
-import { createDraws, toDuration } from './draws.js';
+import { createDraws, type Draws, toDuration } from './draws.js';
 import { type FaultChoice, isAllowedFault, labelFaultKinds, listRemovedKinds, permissionsOf } from './fault-model.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty } from './ingredient.js';
 import {
@@ -14,6 +14,7 @@ import {
   drawLargeAmounts,
   drawWorkload,
   hasFinalRead,
+  type PeriodEntry,
   restrictSerialOperations,
   thinkTimeFor,
 } from './load.js';
@@ -46,7 +47,7 @@ function isContentionSeed({ profile }: ScenarioSpace, seed: number): boolean {
     : createDraws(seed, 'contention').chance(contention.share);
 }
 
-/** Generates a run with faults: possibly a prelude, then a storm of short faults, and then the calm phase. */
+/** Generates a run with faults: possibly a prelude, then one or several storms of short faults, and then the calm phase. */
 export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelude = false } = {}): Scenario {
   const { pilot, profile } = space;
   const { hasBaseDelay, stallShare = 0 } = profile.shape;
@@ -68,20 +69,24 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     ...fromStartup,
     ...(prelude && { earliest: prelude.end, start: prelude.end, end: prelude.end + length / 2 }),
   };
-  const storm = drawStorm(context, seed);
-  const faults = [...(prelude?.faults ?? []), ...storm.faults];
-  const bursts = drawBursts({ ...context, draw: createDraws(seed, 'bursts') }, storm.faults);
-  const periods = [...(prelude?.periods ?? []), ...bursts];
-  const duration = context.end + chooseRecoveryMs(space, scale);
+  const first = drawStorm(context, (purpose) => createDraws(seed, purpose));
+  const storms = [first, ...(first.faults.length > 0 ? drawLaterStorms(context, seed) : [])];
+  const faults = [prelude ?? [], storms].flat().flatMap((part) => part.faults);
+  const periods = [prelude ?? [], storms].flat().flatMap((part) => part.periods);
+  const ends = storms.map(({ end }) => end);
+  const duration = ends.pop()! + chooseRecoveryMs(space, scale);
+  const timing = profile.shape.episodes
+    ? { episodes: [...ends, duration].map(toDuration) }
+    : { duration: toDuration(duration) };
   // Only a patient client can show a missing reply, but it would spend the whole run waiting for a request that was lost.
   const isPatient = profile.failoverMessages.length === 0 && !faults.some(mayLoseRequests) && draw.chance(0.8);
   const timeout = isPatient ? undefined : Math.max(scale, profile.scaleMs) * draw.pick([2, 4]);
-  const names = [...(prelude ? [prelude.name] : []), ...storm.names, ...(bursts.length > 0 ? ['bursts'] : [])];
+  const names = [...new Set([...(prelude ? [prelude.name] : []), ...storms.flatMap((storm) => storm.names)])];
   return deriveScenario(pilot, setup.nodes, {
-    scenario: `${pilot.definition.name} with ${names.join(', ') || 'no faults'}`,
+    scenario: `${pilot.definition.name} with ${formatIngredients(names)}`,
     seed,
     config: setup.config,
-    workload: { ...workload, duration: toDuration(duration), ...(periods.length > 0 && { periods }) },
+    workload: { ...workload, ...timing, ...(periods.length > 0 && { periods }) },
     ...(hasBaseDelay && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
     ...(createDraws(seed, 'stalls').chance(stallShare) && { stalls: 'random' }),
@@ -89,20 +94,52 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   });
 }
 
-/** Returns how long the workload outlasts the storm. */
+function formatIngredients(names: readonly string[]): string {
+  const listed = names.slice(0, MAX_LISTED_INGREDIENTS).join(', ') || 'no faults';
+  return names.length > MAX_LISTED_INGREDIENTS ? `${listed} and ${names.length - MAX_LISTED_INGREDIENTS} more` : listed;
+}
+
+/** Returns how long the workload outlasts the last storm. An episode waits for the recovery by itself. */
 function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): number {
   if (!hasFinalRead(pilot) || isFragile(profile)) return scale * RECOVERY_LENGTH;
-  return Math.max(scale, Math.min(4 * scale, profile.shape.recoveryMs));
+  return profile.shape.episodes ? 0 : scale;
+}
+
+/** `end` is the time after which none of its faults begins. */
+interface Storm {
+  names: string[];
+  faults: FaultEntry[];
+  periods: PeriodEntry[];
+  end: number;
+}
+
+/** Draws the episodes after the first. Each has ingredients of its own. */
+function drawLaterStorms(first: FaultContext, seed: number): Storm[] {
+  const { scale, profile } = first;
+  const count = createDraws(seed, 'episodes').pick(profile.shape.episodes ?? [1]);
+  const storms: Storm[] = [];
+  for (let episode = 2; episode <= count; episode++) {
+    const drawsFor = (purpose: string) => createDraws(seed, `${purpose} in episode ${episode}`);
+    const [draw, start] = [drawsFor('plan'), (storms.at(-1) ?? first).end];
+    const end = start + drawStormLength(draw, scale, profile);
+    const storm = drawStorm({ ...first, draw, earliest: start, start, end, isLaterEpisode: true }, drawsFor);
+    // A trigger belongs to the episode that includes its `since`.
+    const faults = storm.faults.map((fault) =>
+      fault.when ? { ...fault, when: { since: toDuration(start), ...fault.when } } : fault,
+    );
+    storms.push({ ...storm, faults });
+  }
+  return storms;
 }
 
 /**
  * A storm has only a few ingredients, because faults hide each other: with all of them at once, the nodes get too little
  * done to go wrong.
  */
-function drawStorm(context: FaultContext, seed: number): { names: string[]; faults: FaultEntry[] } {
+function drawStorm(context: FaultContext, drawsFor: (purpose: string) => Draws): Storm {
   const { draw, profile, allows } = context;
   function prepare({ name, leaderlessName = name, create }: Ingredient, sparseness = 1) {
-    const all = create({ ...context, draw: createDraws(seed, name), sparseness });
+    const all = create({ ...context, draw: drawsFor(name), sparseness });
     const faults = all.filter((fault) => isAllowedFault(fault, context));
     const title = context.hasLeader ? name : leaderlessName;
     // An ingredient's name may describe the faults that were removed.
@@ -118,7 +155,10 @@ function drawStorm(context: FaultContext, seed: number): { names: string[]; faul
   const chosen = [...choose(BACKGROUNDS, outages.length > 0 ? BACKGROUND_COUNTS : [1, 2]), ...outages];
   const sparseness = Math.sqrt(outages.length) * (isFragile(profile) ? FRAGILE_SPARSENESS : 1);
   const parts = chosen.map((ingredient) => prepare(ingredient, sparseness));
-  return { names: [...new Set(parts.flatMap(({ names }) => names))], faults: parts.flatMap(({ faults }) => faults) };
+  const faults = parts.flatMap((part) => part.faults);
+  const periods = drawBursts({ ...context, draw: drawsFor('bursts') }, faults);
+  const names = [...parts.flatMap((part) => part.names), ...(periods.length > 0 ? ['bursts'] : [])];
+  return { names, faults, periods, end: context.end };
 }
 
 function mayLoseRequests(fault: FaultEntry): boolean {
@@ -212,6 +252,8 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
 }
 
 const CONTENTION_OPERATIONS = 200;
+/** A title has at most 200 characters. */
+const MAX_LISTED_INGREDIENTS = 7;
 const FRAGILE_SPARSENESS = 1.7;
 
 /** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */

@@ -28,6 +28,8 @@ export interface FaultContext extends FaultPermissions {
   earliest: number;
   start: number;
   end: number;
+  /** Set in all episodes but the first. Triggers count their matches from `start`, and not from the nodes' start. */
+  isLaterEpisode?: boolean;
   /** How much rarer than usual each outage must be, for the nodes to get something done. */
   sparseness: number;
   nodes: readonly string[];

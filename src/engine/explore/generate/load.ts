@@ -23,11 +23,12 @@ const READ_ONLY_CALM_SHARE = 0.3;
  * successor, so there are several per node.
  */
 export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, scale: number) {
-  const { operationsPerScale, longestScaleMs = Infinity, minClients, assumesFailover } = profile.shape.load;
+  const { operationsPerScale, longestScaleMs = Infinity, minClients, assumesFailover, redirects } = profile.shape.load;
   const perNode = draw.pick(profile.failoverMessages.length > 0 || assumesFailover ? [2, 3, 4] : [1, 2, 3]);
   const clients = setup.clients ?? Math.max(setup.nodes * perNode, minClients);
   const usual = draw.pick(operationsPerScale) * Math.max(1, scale / longestScaleMs);
-  const operations = usual * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
+  const redirect = redirects === true && profile.answeredShare < 1;
+  const operations = redirect ? usual : usual * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
   const weights = setup.mix ?? pilot.workload!.mix;
   return {
     clients,
@@ -35,6 +36,7 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
     mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
     ...(setup.amount && { amount: setup.amount }),
     route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
+    ...(redirect && { redirect }),
     calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
   };
 }
@@ -68,11 +70,11 @@ export function restrictSerialOperations(
 ): DrawnWorkload {
   if (serialOperations === undefined) return workload;
   // The calm phase sends requests to every node.
-  if (workload.clients === 1 && (workload.route === 'own' || !hasFaults)) return { ...workload, calm: 'reads' };
+  if (workload.clients === 1 && (workload.route === 'own' || !hasFaults)) return { ...workload, redirect: false, calm: 'reads' };
   const others = Object.entries(workload.mix).filter(([name]) => !serialOperations.includes(name));
   return others.length > 0
     ? { ...workload, mix: Object.fromEntries(others) }
-    : { ...workload, clients: 1, route: 'own', calm: 'reads' };
+    : { ...workload, clients: 1, route: 'own', redirect: false, calm: 'reads' };
 }
 
 export function hasFinalRead({ definition: { finalRead, spec } }: Scenario): boolean {

@@ -46,7 +46,8 @@ export const OUTAGES: readonly Ingredient[] = [
     create(context) {
       const { draw, scale, start, end, leaders, hop } = context;
       const { event, message } = draw.pick(context.elections);
-      const reigns = Array.from({ length: Math.ceil((end - start) / scale) }, (_, i) => leaders.length + i + 1);
+      const firstReigns = context.isLaterEpisode ? 0 : leaders.length;
+      const reigns = Array.from({ length: Math.ceil((end - start) / scale) }, (_, i) => firstReigns + i + 1);
       const share = draw.pick([0.6, 0.9]);
       // The deposed leader returns as soon as it has a successor, in time for the next election.
       const depose = (target: string) =>

@@ -10,8 +10,8 @@ export interface RunShape {
    * follows from the nodes' idle work.
    */
   storm: { min: number; choices?: number[]; maxMs?: number };
-  /** The workload outlasts the storm by one time scale, or by up to four if they fit into this many ms. */
-  recoveryMs: number;
+  /** The choices for the number of storms in a run, each an episode. By default there is one, and no episodes. */
+  episodes?: number[];
   /** The seeds that have concurrent requests instead of faults: a random share, or every nth. */
   contention: { share: number } | { every: number };
   /** The share of the storms that ask for stalls, as all runs of concurrent requests then do. By default no scenario mentions them. */
@@ -32,6 +32,8 @@ export interface RunShape {
     minClients: number;
     /** Whether the clients are those for nodes that fail over, even if no pilot has seen a failover. */
     assumesFailover: boolean;
+    /** Whether a refused request goes on to other nodes. Otherwise clients send more requests if some nodes refuse them. */
+    redirects?: boolean;
     /** The share of the runs whose amounts follow the initial balances, unless their setup has amounts. The default is 0. */
     largeAmountShare?: number;
   };
@@ -42,7 +44,6 @@ const STORM_LENGTHS = [12, 18, 24];
 export function shapeNodeRuns(pilot: Scenario): RunShape {
   return {
     storm: { min: 8, choices: STORM_LENGTHS },
-    recoveryMs: 0,
     contention: { share: hasStallableNodes(pilot) ? 0.4 : 0.03 },
     hasPreludes: true,
     hasBaseDelay: true,
@@ -56,7 +57,6 @@ export function shapeRealServerRuns(): RunShape {
     // The reaction time of servers is known only roughly, so outages must be both shorter and longer than it.
     scaleFactors: [0.5, 1, 1, 1.5],
     storm: { min: 5 },
-    recoveryMs: 0,
     contention: { share: 0.03 },
     hasPreludes: false,
     hasBaseDelay: false,
@@ -65,7 +65,7 @@ export function shapeRealServerRuns(): RunShape {
     // The faults of servers end only when they have recovered.
     patienceMs: 30_000,
     // In real time, a run costs its length and not its operations.
-    load: { operationsPerScale: [200, 400, 800], minClients: 6, assumesFailover: true, largeAmountShare: 0.6 },
+    load: { operationsPerScale: [200, 400, 800], minClients: 6, assumesFailover: true, redirects: true, largeAmountShare: 0.6 },
   };
 }
 
@@ -74,11 +74,10 @@ export function shapeSimulatedServerRuns(): RunShape {
   return {
     ...real,
     // Simulated servers take CPU time even to start and to recover, so a run should have many faults.
-    storm: { ...real.storm, choices: STORM_LENGTHS, maxMs: 12_000 },
-    // No pilot has shown whether servers get anything done under faults.
-    recoveryMs: 6000,
+    storm: { ...real.storm, choices: [8, 12], maxMs: 12_000 },
+    episodes: [3, 4, 5],
     // A search of servers has few seeds, and chance could leave it without any.
-    contention: { every: 4 },
+    contention: { every: 3 },
     stallShare: 0.1,
     // An operation costs several ms. So does idle time, so slow servers still get several per second.
     load: { ...real.load, operationsPerScale: [10, 20, 50], longestScaleMs: 3000 },

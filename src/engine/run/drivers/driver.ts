@@ -2,7 +2,7 @@ import type { ClientOperation } from '../../../runtime/clients/operation.js';
 import type { RunPlacement } from '../../../runtime/clients/placement.js';
 import type { ClientSession } from '../../../runtime/clients/session.js';
 import type { NodeAliases } from '../../../runtime/faults/aliases.js';
-import type { PlannedFault, WaitCondition } from '../../../runtime/faults/fault.js';
+import type { Episode, PlannedFault, WaitCondition } from '../../../runtime/faults/fault.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
 import type { Patience } from '../patience.js';
 import type { Resharder } from '../resharding/resharder.js';
@@ -58,6 +58,12 @@ export interface DriverContext extends WorkloadContext {
   /** Records that the driver gives up before its last operation. The run then cannot pass. */
   recordStuck(why: string): void;
   patience?: Patience | undefined;
+  /** Starts the faults of an episode. Those of a workload without episodes start with the driver. */
+  beginEpisode(episode: Episode): void;
+  /** Begins no more faults of the episode, and calls `then` once those that have begun are over. */
+  endEpisode(then: () => void): void;
+  /** Returns whether the run is already certain to fail. */
+  hasViolation(): boolean;
   /** Ends all faults for good, and calls `then` once they are over. */
   beginCalm(then: () => void): void;
   /** Records the end of the warm-up. */

@@ -1,3 +1,4 @@
+import { isUnavailableCode } from '../../../../checkers/analysis/recovery.js';
 import { isUpdate } from '../../../history/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../../runtime/clients/operation.js';
@@ -10,12 +11,22 @@ import { periodAt } from './periods.js';
 
 /** Generates the operations of a workload, and chooses the nodes to contact. */
 export interface RequestGenerator {
-  /** Returns a client's nth operation. Its name, accounts and amount depend only on the seed, the client and the ordinal. */
-  generate(client: string, clientIndex: number, ordinal: number): OperationRequest;
+  /**
+   * Returns a client's nth operation. Its name, accounts and amount depend only on the seed, the client, the ordinal and
+   * the period at `position`, which is the time in the schedule.
+   */
+  generate(client: string, clientIndex: number, ordinal: number, position?: number): OperationRequest;
   /** Returns a further operation of one kind for one node. If that kind can change the state, the operation tries to. */
   generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest;
   /** Call when an operation has completed, so that `route: sticky` can leave a node that did not reply. */
   observe(client: string, request: OperationRequest, completion: OperationCompletion): void;
+  /** With `redirect`, returns the operation that follows a refused one at once, unless all nodes have been `tried`. */
+  redirect(
+    client: { name: string; index: number },
+    request: OperationRequest,
+    completion: OperationCompletion,
+    tried: readonly string[],
+  ): OperationRequest | undefined;
 }
 
 type RequestTarget = Pick<OperationRequest, 'at' | 'name'>;
@@ -43,16 +54,24 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   const state = {};
   const indefinite = new Map<string, number>();
   let generated = 0;
+  /** For each kind of operation, the node that served it last. It is usually the leader. */
+  const servers = new Map<string, string>();
   const start = context.now();
 
-  function generate(client: string, clientIndex: number, ordinal: number, target?: RequestTarget): OperationRequest {
+  function generate(
+    client: string,
+    clientIndex: number,
+    ordinal: number,
+    position = context.now() - start,
+    target?: RequestTarget,
+  ): OperationRequest {
     const draw = (purpose: string) => keyedRandom(seed, purpose, client)(ordinal);
     const pickNode = (among: readonly string[]): string => {
       if (target !== undefined && among.includes(target.at)) return target.at;
       if (route === 'sticky') return contactIn(among);
       return among[(route === 'own' ? clientIndex : Math.floor(draw('route') * among.length)) % among.length]!;
     };
-    const period = periodAt(workload, context.now() - start);
+    const period = periodAt(workload, position);
     const drawArgument = period?.contend ? shareDraws(draw, seed, period.from) : draw;
     // Draws are keyed, so a transfer that samples its pair gets this node as the sender.
     const at = nodeSampler?.pair(drawArgument)[0] ?? pickNode(nodes);
@@ -85,20 +104,31 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     return route === 'sticky' ? { ...request, contacts } : request;
   }
 
+  function generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest {
+    for (let draws = 1; ; draws++) {
+      const request = generate(client, clientIndex, generated, undefined, target);
+      const { readOnly } = request.operation;
+      const isEmpty =
+        isUpdate({ do: target.name }, readOnly) && !isUpdate({ ...request.arguments, do: target.name }, readOnly);
+      if ((request.at === target.at && !isEmpty) || draws === MAX_DRAWS) return request;
+    }
+  }
+
   return {
     generate,
+    generateFor,
 
-    generateFor(client, clientIndex, target) {
-      for (let draws = 1; ; draws++) {
-        const request = generate(client, clientIndex, generated, target);
-        const { readOnly } = request.operation;
-        const isEmpty =
-          isUpdate({ do: target.name }, readOnly) && !isUpdate({ ...request.arguments, do: target.name }, readOnly);
-        if ((request.at === target.at && !isEmpty) || draws === MAX_DRAWS) return request;
-      }
+    // The operation gets new arguments, because checkers may need each written value to be unique.
+    redirect(client, { at, name }, { kind, errorCode, timedOut }, tried) {
+      if (!workload.redirect || kind === 'ok' || !(timedOut || isUnavailableCode(errorCode))) return undefined;
+      const inTurn = nodes.map((_, i) => nodes[(nodes.indexOf(at) + i) % nodes.length]!);
+      const next = [servers.get(name) ?? at, ...inTurn].find((node) => !tried.includes(node));
+      const request = next === undefined ? undefined : generateFor(client.name, client.index, { at: next, name });
+      return request?.at === next ? request : undefined;
     },
 
-    observe(client, { at, operation, arguments: args }, { kind, repliers = [] }) {
+    observe(client, { at, name, operation, arguments: args }, { kind, repliers = [] }) {
+      if (kind === 'ok') servers.set(name, at);
       if (kind === 'info') indefinite.set(client, (indefinite.get(client) ?? 0) + 1);
       if (route !== 'sticky') return;
       const contacted = [at, ...Object.keys(operation.contacts ?? {}).map((contact) => args[contact])];

@@ -1,12 +1,15 @@
+import type { OperationRequest } from '../../../runtime/clients/session.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { DriverContext, WorkloadContext } from './driver.js';
+import { type EpisodePorts, type RunningEpisodes, runEpisodes } from './episodes.js';
 import { createRandomPace, evenPace } from './pace.js';
 import { sampleThinkTime } from './periods.js';
 import { createRequestGenerator } from './requests.js';
 
 export type WorkloadPorts = WorkloadContext &
+  EpisodePorts &
   Pick<DriverContext, 'clients' | 'resharder' | 'recordWarmedUp' | 'recordSkipped' | 'isRealTime'>;
 
 export interface RunningWorkload {
@@ -31,8 +34,8 @@ interface WorkloadClient {
 const MIN_PAUSE = 1e6;
 
 /** Returns whether the clock decides which operations start. Such a workload records those that it skips. */
-export function isTimedWorkload({ rate, duration, warmup }: ScenarioWorkload): boolean {
-  return (rate ?? duration ?? warmup) !== undefined;
+export function isTimedWorkload({ rate, duration, warmup, episodes }: ScenarioWorkload): boolean {
+  return (rate ?? duration ?? warmup ?? episodes) !== undefined;
 }
 
 /**
@@ -51,7 +54,8 @@ export function runWorkload(
   const { rate, warmup = 0, duration = Infinity, operations = Infinity } = workload;
   const start = ports.now();
   const warmupEnd = start + warmup;
-  const end = warmupEnd + duration;
+  /** With episodes, it is known only when it has come. */
+  let end = warmupEnd + duration;
   /** The number of operations after the warm-up. It is infinite for a closed loop with a duration. */
   const total = rate === undefined ? operations : Math.min(operations, Math.ceil((duration * rate) / 1e9));
   const first = rate === undefined ? 0 : -Math.floor((warmup * rate) / 1e9);
@@ -73,8 +77,11 @@ export function runWorkload(
   let periodTimer: Timer | undefined;
   let isStopped = false;
   let resharding: 'pending' | 'running' | 'over' = workload.reshard === undefined ? 'over' : 'pending';
+  let episodes: RunningEpisodes | undefined;
   let reshardTimer: Timer | undefined;
   const reshardAt = workload.reshard?.at ?? { operations: Infinity };
+
+  const position = () => episodes?.position() ?? ports.now() - start;
 
   function startResharding(): void {
     if (resharding !== 'pending') return;
@@ -94,7 +101,7 @@ export function runWorkload(
   }
 
   function think(client: WorkloadClient, wasInstant: boolean): void {
-    const pause = sampleThinkTime(workload, ports.now() - start, () =>
+    const pause = sampleThinkTime(workload, position(), () =>
       keyedRandom(ports.seed, 'think', client.name)(client.ordinal),
     );
     const time = ports.now() + (pause === 0 && wasInstant && isTimedWorkload(workload) ? MIN_PAUSE : pause);
@@ -129,15 +136,24 @@ export function runWorkload(
 
   function perform(client: WorkloadClient, intended?: number): void {
     if ('operations' in reshardAt && period === 'measured' && next > reshardAt.operations) startResharding();
-    const request = requests.generate(client.name, client.index, client.ordinal++);
+    const request = requests.generate(client.name, client.index, client.ordinal++, position());
+    send(client, intended === undefined ? request : { ...request, intended }, []);
+  }
+
+  /** The nodes in `refusers` have turned the operation away before. */
+  function send(client: WorkloadClient, request: OperationRequest, refusers: readonly string[]): void {
     const started = { time: ports.now(), period };
     busy++;
     ports.clients
       .get(client.name)!
-      .perform(intended === undefined ? request : { ...request, intended }, (completion) => {
+      .perform(request, (completion) => {
         busy--;
         if (completion !== undefined) {
           requests.observe(client.name, request, completion);
+          episodes?.observe(request, completion, started.time);
+          const tried = [...refusers, request.at];
+          const again = period === 'over' ? undefined : requests.redirect(client, request, completion, tried);
+          if (again !== undefined) return send(client, again, tried);
           onFree(client, ports.now() === started.time);
           // A real timer takes at least 1 ms, which would keep a few clients from working off a backlog.
           if (rate !== undefined && ports.isRealTime) startDue();
@@ -205,6 +221,7 @@ export function runWorkload(
     if (!isTimedWorkload(workload) || isStopped) return undefined;
     const seconds = (from: number, length: number) =>
       `${Math.floor(Math.min(ports.now() - from, length) / 1e9)} of ${length / 1e9} s`;
+    if (episodes !== undefined) return episodes.stage();
     if (period === 'warm-up') return `warm-up: ${seconds(start, warmup)}`;
     return end === Infinity ? `${next} of ${total} started` : seconds(warmupEnd, duration);
   }
@@ -212,6 +229,11 @@ export function runWorkload(
   if (period === 'warm-up') periodTimer = ports.schedule(warmupEnd, endWarmup);
   else awaitEnd();
   if ('after' in reshardAt) reshardTimer = ports.schedule(warmupEnd + reshardAt.after, startResharding);
+  if (workload.episodes !== undefined)
+    episodes = runEpisodes(workload, ports, () => {
+      end = ports.now();
+      awaitEnd();
+    });
   const { size } = ports.clients;
   for (const [index, name] of [...ports.clients.keys()].entries())
     onFree({ name, index, ordinal: 0, quota: Math.ceil((operations - index) / size) });

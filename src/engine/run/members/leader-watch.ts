@@ -7,6 +7,8 @@ export interface LeaderWatch {
   /** Notes a member's `lead` or `resign` event. The latest `lead` wins. */
   claim(member: string, isLeader: boolean): void;
   isKnown(): boolean;
+  /** Returns whether no leader is known, or a fault may be about to depose it. */
+  isInDoubt(): boolean;
   /** Reports a change since the last report as local events, so that faults can use it. */
   report(): void;
 }
@@ -14,6 +16,7 @@ export interface LeaderWatch {
 export interface LeaderWatchPorts {
   call: AdapterCalls['call'];
   isRunning(member: string): boolean;
+  isImpaired(member: string, peers: readonly string[]): boolean;
   report(member: string, kind: 'lead' | 'resign'): void;
   abort(problem: string): void;
 }
@@ -47,6 +50,12 @@ export function createLeaderWatch(
       else if (named === member) named = undefined;
     },
     isKnown: () => named !== undefined,
+    isInDoubt: () =>
+      named === undefined ||
+      ports.isImpaired(
+        named,
+        members.filter((member) => member !== named),
+      ),
     report() {
       // The answer may be older than a crash.
       if (named !== undefined && !ports.isRunning(named)) named = undefined;

@@ -1,3 +1,4 @@
+import { predatesRevision } from '../../../history/header.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import { ADAPTER_LOAD_TIMEOUT } from '../../../runtime/members/api/adapter-protocol.js';
@@ -8,7 +9,7 @@ import type { RunContext } from '../runner/run-context.js';
 import { createAdapterCalls } from './adapter-calls.js';
 import { createEventOrder } from './event-order.js';
 import { createEventTiming, type EventTiming } from './event-timing.js';
-import { createLeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
+import { createLeaderWatch, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { createMemberReadiness } from './readiness.js';
@@ -38,6 +39,12 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
 
 const EVENT_INTERVAL = 50e6;
 const WATCH_INTERVAL = 200e6;
+/**
+ * Asking costs as much as several operations, so a simulation asks only in one interval of this many while no fault threatens
+ * the leader. That does not depend on the faults still to come, so a run stays the same when the shrinker removes them.
+ */
+const INTERVALS_PER_ROUTINE_CHECK = 10;
+const INTERVALS_AFTER_CHANGE = 2;
 
 export function createMemberSupervisor(
   run: RunContext,
@@ -54,6 +61,8 @@ export function createMemberSupervisor(
   let isWatching = false;
   let hasExit = false;
   let hasReviewed = false;
+  /** When a fault last began or ended. */
+  let changedAt = 0;
 
   const isOver = () => !isPhaseBefore(run.phase(), 'stopping');
   const after = (delay: number, action: () => void) =>
@@ -70,7 +79,13 @@ export function createMemberSupervisor(
     readiness.whenListening(...args),
   );
   const { shards } = run.header.spec.members!;
-  const watchPorts = { call: adapter.call, isRunning: states.isRunning, report, abort: run.abort };
+  const watchPorts: LeaderWatchPorts = {
+    call: adapter.call,
+    isRunning: states.isRunning,
+    isImpaired: (member, peers) => faults.isImpaired(member, peers),
+    report,
+    abort: run.abort,
+  };
   const leaders = shards
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
     : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
@@ -105,6 +120,7 @@ export function createMemberSupervisor(
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
   const isRealTime = run.host.kind !== 'sim';
+  const alwaysAsks = isRealTime || predatesRevision(run.scenario, 4);
   const readEvents = createMemberEventReader({
     earliestOf: timing.earliestOf,
     ...(isRealTime && { order: createEventOrder(run.header) }),
@@ -138,6 +154,20 @@ export function createMemberSupervisor(
     after(WATCH_INTERVAL, keepPolling);
   }
 
+  function keepWatching(leader: LeaderWatch): void {
+    leader.report();
+    if (hooks.leader) after(WATCH_INTERVAL, () => askIfDue(leader, 1));
+    else after(EVENT_INTERVAL, () => keepWatching(leader));
+  }
+
+  function askIfDue(leader: LeaderWatch, intervals: number): void {
+    // A member that returns from a fault may force an election.
+    const hasJustChanged = now() - changedAt <= INTERVALS_AFTER_CHANGE * WATCH_INTERVAL;
+    if (alwaysAsks || hasJustChanged || leader.isInDoubt() || intervals === INTERVALS_PER_ROUTINE_CHECK)
+      leader.ask(() => keepWatching(leader));
+    else after(WATCH_INTERVAL, () => askIfDue(leader, intervals + 1));
+  }
+
   function startServers(needsLeader: boolean, then: () => void): void {
     states.startAll();
     keepReadingEvents();
@@ -164,6 +194,7 @@ export function createMemberSupervisor(
 
   /** The injector applies a fault's actions after this call, so the wait for them begins a moment later. */
   function whenChanged(then: () => void): void {
+    changedAt = now();
     after(0, () => {
       pollEvents();
       for (const leader of leaders) leader.report();
@@ -201,14 +232,7 @@ export function createMemberSupervisor(
     },
     watchLeaders() {
       isWatching = true;
-      for (const leader of leaders) {
-        const watch = () => {
-          leader.report();
-          if (hooks.leader) after(WATCH_INTERVAL, () => leader.ask(watch));
-          else after(EVENT_INTERVAL, watch);
-        };
-        watch();
-      }
+      for (const leader of leaders) keepWatching(leader);
     },
     stalled: timing.stalled,
     beforeReply() {

@@ -1,4 +1,5 @@
 import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
+import { FAULT_KINDS } from '../../../history/fault-kinds.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { MemberFault } from '../../../runtime/members/api/members.js';
@@ -9,6 +10,8 @@ import type { MemberReadiness } from './readiness.js';
 export interface RecoveryTracker extends MemberFaults {
   /** Returns whether a fault is active, or has ended but waits for the cluster to recover. */
   isDisturbed(): boolean;
+  /** Returns whether an active fault acts on a member, or cuts it off from most of its `peers`. */
+  isImpaired(member: string, peers: readonly string[]): boolean;
 }
 
 interface RecoveryTrackerPorts extends Pick<MemberReadiness, 'noteListeners' | 'waitForRecovery'> {
@@ -46,6 +49,11 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
 
   return {
     isDisturbed: () => active.size + recovering > 0,
+    isImpaired(member, peers) {
+      const cut = [...active].flatMap(({ channels }) => channels.filter((ends) => ends.includes(member)).flat());
+      const isCutOff = 2 * peers.filter((peer) => cut.includes(peer)).length > peers.length;
+      return isCutOff || [...active].some(({ kind, members }) => FAULT_KINDS[kind].isOutage && members.includes(member));
+    },
     begin(fault, onBegun) {
       const finishMeasuring = host.measure?.(fault);
       ports.noteListeners();

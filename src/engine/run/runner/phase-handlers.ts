@@ -11,7 +11,6 @@ import { superviseProgram } from '../program/supervise-program.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { createRoundReader } from './agreed-reads.js';
-import type { CatchUpWait } from './catch-up-wait.js';
 import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
 import type { RunComponents } from './dispatch.js';
 import {
@@ -21,6 +20,7 @@ import {
   type NodeLiveness,
   runFinalReads,
 } from './final-reads.js';
+import type { InvariantWatch } from './invariant-watch.js';
 import type { RunPhase } from './phase.js';
 import { readInRounds } from './read-in-rounds.js';
 import type { RunContext } from './run-context.js';
@@ -33,7 +33,7 @@ export interface ActiveRun {
   readonly components: RunComponents;
   readonly driver: ClientDriver;
   readonly recorder: Recorder;
-  readonly catchUp: CatchUpWait;
+  readonly invariants: InvariantWatch;
   /** Whether the driver has called `done`. */
   isDriverDone: boolean;
   /** Whether the system settled. It is written to the history's seal. */
@@ -72,7 +72,7 @@ const working: PhaseHandler = {
   enter(active) {
     active.components.members?.watchLeaders();
     if (skipIfUnsupported(active)) return;
-    active.components.relay.startFaults();
+    if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
     active.driver.start(createDriverContext(active), () => {
       active.isDriverDone = true;
       awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
@@ -115,7 +115,7 @@ const settling: PhaseHandler = {
     const { members, supervisor } = active.components;
     const listRunning = members?.listRunning ?? (() => run.header.nodes.filter(supervisor.isAlive));
     endFaults(active, 'healed', () =>
-      active.catchUp.wait(run, listRunning, () => {
+      active.invariants.awaitCatchUp(run, listRunning, () => {
         const { recovery } = run.scenario.limits;
         if (recovery === undefined) settle(active);
         else run.scheduleTimeout(run.host.now() + recovery, () => settle(active));
@@ -313,6 +313,14 @@ function createDriverContext(active: ActiveRun): DriverContext {
     },
     recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
     patience: patienceOf(run.scenario),
+    beginEpisode(episode) {
+      run.record({ v: 'run', k: 'episode', body: JSON.stringify(episode) });
+      components.relay.startFaults(episode);
+    },
+    endEpisode(then) {
+      if (run.phase() === 'working') components.relay.stopFaults(() => run.phase() === 'working' && then());
+    },
+    hasViolation: active.invariants.hasViolation,
     beginCalm: (then) => endFaults(active, 'calm', then),
     recordWarmedUp: () => void run.record({ v: 'run', k: 'warmed-up' }),
     recordSkipped: (operations, why) =>

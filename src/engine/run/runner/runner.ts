@@ -8,9 +8,9 @@ import type { System } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { ClientDriver } from '../drivers/driver.js';
 import { createTimeoutScheduler } from '../timeouts.js';
-import { createCatchUpWait } from './catch-up-wait.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
+import { createInvariantWatch } from './invariant-watch.js';
 import { createMemberRoleFollower } from './member-roles.js';
 import { isPhaseBefore, type RunPhase } from './phase.js';
 import { type ActiveRun, PHASE_HANDLERS } from './phase-handlers.js';
@@ -74,7 +74,7 @@ export function createRunner(options: RunnerOptions): Runner {
       host.schedule(host.now(), () => abort(error.message));
     });
     recorder.flush();
-    const catchUp = createCatchUpWait();
+    const invariants = createInvariantWatch(header.spec, scenario.workload?.episodes !== undefined);
     // A fault that the event triggers must not act while the members' events are being read.
     const followRoles = createMemberRoleFollower(header.spec.roles, (action) =>
       host.schedule(host.now(), () => isPhaseBefore(phase, 'stopping') && action(components.relay)),
@@ -90,7 +90,7 @@ export function createRunner(options: RunnerOptions): Runner {
       record(event) {
         if (phase === 'finished') return -1;
         const row = recorder.record(event);
-        catchUp.observe(event, row);
+        invariants.observe(event, row);
         followRoles(event);
         return row;
       },
@@ -108,7 +108,7 @@ export function createRunner(options: RunnerOptions): Runner {
       components,
       driver,
       recorder,
-      catchUp,
+      invariants,
       isDriverDone: false,
       isSettled: false,
       hasTimedOut: false,

@@ -250,7 +250,7 @@ function resolveLimits(
     quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
     settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle, patience ?? 0),
   };
-  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery' | 'patience'>): number => {
+  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery' | 'patience' | 'timerSlack'>): number => {
     if (raw[name] === undefined) return defaults[name];
     return resolvePositiveDuration(document, ['limits', name], raw[name]);
   };
@@ -265,8 +265,9 @@ function resolveLimits(
     const message = `settle is too short: nodes of this system can stay idle for ${maxIdleMs} ms and then continue`;
     document.report({ path: ['limits', 'settle'], message, expected: 'a longer duration, or an explicit "quiet"' });
   }
-  if (raw.recovery === undefined) return limits;
-  return { ...limits, recovery: resolveDuration(document, ['limits', 'recovery'], raw.recovery) };
+  const optional = (name: 'recovery' | 'timerSlack') =>
+    raw[name] !== undefined && { [name]: resolveDuration(document, ['limits', name], raw[name]) };
+  return { ...limits, ...optional('recovery'), ...optional('timerSlack') };
 }
 
 function resolvePatience(document: ScenarioDocument, raw: unknown): number | undefined {

@@ -14,9 +14,10 @@ type Share = number | string;
 /** A `workload` that matches its schema. */
 interface WorkloadFields
   extends Partial<
-    Pick<ScenarioWorkload, 'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm'>
+    Pick<ScenarioWorkload, 'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm' | 'redirect'>
   > {
   duration?: string;
+  episodes?: string[];
   warmup?: string;
   think?: unknown;
   periods?: { at: string; for: string; think?: unknown; contend?: boolean }[];
@@ -39,6 +40,9 @@ type AnySystem = System<any>;
 /** Keys that exclude each other, with the reason. */
 const CONFLICTS = [
   ['operations', 'duration', 'each of them says when the workload ends'],
+  ['operations', 'episodes', 'each of them says when the workload ends'],
+  ['duration', 'episodes', 'each of them says when the workload ends'],
+  ...(['rate', 'warmup', 'reshard'] as const).map((key) => [key, 'episodes', 'episodes have no fixed length'] as const),
   ['mix', 'reads', 'each of them says which operations to run'],
   ['rate', 'think', 'each of them says when an operation starts'],
   ['rate', 'periods', 'each of them says when an operation starts'],
@@ -86,6 +90,7 @@ export function resolveWorkload(
     think: resolveSpan(document, ['workload', 'think'], raw.think),
     route: raw.route ?? (isBenchmark && system?.groups !== undefined ? 'sticky' : 'own'),
     ...(raw.periods && { periods: resolvePeriods(document, raw.periods) }),
+    ...(raw.redirect && { redirect: true }),
     ...(raw.calm && { calm: raw.calm }),
   };
   if ((raw.keys ?? raw.crossShard) !== undefined) workload.keys = resolveKeys(document, raw.keys);
@@ -169,8 +174,8 @@ function checkUnshardedKeys(
 
 function resolveTiming(
   document: ScenarioDocument,
-  { operations = 100, duration, warmup, rate, pace }: WorkloadFields,
-): Pick<ScenarioWorkload, 'operations' | 'duration' | 'warmup' | 'rate' | 'pace'> {
+  { operations = 100, duration, episodes, warmup, rate, pace }: WorkloadFields,
+): Pick<ScenarioWorkload, 'operations' | 'duration' | 'episodes' | 'warmup' | 'rate' | 'pace'> {
   if (pace !== undefined && rate === undefined)
     document.report({
       path: ['workload', 'pace'],
@@ -178,6 +183,7 @@ function resolveTiming(
       message: 'the workload has a pace but no rate',
       expected: 'a rate, or think for a closed loop',
     });
+  if (episodes !== undefined) return { episodes: resolveEpisodes(document, episodes) };
   const timing = {
     ...(duration === undefined
       ? { operations }
@@ -190,6 +196,19 @@ function resolveTiming(
   if (seconds + (timing.warmup ?? 0) / 1e9 > MAX_SECONDS)
     document.report({ path: ['workload'], message: 'the workload takes too long', expected: 'at most 100 days' });
   return timing;
+}
+
+function resolveEpisodes(document: ScenarioDocument, episodes: readonly string[]): number[] {
+  const pathOf = (index: number) => ['workload', 'episodes', index];
+  const ends = episodes.map((end, i) => resolvePositiveDuration(document, pathOf(i), end));
+  const early = ends.findIndex((end, i) => end <= ends[i - 1]!);
+  if (early > 0 && document.isValid(pathOf(early)))
+    document.report({
+      path: pathOf(early),
+      message: `an episode ends at ${episodes[early]}, but the one before it lasts until ${episodes[early - 1]}`,
+      expected: 'ascending times from the start of the workload, such as [5s, 10s, 15s]',
+    });
+  return ends;
 }
 
 function resolveMix(document: ScenarioDocument, raw: WorkloadFields, system: AnySystem): Record<string, number> {

@@ -61,6 +61,11 @@ export function limitsSchema(duration: GrammarSchema, description: string): Gram
           ...duration,
           description: 'The maximum time that a node may take to reply to init. Default: 10s.',
         },
+        timerSlack: {
+          ...duration,
+          description:
+            'How late a timer of a simulated member may expire, so that several share a step. With 0ms, timers are exact. Default: 0ms or 8ms, depending on the seed.',
+        },
       },
       [],
       description,

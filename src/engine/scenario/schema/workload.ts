@@ -109,6 +109,15 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
         ...schemaRef('duration'),
         description: 'How long to run after the warm-up, instead of `operations`.',
       },
+      episodes: {
+        description:
+          'The times at which episodes end, instead of `duration`. At each, the schedule of faults and periods stands still until the system serves requests again. If it does not, or if an invariant has been violated, the workload ends.',
+        type: 'array',
+        minItems: 1,
+        maxItems: 100,
+        items: schemaRef('duration'),
+        examples: ['[5s, 10s, 15s]'],
+      },
       warmup: {
         ...schemaRef('duration'),
         description: 'How long to run first. These operations are checked, but benchmarks do not measure them.',
@@ -159,6 +168,12 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
         description:
           'own: client i always uses node i. any: each operation goes to a random node. sticky: all clients use one node of each cluster until it stops replying. Default: sticky in a sharded system if the workload has duration, warmup, rate, reads, crossShard or keys, and otherwise own.',
         enum: ['own', 'any', 'sticky'],
+      },
+      redirect: {
+        description:
+          'If a node is unavailable or does not reply, the client sends an operation of the same kind to the node that last served one, and then to the others.',
+        type: 'boolean',
+        default: false,
       },
       reshard,
     },

@@ -1,37 +1,55 @@
+import { createViolationDetector } from '../../../../checkers/invariants/conflicts.js';
 import {
   addConvergingValue,
   type ConvergingValues,
   findLaggards,
 } from '../../../../checkers/invariants/convergence.js';
+import { type InvariantClaim, isInvariantKind } from '../../../../checkers/invariants/events.js';
 import type { NewEvent } from '../../../history/event.js';
+import type { SystemSpec } from '../../../history/header.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { lazyJsonText } from '../../../history/json/lazy-json.js';
 import type { RunContext } from './run-context.js';
 
-/** Follows the `monotonic` values with `converges`, so that a run can wait for its replicas to catch up. */
-export interface CatchUpWait {
+/** Follows the invariants that nodes and members report, so that a run can stop early or wait for its replicas. */
+export interface InvariantWatch {
   observe(event: NewEvent, row: number): void;
-  /** Waits until every running node has the highest values so far, or has stood still for `limits.patience`. */
-  wait(run: RunContext, listRunning: () => string[], then: () => void): void;
+  /** Returns whether an invariant was violated or a member has exited. It only saves time: the checkers give the verdict. */
+  hasViolation(): boolean;
+  /**
+   * Waits until every running node has the highest `monotonic` values with `converges` so far, or has stood still for
+   * `limits.patience`.
+   */
+  awaitCatchUp(run: RunContext, listRunning: () => string[], then: () => void): void;
 }
 
 /** A node that keeps working off its backlog is awaited for this many times `limits.patience`. */
 const MAX_PATIENT_WAITS = 100;
 
-export function createCatchUpWait(): CatchUpWait {
+/** Reading every report takes time, so only a run that can stop early `detectsViolations`. */
+export function createInvariantWatch(spec: SystemSpec, detectsViolations: boolean): InvariantWatch {
   const values: ConvergingValues = new Map();
+  const violates = createViolationDetector();
+  let hasViolation = false;
+
+  function addClaim(kind: string, claim: InvariantClaim): void {
+    if (kind === 'monotonic' && 'converges' in claim.body) addConvergingValue(values, claim);
+    hasViolation ||= detectsViolations && isInvariantKind(spec, kind) && violates(kind, claim);
+  }
 
   return {
     observe({ v, k, node, life, body }, row) {
-      if (!(v === 'node' && k === 'monotonic') && k !== 'member-event') return;
+      hasViolation ||= k === 'member-exit';
+      if (v === 'node' ? !(detectsViolations || k === 'monotonic') : k !== 'member-event') return;
       const text = textOf(body);
-      if (!text.includes('"converges"')) return;
-      const fields = Object(parseExactJson(text));
-      if (v === 'node') addConvergingValue(values, { row, node: node!, life: life!, body: fields });
-      else if (fields.event?.kind === 'monotonic')
-        addConvergingValue(values, { row, node: fields.member, life: fields.life, body: fields.event });
+      if (!detectsViolations && !text.includes('"converges"')) return;
+      const fields = Object(parseExactJson(text || '{}'));
+      if (v === 'node') addClaim(k, { row, node: node!, life: life!, body: fields });
+      else if (fields.event !== undefined)
+        addClaim(fields.event.kind, { row, node: fields.member, life: fields.life, body: fields.event });
     },
-    wait({ host, header, scenario: { limits }, record, phase }, listRunning, then) {
+    hasViolation: () => hasViolation,
+    awaitCatchUp({ host, header, scenario: { limits }, record, phase }, listRunning, then) {
       if (values.size === 0) return then();
       const targets = new Map([...values].map(([key, byNode]) => [key, new Map(byNode)]));
       const patience = limits.patience ?? limits.settle;

@@ -1,0 +1,83 @@
+import { isUpdate } from '../../../history/updates.js';
+import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import type { ScenarioWorkload } from '../../scenario/scenario.js';
+import type { DriverContext } from './driver.js';
+
+export type EpisodePorts = Pick<
+  DriverContext,
+  'now' | 'schedule' | 'operations' | 'patience' | 'beginEpisode' | 'endEpisode' | 'hasViolation'
+>;
+
+/**
+ * Runs a workload's episodes one after another. The schedule of faults and periods stands still at the end of each, until
+ * the system serves requests again. Faults are cheapest while it is down, but they find nothing then.
+ */
+export interface RunningEpisodes {
+  /** Returns the position in the schedule, in ns. */
+  position(): number;
+  /** Call when an operation that began at the time `since` has completed. */
+  observe(request: OperationRequest, completion: OperationCompletion, since: number): void;
+  stage(): string;
+}
+
+/** Episodes begin at whole milliseconds, so that the times of a shrunk scenario are readable. */
+const TIME_UNIT = 1e6;
+
+/** Calls `done` after the last episode, or after one that has violated an invariant or that the system has not recovered from. */
+export function runEpisodes(
+  { episodes: ends = [], mix }: ScenarioWorkload,
+  ports: EpisodePorts,
+  done: () => void,
+): RunningEpisodes {
+  const start = ports.now();
+  const updates = Object.keys(mix).filter(
+    (name) => mix[name]! > 0 && isUpdate({ do: name }, ports.operations[name]!.readOnly),
+  );
+  const contacted = new Set<string>();
+  let index = 0;
+  /** The time at which the schedule would have begun, had it never stood still. */
+  let origin = start;
+  /** Set between the end of an episode's faults and the recovery from them. */
+  let recovery: { since: number; unanswered: Set<string>; isServed: boolean; finish(): void } | undefined;
+
+  function begin(): void {
+    const [from, to] = [ends[index - 1] ?? 0, ends[index]!];
+    origin = ports.now() - from;
+    ports.beginEpisode({ from, to });
+    ports.schedule(origin + to, () => ports.endEpisode(() => awaitRecovery(to - from)));
+  }
+
+  function awaitRecovery(limit: number): void {
+    if (ports.hasViolation()) return done();
+    const timeout = ports.schedule(ports.now() + limit, () => {
+      recovery = undefined;
+      done();
+    });
+    const unanswered = new Set(ports.patience?.needsEveryNode === false ? [] : contacted);
+    recovery = { since: ports.now(), unanswered, isServed: false, finish };
+    function finish(): void {
+      timeout.cancel();
+      recovery = undefined;
+      ports.schedule(start + (Math.floor((ports.now() - start) / TIME_UNIT) + 1) * TIME_UNIT, () => {
+        if (index + 1 === ends.length || ports.hasViolation()) return done();
+        index++;
+        begin();
+      });
+    }
+  }
+
+  begin();
+  return {
+    position: () => Math.min(ports.now() - origin, ends[index]! - 1),
+    stage: () => `episode ${index + 1} of ${ends.length}`,
+    observe({ at, name }, { kind }, since) {
+      // A node may answer reads from its own state, whether or not it has recovered.
+      if (updates.length > 0 && !updates.includes(name)) return;
+      contacted.add(at);
+      if (recovery === undefined || since < recovery.since || kind === 'info') return;
+      recovery.unanswered.delete(at);
+      recovery.isServed ||= kind === 'ok';
+      if (recovery.isServed && recovery.unanswered.size === 0) recovery.finish();
+    },
+  };
+}
