@@ -17,7 +17,7 @@ Outcome get_random(Thread *thread, const long *args) {
 
 Outcome get_system_info(Thread *thread, const long *args) {
   static struct sysinfo info = {.totalram = MEMORY_SIZE, .freeram = MEMORY_SIZE / 2, .procs = 1, .mem_unit = 1};
-  info.uptime = shared->now / SECOND;
+  info.uptime = read_clock(shared, CLOCK_MONOTONIC) / SECOND;
   return FINISH_WITH(thread, args[0], info);
 }
 

@@ -36,6 +36,7 @@ Outcome serve_call(Thread *thread) {
     return PARKED;
   }
   if (outcome == RUN) reenter_call(thread);
+  else if (is_recording && !thread->progress.is_at_exit) record_call(thread, thread->call, (long)thread->registers.rax);
   unwatch_all(thread);
   thread->progress.is_open = false;
   thread->progress.futex = 0;

@@ -26,6 +26,8 @@ typedef struct Inode {
 
 // inodes.c
 Inode *inode_at(dev_t device, ino_t number);
+// Continues the numbers at a fixed one, whichever files have been seen.
+void skip_inode_numbers(void);
 // Returns NULL for an invalid descriptor. A stored file gets its handle when it is first seen.
 Inode *identify(int fd, struct stat *status);
 // The same for a file that may be new, and have the number of a removed one.

@@ -3,7 +3,13 @@
 
 #include "files/files.h"
 
+// A start-up makes too few calls to see this many files.
+enum { FIRST_NUMBER_AFTER_STARTUP = 100000 };
+
 Inode *changed_inodes;
+static int last_inode_number;
+
+void skip_inode_numbers(void) { last_inode_number = FIRST_NUMBER_AFTER_STARTUP; }
 
 static int compare_inodes(const void *a, const void *b) {
   const Inode *first = a;
@@ -14,12 +20,11 @@ static int compare_inodes(const void *a, const void *b) {
 
 Inode *inode_at(dev_t device, ino_t number) {
   static void *tree;
-  static int count;
   Inode key = {.device = device, .real_number = number};
   Inode **found = tfind(&key, &tree, compare_inodes);
   if (found) return *found;
   Inode *inode = memcpy(allocate(sizeof key), &key, sizeof key);
-  inode->number = ++count;
+  inode->number = ++last_inode_number;
   if (!tsearch(inode, &tree, compare_inodes)) refuse("internal", "tsearch: %m");
   return inode;
 }

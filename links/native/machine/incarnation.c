@@ -28,7 +28,7 @@ static void make_switches_cheap(void) {
 
 static void boot(const Frame *start, int vdso) {
   parse_settings(start);
-  seed_randomness(settings.seed);
+  seed_randomness(settings.has_startup ? settings.startup_seed : settings.seed);
   make_switches_cheap();
   start_scheduler();
   mount_file_systems();
@@ -85,6 +85,19 @@ static void settle(void) {
   recheck_waiting_threads();
 }
 
+// Nothing outside the machine takes part in a start-up. It ends early if the program waits for long.
+static void run_startup(void) {
+  begin_startup();
+  while (startup_phase == STARTING && exit_code < 0) {
+    if (run_some_thread()) continue;
+    recheck_waiting_threads();
+    if (run_some_thread()) continue;
+    if (earliest_wake_time() > shared->now + RUN_AHEAD) break;
+    shared->now = earliest_wake_time();
+  }
+  if (exit_code < 0) end_startup();
+}
+
 // Returns the time at which the machine must run again.
 static long run_step(long started_at) {
   bool is_settled = false;
@@ -136,6 +149,7 @@ bool serve_incarnation(int vdso) {
       if (equals(word, "start")) boot(&frame, vdso);
       last_frame_at = 0;
       apply_input(&frame);
+      if (equals(word, "start") && settings.has_startup) run_startup();
       next = run_step(parse_number(frame.words[1]));
       if (last_frame_at != 0) send_frame("done %ld", last_frame_at);
     }

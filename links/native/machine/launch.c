@@ -40,11 +40,18 @@ static _Noreturn void become_program(const int stdio[3]) {
   _exit(127);
 }
 
-// Programs take their process ID for a random seed or a unique name. On a kernel without this file, it is always 2.
-static void choose_first_pid(void) {
+#define LAST_PID_FILE "/proc/sys/kernel/ns_last_pid"
+
+void set_last_pid(long pid) {
   char text[24];
-  snprintf(text, sizeof text, "%ld", 10000 + choose(10000));
-  write_file("/proc/sys/kernel/ns_last_pid", text);
+  snprintf(text, sizeof text, "%ld", pid);
+  write_file(LAST_PID_FILE, text);
+}
+
+long read_last_pid(void) {
+  char text[24] = "";
+  SCOPED_FD file = open(LAST_PID_FILE, O_RDONLY);
+  return file >= 0 && read(file, text, sizeof text - 1) > 0 ? parse_number(text) : 0;
 }
 
 static int create_output_pipe(const char *frame) {
@@ -73,7 +80,8 @@ int launch_program(void) {
   stdio[2] = settings.has_terminal ? stdio[1] : create_output_pipe("log");
   for (int fd = 0; fd < 3 && settings.has_terminal; fd++) mark_as_terminal(stdio[fd]);
   create_output_files();
-  choose_first_pid();
+  // Programs take their process ID for a random seed or a unique name. On a kernel that cannot set it, it is always 2.
+  set_last_pid(10000 + choose(10000));
   require(personality(ADDR_NO_RANDOMIZE), "ptrace", "personality");
   int pid = MUST(fork());
   if (pid == 0) become_program(stdio);

@@ -61,9 +61,10 @@ typedef struct {
   int count;
 } Strings;
 typedef struct {
-  uint64_t seed;
+  uint64_t seed, startup_seed;
+  long uptime, epoch, timer_slack;
   int cores, real_core;
-  bool has_terminal;
+  bool has_terminal, has_startup, uses_snapshots;
   const char *hostname, *address, *cwd;
   Strings arguments, environment, private_folders, files, outputs, lost_files, stalled_calls;
 } Settings;
@@ -79,6 +80,9 @@ int write_file(const char *path, const char *text);
 // launch.c
 // Starts the program, stopped before its first instruction, and returns its process ID.
 int launch_program(void);
+// The next process or thread gets the ID after this one. Reading returns 0 on a kernel that cannot do that.
+void set_last_pid(long pid);
+long read_last_pid(void);
 void append_to_stdin(const char *bytes, long size);
 // Passes on what did not fit into the pipe before.
 void refill_stdin(void);

@@ -11,6 +11,11 @@ static void append_string(Strings *list, char *item) {
 
 static void apply_setting(const char *key, char *value) {
   if (equals(key, "seed")) settings.seed = parse_number(value);
+  else if (equals(key, "startup-seed")) settings.startup_seed = parse_number(value);
+  else if (equals(key, "uptime")) settings.uptime = parse_number(value);
+  else if (equals(key, "epoch")) settings.epoch = parse_number(value);
+  else if (equals(key, "snapshots")) settings.uses_snapshots = true;
+  else if (equals(key, "slack")) settings.timer_slack = parse_number(value);
   else if (equals(key, "cores")) settings.cores = (int)parse_number(value);
   else if (equals(key, "real-core")) settings.real_core = (int)parse_number(value);
   else if (equals(key, "terminal")) settings.has_terminal = true;
@@ -36,4 +41,5 @@ void parse_settings(const Frame *start) {
     const char *key = strsep(&value, "=");
     if (value) apply_setting(key, value);
   }
+  settings.has_startup = settings.uptime > 0;
 }

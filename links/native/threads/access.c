@@ -8,6 +8,8 @@ void load_registers(Thread *thread) { ptrace(PTRACE_GETREGS, thread->tid, 0, &th
 
 void store_registers(const Thread *thread) { ptrace(PTRACE_SETREGS, thread->tid, 0, &thread->registers); }
 
+Syscall read_call(const Registers *r) { return (Syscall){r->orig_rax, {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}}; }
+
 void put_arguments(Registers *registers, const Syscall *call) {
   registers->rdi = call->args[0];
   registers->rsi = call->args[1];
@@ -58,6 +60,7 @@ static Region parse_region(char *line) {
   line[strcspn(line, "\n")] = '\0';
   region.start = (long)strtoul(line, &line, 16);
   region.end = (long)strtoul(line + 1, &line, 16);
+  region.is_readable = line[1] == 'r';
   region.is_writable = line[2] == 'w';
   region.is_executable = line[3] == 'x';
   region.is_shared = line[4] == 's';

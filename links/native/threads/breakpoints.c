@@ -61,6 +61,7 @@ void plant_breakpoints(Thread *thread, int fd, const Region *region) {
   image->code = mapping;
   for (long i = 0; i < code->site_count; i++) {
     if (code->sites[i].kind >= LOCK_SITE && !has_had_threads) continue;
+    if (code->sites[i].kind == LOCK_SITE && startup_phase != STARTED) continue;
     long address = region->start + code->sites[i].offset - region->offset;
     if (address >= region->start && address < region->end) replace_byte(thread, address, INT3);
   }
@@ -132,7 +133,7 @@ bool handle_breakpoint(Thread *thread) {
     case RDTSC_SITE: stays = emulate_rdtsc(thread, code); break;
     case PAUSE_SITE:
       registers->rip += site->length;
-      site->needless_pauses = count_turns(thread, 1) ? 0 : site->needless_pauses + 1;
+      site->needless_pauses = count_turns(thread, 1) || startup_phase != STARTED ? 0 : site->needless_pauses + 1;
       stays = site->needless_pauses < MAX_NEEDLESS_PAUSES;
       break;
     case HOT_LOOP_SITE:

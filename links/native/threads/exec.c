@@ -5,8 +5,6 @@
 #include "calls/calls.h"
 
 enum { CODE_SEGMENT_64 = 0x33 };
-// The instructions `syscall` and `int3`.
-#define CALL_AND_TRAP 0xcc050fL
 
 static long read_word(const Thread *thread, long address) {
   long word = 0;
@@ -32,8 +30,7 @@ static void rewrite_auxiliary_vector(Thread *thread) {
   image->auxv_size = at + (long)sizeof entry - image->auxv;
 }
 
-// The thread must be at CALL_AND_TRAP.
-static long inject_call(Thread *thread, Syscall call) {
+long inject_call(Thread *thread, Syscall call) {
   Registers registers = thread->registers;
   registers.rax = call.number;
   put_arguments(&registers, &call);
@@ -78,7 +75,12 @@ void prepare_image(Thread *thread) {
   thread->tid_address = 0;
   delete_timers_of(thread->process, true);
   rewrite_auxiliary_vector(thread);
+  // The link's own calls are no part of a snapshot.
+  bool was_recording = is_recording;
+  is_recording = false;
   map_vdso(thread);
+  is_recording = was_recording;
   plant_in_process(thread);
   release_vfork_parent(thread);
+  if (startup_phase == STARTING) continue_startup_after_exec();
 }

@@ -43,13 +43,13 @@ void recheck_waiting_threads(void) {
 }
 
 static void enter_call(Thread *thread) {
-  const Registers *r = &thread->registers;
-  thread->call = (Syscall){r->orig_rax, {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}};
+  thread->call = read_call(&thread->registers);
   count_call(thread, thread->progress.has_waited);
   thread->progress = (CallProgress){.is_open = true, .deadline = NEVER};
   if (thread->call.number != SYS_sched_yield) thread->yields = 0;
   shorten_naps(thread);
-  if (thread->state == READY) stall_at_call(thread);
+  if (startup_phase == STARTING) check_startup_call(thread);
+  else if (thread->state == READY) stall_at_call(thread);
 }
 
 static void trace_stop(const Thread *thread) {
@@ -97,7 +97,9 @@ static void run_code(Thread *thread) {
   }
 }
 
-static bool keeps_turn(const Thread *thread) { return thread->state == READY && urgent_tid == 0 && choose(switch_odds) != 0; }
+static bool keeps_turn(const Thread *thread) {
+  return thread->state == READY && urgent_tid == 0 && startup_phase != ENDING && choose(switch_odds) != 0;
+}
 
 static bool is_pure_wait(long call) {
   return call == SYS_futex || call == SYS_nanosleep || call == SYS_epoll_wait || call == SYS_epoll_pwait;
@@ -138,9 +140,14 @@ bool run_some_thread(void) {
 }
 
 long earliest_wake_time(void) {
-  long earliest = NEVER;
+  long exact = NEVER;
+  long latest = NEVER;
+  // While a thread is in a sync or a stall, Go's monitor must wake on time to give its core to another.
+  bool has_slack = true;
   FOR_EACH_THREAD(thread) {
-    earliest = MIN(earliest, thread->wake_at);
+    has_slack &= thread->state != HELD;
+    exact = MIN(exact, thread->wake_at);
+    if (thread->wake_at != NEVER) latest = MIN(latest, thread->wake_at + thread->slack);
   }
-  return earliest;
+  return has_slack ? latest : exact;
 }

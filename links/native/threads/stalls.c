@@ -40,6 +40,7 @@ static bool ask_for_stall(Thread *thread, const char *kind, const char *name, Fr
 
 bool stall_at_site(Thread *thread, unsigned site) {
   if (is_healed) return false;
+  if (startup_phase != STARTED) return true;
   static FreePasses *by_site;
   static size_t site_count;
   if (site >= site_count) {

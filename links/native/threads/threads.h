@@ -62,6 +62,7 @@ typedef struct Thread {
   Registers registers;
   ThreadState state;
   long wake_at;
+  long slack;  // How much later an idle machine may wake it.
   Syscall call;
   CallProgress progress;
   struct pollfd *watched;
@@ -93,6 +94,7 @@ Thread *find_thread(int tid);
 void seize_process(int pid);
 // Runs a thread until it stops or dies. `how` is a request such as PTRACE_CONT.
 void resume(Thread *thread, int how);
+Thread *await_first_stop(int tid, Process *process);
 // Takes over the thread or process that `parent` has just created.
 void adopt_child(Thread *parent);
 void release_vfork_parent(Thread *child);
@@ -104,6 +106,7 @@ void free_dead_threads(void);
 // access.c
 void load_registers(Thread *thread);
 void store_registers(const Thread *thread);
+Syscall read_call(const Registers *registers);
 void put_arguments(Registers *registers, const Syscall *call);
 // These return false if the address is invalid.
 bool read_memory(const Thread *thread, long address, void *to, long size);
@@ -116,7 +119,7 @@ int borrow_descriptor(const Thread *thread, long fd);
 int open_proc_file(const Thread *thread, const char *name, int flags);
 typedef struct {
   long start, end, offset;
-  bool is_writable, is_executable, is_shared;
+  bool is_readable, is_writable, is_executable, is_shared;
   dev_t device;
   ino_t inode;
   const char *path;
@@ -138,6 +141,10 @@ void yield_thread(Thread *thread);
 void recheck_waiting_threads(void);
 
 // exec.c
+// The instructions `syscall` and `int3`.
+#define CALL_AND_TRAP 0xcc050fL
+// Makes a thread perform a call, and returns the result. Its saved registers must point to CALL_AND_TRAP.
+long inject_call(Thread *thread, Syscall call);
 void prepare_image(Thread *thread);
 void plant_in_process(Thread *thread);
 
@@ -184,6 +191,20 @@ void restart_lock_count(void);
 bool count_lock(Thread *thread);
 // `has_waited` refers to the thread's previous call.
 void count_call(Thread *thread, bool has_waited);
+
+// startup/startup.c
+typedef enum { STARTED, STARTING, ENDING } StartupPhase;
+extern StartupPhase startup_phase;
+// Whether the start-up is being recorded for a snapshot. Threads then stop after every call.
+extern bool is_recording;
+void begin_startup(void);
+// May restore a snapshot, which ends the start-up.
+void continue_startup_after_exec(void);
+// Ends the start-up before a call that does not belong to it.
+void check_startup_call(const Thread *thread);
+void record_call(const Thread *thread, Syscall call, long result);
+// Call this between two turns.
+void end_startup(void);
 
 // stacks.c
 // Reports where a thread gets a signal that may kill it, or, with 0, where it has computed for long.

@@ -114,8 +114,7 @@ void kill_all_processes(void) {
   while (threads) collect_event();
 }
 
-void resume(Thread *thread, int how) {
-  if (thread->state == DEAD) return;
+static void run_until_event(Thread *thread, int how) {
   long signal = thread->signal_to_deliver;
   thread->signal_to_deliver = 0;
   thread->is_stopped = false;
@@ -125,6 +124,23 @@ void resume(Thread *thread, int how) {
   if (thread->state == DEAD) reap_killed_processes();
 }
 
+// Records the call if the thread is at its exit. Returns false if it has stopped for another reason than a call's entry or exit.
+static bool record_stop(const Thread *thread) {
+  if (thread->state == DEAD || !IS_SIGNAL_STOP(thread->status, SIGTRAP | 0x80)) return false;
+  Registers registers;
+  ptrace(PTRACE_GETREGS, thread->tid, 0, &registers);
+  // The result is -ENOSYS at an entry, and a call that the link has answered has the number -1.
+  if ((long)registers.rax != -ENOSYS && (long)registers.orig_rax >= 0) record_call(thread, read_call(&registers), (long)registers.rax);
+  return true;
+}
+
+void resume(Thread *thread, int how) {
+  while (thread->state != DEAD) {
+    run_until_event(thread, is_recording && how == PTRACE_CONT ? PTRACE_SYSCALL : how);
+    if (!is_recording || !record_stop(thread) || how != PTRACE_CONT) return;
+  }
+}
+
 static Process *create_process(int pid, Image image) {
   Process *process = allocate(sizeof *process);
   *process = (Process){.pid = pid, .image = image};
@@ -132,7 +148,7 @@ static Process *create_process(int pid, Image image) {
   return process;
 }
 
-static Thread *await_first_stop(int tid, Process *process) {
+Thread *await_first_stop(int tid, Process *process) {
   Thread *thread = find_or_add_thread(tid);
   thread->process = process;
   process->thread_count++;

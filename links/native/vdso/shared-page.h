@@ -18,6 +18,8 @@ typedef struct {
   long now;          // The monotonic clock, in ns.
   long wall_offset;  // The wall clock minus the monotonic one.
   long started_at;
+  long uptime_offset;  // What the program's monotonic clock shows, minus `now`.
+  long call_and_trap;  // Code with which the link makes a thread perform a call.
   long readings_left;  // A thread that has used these up is waiting for the clock, and must yield.
   int exec_error;      // Why the first process could not start its program.
   char path[64];       // A path that the link passes to a call in place of the program's.
@@ -36,5 +38,5 @@ static inline bool is_valid_clock(int clock) { return clock <= CLOCK_BOOTTIME_AL
 // Computing takes no virtual time, so a CPU clock shows the age of the incarnation.
 static inline long read_clock(const SharedPage *page, int clock) {
   if (is_wall_clock(clock)) return page->now + page->wall_offset;
-  return is_cpu_clock(clock) ? page->now - page->started_at : page->now;
+  return is_cpu_clock(clock) ? page->now - page->started_at : page->now + page->uptime_offset;
 }

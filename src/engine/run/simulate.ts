@@ -12,6 +12,7 @@ import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
+import { keyedRandom } from '../../runtime/node-api/random.js';
 import { createProgramSimulator } from '../../runtime/program/simulated-program.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { System } from '../../systems/api/system.js';
@@ -244,6 +245,7 @@ export function startSimulation(
     programs,
     inbox: scenario.network.inbox,
     stalls: planStalls(scenario),
+    ...(plan && !predatesRevision(scenario, 4) && { memberMachine: planMemberMachine(scenario) }),
     onTimer,
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
     hasLegacyClocks: predatesRevision(scenario, 3),
@@ -288,6 +290,14 @@ export function startSimulation(
       };
     },
   };
+}
+
+/** Slack hides what depends on fine timing, so some seeds have none. */
+const TIMER_SLACKS = [0, 8e6, 8e6, 8e6, 8e6];
+
+function planMemberMachine({ seed, limits }: Scenario): SimulatorOptions['memberMachine'] {
+  const drawn = TIMER_SLACKS[Math.floor(keyedRandom(seed, 'timer slack', '')(0) * TIMER_SLACKS.length)]!;
+  return { timerSlack: limits.timerSlack ?? drawn, sharesStartup: true };
 }
 
 function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions['programs'] {

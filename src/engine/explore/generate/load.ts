@@ -36,7 +36,7 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
     mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
     ...(setup.amount && { amount: setup.amount }),
     route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
-    ...(redirect && { redirect }),
+    ...(redirect && { redirect: redirect as boolean }),
     calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
   };
 }

@@ -101,7 +101,7 @@ function declareReadOnly(spec: SystemSpec, operations: System['operations'], own
 export function validateLimits(source: SystemFileSource, limits: System['limits'] = {}): void {
   for (const [name, value] of Object.entries(limits)) {
     const path = ['limits', name];
-    if (name !== 'recovery' && parseDuration(value) === 0)
+    if (name !== 'recovery' && name !== 'timerSlack' && parseDuration(value) === 0)
       source.report({ path, message: `${name} cannot be zero`, expected: 'a positive duration' });
     else resolveDuration(source, path, value);
   }

@@ -10,6 +10,7 @@ import { createEventQueue } from './event-queue.js';
 import type { IncarnationContext, SimulatedCode } from './incarnation.js';
 import type { LinkCommand } from './lockstep/environment.js';
 import { startLockstepNode } from './lockstep/node.js';
+import type { NativeServer } from './native/program.js';
 import { createNodeScheduler, type NodeScheduler } from './node-scheduler.js';
 
 export interface SimulatorOptions {
@@ -22,6 +23,7 @@ export interface SimulatorOptions {
   layout?: NetworkLayout;
   /** Where goroutines stall. By default they do not. */
   stalls?: LinkStalls;
+  memberMachine?: Pick<NativeServer, 'timerSlack' | 'sharesStartup'>;
   /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
   onTimer?: ((delay: number) => void) | undefined;
   /** Whether a crash may lose unsynced writes. By default it may. */

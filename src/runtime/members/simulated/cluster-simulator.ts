@@ -66,7 +66,7 @@ export function createClusterSimulator(
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
       simulator: () => simulator,
-      canStall,
+      machine: { ...options.memberMachine, canStall },
       terminals,
       onEvent,
       onLoss: (loss) => memberListener.wentDown(loss),

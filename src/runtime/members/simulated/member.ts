@@ -4,6 +4,7 @@ import type { ExitStatus } from '../../hosts/host.js';
 import type { MemberLine } from '../../hosts/member-host.js';
 import type { LinkCommand } from '../../hosts/sim/lockstep/environment.js';
 import { createStampedLog } from '../../hosts/sim/lockstep/stamped-log.js';
+import type { NativeServer } from '../../hosts/sim/native/program.js';
 import type { NodeOutput, Simulator } from '../../hosts/sim/simulator.js';
 import type { Timer } from '../../node-api/program.js';
 import { MEMBER_EVENT_VARIABLES } from '../api/members.js';
@@ -41,7 +42,7 @@ export interface SimulatedMember
 export interface SimulatedMemberPorts {
   /** The simulator is created later, because it needs the programs. */
   simulator(): Simulator;
-  canStall: boolean;
+  machine: Pick<NativeServer, 'canStall' | 'timerSlack' | 'sharesStartup'>;
   terminals: MemberTerminals;
   onEvent(line: MemberLine): void;
   onExit(why: string): void;
@@ -53,7 +54,7 @@ const RESTART_DELAY = 500e6;
 const LIBRARY_PATH = /\.so(\.|$)/;
 
 export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMemberPorts): SimulatedMember {
-  const { simulator, canStall } = ports;
+  const { simulator } = ports;
   const { name } = setup.scope.member;
   const machine = () => simulator().machineOf(name);
   const listSockets = () => simulator().network.listListeners(name, 'tcp');
@@ -85,7 +86,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     diskTrace,
     start,
     program: createMemberProgram(setup.group.command, setup, {
-      canStall,
+      ...ports.machine,
       onCode: (path) => LIBRARY_PATH.test(path) || executables.add(path),
       onTerminalOutput: setup.group.terminal ? (bytes) => terminal!.read(bytes) : undefined,
       onOutput(index, bytes) {

@@ -123,7 +123,10 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (state === 'stepping' && !isRunning) return;
     state = 'stepping';
     const input = canFillDisk ? withDiskState(words, disk.faults) : words;
-    const result = link.step(canStall && context.isHealed() ? [...input, 'healed'] : input, payload, kind.answer);
+    const send = () => link.step(canStall && context.isHealed() ? [...input, 'healed'] : input, payload, kind.answer);
+    let result = send();
+    // The native link gives up a start-up that it has tried in vain to save.
+    if (command.native && words[0] === 'start' && result.last?.words[0] === 'ready') result = send();
     isRunning = result.last?.words[0] === 'idle' || result.last?.words[0] === 'block';
     // These outcomes invalidate the run even if a crash would have cut the step short.
     if (result.last?.words[0] === 'unsupported') throw kind.refuse(result.last);

@@ -10,9 +10,10 @@ import type { NodeBroker } from './node-broker.js';
 import type { NativeServer } from './program.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
 import { refuseNatively } from './refusals.js';
-import { encodeSettings } from './settings.js';
+import { listMachineSettings } from './settings.js';
 import { findSharedCore } from './shared-core.js';
 import { createMachineSockets } from './sockets.js';
+import { planStartup, type Startup } from './startup.js';
 
 /** What the native link adds to the lockstep protocol. See links/native/README.md. */
 
@@ -73,6 +74,7 @@ function createMachine(
 ): Required<LinkKind> {
   const sockets = createMachineSockets(command, context);
   let questions: QuestionHandler;
+  let startup: Startup | undefined;
   let absent: { name: string; time: number } | undefined;
   const scratch = scratchFiles.get(context.disk) ?? new Set();
   scratchFiles.set(context.disk, scratch);
@@ -95,20 +97,34 @@ function createMachine(
       const lost = volatileFiles.get(context.disk);
       if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
       questions = createQuestionHandler(seed, stalls!, context.isHealed, command.server?.stallsBriefly);
-      return encodeSettings({
+      const lostFiles = [...scratch].filter((path) => !DISPENSABLE_FILE.test(path));
+      const settings = listMachineSettings({
         server: command.server,
-        seed,
         node: context.node,
         program: command.native!.program,
         environment: command.environment,
-        stallCalls: questions.stallCalls,
-        lostFiles: [...scratch].filter((path) => !DISPENSABLE_FILE.test(path)),
+        lostFiles,
         addresses: context.network.layout.addresses,
-        realCore: findSharedCore(),
         natsVariables: sockets.broker?.variables,
       });
+      const { sharesStartup, timerSlack = 0 } = command.server ?? {};
+      // A restored program would skip the calls in which it looks for a lost file.
+      if (sharesStartup) startup = planStartup(context, settings, lostFiles.length === 0);
+      const realCore = findSharedCore();
+      const records = [
+        ...settings,
+        ...(startup?.records ?? []),
+        `seed=${seed}`,
+        `slack=${timerSlack}`,
+        ...(realCore === undefined ? [] : [`real-core=${realCore}`]),
+        ...questions.stallCalls.map((name) => `stall=${name}`),
+      ];
+      return Buffer.from(`${records.join('\0')}\0`);
     },
-    answer: (question) => questions.answer(question),
+    answer: (question) =>
+      ['snapshot', 'keep'].includes(question.words[1]!)
+        ? { payload: startup!.answer(question) }
+        : questions.answer(question),
     applyFrame(frame) {
       const [word, name] = frame.words;
       if (word === 'volatile') volatileFiles.set(context.disk, frame.payload.toString());

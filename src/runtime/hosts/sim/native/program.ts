@@ -28,6 +28,10 @@ export interface NativeServer {
   /** Receives the path of each program and library that is loaded. */
   onCode?(path: string): void;
   canStall?: boolean;
+  /** How late its timers may expire, in ns. By default they are exact. */
+  timerSlack?: number;
+  /** Whether its start-up is the same in many runs. See startup.ts. */
+  sharesStartup?: boolean;
   /** Whether its processes also have the stalls of brief-stalls.ts. */
   stallsBriefly?: boolean;
 }

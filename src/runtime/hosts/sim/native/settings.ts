@@ -5,18 +5,15 @@ import type { NativeProgram, NativeServer } from './program.js';
 
 /** What a program sees of its machine. See "Settings" in links/native/README.md. */
 export interface MachineSettings {
-  seed: number;
   node: string;
   program: NativeProgram;
   /** The user's environment. */
   environment: Record<string, string>;
   /** Present if the node uses NATS. */
   natsVariables?: Record<string, string> | undefined;
-  stallCalls: readonly string[];
   /** What earlier incarnations wrote outside the data folder. */
   lostFiles: readonly string[];
   server?: NativeServer | undefined;
-  realCore: number | undefined;
   /** See NetworkLayout. */
   addresses: Readonly<Record<string, string>>;
 }
@@ -40,15 +37,13 @@ const UNSTABLE_VARIABLES = [
   /^(CI|NODE|INIT_CWD|NODE_UNIQUE_ID)$|^(npm|NODE_CHANNEL|NODE_TEST|JEST|VITEST|CI|GITHUB|RUNNER|ACTIONS|BUILDKITE|CIRCLE)_/,
 ];
 
-/** Returns the payload of `start`. */
-export function encodeSettings(settings: MachineSettings): Buffer {
-  const { seed, node, program, stallCalls, server, realCore } = settings;
+/** Returns the records in the payload of `start` that describe the machine. */
+export function listMachineSettings(settings: MachineSettings): string[] {
+  const { node, program, server } = settings;
   const cores = server && !server.canStall ? CORES.forSpeed : CORES.forRaces;
   const addresses = { [node]: '127.0.0.1', ...settings.addresses };
-  const records = [
-    `seed=${seed}`,
+  return [
     `cores=${cores}`,
-    ...(realCore === undefined ? [] : [`real-core=${realCore}`]),
     `hostname=${node}`,
     `address=${addresses[node]}`,
     `cwd=${program.cwd}`,
@@ -64,9 +59,7 @@ export function encodeSettings(settings: MachineSettings): Buffer {
     ...(server?.outputs ?? []).map((path) => `output=${path}`),
     ...(server?.onTerminalOutput ? ['terminal=1'] : []),
     ...settings.lostFiles.map((path) => `lost=${path}`),
-    ...stallCalls.map((name) => `stall=${name}`),
   ];
-  return Buffer.from(`${records.join('\0')}\0`);
 }
 
 export function listMachineVariables({
