@@ -18,6 +18,7 @@ const evidence: FailureEvidence = {
   moments: [11e9],
   endedBy: 'settling',
   prefix: { seed: 7 } as ShrinkCandidate,
+  episodeStarts: [],
   leaders: [
     { node: 'n0', since: 0 },
     { node: 'n2', since: 4e9 },

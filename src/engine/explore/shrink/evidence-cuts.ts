@@ -10,8 +10,10 @@ import type { SystemSpec } from '../../../history/header.js';
 import type { History } from '../../../history/history.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import { replaceAliases } from '../../../runtime/faults/aliases.js';
-import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
+import type { PlannedOperation, ScenarioFields, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
+import { readEpisodes } from './episodes.js';
 import { freezeBegunFaults } from './freeze.js';
 import { pinFaults, timeFault } from './pinned-faults.js';
 import {
@@ -36,6 +38,8 @@ export interface FailureEvidence {
   /** The result of `cutAfterEvidence`. */
   prefix: ShrinkCandidate;
   leaders: readonly { node: string; since: number }[];
+  /** When each episode up to the violation began. Only the original run has episodes. */
+  episodeStarts: readonly number[];
 }
 
 /** A cut begins after this many ns, in which the cluster runs undisturbed. */
@@ -60,6 +64,7 @@ export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun)
     endedBy,
     prefix: cutAfterEvidence(candidate, run),
     leaders: readLeaders(run.log),
+    episodeStarts: readEpisodes(run.log).flatMap(({ start }) => (start <= end ? start : [])),
   };
 }
 
@@ -114,8 +119,27 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
     .slice(-RECENT_OPERATIONS);
   // Only the final reads can show what updates alone have done.
   if (updates.length > 1 && evidence.endedBy === 'settling') yield cutRun(evidence, startTogether(updates), []);
+  yield* listEpisodeCuts(evidence);
   yield evidence.prefix;
   yield* cited.length > 0 ? listCitedCuts(evidence, cited, nearest) : listWindowCuts(evidence, nearest);
+}
+
+/**
+ * Keeps only the episode in which the violation showed. The final reads may show the damage of any episode, so the run then
+ * also ends after each, which keeps its exact timing.
+ */
+function* listEpisodeCuts(evidence: FailureEvidence): Generator<ShrinkCandidate> {
+  const { episodeStarts, endedBy, prefix } = evidence;
+  if (episodeStarts.length < 2) return;
+  const start = episodeStarts.at(-1)!;
+  const operations = evidence.operations.flatMap(({ planned }) => (planned.after >= start ? planned : []));
+  const faults = evidence.faults.filter(({ from }) => from >= start);
+  if (operations.length > 0) yield cutRun(evidence, operations, faults);
+  for (const end of endedBy === 'settling' ? episodeStarts.slice(1) : []) {
+    const earlier = evidence.operations.flatMap(({ planned }, i) => (i === 0 || planned.after < end ? planned : []));
+    const beginsEarlier = ({ at, when }: ScenarioFields) => (parseDuration(at ?? Object(when).since) ?? 0) < end;
+    yield { ...prefix, operations: earlier, faults: prefix.faults.filter(beginsEarlier), tailNs: 0 };
+  }
 }
 
 /** A race that needed exact timing becomes likely when all requests reach one member at once. */

@@ -3,6 +3,7 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import { type CandidateTester, type FailingRun, MANY_SEEDS } from './candidate-tester.js';
 import { classifyOperations } from './classify-operations.js';
+import { withActualTimes } from './episodes.js';
 import { extractOperations, freezeRandomFaults } from './freeze.js';
 import { withPatienceOf } from './short-waits.js';
 import { readStallSetting } from './stalls.js';
@@ -28,7 +29,7 @@ export async function findFirstCandidate(
   const end = (violation.events.at(-1) ?? log.length) + 1;
   const source = scenario.source as ScenarioFields;
   // With its position as its stream, a fault keeps its random choices when others are removed.
-  const declaredFaults = ((source.faults as ScenarioFields[]) ?? []).map((fault, i) => ({
+  const declaredFaults = withActualTimes((source.faults as ScenarioFields[]) ?? [], log).map((fault, i) => ({
     ...fault,
     stream: fault.stream ?? i + 1,
   }));

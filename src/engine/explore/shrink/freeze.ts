@@ -34,9 +34,9 @@ export function freezeRandomFaults(
   before = history.length,
   laterNs = 0,
 ): ScenarioFields[] {
-  // Steps have no calm phase, so a fault that it prevented could begin during the operations of that phase.
-  const hasCalm = rowsOfKind(history, 'run', 'calm').length > 0;
-  const declared = freezeDeclaredFaults(faults, history, (periods) => !hasCalm || periods.length > 0);
+  // Steps have no calm phase and no episodes, so a fault that those prevented could begin later.
+  const hasPhases = rowsOfKind(history, 'run', 'calm').length + rowsOfKind(history, 'run', 'episode').length > 0;
+  const declared = freezeDeclaredFaults(faults, history, (periods) => !hasPhases || periods.length > 0);
   return [...declared, ...listUndeclaredFaults(history, before, laterNs)];
 }
 
