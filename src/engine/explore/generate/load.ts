@@ -70,7 +70,8 @@ export function restrictSerialOperations(
 ): DrawnWorkload {
   if (serialOperations === undefined) return workload;
   // The calm phase sends requests to every node.
-  if (workload.clients === 1 && (workload.route === 'own' || !hasFaults)) return { ...workload, redirect: false, calm: 'reads' };
+  if (workload.clients === 1 && (workload.route === 'own' || !hasFaults))
+    return { ...workload, redirect: false, calm: 'reads' };
   const others = Object.entries(workload.mix).filter(([name]) => !serialOperations.includes(name));
   return others.length > 0
     ? { ...workload, mix: Object.fromEntries(others) }

@@ -65,7 +65,13 @@ export function shapeRealServerRuns(): RunShape {
     // The faults of servers end only when they have recovered.
     patienceMs: 30_000,
     // In real time, a run costs its length and not its operations.
-    load: { operationsPerScale: [200, 400, 800], minClients: 6, assumesFailover: true, redirects: true, largeAmountShare: 0.6 },
+    load: {
+      operationsPerScale: [200, 400, 800],
+      minClients: 6,
+      assumesFailover: true,
+      redirects: true,
+      largeAmountShare: 0.6,
+    },
   };
 }
 

@@ -144,25 +144,23 @@ export function runWorkload(
   function send(client: WorkloadClient, request: OperationRequest, refusers: readonly string[]): void {
     const started = { time: ports.now(), period };
     busy++;
-    ports.clients
-      .get(client.name)!
-      .perform(request, (completion) => {
-        busy--;
-        if (completion !== undefined) {
-          requests.observe(client.name, request, completion);
-          episodes?.observe(request, completion, started.time);
-          const tried = [...refusers, request.at];
-          const again = period === 'over' ? undefined : requests.redirect(client, request, completion, tried);
-          if (again !== undefined) return send(client, again, tried);
-          onFree(client, ports.now() === started.time);
-          // A real timer takes at least 1 ms, which would keep a few clients from working off a backlog.
-          if (rate !== undefined && ports.isRealTime) startDue();
-        } else {
-          downClients++;
-          if (started.period === 'measured') lost++;
-        }
-        finishIfDone();
-      });
+    ports.clients.get(client.name)!.perform(request, (completion) => {
+      busy--;
+      if (completion !== undefined) {
+        requests.observe(client.name, request, completion);
+        episodes?.observe(request, completion, started.time);
+        const tried = [...refusers, request.at];
+        const again = period === 'over' ? undefined : requests.redirect(client, request, completion, tried);
+        if (again !== undefined) return send(client, again, tried);
+        onFree(client, ports.now() === started.time);
+        // A real timer takes at least 1 ms, which would keep a few clients from working off a backlog.
+        if (rate !== undefined && ports.isRealTime) startDue();
+      } else {
+        downClients++;
+        if (started.period === 'measured') lost++;
+      }
+      finishIfDone();
+    });
   }
 
   /** Records the operations before `limit` that have not started, and gives up on them. */

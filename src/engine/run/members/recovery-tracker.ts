@@ -52,7 +52,9 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
     isImpaired(member, peers) {
       const cut = [...active].flatMap(({ channels }) => channels.filter((ends) => ends.includes(member)).flat());
       const isCutOff = 2 * peers.filter((peer) => cut.includes(peer)).length > peers.length;
-      return isCutOff || [...active].some(({ kind, members }) => FAULT_KINDS[kind].isOutage && members.includes(member));
+      return (
+        isCutOff || [...active].some(({ kind, members }) => FAULT_KINDS[kind].isOutage && members.includes(member))
+      );
     },
     begin(fault, onBegun) {
       const finishMeasuring = host.measure?.(fault);

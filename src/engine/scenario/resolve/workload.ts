@@ -14,7 +14,10 @@ type Share = number | string;
 /** A `workload` that matches its schema. */
 interface WorkloadFields
   extends Partial<
-    Pick<ScenarioWorkload, 'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm' | 'redirect'>
+    Pick<
+      ScenarioWorkload,
+      'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm' | 'redirect'
+    >
   > {
   duration?: string;
   episodes?: string[];

@@ -62,7 +62,10 @@ export function planStartup(
     `epoch=${EPOCH_SECONDS}000000000`,
     ...(usesSnapshots && allowsSnapshot ? ['snapshots=1'] : []),
   ];
-  const keyOf = () => createHash('sha256').update([...settings, ...records].join('\0')).digest('hex');
+  const keyOf = () =>
+    createHash('sha256')
+      .update([...settings, ...records].join('\0'))
+      .digest('hex');
   return {
     records,
     answer({ words, payload }) {
