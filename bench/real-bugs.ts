@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
 import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
+import { simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
 import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
 import { checkInSimulation } from '../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
@@ -67,7 +68,7 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   };
   for (let seed = firstSeed; missing.size > 0 && spent() < budget; seed++) {
     const scenario = scenarioOfSeed(source, seed);
-    const result = checkInSimulation(scenario);
+    const { result } = simulateFromSnapshots(scenario, () => checkInSimulation(scenario));
     const tally = tallyRun(result, { isGenerated: true });
     if (Object.keys(tally.rules).length > 0) {
       saveScenarioDocument(scenario, folder, `seed-${seed}`);

@@ -11,6 +11,7 @@ import { hashDeliveryOrder } from './coverage.js';
 import { countEventsToRepeat, type Divergence, repeatIfDue, repeatThoroughly } from './determinism.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SkippedSeeds } from './seed-range.js';
+import { simulateFromSnapshots, stopUsingSnapshots } from './snapshot-runs.js';
 import {
   countEarlierOccurrences,
   createSeedTally,
@@ -87,20 +88,27 @@ export function trySeeds(
   policy: SearchPolicy = {},
 ): SeedBatchResult {
   const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
-  for (let seed = first; seed < first + count && batch.stop === undefined; seed++) {
-    addRun(batch, scenario(seed), policy, earlier, (seeded) => {
-      const startedAt = performance.now();
-      const result = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements));
-      let repeated: RecordedSimulation | undefined;
-      const record = () => repeated ?? toRecordedSimulation(result, result.serialize(), performance.now() - startedAt);
-      // Built-in nodes are repeated on the first seed only.
-      if (!hasUserPrograms(seeded) || result.hung) return { result, record };
-      const run = tallyRun(result, policy);
-      const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
-      const onRepeated = (again: RecordedSimulation) => void (repeated = again);
-      return { result, record, divergence: repeatIfDue(seeded, result.serialize, seed, occurrences, { onRepeated }) };
-    });
+
+  function runSeed(seeded: Scenario): SeedRun {
+    const startedAt = performance.now();
+    const { result, isExact } = simulateFromSnapshots(seeded, () =>
+      withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements)),
+    );
+    let repeated: RecordedSimulation | undefined;
+    const record = () => repeated ?? toRecordedSimulation(result, result.serialize(), performance.now() - startedAt);
+    // Built-in nodes are repeated on the first seed only.
+    if (!hasUserPrograms(seeded) || result.hung) return { result, record };
+    const run = tallyRun(result, policy);
+    const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
+    const onRepeated = (again: RecordedSimulation) => void (repeated = again);
+    const divergence = repeatIfDue(seeded, result.serialize, seeded.seed, occurrences, { onRepeated });
+    if (divergence === undefined || isExact) return { result, record, divergence };
+    stopUsingSnapshots();
+    return runSeed(seeded);
   }
+
+  for (let seed = first; seed < first + count && batch.stop === undefined; seed++)
+    addRun(batch, scenario(seed), policy, earlier, runSeed);
   return batch;
 }
 

@@ -1,8 +1,10 @@
+import { predatesRevision } from '../../history/header.js';
 import type { History } from '../../history/history.js';
 import { readStallEvents } from '../../history/stall-events.js';
 import { traitsOf } from '../../history/traits.js';
 import type { LinkStalls } from '../../runtime/node-api/stalls.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { hasNativeNodes } from './native-nodes.js';
 
 /** A busy operating system can deschedule a thread for about this long, and the usual timeouts of nodes are far longer. */
 const LONGEST_STALL = 20e6;
@@ -14,7 +16,11 @@ export function planStalls(scenario: Scenario): LinkStalls {
   const isOff = !traitsOf(definition.spec).stallsByDefault && (source as { stalls?: unknown }).stalls === undefined;
   const stalls = isOff ? [] : scenario.stalls;
   const shortestTimeout = Math.min(limits.quiet, limits.settle, limits.timeout, limits.start);
-  return { longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT), ...(stalls && { listed: stalls }) };
+  return {
+    longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT),
+    ...(stalls && { listed: stalls }),
+    ...(predatesRevision(scenario, 4) && hasNativeNodes(scenario) && { hasLegacyBudget: true }),
+  };
 }
 
 /** Returns a warning for each source line at which a listed stall never happened, as after an edit that moves the line. */

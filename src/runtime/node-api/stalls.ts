@@ -18,9 +18,11 @@ export interface LinkStalls {
   longest: number;
   /** If set, these are the only stalls. */
   listed?: readonly ListedStall[];
+  /** Before revision 4, the native link kept asking for stalls at a place that is passed once per millisecond. */
+  hasLegacyBudget?: boolean;
 }
 
-export function selectIncarnationStalls({ longest, listed }: LinkStalls, node: string, life: number): LinkStalls {
+export function selectIncarnationStalls({ listed, ...limits }: LinkStalls, node: string, life: number): LinkStalls {
   const own = listed?.filter((stall) => (stall.node ?? node) === node && (stall.life ?? life) === life);
-  return { longest, ...(own && { listed: own.map(({ node: _node, life: _life, ...stall }) => stall) }) };
+  return { ...limits, ...(own && { listed: own.map(({ node: _node, life: _life, ...stall }) => stall) }) };
 }

@@ -127,6 +127,7 @@ export function createCandidateTester(
           maxEvents,
           checkMs,
           skipsSettling,
+          allowsSnapshots: true,
           ...(purpose === 'fails' && { rule }),
         };
       },

@@ -197,7 +197,7 @@ export async function shrink(
   const remaining = findRuleViolation(result.checks, rule);
   if (remaining === undefined && (isHurried || jobs !== undefined) && !signal?.aborted) {
     const timeLeft = Math.max(0, Math.round(startedAt + timeoutMs - now()));
-    // The failure came from a shortcut: the short waits, or else the hosting of nodes in workers.
+    // The failure came from a shortcut: the short waits, or else the hosting and the snapshots of workers.
     return shrink(original, rule, {
       timeoutMs: timeLeft,
       ...(isHurried && { jobs }),

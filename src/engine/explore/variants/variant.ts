@@ -8,6 +8,7 @@ import type { CheckOverrides } from '../../run/check-run.js';
 import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { digestRun } from '../determinism.js';
+import { simulateFromSnapshots } from '../snapshot-runs.js';
 
 /** A changed copy of a scenario to simulate: a candidate of the shrinker, or a nearby schedule of a kept failure. */
 export interface Variant {
@@ -20,6 +21,8 @@ export interface Variant {
   /** Asks for the evidence, if this rule is violated. */
   rule?: string;
   needsDigest?: boolean;
+  /** Lets a worker restore members from snapshots. The caller must then confirm a failure. */
+  allowsSnapshots?: boolean;
 }
 
 /** The result of a variant, as plain data. */
@@ -59,7 +62,8 @@ export function simulateVariant(variant: Variant): VariantResult {
   }
   const shortcuts = { skipsSettling, budget: checkMs === Infinity ? undefined : { isOver } };
   try {
-    const run = withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, shortcuts));
+    const simulate = () => withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, shortcuts));
+    const run = variant.allowsSnapshots ? simulateFromSnapshots(scenario, simulate).result : simulate();
     const violation = rule === undefined ? undefined : findRuleViolation(run.checks, rule);
     const incarnations = run.log!.processes.filter(({ role }) => role === 'node').length;
     return {

@@ -70,11 +70,11 @@ export function runEpisodes(
   return {
     position: () => Math.min(ports.now() - origin, ends[index]! - 1),
     stage: () => `episode ${index + 1} of ${ends.length}`,
-    observe({ at, name }, { kind }, since) {
+    observe({ at, name }, { kind, timedOut }, since) {
       // A node may answer reads from its own state, whether or not it has recovered.
       if (updates.length > 0 && !updates.includes(name)) return;
       contacted.add(at);
-      if (recovery === undefined || since < recovery.since || kind === 'info') return;
+      if (recovery === undefined || since < recovery.since || timedOut) return;
       recovery.unanswered.delete(at);
       recovery.isServed ||= kind === 'ok';
       if (recovery.isServed && recovery.unanswered.size === 0) recovery.finish();

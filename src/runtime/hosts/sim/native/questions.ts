@@ -37,11 +37,20 @@ const RECORD_BYTES = 12;
  */
 const PYTHON_FILE = /\/((lib)?python3\.(\d|10)(?!\d)|_multiprocessing\.)[^/]*$/;
 const POLL_KINDS = { plain: 8, withStalls: 9 };
-/** Each question costs two context switches. A site may ask this often, and once more per QUESTION_INTERVAL ns. */
-const QUESTION_BURST = 2000;
-const QUESTION_INTERVAL = 1e6;
+/**
+ * Each pass costs two context switches. A site gets this many, and one more per interval, in ns. The short interval applies
+ * only at first, which covers a run of concurrent requests.
+ */
+const PASS_BUDGET = { burst: 2000, shortInterval: 1e6, shortFor: 1e9, longInterval: 50e6 };
 
 const NEVER_AGAIN = { payload: Buffer.from('-') };
+
+function countAllowedPasses({ listed, hasLegacyBudget }: LinkStalls, elapsed: number): number {
+  if (listed) return Infinity;
+  const { burst, shortInterval, shortFor, longInterval } = PASS_BUDGET;
+  const early = hasLegacyBudget ? elapsed : Math.min(elapsed, shortFor);
+  return burst + early / shortInterval + (elapsed - early) / longInterval;
+}
 
 export function createQuestionHandler(
   seed: number,
@@ -90,7 +99,7 @@ export function createQuestionHandler(
 
   function decideStall(site: StallSite, time: number): ReturnType<Answerer> {
     firstAskedAt ??= time;
-    const maxPasses = plan.listed ? Infinity : QUESTION_BURST + (time - firstAskedAt) / QUESTION_INTERVAL;
+    const maxPasses = countAllowedPasses(plan, time - firstAskedAt);
     if (site.passes > maxPasses) hotSites.add(site);
     if (isHealed() || hotSites.has(site) || !isArmed(site)) return NEVER_AGAIN;
     const [usualLength, role] = [site.pass(time), gilRoles.get(site)];

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { sum } from '../../../../support/numbers.js';
 import { integerIn, keyedRandom } from '../../../node-api/random.js';
 import type { IncarnationContext } from '../incarnation.js';
 import { EPOCH_SECONDS, type Frame } from '../lockstep/frames.js';
@@ -24,8 +25,8 @@ const [RECORD, START_NORMALLY] = [Buffer.alloc(0), Buffer.from('-')];
 
 let usesSnapshots = false;
 let hasUsedSnapshots = false;
-/** The snapshots of one block of seeds, by the digest of their settings. */
-const kept = { block: 0, bytes: 0, images: new Map<string, Uint8Array>() };
+/** By the digest of their settings. */
+const snapshots = new Map<string, { block: number; image: Uint8Array }>();
 
 /**
  * Lets the members that `work` starts use snapshots. Their start-ups then see an earlier time of day, so a failure counts
@@ -40,10 +41,11 @@ export function withSnapshots<Result>(work: () => Result): { result: Result; isE
   }
 }
 
-/** Must be called between searches, because the programs may have changed. */
-export function discardSnapshots(): void {
-  kept.images.clear();
-  kept.bytes = 0;
+/** The first incarnations are the most frequent, so only the snapshots of other blocks make room for a new one. */
+function keepSnapshot(key: string, block: number, image: Uint8Array): void {
+  const fits = () => sum([...snapshots.values()].map((one) => one.image.length)) + image.length <= MAX_KEPT_BYTES;
+  for (const [oldKey, old] of snapshots) if (old.block !== block && !fits()) snapshots.delete(oldKey);
+  if (fits()) snapshots.set(key, { block, image: Buffer.from(image) });
 }
 
 /** `settings` are all others that the program can see. Without `allowsSnapshot`, it starts normally. */
@@ -69,13 +71,11 @@ export function planStartup(
   return {
     records,
     answer({ words, payload }) {
-      if (kept.block !== block) discardSnapshots();
-      kept.block = block;
-      const image = words[1] === 'snapshot' ? (kept.images.get(keyOf()) ?? RECORD) : payload;
+      const image = words[1] === 'snapshot' ? (snapshots.get(keyOf())?.image ?? RECORD) : payload;
       hasUsedSnapshots ||= image.length > START_NORMALLY.length;
       if (words[1] === 'snapshot') return image;
-      if (image.length === 0) kept.images.set(keyOf(), START_NORMALLY);
-      else if ((kept.bytes += image.length) <= MAX_KEPT_BYTES) kept.images.set(keyOf(), Buffer.from(image));
+      if (image.length === 0) snapshots.set(keyOf(), { block, image: START_NORMALLY });
+      else keepSnapshot(keyOf(), block, image);
       return Buffer.alloc(0);
     },
   };
