@@ -153,6 +153,8 @@ const HANDLE_METHODS: Untyped = {
     return close(this, true, onClosed);
   },
   setNoDelay: () => 0,
+  setTypeOfService: () => 0,
+  getTypeOfService: () => 0,
   setKeepAlive(isOn: boolean, idleSeconds: number) {
     const { connection } = stateOf(this);
     if (connection !== undefined) setConnectionKeepAlive(connection, isOn, idleSeconds);

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import type { HostListener } from '../../../src/runtime/hosts/host.js';
 import { createAdapterLinkCommand } from '../../../src/runtime/hosts/sim/lockstep/environment.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
-import { LinkLimitError } from '../../../src/runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator } from '../../../src/runtime/hosts/sim/simulator.js';
 import type { TcpSegment } from '../../../src/runtime/network/streams/packets.js';
 
@@ -207,7 +206,6 @@ const REFUSED: [reason: string, script: string][] = [
 
 for (const [reason, script] of REFUSED)
   test(`an adapter that ${reason} needs the native link`, () => {
-    const run = () => simulate(script);
-    expect(run).toThrow(LinkLimitError);
-    expect(run).toThrow(`it ${reason}`);
+    // Only a LinkLimitError has a reason.
+    expect(() => simulate(script)).toThrow(expect.objectContaining({ reason: expect.stringContaining(reason) }));
   });
