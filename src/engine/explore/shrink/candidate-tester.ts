@@ -8,7 +8,7 @@ import { ScenarioError } from '../../scenario/scenario-error.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
 import type { VariantResult } from '../variants/variant.js';
 import type { VariantRequest, VariantRunner } from '../variants/variant-runner.js';
-import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
+import { type CandidateBase, candidateToDocument, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
 /** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
 export const MANY_SEEDS = 60;
@@ -37,7 +37,7 @@ export interface CandidateTester {
   ): Promise<ShrinkCandidate | undefined>;
   /** The cost of all runs so far, in events. */
   spent(): number;
-  /** Whether the budget or the time is used up. No candidate fails from then on. */
+  /** Whether the budget or the time is used up. No new candidate fails from then on. */
   isExhausted(): boolean;
 }
 
@@ -45,6 +45,9 @@ export interface FailingRun {
   log: History;
   violation: Violation;
 }
+
+/** The failing run of each scenario document that has been tried, or undefined if it has not failed. */
+export type KnownResults = Map<string, FailingRun | undefined>;
 
 /** Keeps only the checker that `rule` belongs to. Another one may search a failing history for a long time. */
 export function withCheckerOf(rule: string, scenario: Scenario): Scenario {
@@ -98,6 +101,8 @@ export function createCandidateTester(
   runner: VariantRunner,
   /** Called after each run, with its candidate if that fails. */
   onRun: (failing?: ShrinkCandidate) => void,
+  /** With it, no scenario runs twice. Different passes often arrive at the same one, so the testers of a shrink share it. */
+  known?: KnownResults,
 ): CandidateTester {
   let eventLimit = maxEventsPerRun;
   let spent = 0;
@@ -161,18 +166,28 @@ export function createCandidateTester(
 
   const isExhausted = (): boolean => spent > budget || isOutOfTime();
 
+  const keyOf = (candidate: ShrinkCandidate): string => JSON.stringify(candidateToDocument(base, candidate));
+  const isKnown = (candidate: ShrinkCandidate): boolean => known?.has(keyOf(candidate)) === true;
+
+  function* omitKnown(candidates: Iterable<ShrinkCandidate> = []): Generator<ShrinkCandidate> {
+    for (const candidate of candidates) if (!isKnown(candidate)) yield candidate;
+  }
+
   async function violates(
     candidate: ShrinkCandidate,
     upcoming?: Iterable<ShrinkCandidate>,
   ): Promise<FailingRun | undefined> {
-    const result = isExhausted() ? undefined : await run(candidate, 'fails', upcoming);
+    if (isKnown(candidate)) return known!.get(keyOf(candidate));
+    const result = isExhausted() ? undefined : await run(candidate, 'fails', omitKnown(upcoming));
     if (result === undefined) return undefined;
     const fails = violatesRule(result) && (await isFairToReference(candidate));
     onRun(fails ? candidate : undefined);
-    if (!fails) return undefined;
+    const failing = fails ? toFailingRun(result.evidence!) : undefined;
+    known?.set(keyOf(candidate), failing);
+    if (failing === undefined) return undefined;
     eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.events * maxGrowth));
-    lastFailing = { candidate, run: toFailingRun(result.evidence!) };
-    return lastFailing.run;
+    lastFailing = { candidate, run: failing };
+    return failing;
   }
 
   return {
@@ -192,20 +207,6 @@ export function createCandidateTester(
     },
     spent: () => spent,
     isExhausted,
-  };
-}
-
-/** Returns a tester that does not run a candidate again once it has passed. Different passes often arrive at the same one. */
-export function withoutRepeatedRuns(tester: CandidateTester): CandidateTester {
-  const passed = new Set<string>();
-  return {
-    ...tester,
-    async fails(candidate, upcoming) {
-      const key = JSON.stringify(candidate);
-      const run = passed.has(key) ? undefined : await tester.fails(candidate, upcoming);
-      if (run === undefined) passed.add(key);
-      return run;
-    },
   };
 }
 

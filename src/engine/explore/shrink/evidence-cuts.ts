@@ -16,6 +16,8 @@ import type { FailingRun } from './candidate-tester.js';
 import { readEpisodes } from './episodes.js';
 import { freezeBegunFaults } from './freeze.js';
 import { pinFaults, timeFault } from './pinned-faults.js';
+import { guessRaces } from './races.js';
+import { renumberClients } from './simplify.js';
 import {
   type FailureTimeline,
   measureTailNs,
@@ -52,6 +54,8 @@ const STRETCH = 3;
 const RECENT_OPERATIONS = 6;
 /** The operations of this many ns before a fault give it something to damage. */
 const LOAD_BEFORE_FAULT = 1e9;
+/** A guessed race that passes is tried with this many other seeds, under which its requests take other times. */
+const RACE_SEEDS = 2;
 
 export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun): FailureEvidence {
   const { operations, witnessTimes, end, endedBy } = readFailureTimeline(candidate, run);
@@ -119,6 +123,8 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
     .slice(-RECENT_OPERATIONS);
   // Only the final reads can show what updates alone have done.
   if (updates.length > 1 && evidence.endedBy === 'settling') yield cutRun(evidence, startTogether(updates), []);
+  // A member's exit or invariant is seldom due to its clients alone.
+  if (evidence.endedBy !== 'event') yield* listRaceCuts(evidence).likely;
   yield* listEpisodeCuts(evidence);
   yield evidence.prefix;
   yield* cited.length > 0 ? listCitedCuts(evidence, cited, nearest) : listWindowCuts(evidence, nearest);
@@ -140,6 +146,24 @@ function* listEpisodeCuts(evidence: FailureEvidence): Generator<ShrinkCandidate>
     const beginsEarlier = ({ at, when }: ScenarioFields) => (parseDuration(at ?? Object(when).since) ?? 0) < end;
     yield { ...prefix, operations: earlier, faults: prefix.faults.filter(beginsEarlier), tailNs: 0 };
   }
+}
+
+/** Returns the guesses of races.ts as candidates without faults, the likeliest first. */
+export function listRaceCuts(evidence: FailureEvidence): Record<'likely' | 'all', ShrinkCandidate[]> {
+  const { onePair, manyPairs, withOffsets, withSetUp } = guessRaces(evidence.operations, evidence.spec);
+  if (onePair.length === 0) return { likely: [], all: [] };
+  const cut = (operations: readonly PlannedOperation[]) => renumberClients(cutRun(evidence, operations, []));
+  const { seed, stalls } = evidence.candidate;
+  // The threads of one member may race only if they stall.
+  const reseeded = Array.from({ length: RACE_SEEDS }, (_, i) => ({ ...cut(manyPairs), seed: seed + i + 1, stalls }));
+  const cuts = [...[onePair, manyPairs, withSetUp, withOffsets].map(cut), ...reseeded];
+  // A wrong final state may have any cause, but an update that an earlier violation cites has probably raced itself.
+  const knowsRacer =
+    evidence.endedBy !== 'settling' &&
+    evidence.operations.some(
+      ({ planned, isWitness }) => isWitness && isUpdateIn(evidence.spec, { do: planned.operation }),
+    );
+  return { likely: cuts.slice(0, knowsRacer ? 1 : 3), all: cuts };
 }
 
 /** A race that needed exact timing becomes likely when all requests reach one member at once. */

@@ -6,15 +6,25 @@
 import { isUpdateIn } from '../../../history/updates.js';
 import { countParts, type PlannedOperation, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester, FailingRun } from './candidate-tester.js';
-import { cutAfterEvidence, cutRun, listEvidenceCuts, readFailureEvidence, tailUntil } from './evidence-cuts.js';
+import {
+  cutAfterEvidence,
+  cutRun,
+  listEvidenceCuts,
+  listRaceCuts,
+  readFailureEvidence,
+  tailUntil,
+} from './evidence-cuts.js';
+import { citesOnlyFinalState, cutInHalves } from './halves.js';
 import { minimizeFaults, minimizeOperations } from './minimize.js';
 import { renumberClients } from './simplify.js';
 import { reduceStalls } from './stalls.js';
 import { applyPasses, type ShrinkPass, type ShrinkStrategy } from './strategy.js';
 
 const ROUND: readonly ShrinkPass[] = [
+  repeatHalves,
   repeatCuts,
   halveParts,
+  cutToRareRace,
   (candidate, tester) => reduceStalls(candidate, tester, 0),
   minimizeFaults,
   (candidate, tester) => minimizeOperations(candidate, tester, withOperations),
@@ -40,10 +50,24 @@ async function cutToEvidence(
   tester: CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
   if (candidate.operations.length === 0) return undefined;
-  const cuts = [...listEvidenceCuts(readFailureEvidence(candidate, run))].filter(
-    (cut) => countParts(cut) < countParts(candidate),
-  );
-  return findFailing(cuts, tester);
+  const evidence = readFailureEvidence(candidate, run);
+  // Without a cited moment, the end of the run is no likelier to matter than any other part.
+  const blindCuts = citesOnlyFinalState(run) ? [...listRaceCuts(evidence).likely, ...cutInHalves(evidence, run)] : [];
+  return findSmaller(candidate, [...blindCuts, ...listEvidenceCuts(evidence)], tester);
+}
+
+/** Halves the run for as long as one half fails. This locates damage that only the final reads show. */
+async function repeatHalves(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
+  const run = hasFewParts(candidate) ? undefined : await tester.fails(candidate);
+  if (run === undefined || !citesOnlyFinalState(run)) return candidate;
+  const half = await findSmaller(candidate, cutInHalves(readFailureEvidence(candidate, run), run), tester);
+  return half === undefined ? candidate : repeatHalves(half, tester);
+}
+
+/** Tries the remaining guesses at a race, if the failure has resisted the other cuts. */
+async function cutToRareRace(candidate: ShrinkCandidate, tester: CandidateTester) {
+  const run = hasFewParts(candidate) ? undefined : await tester.fails(candidate);
+  return run && findSmaller(candidate, listRaceCuts(readFailureEvidence(candidate, run)).all, tester);
 }
 
 async function simplifyTimes(
@@ -134,6 +158,17 @@ function withOperations(candidate: ShrinkCandidate, operations: PlannedOperation
   const { tailNs = 0, faults } = candidate;
   const gap = tailUntil(candidate.operations.at(-1)?.after ?? 0, operations);
   return { ...candidate, operations, tailNs: faults.length === 0 && tailNs === 0 ? 0 : tailNs + gap };
+}
+
+function findSmaller(
+  candidate: ShrinkCandidate,
+  cuts: readonly ShrinkCandidate[],
+  tester: CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
+  return findFailing(
+    cuts.filter((cut) => countParts(cut) < countParts(candidate)),
+    tester,
+  );
 }
 
 async function findFailing(

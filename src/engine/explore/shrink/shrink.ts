@@ -22,10 +22,10 @@ import {
   type CandidateTester,
   createCandidateTester,
   type FailingRun,
+  type KnownResults,
   type ShrinkLimits,
   type ShrinkTarget,
   withCheckerOf,
-  withoutRepeatedRuns,
 } from './candidate-tester.js';
 import { EVIDENCE_STRATEGY } from './evidence-passes.js';
 import { findFirstCandidate } from './first-candidate.js';
@@ -139,7 +139,10 @@ export async function shrink(
   const mayHurry = isUserProgram || quickFailure?.reference === 'obeys-rule';
   const isHurried =
     quickFailure !== undefined && mayHurry && (strategy.alwaysShortensWaits || showsAfterHealing(quickFailure));
-  const failure = isHurried ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
+  // A violation that precedes the waits needs no second run with the long ones.
+  const earlyFailure =
+    mayHurry && quickFailure?.reference === 'any' ? { ...quickFailure, scenario: original } : undefined;
+  const failure = isHurried ? quickFailure : (earlyFailure ?? reproduceFailure(original, rule, createCheckBudget()));
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
   const { checks, tolerates, program } = scenario.source as ScenarioFields;
@@ -160,19 +163,21 @@ export async function shrink(
   let smallest: ShrinkCandidate | undefined;
   const runner = openVariantRunner(scenario, { jobs, signal });
   const checkLimits = { checkMs: timeoutMs * CHECK_TIME_SHARE, onCheckTimeout: () => (timedOut = true) };
+  function onRun(last?: ShrinkCandidate): void {
+    runs++;
+    // A candidate with a fault for every message is only an intermediate step.
+    if (last !== undefined && (smallest === undefined || countParts(last) <= countParts(smallest))) smallest = last;
+    const operations = smallest?.operations.length ?? originalOperations;
+    const faults = smallest?.faults.length ?? originalFaults;
+    const time = timeoutMs === Infinity ? '' : `, ${Math.round((now() - startedAt) / 1000)} of ${timeoutMs / 1000} s`;
+    onProgress?.(
+      `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(runs, 'run')}${time}`,
+      original.seed,
+    );
+  }
+  const known: KnownResults | undefined = strategy.remembersResults ? new Map() : undefined;
   const testerWithin = (limits: Omit<ShrinkLimits, keyof typeof checkLimits>): CandidateTester =>
-    createCandidateTester(base, { rule, reference }, { ...limits, ...checkLimits }, runner, (last) => {
-      runs++;
-      // A candidate with a fault for every message is only an intermediate step.
-      if (last !== undefined && (smallest === undefined || countParts(last) <= countParts(smallest))) smallest = last;
-      const operations = smallest?.operations.length ?? originalOperations;
-      const faults = smallest?.faults.length ?? originalFaults;
-      const time = timeoutMs === Infinity ? '' : `, ${Math.round((now() - startedAt) / 1000)} of ${timeoutMs / 1000} s`;
-      onProgress?.(
-        `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(runs, 'run')}${time}`,
-        original.seed,
-      );
-    });
+    createCandidateTester(base, { rule, reference }, { ...limits, ...checkLimits }, runner, onRun, known);
   const budget = Math.min(Math.max(MIN_BUDGET, log.length * MIN_RUNS), MAX_BUDGET);
   const tester = testerWithin({
     budget,
@@ -277,11 +282,10 @@ function observeReference(scenario: Scenario, rule: string, budget: TimeBudget |
 /** Converts the failure to a candidate, and returns the smallest one that the strategy's passes reach. */
 async function reduceFailure(
   failure: Failure,
-  { guess, passes, remembersResults }: ShrinkStrategy,
-  plainTester: CandidateTester,
+  { guess, passes }: ShrinkStrategy,
+  tester: CandidateTester,
   createCleaner: () => CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
-  const tester = remembersResults ? withoutRepeatedRuns(plainTester) : plainTester;
   const first = await findFirstCandidate(failure, tester, guess);
   return first && applyPasses(passes, first, tester, createCleaner);
 }

@@ -21,7 +21,7 @@ export interface ShrinkStrategy {
     faultCount: number,
   ): Promise<ShrinkCandidate | undefined>;
   passes: readonly ShrinkPass[];
-  /** Whether a candidate that has passed is never run again. */
+  /** Whether no candidate is run twice. */
   remembersResults: boolean;
   /**
    * Whether the waits at the end of a run are shortened even for a violation that precedes them. Shrinking may move it into

@@ -1,5 +1,5 @@
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../../../checkers/analysis/operations.js';
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import type { History } from '../../../history/history.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
@@ -32,6 +32,8 @@ export interface TimedOperation {
   planned: PlannedOperation;
   /** Whether the violation cites the operation. */
   isWitness: boolean;
+  /** When it began and ended. Absent if it is not cited and has certainly had no effect. */
+  period?: { from: number; to: number };
 }
 
 export interface TimedFault {
@@ -68,7 +70,7 @@ export function readFailureTimeline(candidate: ShrinkCandidate, { log, violation
   const firstSuccess = end.find((row, i) => ending[i] === ENDED_OK && row <= last);
   return {
     candidate,
-    operations: readOperations(candidate.operations, log, last, new Set(violation.events)),
+    operations: readOperations(candidate.operations, log, last, new Set(violation.events), timeOf),
     faults: readFaults(candidate.faults, log, last, timeOf),
     witnessTimes: violation.events.filter((row) => row < workloadEnd).map(timeOf),
     end: timeOf(last),
@@ -82,17 +84,19 @@ function readOperations(
   log: History,
   last: number,
   witness: ReadonlySet<number>,
+  timeOf: (row: number) => number,
 ): TimedOperation[] {
-  const { invoke, end, session } = clientOperationsOf(log);
+  const { invoke, end, ending, session } = clientOperationsOf(log);
   const byClient = groupByKey(invoke.keys(), (i) => log.processes[session[i]!]!.participant);
   const witnessTransactions = new Set([...witness].map((row) => log.tx[row]!).filter((tx) => tx >= 0));
-  return operations.flatMap((planned, position) => {
+  return operations.flatMap((planned, position): TimedOperation[] => {
     // A client performs its operations in the order in which they are listed.
     const i = byClient.get(planned.client)?.shift();
     // A candidate needs one operation, even if the violation precedes all of them.
     if (i === undefined || invoke[i]! > last) return position === 0 ? [{ planned, isWitness: false }] : [];
     const isWitness = witness.has(invoke[i]!) || witness.has(end[i]!) || witnessTransactions.has(log.tx[invoke[i]!]!);
-    return [{ planned, isWitness }];
+    if (ending[i] === ENDED_FAIL && !isWitness) return [{ planned, isWitness }];
+    return [{ planned, isWitness, period: { from: timeOf(invoke[i]!), to: timeOf(end[i]! < 0 ? last : end[i]!) } }];
   });
 }
 

@@ -1,0 +1,54 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shrink } from '../../../src/engine/explore/shrink/shrink.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+import { sample } from '../../support/sample.js';
+
+const testNatively = sample(test.skip, testUnlessMissing(probeNativeLink()));
+const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
+const parent = mkdtempSync(join(tmpdir(), 'shrinking-members-'));
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
+afterAll(discardPooledProcesses);
+
+/** Shrinks a run whose final read is too low. That read is all that the violation cites. */
+function shrinkCounter(threshold: number, fields: object) {
+  const folder = mkdtempSync(join(parent, 'project-'));
+  const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+  const definition = {
+    name: 'counter',
+    adapter: join(TESTDATA, 'adapter.mjs'),
+    operations: { add: {}, read: { weight: 0 } },
+    finalRead: 'read',
+    checks: [join(TESTDATA, 'total.cjs')],
+    tolerates: { crashes: true },
+    members: { ports: ['client'], command: `python3 -S ${TESTDATA}/racy-member.py {host} {port.client} ${threshold}` },
+  };
+  writeFileSync(system, JSON.stringify(definition));
+  writeFileSync(scenario, JSON.stringify({ system, host: 'sim', ...fields }));
+  return shrink(openScenario(scenario), 'total/too-low');
+}
+
+const workload = { clients: 3, operations: 60, think: { uniform: ['0ms', '100ms'] } };
+
+testNatively('a race is shrunk to two operations in a few runs', async () => {
+  const shrunk = await shrinkCounter(0, { workload, faults: [{ at: '500ms', for: '100ms', pause: 'n1' }] });
+  expect(shrunk).toMatchObject({ originalOperations: 60, operations: 2, faults: 0 });
+  expect(shrunk!.runs).toBeLessThan(6);
+});
+
+testNatively('a race keeps the operations that set it up', async () => {
+  const shrunk = await shrinkCounter(3, { workload });
+  expect(shrunk).toMatchObject({ operations: 5, faults: 0 });
+});
+
+testNatively('halving finds the fault that damaged the final state', async () => {
+  const pauses = [100, 900, 1500, 2100, 2700].map((ms) => ({ at: `${ms}ms`, for: '20ms', pause: 'n1' }));
+  const faults = [...pauses, { at: '400ms', for: '20ms', crash: 'n1' }];
+  const shrunk = await shrinkCounter(1000, { workload: { ...workload, clients: 1 }, faults });
+  expect(shrunk).toMatchObject({ operations: 1, faults: 1 });
+});
