@@ -20,6 +20,7 @@ import { benchSimulatingPrograms } from './simulating-programs.js';
 import { benchSimulatingServers } from './simulating-servers.js';
 import { benchSnapshots } from './snapshots.js';
 import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
+import { rerunAsSubreaper } from './tree-cpu.js';
 
 /** The command-line options. Each benchmark uses only those that apply to it. */
 type Options = TransactionBenchOptions & RealBugOptions & { beside?: string; seeds?: number };
@@ -48,6 +49,9 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   transactions: benchTransactions,
 };
 
+/** A search that ends kills its workers, whose programs become orphans. These benchmarks must count their CPU time too. */
+const BENCHES_WITH_ORPHANS = ['finding', 'real-bugs', 'searching'];
+
 const HELP = `
 For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
@@ -55,7 +59,7 @@ For the transactions benchmark, --only selects rows by these keywords:
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
 For linearizability, --only selects a part: built-in, or porcupine (users' models beside Porcupine, which needs Go)
 For real-bugs, --only selects bugs by their beginning, such as pysyncobj or etcd/14370
-For searching, --only selects programs: etcd, pysyncobj, sqlite
+For searching, --only selects programs (etcd, pysyncobj, shop, h2, sqlite) and parts (scenarios, search)
 For sharded, --only selects loads: within, 20%, 80%, reads
 For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
@@ -64,6 +68,7 @@ For outputs, --only selects rows by their words, such as shard-bank, accounts=10
 Examples:
   npm run bench -- finding --only raft --seeds 1000
   npm run bench -- real-bugs --only nats/4320 --release affected
+  npm run bench -- searching --only etcd shop search --seeds 10 --beside ../touchstone-before
   npm run bench -- sharded --only within --beside ../touchstone-before
   npm run bench -- shrinking --beside ../touchstone-before
   npm run bench -- simulating --beside ../touchstone-before
@@ -105,9 +110,11 @@ await new Command('npm run bench --')
       program.error(`unknown benchmark ${unknown.join(', ')}. Choose from: ${Object.keys(BENCHES).join(', ')}`, {
         exitCode: 2,
       });
+    if (process.env.BENCH_AS_SUBREAPER !== undefined) return BENCHES[process.env.BENCH_AS_SUBREAPER]!(options);
     for (const name of names.length === 0 ? Object.keys(BENCHES).filter((one) => one !== 'real-bugs') : names) {
       console.log(`\n${name}`);
-      await BENCHES[name]!(options);
+      if (!BENCHES_WITH_ORPHANS.includes(name)) await BENCHES[name]!(options);
+      else process.exitCode = rerunAsSubreaper({ BENCH_AS_SUBREAPER: name }) || process.exitCode;
     }
   })
   .parseAsync();

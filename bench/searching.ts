@@ -1,19 +1,26 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import { installRelease, type Release } from './real-bugs/releases.js';
+import { inTempDir } from '../test/campaigns/temp-dir.js';
+import { compareFixedScenarios } from './searching/fixed-scenarios.js';
+import { type Program, type ProgramChoice, prepareProgram, runTouchstone } from './searching/program.js';
+import { compareSearches } from './searching/whole-searches.js';
 
-/** The arguments of `explore`, relative to this checkout, and the release that they need. */
-const SEARCHES: Record<string, { args: string[]; release?: Release }> = {
-  etcd: { args: ['examples/databases/etcd/system.yaml', '--sim'] },
+const PROGRAMS: Record<string, ProgramChoice> = {
+  etcd: { system: 'examples/databases/etcd/system.yaml' },
   pysyncobj: {
-    args: ['examples/libraries/pysyncobj/system.yaml', '--sim'],
+    system: 'examples/libraries/pysyncobj/system.yaml',
     release: { registry: 'pypi', name: 'pysyncobj', version: '0.3.17' },
   },
-  sqlite: { args: ['g-set', '--generate', '--node', 'python3 bench/searching/set.py'] },
+  shop: { system: 'examples/shop/system.yaml' },
+  h2: {
+    system: 'bench/searching/h2.yaml',
+    release: { registry: 'maven', group: 'com.h2database', name: 'h2', version: '2.3.232' },
+  },
+  sqlite: { system: 'bench/searching/sqlite.yaml' },
 };
+
+const PARTS = { scenarios: compareFixedScenarios, search: compareSearches };
 
 interface SearchingOptions {
   only?: readonly string[];
@@ -22,45 +29,36 @@ interface SearchingOptions {
   seeds?: number;
 }
 
-/** Measures what whole searches of real programs achieve per CPU second, including their pilots and repetitions. */
+/** Measures the CPU time of fixed scenarios and of whole searches on real programs. Both checkouts run this one's programs. */
 export async function benchSearching({ only = [], beside, seed = 1, seeds = 20 }: SearchingOptions): Promise<void> {
-  const out = mkdtempSync(join(tmpdir(), 'touchstone-bench-'));
-  const flags = ['--first-seed', `${seed}`, '--seeds', `${seeds}`, '--no-fail-fast', '--no-shrink', '--jobs', '1'];
-  try {
-    for (const [name, { args, release }] of Object.entries(SEARCHES)) {
-      if (only.length > 0 && !only.includes(name)) continue;
-      const env = { ...process.env, ...(release && installRelease(release)) };
-      const measure = (checkout: string) => measureSearch(checkout, [...args, ...flags, '--out', out], env);
-      const own = measure(PACKAGE_ROOT);
-      console.log(`  ${name}: ${own.text}`);
-      if (beside === undefined) continue;
-      const other = measure(resolve(beside));
-      console.log(`    beside: ${other.text}\n    ${(other.seconds / own.seconds).toFixed(2)} times less CPU`);
-    }
-  } finally {
-    rmSync(out, { recursive: true, force: true });
+  const choices = Object.keys({ ...PROGRAMS, ...PARTS });
+  const unknown = only.find((word) => !choices.includes(word));
+  if (unknown !== undefined) {
+    console.error(`  no program or part is named ${unknown}. Choose from: ${choices.join(', ')}`);
+    process.exitCode = 2;
+    return;
+  }
+  const other = beside && resolve(beside);
+  const range = Array.from({ length: seeds }, (_, i) => seed + i);
+  for (const [name, choice] of select(PROGRAMS, only)) {
+    console.log(`  ${name}`);
+    await inTempDir(async (folder) => {
+      const program = prepareProgram(choice, folder);
+      for (const checkout of [PACKAGE_ROOT, other ?? []].flat()) warmCaches(checkout, program);
+      for (const [, compare] of select(PARTS, only)) compare(program, range, other);
+    });
   }
 }
 
-function measureSearch(checkout: string, args: string[], env: NodeJS.ProcessEnv): { seconds: number; text: string } {
-  const before = readMachineCpuSeconds();
-  const command = [join(checkout, 'dist/src/cli/main.js'), 'explore', ...args, '--json'];
-  const { stdout, stderr } = spawnSync(process.execPath, command, { cwd: PACKAGE_ROOT, env, encoding: 'utf8' });
-  const seconds = readMachineCpuSeconds() - before;
-  const { covered, violated, starved } = JSON.parse(stdout || '{}');
-  if (covered === undefined) throw new Error(`the search of ${args[0]} did not run\n${stderr}`);
-  const rates = `${(covered.faults / seconds).toFixed(2)} faults and ${(covered.operations / seconds).toFixed(1)} operations`;
-  return {
-    seconds,
-    text: `${seconds.toFixed(0)} CPU s, ${rates} per CPU s, ${violated.length} distinct failures, ${starved} starved seeds`,
-  };
+/** Returns the entries that `only` names, or all if it names none of them. */
+function select<Value>(table: Record<string, Value>, only: readonly string[]): [string, Value][] {
+  const named = Object.entries(table).filter(([name]) => only.includes(name));
+  return named.length > 0 ? named : Object.entries(table);
 }
 
-/**
- * Returns the time for which all cores have been busy, so the machine must be idle otherwise. A search may kill processes
- * without waiting for them, and no parent's account then has their time. See proc_stat(5).
- */
-function readMachineCpuSeconds(): number {
-  const [user, nice, system] = readFileSync('/proc/stat', 'latin1').split(/\s+/, 4).slice(1).map(Number);
-  return (user! + nice! + system!) / 100;
+/** A checkout compiles its native link and analyzes a program only once on a machine. */
+function warmCaches(checkout: string, program: Program): void {
+  const file = join(program.folder, 'warm-up.yaml');
+  writeFileSync(file, JSON.stringify({ system: program.system, workload: { operations: 1 } }));
+  runTouchstone(checkout, ['run', file], program);
 }

@@ -8,6 +8,8 @@ export type Release = { name: string; version: string } & (
   | { registry: 'pypi'; dependencies?: string[]; python?: string }
   /** `module` has the main package of the program `name`. */
   | { registry: 'go'; module: string }
+  /** One jar without dependencies. */
+  | { registry: 'maven'; group: string }
   /** The crate in the folder `server` builds `program`. It pins the release, and selects it with the feature `name`. */
   | { registry: 'crates.io'; server: string; program: string }
 );
@@ -31,10 +33,12 @@ export function installRelease(release: Release): Record<string, string> {
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true });
     if (release.registry === 'pypi') installPackage(release, folder);
+    else if (release.registry === 'maven') copyJar(release, folder);
     else buildModule(release, folder);
     writeFileSync(marker, '');
   }
   const prependPath = (programs: string) => ({ PATH: `${programs}${delimiter}${process.env.PATH}` });
+  if (release.registry === 'maven') return { CLASSPATH: join(folder, `${release.name}-${release.version}.jar`) };
   if (release.registry !== 'pypi') return prependPath(folder);
   return { PYTHONPATH: folder, ...(release.python && prependPath(join(folder, PYTHON_FOLDER, 'bin'))) };
 }
@@ -47,6 +51,17 @@ function installPackage({ name, version, dependencies = [], python }: From<'pypi
   const interpreter = python ? join(prefix, 'bin', 'python3') : 'python3';
   const flags = ['--quiet', '--disable-pip-version-check', '--no-deps', '--target', folder];
   execute(folder, interpreter, '-m', 'pip', 'install', ...flags, `${name}==${version}`, ...dependencies);
+}
+
+function copyJar({ group, name, version }: From<'maven'>, folder: string): void {
+  execute(
+    folder,
+    'mvn',
+    '--quiet',
+    'dependency:copy',
+    `-Dartifact=${group}:${name}:${version}`,
+    `-DoutputDirectory=${folder}`,
+  );
 }
 
 /** `go install` refuses a module with `replace` directives, such as etcd's, so this builds it as a dependency. */

@@ -186,7 +186,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
   'iced-x86': ['src/runtime/hosts/sim/native/code/instructions.ts'],
   jiti: ['src/support/typescript/user-modules.ts'],
-  'js-yaml': ['src/engine/scenario'],
+  'js-yaml': ['src/engine/scenario', 'bench/searching/program.ts'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
   tinyglobby: [
     'src/app',
