@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import { type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import { formatSeedRange } from '../../engine/explore/seed-range.js';
 import { runTrial, type TrialLimits } from '../../engine/explore/shrink/necessity.js';
@@ -27,6 +26,7 @@ export async function findFailureNeeds(
   const isSpent = createCpuBudget(CPU_LIMIT_MS);
   const isOutOfTime = () => signal.aborted || isSpent();
   const limits = {
+    signal,
     maxEventsPerRun: MAX_EVENTS_PER_RUN,
     isOutOfTime,
     createCheckBudget: () => ({ isOver: isOutOfTime }),
@@ -69,8 +69,8 @@ async function trySingleNode(
 ): Promise<FailureNeed[]> {
   if (source === undefined) return [];
   for (let seed = first; seed < first + SINGLE_NODE_SEEDS; seed++) {
-    await setImmediate();
-    if (limits.isOutOfTime() || runTrial(() => scenarioOfSeed(source, seed), rule, limits).result !== 'pass') return [];
+    if (limits.isOutOfTime()) return [];
+    if ((await runTrial(() => scenarioOfSeed(source, seed), rule, limits)).result !== 'pass') return [];
   }
   const summary = `passes with --nodes 1 on ${formatSeedRange({ first, count: SINGLE_NODE_SEEDS })}`;
   return [{ kind: 'nodes', reruns: SINGLE_NODE_SEEDS, conclusive: false, summary }];

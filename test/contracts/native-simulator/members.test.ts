@@ -143,6 +143,13 @@ testNatively('a member that never syncs fails only with power loss', async () =>
   expect(output).toMatch(/needs set\/lost fails only with power loss: 5 reruns passed without/);
 });
 
+testNatively('a pilot run that violates an invariant is reported in place of the seeds', async () => {
+  const flags = ['--sim', '--no-shrink', '--without-faults', 'power-loss', '--config', 'flags=set alarm'];
+  const output = await touchstone('explore', writeProject({}).system, ...flags);
+  expect(output).toMatch(/^FAIL invariants\/assert.* found in the pilot run of store/);
+  expect(readFileSync(historyOf(output), 'utf8')).toContain('right year');
+});
+
 testNatively('the pilot notes that a search may test no failover', async () => {
   const notesAfter = (prefix: string) => {
     const command = `${prefix}; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;

@@ -1,10 +1,9 @@
-import { setImmediate } from 'node:timers/promises';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import { listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
-import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
+import { checkInterruptibly, EventLimitError } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import { type CandidateBase, candidateToScenario, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
@@ -29,6 +28,8 @@ export interface RemovalTrial extends ScenarioPart {
 }
 
 export interface TrialLimits {
+  /** Ends the current run too. */
+  signal?: AbortSignal | undefined;
   maxEventsPerRun: number;
   isOutOfTime(): boolean;
   createCheckBudget(): TimeBudget | undefined;
@@ -48,11 +49,12 @@ export async function tryRemovals(
 ): Promise<RemovalTrial[]> {
   const trials: RemovalTrial[] = [];
   for (const [part, rest] of listRemovals(candidate)) {
-    // A simulation blocks the event loop, so an abort can arrive only here.
-    await setImmediate();
     const skipped = trials.length >= MAX_TRIALS ? 'too many parts' : limits.isOutOfTime() ? 'time ran out' : undefined;
     const open = () => candidateToScenario(base, rest);
-    trials.push({ ...part, ...(skipped ? { result: 'not-run', because: skipped } : runTrial(open, rule, limits)) });
+    trials.push({
+      ...part,
+      ...(skipped ? { result: 'not-run', because: skipped } : await runTrial(open, rule, limits)),
+    });
   }
   return trials;
 }
@@ -85,16 +87,15 @@ function listRemovals(candidate: ShrinkCandidate): [ScenarioPart, ShrinkCandidat
 }
 
 /** Runs a variant of a scenario that violates `rule`. `open` may throw ScenarioError. */
-export function runTrial(
+export async function runTrial(
   open: () => Scenario,
   rule: string,
-  { maxEventsPerRun, createCheckBudget }: TrialLimits,
-): Omit<RemovalTrial, keyof ScenarioPart> {
+  { signal, maxEventsPerRun, createCheckBudget }: TrialLimits,
+): Promise<Omit<RemovalTrial, keyof ScenarioPart>> {
   try {
-    const scenario = open();
-    const { checks, verdict, broken, log } = checkInSimulation(scenario, maxEventsPerRun, undefined, {
-      budget: createCheckBudget(),
-    });
+    const run = await checkInterruptibly(signal, open(), maxEventsPerRun, undefined, { budget: createCheckBudget() });
+    if (run === undefined) return { result: 'not-run', because: 'it was interrupted' };
+    const { checks, verdict, broken, log } = run;
     const violated = listFindingIds(checks);
     if (violated.some((id) => selectsFinding(rule, id))) return { result: 'fail' };
     if (violated.length > 0) return { result: 'other-failure', because: violated.join(', ') };

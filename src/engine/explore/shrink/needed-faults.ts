@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import type { PlannedFault } from '../../../runtime/faults/fault.js';
 import { conditionsOf, faultModelOf } from '../../scenario/conditions.js';
@@ -77,10 +76,8 @@ export async function findNeededFaults(
   hostKinds?: readonly string[],
 ): Promise<NeededFault[]> {
   async function run(scenario: Scenario, offset: number) {
-    // A simulation blocks the event loop, so an abort can arrive only here.
-    await setImmediate();
     if (limits.isOutOfTime()) return 'not-run';
-    return runTrial(() => withSeed(scenario, failing.seed + offset), rule, limits).result;
+    return (await runTrial(() => withSeed(scenario, failing.seed + offset), rule, limits)).result;
   }
   async function runOtherSeeds(scenario: Scenario) {
     const results = [];

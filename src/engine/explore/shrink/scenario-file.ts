@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { listFindingIds, ruleOfFinding, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { hasNativeNodes } from '../../run/native-nodes.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { systemReference } from '../../run/open-system.js';
 import { runInSimulation } from '../../run/simulate.js';
@@ -62,18 +63,16 @@ export interface ScenarioFileResult {
   digest: string;
 }
 
-/** Runs the file twice, each time in a new process. Returns true if both runs violate `rule` with identical histories. */
+/** Runs the file `count` times, each in a new process. Returns true if all runs violate `rule` with identical histories. */
 export async function isReproducible(
   path: string,
   rule: string,
   client?: Scenario['client'],
   signal?: AbortSignal,
+  count = 2,
 ): Promise<boolean> {
   const results: ScenarioFileResult[] = [];
-  const work = [
-    { path, client },
-    { path, client },
-  ];
+  const work = Array.from({ length: count }, () => ({ path, client }));
   await runWorkerPool<ScenarioFileTask, ScenarioFileResult>({
     entry: 'src/engine/explore/shrink/confirm-worker.ts',
     jobs: work.length,
@@ -81,8 +80,8 @@ export async function isReproducible(
     next: () => work.shift(),
     onResult: (result) => void results.push(result),
   });
-  const [first, second] = results;
-  return first?.violated.some((id) => selectsFinding(rule, id)) === true && first.digest === second?.digest;
+  const isSame = results.length === count && results.every(({ digest }) => digest === results[0]!.digest);
+  return isSame && results[0]!.violated.some((id) => selectsFinding(rule, id));
 }
 
 /** Runs a scenario file in this process. */
@@ -137,7 +136,8 @@ export async function shrinkToFile(
 
 function writeAndConfirm(shrunk: ShrunkScenario, source: Scenario, folder: string, signal: AbortSignal | undefined) {
   const path = writeShrunkScenario(shrunk, source, folder);
-  const isConfirmed = isReproducible(path, shrunk.rule, source.client, signal);
+  // A native run always has new processes, so the shrinker's last run was the first confirmation.
+  const isConfirmed = isReproducible(path, shrunk.rule, source.client, signal, hasNativeNodes(source) ? 1 : 2);
   // The caller awaits it later. Until then, an error must not count as unhandled.
   isConfirmed.catch(() => {});
   return { path, isConfirmed };

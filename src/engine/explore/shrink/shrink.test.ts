@@ -250,6 +250,17 @@ steps:
     });
   });
 
+  test('an abort during the first run ends shrinking without a file', async () => {
+    const rule = 'replica-agreement/fork';
+    const controller = new AbortController();
+    const failures = [firstFailing('reference-contention', 'fork-relinked', rule)];
+    await inTempDir(async (folder) => {
+      const file = shrinkToFile(failures, rule, folder, { signal: controller.signal });
+      controller.abort();
+      expect(await file).toEqual({ rule, problem: 'shrinking was interrupted', interrupted: true });
+    });
+  });
+
   test('makes a random fault explicit and names only that one, with any number of workers', async () => {
     const source = {
       scenario: 'jobs with pauses, delays',

@@ -5,7 +5,7 @@ import { FAULTS } from '../../../runtime/faults/registry.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { searchHostOf } from '../../run/host-traits.js';
 import type { RunResult } from '../../run/result.js';
-import { checkInSimulation } from '../../run/simulate.js';
+import { checkInSimulation, checkInterruptibly } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
 import { findRuleViolation } from '../variants/variant.js';
@@ -135,14 +135,16 @@ export async function shrink(
       : SEARCH_STRATEGY;
   const isUserProgram = hasUserPrograms(original);
   const hurried = keepsWaits ? undefined : withShortWaits(original, rule);
-  const quickFailure = hurried && reproduceFailure(hurried, rule, createCheckBudget());
+  const quickFailure = hurried && (await reproduceFailure(hurried, rule, createCheckBudget(), signal));
   const mayHurry = isUserProgram || quickFailure?.reference === 'obeys-rule';
   const isHurried =
     quickFailure !== undefined && mayHurry && (strategy.alwaysShortensWaits || showsAfterHealing(quickFailure));
   // A violation that precedes the waits needs no second run with the long ones.
   const earlyFailure =
     mayHurry && quickFailure?.reference === 'any' ? { ...quickFailure, scenario: original } : undefined;
-  const failure = isHurried ? quickFailure : (earlyFailure ?? reproduceFailure(original, rule, createCheckBudget()));
+  const failure = isHurried
+    ? quickFailure
+    : (earlyFailure ?? (await reproduceFailure(original, rule, createCheckBudget(), signal)));
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
   const { checks, tolerates, program } = scenario.source as ScenarioFields;
@@ -198,7 +200,9 @@ export async function shrink(
   const best = { ...clean, limits: withPatienceOf(original, clean.limits) };
   base.name = formatTitle(rule, scenario.system, best);
   const shrunk = candidateToScenario(base, best);
-  const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
+  // An interrupt would lose the result without this run, so it only pauses, for a second interrupt to end the process.
+  const pauses = signal && new AbortController().signal;
+  const result = (await checkInterruptibly(pauses, isUserProgram ? withCheckerOf(rule, shrunk) : shrunk))!;
   const remaining = findRuleViolation(result.checks, rule);
   if (remaining === undefined && (isHurried || jobs !== undefined) && !signal?.aborted) {
     const timeLeft = Math.max(0, Math.round(startedAt + timeoutMs - now()));
@@ -236,6 +240,7 @@ export async function shrink(
   const trials = signal?.aborted
     ? []
     : await tryRemovals(base, best, rule, {
+        signal,
         maxEventsPerRun: result.log!.length + CLEANUP_LIMITS.maxEventsPerRun,
         isOutOfTime: () => now() > trialsEnd || signal?.aborted === true,
         createCheckBudget: () => (timeoutMs === Infinity ? undefined : { isOver: () => now() > trialsEnd }),
@@ -257,13 +262,15 @@ interface Failure extends FailingRun {
   reference: ShrinkTarget['reference'];
 }
 
-/** Runs the scenario. Returns undefined if it does not violate the rule. */
-function reproduceFailure(
+/** Runs the scenario. Returns undefined if it does not violate the rule, or is interrupted. */
+async function reproduceFailure(
   scenario: Scenario,
   rule: string,
   referenceBudget: TimeBudget | undefined,
-): Failure | undefined {
-  const run = checkInSimulation(withCheckerOf(rule, scenario));
+  signal: AbortSignal | undefined,
+): Promise<Failure | undefined> {
+  const run = await checkInterruptibly(signal, withCheckerOf(rule, scenario));
+  if (run === undefined) return undefined;
   const violation = findRuleViolation(run.checks, rule);
   if (violation === undefined) return undefined;
   return { scenario, run, log: run.log!, violation, reference: observeReference(scenario, rule, referenceBudget) };
