@@ -72,6 +72,8 @@ export interface Header {
   native?: { cpu: string; executables: string[] };
   /** What ran the adapter of simulated members. Before revision 4, it was native and this is absent. */
   adapterSimulator?: AdapterSimulator;
+  /** How late the timers of simulated members could expire, in ns. */
+  timerSlack?: number;
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }

@@ -42,7 +42,8 @@ Outcome get_seconds(Thread *thread, const long *args) {
 
 Outcome get_process_times(Thread *thread, const long *args) {
   struct tms times = {0};
-  return finish(thread, args[0] == 0 || WRITE(thread, args[0], times) ? read_clock(shared, CLOCK_MONOTONIC) / CLOCK_TICK : -EFAULT);
+  return finish(thread,
+                args[0] == 0 || WRITE(thread, args[0], times) ? read_clock(shared, CLOCK_MONOTONIC) / CLOCK_TICK : -EFAULT);
 }
 
 Outcome get_usage(Thread *thread, const long *args) {

@@ -36,7 +36,8 @@ static void normalize_status(struct stat *status, bool is_of_descriptor) {
   const Inode *inode = inode_at(status->st_dev, status->st_ino);
   if (has_real_time(status)) {
     // Python lists a folder again if its time has changed, as it would seem to after a snapshot.
-    long unchanged = settings.has_startup && status->st_dev != data_device ? settings.epoch : shared->started_at + shared->wall_offset;
+    long unchanged =
+        settings.has_startup && status->st_dev != data_device ? settings.epoch : shared->started_at + shared->wall_offset;
     long time = inode->modified_at != 0 ? inode->modified_at : unchanged;
     status->st_mtim = (struct timespec){time / SECOND, time % SECOND};
   }

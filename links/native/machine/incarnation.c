@@ -95,7 +95,7 @@ static void run_startup(void) {
     if (earliest_wake_time() > shared->now + RUN_AHEAD) break;
     shared->now = earliest_wake_time();
   }
-  if (exit_code < 0) end_startup();
+  end_startup();
 }
 
 // Returns the time at which the machine must run again.

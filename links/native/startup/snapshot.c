@@ -48,7 +48,8 @@ static void save_region(Thread *thread, const Region *region) {
   if (is_builtin(region) || equals(region->path, "[stack]")) return;
   const char *path = region->inode == 0 ? "" : region->path;
   if (*path != '\0' && (access(path, R_OK) < 0 || path_within(path, DATA_FOLDER))) can_save = false;
-  int protection = (region->is_readable ? PROT_READ : 0) | (region->is_writable ? PROT_WRITE : 0) | (region->is_executable ? PROT_EXEC : 0);
+  int protection =
+      (region->is_readable ? PROT_READ : 0) | (region->is_writable ? PROT_WRITE : 0) | (region->is_executable ? PROT_EXEC : 0);
   int flags = (region->is_shared ? MAP_SHARED : MAP_PRIVATE) | (*path == '\0' ? MAP_ANONYMOUS | MAP_NORESERVE : 0);
   SavedRegion saved = {region->start, region->end - region->start, region->offset, protection, flags | MAP_FIXED};
   PUT(saved_image, saved);
@@ -63,14 +64,16 @@ static void restore_regions(const char **image, long scratch) {
     write_memory(threads, scratch, path, *image - path);
     long fd = *path == '\0' ? -1 : inject_call(threads, (Syscall){SYS_open, {scratch, O_RDONLY}});
     long offset = fd < 0 ? 0 : region.offset;
-    repeat_call(threads, (Syscall){SYS_mmap, {region.start, region.size, region.protection, region.flags, fd, offset}}, region.start);
+    repeat_call(threads, (Syscall){SYS_mmap, {region.start, region.size, region.protection, region.flags, fd, offset}},
+                region.start);
     if (fd >= 0) inject_call(threads, (Syscall){SYS_close, {fd}});
   }
 }
 
 static void save_page_run(int memory, SavedPages pages) {
   if (pages.size == 0) return;
-  can_save &= saved_image->end + pages.size < MAX_IMAGE_SIZE && pread(memory, transfer_buffer(), pages.size, pages.start) == pages.size;
+  can_save &=
+      saved_image->end + pages.size < MAX_IMAGE_SIZE && pread(memory, transfer_buffer(), pages.size, pages.start) == pages.size;
   if (!can_save) return;
   PUT(saved_image, pages);
   enqueue(saved_image, transfer_buffer(), pages.size);

@@ -94,17 +94,20 @@ static bool belongs_to_startup(const Thread *thread, const long *args) {
 }
 
 void check_startup_call(const Thread *thread) {
-  if (shared->now > shared->started_at + LONGEST_STARTUP || !belongs_to_startup(thread, thread->call.args)) startup_phase = ENDING;
+  if (shared->now > shared->started_at + LONGEST_STARTUP || !belongs_to_startup(thread, thread->call.args))
+    startup_phase = ENDING;
 }
 
 void end_startup(void) {
   if (is_recording) {
     Queue image = {0};
     PUT(&image, exec_count);
-    if (shared->now < shared->started_at + SHORTEST_SAVED_STARTUP || !save_snapshot(&image)) image.end = 0;
+    bool is_worthwhile = exit_code < 0 && shared->now >= shared->started_at + SHORTEST_SAVED_STARTUP;
+    if (!is_worthwhile || !save_snapshot(&image)) image.end = 0;
     hand_over_snapshot(&image);
     free(image.bytes);
   }
+  if (exit_code >= 0) return;
   // The rest removes what still differs between a process that has run and one that was restored.
   startup_phase = STARTED;
   shared->wall_offset = true_wall_offset;

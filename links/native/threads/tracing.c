@@ -130,7 +130,8 @@ static bool record_stop(const Thread *thread) {
   Registers registers;
   ptrace(PTRACE_GETREGS, thread->tid, 0, &registers);
   // The result is -ENOSYS at an entry, and a call that the link has answered has the number -1.
-  if ((long)registers.rax != -ENOSYS && (long)registers.orig_rax >= 0) record_call(thread, read_call(&registers), (long)registers.rax);
+  if ((long)registers.rax != -ENOSYS && (long)registers.orig_rax >= 0)
+    record_call(thread, read_call(&registers), (long)registers.rax);
   return true;
 }
 

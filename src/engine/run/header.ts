@@ -16,7 +16,7 @@ import { recordSystem } from './recorded-system.js';
 export function createRunHeader(
   scenario: Scenario,
   system: System,
-  where: Pick<Header, 'run' | 'host' | 'identities' | 'native' | 'adapterSimulator'>,
+  where: Pick<Header, 'run' | 'host' | 'identities' | 'native' | 'adapterSimulator' | 'timerSlack'>,
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
   // Only the input of a whole program describes its bank.
@@ -48,6 +48,7 @@ export function createRunHeader(
     ...(scenario.limits.patience !== undefined && { patience: scenario.limits.patience }),
     ...(where.native && { native: where.native }),
     ...(where.adapterSimulator && { adapterSimulator: where.adapterSimulator }),
+    ...(where.timerSlack !== undefined && { timerSlack: where.timerSlack }),
     identities: where.identities,
   };
 }

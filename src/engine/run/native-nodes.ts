@@ -1,5 +1,6 @@
 import { type AdapterSimulator, predatesRevision } from '../../history/header.js';
 import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
+import { keyedRandom } from '../../runtime/node-api/random.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 
@@ -24,4 +25,13 @@ export function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator | u
   if (scenario.members === undefined) return undefined;
   const isAutomatic = isAutomaticSimulator(scenario) && scenario.members.members.adapterSimulator !== 'native';
   return isAutomatic && scenario.live === undefined && !predatesRevision(scenario, 4) ? 'portable' : 'native';
+}
+
+/** Slack hides what depends on fine timing, so some seeds have none. */
+const TIMER_SLACKS = [0, 8e6, 8e6, 8e6, 8e6];
+
+/** Returns how late the timers of simulated members may expire, in ns, or undefined without members. */
+export function chooseTimerSlack({ members, seed, limits }: Scenario): number | undefined {
+  if (members === undefined) return undefined;
+  return limits.timerSlack ?? TIMER_SLACKS[Math.floor(keyedRandom(seed, 'timer slack', '')(0) * TIMER_SLACKS.length)];
 }

@@ -12,7 +12,6 @@ import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
-import { keyedRandom } from '../../runtime/node-api/random.js';
 import { createProgramSimulator } from '../../runtime/program/simulated-program.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { System } from '../../systems/api/system.js';
@@ -22,7 +21,7 @@ import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioProcesses, wholeProgramOf } from './header.js';
-import { chooseAdapterSimulator, runsNatively } from './native-nodes.js';
+import { chooseAdapterSimulator, chooseTimerSlack, runsNatively } from './native-nodes.js';
 import { findAdapterNeeds } from './outside.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
@@ -232,12 +231,13 @@ export function startSimulation(
   const plan = scenario.members;
   if (plan) nativeCommands.push([process.execPath], ...listMemberPrograms(plan));
   const adapterSimulator = chooseAdapterSimulator(scenario);
+  const timerSlack = chooseTimerSlack(scenario);
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
     host: 'sim',
     identities: 'enforced',
     ...(nativeCommands.length > 0 && { native: identifyNativeRun(nativeCommands) }),
-    ...(!predatesRevision(scenario, 4) && { adapterSimulator }),
+    ...(!predatesRevision(scenario, 4) && { adapterSimulator, timerSlack }),
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
   const options: SimulatorOptions = {
@@ -245,7 +245,7 @@ export function startSimulation(
     programs,
     inbox: scenario.network.inbox,
     stalls: planStalls(scenario),
-    ...(plan && !predatesRevision(scenario, 4) && { memberMachine: planMemberMachine(scenario) }),
+    ...(plan && !predatesRevision(scenario, 4) && { memberMachine: { timerSlack, sharesStartup: true } }),
     onTimer,
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
     hasLegacyClocks: predatesRevision(scenario, 3),
@@ -290,14 +290,6 @@ export function startSimulation(
       };
     },
   };
-}
-
-/** Slack hides what depends on fine timing, so some seeds have none. */
-const TIMER_SLACKS = [0, 8e6, 8e6, 8e6, 8e6];
-
-function planMemberMachine({ seed, limits }: Scenario): SimulatorOptions['memberMachine'] {
-  const drawn = TIMER_SLACKS[Math.floor(keyedRandom(seed, 'timer slack', '')(0) * TIMER_SLACKS.length)]!;
-  return { timerSlack: limits.timerSlack ?? drawn, sharesStartup: true };
 }
 
 function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions['programs'] {

@@ -80,6 +80,17 @@ const CASES: [name: string, scenario: object, expected: RegExp, members?: object
     /^FAIL.*right year/,
   ],
   [
+    'no episode follows a violated invariant',
+    {
+      workload: { clients: 2, think: '30ms', episodes: ['300ms', '600ms'] },
+      faults: [
+        { at: '100ms', for: '100ms', skew: { node: 'n0', by: '400d' } },
+        { at: '400ms', for: '100ms', 'power-loss': 'n0' },
+      ],
+    },
+    /^FAIL invariants\/assert(?!.*set\/lost)/,
+  ],
+  [
     'data outside {dir} is refused',
     { config: { flags: '/tmp/simulated-set' }, ...withFault({ crash: 'all' }) },
     /cannot be simulated.*\{dir\}/,
