@@ -15,7 +15,8 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * 3: a variable delay reorders messages by default only if the system tolerates that. Machines have their own
  * monotonic clocks, readings advance them, and wall clocks can be set back past the start of the run. A pause outlasts a
  * restart, and a fault that has hit no message outlasts the last step.
- * 4: the native simulator takes fewer steps. Timers have slack, the adapter runs under the Node.js link, and the leader is asked for less often.
+ * 4: members' timers have slack, their start-ups are the same in many seeds, their adapter runs under the Node.js link, and
+ * their leader is asked for less often. Busy places of native programs stop stalling sooner.
  */
 export const WORKLOAD_REVISION = 4;
 

@@ -15,12 +15,14 @@ import { probeNativeLink } from '../../support/native-link.js';
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
 const PYTHON = `python3 -S ${TESTDATA}/startup.py {host} {port.client}`;
-const folder = mkdtempSync(join(tmpdir(), 'snapshots-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const NODE = `${process.execPath} ${TESTDATA}/startup.mjs {host} {port.client}`;
+const parent = mkdtempSync(join(tmpdir(), 'snapshots-'));
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
 afterAll(discardPooledProcesses);
 
 /** Reads before and after a restart. */
 function openRestart(command: string, seed: number) {
+  const folder = mkdtempSync(join(parent, 'project-'));
   const [system, file] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
   const members = { ports: ['client'], command };
   writeFileSync(system, JSON.stringify({ name: 'a', extends: 'g-set', adapter: `${TESTDATA}/adapter.mjs`, members }));
@@ -33,7 +35,7 @@ function openRestart(command: string, seed: number) {
 
 for (const [name, command] of Object.entries({
   Python: PYTHON,
-  'Node.js': `${process.execPath} ${TESTDATA}/startup.mjs {host} {port.client}`,
+  'Node.js': NODE,
 }))
   testNatively(`a member in ${name} runs the same from a snapshot that another seed has taken`, async () => {
     for (const seed of [1, 2]) {
@@ -48,7 +50,7 @@ for (const [name, command] of Object.entries({
   });
 
 testNatively('a member whose start-up may depend on its data starts normally', async () => {
-  const { simulate } = openRestart(`test -r flag || exec ${PYTHON} dated`, 1);
+  const { simulate } = openRestart(`test -r flag || exec ${NODE}`, 1);
   const { result, isExact } = withSnapshots(simulate);
   expect(isExact).toBe(true);
   expect(digestRun(result.serialize())).toBe(digestRun(simulate().serialize()));

@@ -12,6 +12,8 @@ export interface RunShape {
   storm: { min: number; choices?: number[]; maxMs?: number };
   /** The choices for the number of storms in a run, each an episode. By default there is one, and no episodes. */
   episodes?: number[];
+  /** The time between two faults, relative to the usual one. The default is 1. */
+  faultGap?: number;
   /** The seeds that have concurrent requests instead of faults: a random share, or every nth. */
   contention: { share: number } | { every: number };
   /** The share of the storms that ask for stalls, as all runs of concurrent requests then do. By default no scenario mentions them. */
@@ -82,10 +84,12 @@ export function shapeSimulatedServerRuns(): RunShape {
     // Simulated servers take CPU time even to start and to recover, so a run should have many faults.
     storm: { ...real.storm, choices: [8, 12], maxMs: 12_000 },
     episodes: [3, 4, 5],
+    // The servers get time to recover between episodes.
+    faultGap: 0.7,
     // A search of servers has few seeds, and chance could leave it without any.
-    contention: { every: 3 },
+    contention: { every: 4 },
     stallShare: 0.1,
     // An operation costs several ms. So does idle time, so slow servers still get several per second.
-    load: { ...real.load, operationsPerScale: [10, 20, 50], longestScaleMs: 3000 },
+    load: { ...real.load, operationsPerScale: [8, 15, 30], longestScaleMs: 3000 },
   };
 }
