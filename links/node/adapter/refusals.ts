@@ -3,7 +3,7 @@
  * number would make its runs differ.
  */
 import { realBinding, realRequire } from '../real.js';
-import { refuseMethods } from '../refusals.js';
+import { refuseMethods, restrictBuiltin } from '../refusals.js';
 
 const UNSEEDED_CRYPTO =
   'createDiffieHellman createDiffieHellmanGroup createECDH createSign getDiffieHellman pseudoRandomBytes publicEncrypt sign';
@@ -17,11 +17,17 @@ export function restrictAdapter(): void {
   // A subscriber would outlive its run.
   refuseCalls(realRequire('node:diagnostics_channel'), 'diagnostics_channel', 'subscribe');
 
+  // The usual reason, "it makes an HTTP request", would mislead.
+  for (const [name, action] of Object.entries({ http2: 'uses HTTP/2', https: 'opens a TLS connection' })) {
+    restrictBuiltin(name);
+    refuseMethods(realRequire(`node:${name}`), 'request get connect', action);
+  }
+
   // Classes such as dns.Resolver and zlib.Gunzip lead to these native functions too.
   const { ChannelWrap } = realBinding('cares_wrap');
   refuseMethods(
     ChannelWrap.prototype,
-    Object.keys(ChannelWrap.prototype).filter(isQuery).join(' '),
+    Object.getOwnPropertyNames(ChannelWrap.prototype).filter(isQuery).join(' '),
     'looks up a host name',
   );
   refuseMethods(realBinding('pipe_wrap').Pipe.prototype, 'bind connect listen', 'uses a Unix socket');

@@ -21,7 +21,7 @@ const PRELUDE = `
   import crypto from 'node:crypto'; import { once } from 'node:events'; import fs from 'node:fs';
   import http from 'node:http'; import net from 'node:net'; import { setTimeout as sleep } from 'node:timers/promises';
   const print = console.log, seconds = () => Math.round(performance.now() / 1000);
-  const connect = (options) => net.connect({ host: '10.0.0.1', port: 80, ...options })
+  const connect = (options) => net.connect({ host: '192.0.2.1', port: 80, ...options })
     .on('error', (error) => print(error.message, 'after', seconds(), 's'));`;
 
 /** Plays the kernel and the program of the machine `server`. */
@@ -53,7 +53,7 @@ function simulate(source: string, server: Server = accepting(), seed = 1) {
     onStdout: (bytes) => void (printed += bytes),
     onOutput: (index, bytes) => void (printed += `output ${index}: ${bytes}`),
   };
-  const layout = { addresses: { server: '10.0.0.1', adapter: '10.0.0.2' } };
+  const layout = { addresses: { server: '192.0.2.1', adapter: '192.0.2.2' } };
   const listener: Partial<HostListener> = {
     started() {},
     exited: (_node, _incarnation, { stderrTail }) => void (printed += `exited: ${stderrTail}`),
@@ -82,11 +82,11 @@ function simulate(source: string, server: Server = accepting(), seed = 1) {
 
 describe('sockets', () => {
   test('a connection can be refused or unreachable', () => {
-    const script = `for (const host of ['server', 'localhost', '10.9.9.9']) { connect({ host }); await sleep(1000); }`;
+    const script = `for (const host of ['server', 'localhost', '192.0.2.9']) { connect({ host }); await sleep(1000); }`;
     expect(simulate(script, (_segment, send) => send({ kind: 'reset' })).lines).toEqual([
-      'connect ECONNREFUSED 10.0.0.1:80 after 0 s',
+      'connect ECONNREFUSED 192.0.2.1:80 after 0 s',
       'connect ECONNREFUSED 127.0.0.1:80 after 1 s',
-      expect.stringMatching(/^connect EHOSTUNREACH 10.9.9.9:80.* after 2 s/),
+      expect.stringMatching(/^connect EHOSTUNREACH 192.0.2.9:80.* after 2 s/),
     ]);
   });
 
@@ -94,7 +94,7 @@ describe('sockets', () => {
     const server = accepting(({ kind }, send) => kind === 'data' && send(data('x'), { kind: 'reset' }));
     const script = `const socket = connect().on('data', (bytes) => print(socket.localAddress, socket.remotePort, '' + bytes));
       socket.on('close', print).write('hello');`;
-    expect(simulate(script, server).lines).toEqual(['10.0.0.2 80 x', 'read ECONNRESET after 0 s', 'true']);
+    expect(simulate(script, server).lines).toEqual(['192.0.2.2 80 x', 'read ECONNRESET after 0 s', 'true']);
   });
 
   test('either side can close first, and still receive', () => {
@@ -194,11 +194,11 @@ test('an event file becomes an output', () => {
 
 const REFUSED: [reason: string, script: string][] = [
   ['opens a TLS connection', `(await import('node:tls')).connect(80, 'server')`],
-  ['makes an HTTP request', `(await import('node:http2')).connect('http://server')`],
+  ['uses HTTP/2', `(await import('node:http2')).connect('http://server')`],
   ['listens on a socket', 'net.createServer().listen(0)'],
-  ['binds a socket', `connect({ localAddress: '10.0.0.2' })`],
+  ['binds a socket', `connect({ localAddress: '192.0.2.2' })`],
   ['uses a Unix socket', `net.connect('absent.sock')`],
-  ['looks up the host absent.invalid', `connect({ host: 'absent.invalid' })`],
+  ['looks up the host localhost', `connect({ host: 'localhost', family: 6 })`],
   ['uses the thread pool for zlib', `new (await import('node:zlib')).Gzip().end('x')`],
   ['starts a child process', `(await import('node:child_process')).execSync('true')`],
   ['writes', `try { fs.writeFileSync('file', '') } catch {}`],
