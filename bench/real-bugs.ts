@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
 import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
-import { simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
+import { resetSnapshots, simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
 import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
 import { checkInSimulation } from '../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
@@ -93,6 +93,7 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   if (Object.keys(total.rules).length > 0)
     console.log(`    to see a failure: npx touchstone check ${relative('.', folder)}/seed-N.jsonl`);
   discardPooledProcesses();
+  resetSnapshots();
   for (const name of Object.keys(variables)) delete process.env[name];
   Object.assign(process.env, environment);
 }

@@ -1,5 +1,5 @@
 import type { History } from '../../history/history.js';
-import { withSnapshots } from '../../runtime/hosts/sim/native/startup.js';
+import { discardSnapshots, withSnapshots } from '../../runtime/hosts/sim/native/startup.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { countEventsToRepeat, repeatRun } from './determinism.js';
@@ -33,6 +33,13 @@ export function simulateFromSnapshots<Run extends SimulatedRun>(
 
 export function stopUsingSnapshots(): void {
   trust = 'withdrawn';
+  discardSnapshots();
+}
+
+/** Must be called before this process searches other programs. */
+export function resetSnapshots(): void {
+  trust = 'untested';
+  discardSnapshots();
 }
 
 function attempt<Run>(simulate: () => Run): Run | NotSimulableError {

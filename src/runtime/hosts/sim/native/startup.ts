@@ -41,6 +41,10 @@ export function withSnapshots<Result>(work: () => Result): { result: Result; isE
   }
 }
 
+export function discardSnapshots(): void {
+  snapshots.clear();
+}
+
 /** The first incarnations are the most frequent, so only the snapshots of other blocks make room for a new one. */
 function keepSnapshot(key: string, block: number, image: Uint8Array): void {
   const fits = () => sum([...snapshots.values()].map((one) => one.image.length)) + image.length <= MAX_KEPT_BYTES;
