@@ -31,6 +31,7 @@ static void boot(const Frame *start, int vdso) {
   seed_randomness(settings.has_startup ? settings.startup_seed : settings.seed);
   make_switches_cheap();
   start_scheduler();
+  if (settings.uses_snapshots) ask_for_snapshot();
   mount_file_systems();
   shared = map_shared_page(vdso);
   shared->started_at = parse_number(start->words[1]);

@@ -17,19 +17,25 @@ static long true_wall_offset;
 // A program may be started by another, such as a shell. A snapshot begins with the number of the `exec` that it follows.
 static long exec_count;
 static char *stored_image;
+static long stored_size;
+
+void ask_for_snapshot(void) {
+  send_payload("", 0, "ask snapshot");
+  const Frame *answer = await_answer();
+  if (equals(answer->payload, "-")) return;
+  SCOPED_FD file = open(answer->payload, O_RDONLY);
+  is_recording = file < 0;
+  if (is_recording) return;
+  stored_size = MUST(lseek(file, 0, SEEK_END));
+  stored_image = (char *)MUST(mmap(NULL, stored_size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file, 0));
+}
 
 void begin_startup(void) {
   startup_phase = STARTING;
   shared->uptime_offset = settings.uptime - shared->started_at;
   true_wall_offset = shared->wall_offset;
-  if (!settings.uses_snapshots) return;
-  send_frame("ask snapshot");
-  const Frame *answer = await_answer();
-  if (answer->size == 1 && equals(answer->payload, "-")) return;
   // This is no time that a run has, so that a program which depends on it shows that in every run.
-  shared->wall_offset = settings.epoch - SECOND - shared->started_at;
-  is_recording = answer->size == 0;
-  if (!is_recording) stored_image = memcpy(allocate(answer->size), answer->payload, answer->size);
+  if (is_recording || stored_image) shared->wall_offset = settings.epoch - SECOND - shared->started_at;
 }
 
 static void hand_over_snapshot(const Queue *image) {
@@ -50,7 +56,7 @@ void continue_startup_after_exec(void) {
   clear_journal();
   if (!stored_image || memcmp(stored_image, &exec_count, sizeof exec_count) != 0) return;
   restore_snapshot(stored_image + sizeof exec_count);
-  free(stored_image);
+  munmap(stored_image, stored_size);
   startup_phase = ENDING;
 }
 

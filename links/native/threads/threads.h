@@ -197,6 +197,8 @@ typedef enum { STARTED, STARTING, ENDING } StartupPhase;
 extern StartupPhase startup_phase;
 // Whether the start-up is being recorded for a snapshot. Threads then stop after every call.
 extern bool is_recording;
+// Must precede the mounts, which hide the snapshot's file.
+void ask_for_snapshot(void);
 void begin_startup(void);
 // May restore a snapshot, which ends the start-up.
 void continue_startup_after_exec(void);

@@ -62,8 +62,8 @@ export interface DriverContext extends WorkloadContext {
   beginEpisode(episode: Episode): void;
   /** Begins no more faults of the episode, and calls `then` once those that have begun are over. */
   endEpisode(then: () => void): void;
-  /** Returns whether the run is already certain to fail. */
-  hasViolation(): boolean;
+  /** Ends the run if it is already certain to fail. Returns whether its workload is over. */
+  stopIfViolated(): boolean;
   /** Ends all faults for good, and calls `then` once they are over. */
   beginCalm(then: () => void): void;
   /** Records the end of the warm-up. */

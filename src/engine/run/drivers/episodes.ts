@@ -5,7 +5,7 @@ import type { DriverContext } from './driver.js';
 
 export type EpisodePorts = Pick<
   DriverContext,
-  'now' | 'schedule' | 'operations' | 'patience' | 'beginEpisode' | 'endEpisode' | 'hasViolation'
+  'now' | 'schedule' | 'operations' | 'patience' | 'beginEpisode' | 'endEpisode' | 'stopIfViolated'
 >;
 
 /**
@@ -22,8 +22,9 @@ export interface RunningEpisodes {
 
 /** Episodes begin at whole milliseconds, so that the times of a shrunk scenario are readable. */
 const TIME_UNIT = 1e6;
+const VIOLATION_CHECK_INTERVAL = 100e6;
 
-/** Calls `done` after the last episode, or after one that has violated an invariant or that the system has not recovered from. */
+/** Calls `done` after the last episode, or after one that the system has not recovered from. */
 export function runEpisodes(
   { episodes: ends = [], mix }: ScenarioWorkload,
   ports: EpisodePorts,
@@ -44,11 +45,19 @@ export function runEpisodes(
     const [from, to] = [ends[index - 1] ?? 0, ends[index]!];
     origin = ports.now() - from;
     ports.beginEpisode({ from, to });
-    ports.schedule(origin + to, () => ports.endEpisode(() => awaitRecovery(to - from)));
+    ports.schedule(origin + to, () => {
+      ports.endEpisode(() => awaitRecovery(to - from));
+      watchForViolation(index);
+    });
+  }
+
+  /** An episode runs to its end even after a violation, or else a frequent bug would hide all others. */
+  function watchForViolation(episode: number): void {
+    if (episode !== index || ports.stopIfViolated()) return;
+    ports.schedule(ports.now() + VIOLATION_CHECK_INTERVAL, () => watchForViolation(episode));
   }
 
   function awaitRecovery(limit: number): void {
-    if (ports.hasViolation()) return done();
     const timeout = ports.schedule(ports.now() + limit, () => {
       recovery = undefined;
       done();
@@ -59,7 +68,8 @@ export function runEpisodes(
       timeout.cancel();
       recovery = undefined;
       ports.schedule(start + (Math.floor((ports.now() - start) / TIME_UNIT) + 1) * TIME_UNIT, () => {
-        if (index + 1 === ends.length || ports.hasViolation()) return done();
+        if (ports.stopIfViolated()) return;
+        if (index + 1 === ends.length) return done();
         index++;
         begin();
       });

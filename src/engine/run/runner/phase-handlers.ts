@@ -320,7 +320,13 @@ function createDriverContext(active: ActiveRun): DriverContext {
     endEpisode(then) {
       if (run.phase() === 'working') components.relay.stopFaults(() => run.phase() === 'working' && then());
     },
-    hasViolation: active.invariants.hasViolation,
+    stopIfViolated() {
+      if (run.phase() === 'working' && active.invariants.hasViolation()) {
+        run.record({ v: 'run', k: 'unsettled', why: 'the run ended early, after a violation' });
+        run.advanceTo('stopping');
+      }
+      return run.phase() !== 'working';
+    },
     beginCalm: (then) => endFaults(active, 'calm', then),
     recordWarmedUp: () => void run.record({ v: 'run', k: 'warmed-up' }),
     recordSkipped: (operations, why) =>

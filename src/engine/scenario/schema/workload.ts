@@ -111,7 +111,7 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
       },
       episodes: {
         description:
-          'The times at which episodes end, instead of `duration`. At each, the schedule of faults and periods stands still until the system serves requests again. If it does not, or if an invariant has been violated, the workload ends.',
+          'The times at which episodes end, instead of `duration`. At each, the schedule of faults and periods stands still until the system serves requests again. If it does not, the workload ends. The run ends after an episode that has violated an invariant.',
         type: 'array',
         minItems: 1,
         maxItems: 100,

@@ -1,4 +1,8 @@
 import { createHash } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { guardFolder, removeGuardedFolder } from '../../../../support/process-groups.js';
 import { sum } from '../../../../support/numbers.js';
 import { integerIn, keyedRandom } from '../../../node-api/random.js';
 import type { IncarnationContext } from '../incarnation.js';
@@ -20,13 +24,14 @@ export interface Startup {
 /** This many consecutive seeds have the same start-ups. */
 const SEEDS_PER_BLOCK = 64;
 const UPTIME_MS = { min: 1_000_000, max: 86_400_000, perIncarnation: 3_600_000 };
-const MAX_KEPT_BYTES = 512 * 2 ** 20;
-const [RECORD, START_NORMALLY] = [Buffer.alloc(0), Buffer.from('-')];
+const MAX_KEPT_BYTES = 2 ** 30;
+const [RECORD, START_NORMALLY] = ['', '-'];
 
 let usesSnapshots = false;
 let hasUsedSnapshots = false;
-/** By the digest of their settings. */
-const snapshots = new Map<string, { block: number; image: Uint8Array }>();
+/** By the digest of their settings. `answer` is the path of the file, or START_NORMALLY. */
+const snapshots = new Map<string, { block: number; size: number; answer: string }>();
+let folder: string | undefined;
 
 /**
  * Lets the members that `work` starts use snapshots. Their start-ups then see an earlier time of day, so a failure counts
@@ -43,13 +48,27 @@ export function withSnapshots<Result>(work: () => Result): { result: Result; isE
 
 export function discardSnapshots(): void {
   snapshots.clear();
+  if (folder !== undefined) removeGuardedFolder(folder);
+  folder = undefined;
 }
 
 /** The first incarnations are the most frequent, so only the snapshots of other blocks make room for a new one. */
 function keepSnapshot(key: string, block: number, image: Uint8Array): void {
-  const fits = () => sum([...snapshots.values()].map((one) => one.image.length)) + image.length <= MAX_KEPT_BYTES;
-  for (const [oldKey, old] of snapshots) if (old.block !== block && !fits()) snapshots.delete(oldKey);
-  if (fits()) snapshots.set(key, { block, image: Buffer.from(image) });
+  const fits = () => sum([...snapshots.values()].map(({ size }) => size)) + image.length <= MAX_KEPT_BYTES;
+  for (const [oldKey, old] of snapshots) {
+    if (old.block === block || old.size === 0 || fits()) continue;
+    snapshots.delete(oldKey);
+    rmSync(old.answer, { force: true });
+  }
+  if (!fits()) return;
+  try {
+    if (folder === undefined) guardFolder((folder = mkdtempSync(join(tmpdir(), 'touchstone-snapshots-'))));
+    writeFileSync(join(folder, key), image);
+    snapshots.set(key, { block, size: image.length, answer: join(folder, key) });
+  } catch {
+    // On a full disk, the start-up is only recorded again.
+    if (folder !== undefined) rmSync(join(folder, key), { force: true });
+  }
 }
 
 /** `settings` are all others that the program can see. Without `allowsSnapshot`, it starts normally. */
@@ -75,11 +94,14 @@ export function planStartup(
   return {
     records,
     answer({ words, payload }) {
-      const image = words[1] === 'snapshot' ? (snapshots.get(keyOf())?.image ?? RECORD) : payload;
-      hasUsedSnapshots ||= image.length > START_NORMALLY.length;
-      if (words[1] === 'snapshot') return image;
-      if (image.length === 0) snapshots.set(keyOf(), { block, image: START_NORMALLY });
-      else keepSnapshot(keyOf(), block, image);
+      if (words[1] === 'snapshot') {
+        const { size = 0, answer = RECORD } = snapshots.get(keyOf()) ?? {};
+        hasUsedSnapshots ||= size > 0;
+        return Buffer.from(answer);
+      }
+      hasUsedSnapshots ||= payload.length > 0;
+      if (payload.length > 0) keepSnapshot(keyOf(), block, payload);
+      else snapshots.set(keyOf(), { block, size: 0, answer: START_NORMALLY });
       return Buffer.alloc(0);
     },
   };
