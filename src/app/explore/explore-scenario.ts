@@ -169,7 +169,7 @@ async function shrinkRules(
     suggestInvariant(rule, exploration, context);
     const seeds = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], exploration.stop);
     const failures = seeds.map((seed) => scenarioOfSeed(scenario, seed));
-    const file = await shrinkFailure(failures, rule, request, context, observer);
+    const file = await shrinkFailure(failures, rule, request, context, observer, exploration.recordings);
     shrunk.push(file);
     exploration.interrupted = 'interrupted' in file;
   }

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { type ShrunkFile, shrinkToFile } from '../../engine/explore/shrink/scenario-file.js';
+import type { ShrinkOptions } from '../../engine/explore/shrink/shrink.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { AppContext } from '../context.js';
@@ -28,6 +29,7 @@ export async function shrinkFailure(
   request: RunRequest,
   context: AppContext,
   observer: ShrinkObserver,
+  recordings?: ShrinkOptions['recordings'],
 ): Promise<ShrunkFile> {
   const hasCostlyRuns = failures.some(({ definition }) => searchHostOf(definition, true).hasCostlyRuns);
   const defaultTimeout = DEFAULT_SHRINK_TIMEOUTS[hasCostlyRuns ? 'members' : 'nodes'];
@@ -41,6 +43,7 @@ export async function shrinkFailure(
         timeoutMs: shrinkTimeout,
         jobs: request.jobs ?? availableParallelism(),
         signal,
+        recordings,
         onProgress: (text, seed) => progress.show('shrinking', `${text}; ${ruleOfFinding(rule)} of seed ${seed}`),
       });
       if (request.saveFailures === undefined || 'problem' in file) return file;

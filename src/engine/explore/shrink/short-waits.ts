@@ -35,6 +35,15 @@ export function showsAfterHealing({ log, violation }: FailingRun): boolean {
   return violation.events.some((row) => healed >= 0 && row > healed);
 }
 
+/** Whether the violation shows so soon after the workload that the waits of `scenario` leave time for it. */
+export function showsWithinWaits(
+  { log, violation }: FailingRun,
+  { limits: { quiet, patience = 0 } }: Scenario,
+): boolean {
+  const { healed } = runMilestonesOf(log);
+  return healed < 0 || violation.events.every((row) => log.time[row]! <= log.time[healed]! + quiet + patience);
+}
+
 function isAboutWaiting(rule: string): boolean {
   return (
     rule.startsWith('progress/') ||

@@ -5,9 +5,10 @@ import { FAULTS } from '../../../runtime/faults/registry.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { searchHostOf } from '../../run/host-traits.js';
 import type { RunResult } from '../../run/result.js';
-import { checkInSimulation, checkInterruptibly } from '../../run/simulate.js';
+import type { RecordedSimulation } from '../../run/run.js';
+import { checkInterruptibly } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
+import { hasUserPrograms } from '../user-programs.js';
 import { findRuleViolation } from '../variants/variant.js';
 import { openVariantRunner } from '../variants/variant-runner.js';
 import {
@@ -21,19 +22,18 @@ import {
 import {
   type CandidateTester,
   createCandidateTester,
-  type FailingRun,
   type KnownResults,
   type ShrinkLimits,
-  type ShrinkTarget,
   withCheckerOf,
 } from './candidate-tester.js';
 import { EVIDENCE_STRATEGY } from './evidence-passes.js';
+import { type Failure, findFailure } from './failure.js';
 import { findFirstCandidate } from './first-candidate.js';
 import { extractOperations, freezeRandomFaults } from './freeze.js';
 import { type RemovalTrial, tryRemovals } from './necessity.js';
 import { createProgramStrategy } from './program-passes.js';
 import { SEARCH_STRATEGY } from './search-passes.js';
-import { showsAfterHealing, withPatienceOf, withShortWaits } from './short-waits.js';
+import { withPatienceOf } from './short-waits.js';
 import { applyPasses, type ShrinkStrategy } from './strategy.js';
 
 /** The result of shrinking a failing run. */
@@ -76,6 +76,8 @@ export interface ShrinkOptions {
   now?(): number;
   /** Waits as long as the scenario says in every run, which is slower. */
   keepsWaits?: boolean;
+  /** The failing runs that a search has recorded, by seed. */
+  recordings?: ReadonlyMap<number, RecordedSimulation> | undefined;
 }
 
 /**
@@ -112,6 +114,7 @@ export async function shrink(
     onReduced,
     now = () => performance.now(),
     keepsWaits,
+    recordings,
   }: ShrinkOptions = {},
 ): Promise<ShrunkScenario | undefined> {
   const startedAt = now();
@@ -134,19 +137,14 @@ export async function shrink(
       ? EVIDENCE_STRATEGY
       : SEARCH_STRATEGY;
   const isUserProgram = hasUserPrograms(original);
-  const hurried = keepsWaits ? undefined : withShortWaits(original, rule);
-  const quickFailure = hurried && (await reproduceFailure(hurried, rule, createCheckBudget(), signal));
-  const mayHurry = isUserProgram || quickFailure?.reference === 'obeys-rule';
-  const isHurried =
-    quickFailure !== undefined && mayHurry && (strategy.alwaysShortensWaits || showsAfterHealing(quickFailure));
-  // A violation that precedes the waits needs no second run with the long ones.
-  const earlyFailure =
-    mayHurry && quickFailure?.reference === 'any' ? { ...quickFailure, scenario: original } : undefined;
-  const failure = isHurried
-    ? quickFailure
-    : (earlyFailure ?? (await reproduceFailure(original, rule, createCheckBudget(), signal)));
+  const failure = await findFailure(original, rule, {
+    recorded: strategy === EVIDENCE_STRATEGY ? recordings?.get(original.seed) : undefined,
+    waits: keepsWaits ? 'kept' : strategy.alwaysShortensWaits ? 'short' : 'short-if-cited',
+    createCheckBudget,
+    signal,
+  });
   if (failure === undefined) return undefined;
-  const { scenario, log, violation, reference } = failure;
+  const { scenario, log, violation, reference, isHurried } = failure;
   const { checks, tolerates, program } = scenario.source as ScenarioFields;
   const base: CandidateBase = {
     name: scenario.name,
@@ -215,6 +213,7 @@ export async function shrink(
       onReduced,
       now,
       keepsWaits: true,
+      recordings,
     });
   }
   // Only a node that is not deterministic can pass a candidate that it failed before.
@@ -254,36 +253,6 @@ function formatTitle(rule: string, system: string, { faults, stalls = 'off' }: S
   const labels = [...kinds].map((kind) => FAULT_KINDS[kind as FaultKind].label);
   if (stalls !== 'off') labels.push('stalls');
   return `${rule} from ${system}${labels.length === 0 ? '' : ` with ${labels.join(', ')}`}`.slice(0, 200);
-}
-
-interface Failure extends FailingRun {
-  scenario: Scenario;
-  run: RunResult;
-  reference: ShrinkTarget['reference'];
-}
-
-/** Runs the scenario. Returns undefined if it does not violate the rule, or is interrupted. */
-async function reproduceFailure(
-  scenario: Scenario,
-  rule: string,
-  referenceBudget: TimeBudget | undefined,
-  signal: AbortSignal | undefined,
-): Promise<Failure | undefined> {
-  const run = await checkInterruptibly(signal, withCheckerOf(rule, scenario));
-  if (run === undefined) return undefined;
-  const violation = findRuleViolation(run.checks, rule);
-  if (violation === undefined) return undefined;
-  return { scenario, run, log: run.log!, violation, reference: observeReference(scenario, rule, referenceBudget) };
-}
-
-/** Finds out how the reference implementation does in the failing scenario. It must do as well in every candidate. */
-function observeReference(scenario: Scenario, rule: string, budget: TimeBudget | undefined): ShrinkTarget['reference'] {
-  const correct = withReferencePrograms(scenario);
-  if (correct === undefined) return 'any';
-  const { checks, verdict } = checkInSimulation(correct, Infinity, undefined, { budget });
-  if (findRuleViolation(checks, rule) !== undefined) return 'any';
-  // Only a user's shrunk scenario expects to pass.
-  return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
 }
 
 /** Converts the failure to a candidate, and returns the smallest one that the strategy's passes reach. */
