@@ -35,9 +35,14 @@ export function prepareProgram({ system, release }: ProgramChoice, folder: strin
   return { folder, system: copy, runsFile, env };
 }
 
-/** Runs a command of a built checkout with `--json`. Returns its output, and the CPU seconds of all its processes. */
-export function runTouchstone<Output>(checkout: string, args: string[], { folder, env }: Program) {
+/** Measures a command of a built checkout, with `--json`. */
+export function runTouchstone<Output>(checkout: string, args: string[], program: Program) {
   const command = [join(checkout, 'dist/src/cli/main.js'), ...args, '--sim', '--jobs', '1', '--json'];
+  return measureNode<Output>(command, program);
+}
+
+/** Runs Node.js with these arguments. Returns the JSON that it prints, and the CPU seconds of all its processes. */
+export function measureNode<Output>(command: string[], { folder, env }: Program) {
   const before = treeCpuSeconds();
   const { status, stdout, stderr } = spawnSync(process.execPath, command, {
     cwd: folder,
@@ -46,6 +51,6 @@ export function runTouchstone<Output>(checkout: string, args: string[], { folder
     maxBuffer: 2 ** 28,
   });
   const seconds = treeCpuSeconds() - before;
-  if (stdout === '' || status === 2) throw new Error(`${args[0]} did not run in ${checkout}\n${stdout}${stderr}`);
+  if (stdout === '' || status === 2) throw new Error(`${command.join(' ')} did not run\n${stdout}${stderr}`);
   return { output: JSON.parse(stdout) as Output, seconds };
 }

@@ -1,0 +1,31 @@
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { digestRun } from '../../src/engine/explore/determinism.js';
+import type { simulateFromSnapshots } from '../../src/engine/explore/snapshot-runs.js';
+import type { openScenario } from '../../src/engine/run/open-scenario.js';
+import type { checkInSimulation } from '../../src/engine/run/simulate.js';
+
+// Usage: simulate-files.js CHECKOUT snapshots|plain FILE... Simulates and checks scenarios in one process, as a worker of
+// that checkout's search does. Prints each verdict and digest as JSON.
+
+interface Modules {
+  digestRun: typeof digestRun;
+  openScenario: typeof openScenario;
+  checkInSimulation: typeof checkInSimulation;
+  simulateFromSnapshots: typeof simulateFromSnapshots;
+}
+
+const [checkout, mode, ...files] = process.argv.slice(2);
+const load = (path: string): Promise<Modules> => import(pathToFileURL(join(checkout, 'dist/src/engine', path)).href);
+const [determinism, opener, simulator] = await Promise.all(
+  ['explore/determinism.js', 'run/open-scenario.js', 'run/simulate.js'].map(load),
+);
+const snapshots = mode === 'snapshots' ? await load('explore/snapshot-runs.js') : undefined;
+
+const runs = files.map((file) => {
+  const scenario = opener.openScenario(file);
+  const simulate = () => simulator.checkInSimulation(scenario);
+  const { verdict, serialize } = snapshots?.simulateFromSnapshots(scenario, simulate).result ?? simulate();
+  return { verdict: verdict.verdict, digest: determinism.digestRun(serialize()) };
+});
+process.stdout.write(JSON.stringify(runs), () => process.exit());
