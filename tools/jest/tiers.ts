@@ -28,7 +28,7 @@ export const SLOW_TESTS = [
   'src/history/{io/read,json/body-shape}',
   'src/runtime/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/diagram',
-  'src/engine/run/{drivers/workload-scenarios,faults-on-nats,live/live-run}',
+  'src/engine/run/{drivers/episodes,drivers/workload-scenarios,faults-on-nats,live/live-run}',
   'src/engine/selftest/run-mutations',
   'test/contracts/{assignment-prompts,clusters,databases,example-nodes,go-link,member-machines,outside-examples,partial-evidence,printed-outputs}',
   'test/contracts/{native-link,nats,node-link,python-link,saboteurs,stdio,wasi}/*',

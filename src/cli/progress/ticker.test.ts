@@ -43,7 +43,7 @@ function fakeConsole(columns?: number, env = {}) {
 
 const PILOT = { label: 'pilot runs', text: 'run 1' };
 
-test.each([[undefined], [80, { TERM: 'dumb' }]])(
+test.each<Parameters<typeof fakeConsole>>([[undefined], [80, { TERM: 'dumb' }]])(
   'a log gets ever rarer lines, and a new phase soon (%#)',
   (...args) => {
     const { console, written, wait } = fakeConsole(...args);
