@@ -2,7 +2,11 @@ import { createViolationDetector } from './conflicts.js';
 
 type Report = [kind: string, life: number, body: Record<string, unknown>];
 
-const monotonic = (life: number, value: unknown, more = {}): Report => ['monotonic', life, { key: 'k', value, ...more }];
+const monotonic = (life: number, value: unknown, more = {}): Report => [
+  'monotonic',
+  life,
+  { key: 'k', value, ...more },
+];
 const agree = (key: string, value: unknown): Report => ['agree', 1, { key, value }];
 
 test.each<[string, Report[], boolean]>([

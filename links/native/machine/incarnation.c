@@ -13,6 +13,9 @@ bool is_disk_full;
 // A machine that is still busy after this time lets the others catch up.
 #define LONGEST_STEP (2 * MILLISECOND)
 
+// A start-up is one step, which must not look like a hang.
+#define LONGEST_STARTUP (20 * MILLISECOND)
+
 // The link and the program take turns thousands of times a second.
 static void make_switches_cheap(void) {
   // Waking another core costs several times as much as a switch on this one.
@@ -89,7 +92,7 @@ static void settle(void) {
 // Nothing outside the machine takes part in a start-up. It ends early if the program waits for long.
 static void run_startup(void) {
   begin_startup();
-  while (startup_phase == STARTING && exit_code < 0) {
+  while (startup_phase == STARTING && exit_code < 0 && shared->now < shared->started_at + LONGEST_STARTUP) {
     if (run_some_thread()) continue;
     recheck_waiting_threads();
     if (run_some_thread()) continue;

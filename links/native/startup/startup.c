@@ -5,8 +5,6 @@
 
 #include "startup/startup.h"
 
-// A start-up is one step, which must not look like a hang.
-#define LONGEST_STARTUP (20 * MILLISECOND)
 // With fewer calls, starting is about as fast as restoring.
 #define SHORTEST_SAVED_STARTUP (200 * MICROSECOND)
 
@@ -22,10 +20,9 @@ static long stored_size;
 void ask_for_snapshot(void) {
   send_payload("", 0, "ask snapshot");
   const Frame *answer = await_answer();
-  if (equals(answer->payload, "-")) return;
-  SCOPED_FD file = open(answer->payload, O_RDONLY);
-  is_recording = file < 0;
-  if (is_recording) return;
+  is_recording = answer->size == 0;
+  if (is_recording || equals(answer->payload, "-")) return;
+  SCOPED_FD file = MUST(open(answer->payload, O_RDONLY));
   stored_size = MUST(lseek(file, 0, SEEK_END));
   stored_image = (char *)MUST(mmap(NULL, stored_size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file, 0));
 }
@@ -38,12 +35,11 @@ void begin_startup(void) {
   if (is_recording || stored_image) shared->wall_offset = settings.epoch - SECOND - shared->started_at;
 }
 
-static void hand_over_snapshot(const Queue *image) {
-  is_recording = false;
+// The program has had no effect yet, so the incarnation begins again. No run then depends on whether it was the one to record.
+static _Noreturn void hand_over_snapshot(const Queue *image) {
   send_payload(image->bytes ? image->bytes : "", image->end, "ask keep");
   await_answer();
-  // Without a snapshot, the program must see the true time. It has had no effect yet, so the incarnation can begin again.
-  if (image->end == 0) _exit(0);
+  _exit(0);
 }
 
 void record_call(const Thread *thread, Syscall call, long result) {
@@ -100,8 +96,7 @@ static bool belongs_to_startup(const Thread *thread, const long *args) {
 }
 
 void check_startup_call(const Thread *thread) {
-  if (shared->now > shared->started_at + LONGEST_STARTUP || !belongs_to_startup(thread, thread->call.args))
-    startup_phase = ENDING;
+  if (!belongs_to_startup(thread, thread->call.args)) startup_phase = ENDING;
 }
 
 void end_startup(void) {
@@ -111,7 +106,6 @@ void end_startup(void) {
     bool is_worthwhile = exit_code < 0 && shared->now >= shared->started_at + SHORTEST_SAVED_STARTUP;
     if (!is_worthwhile || !save_snapshot(&image)) image.end = 0;
     hand_over_snapshot(&image);
-    free(image.bytes);
   }
   if (exit_code >= 0) return;
   // The rest removes what still differs between a process that has run and one that was restored.

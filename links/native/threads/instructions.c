@@ -67,8 +67,9 @@ bool emulate_rdtsc(Thread *thread, const uint8_t *code) {
   bool has_core = memcmp(code, "\x0f\x01\xf9", 3) == 0;
   if (!has_core && memcmp(code, "\x0f\x31", 2) != 0) return false;
   shared->now += READING_TIME;
-  registers->rax = (uint32_t)shared->now;
-  registers->rdx = shared->now >> 32;
+  long time = read_clock(shared, CLOCK_MONOTONIC);
+  registers->rax = (uint32_t)time;
+  registers->rdx = time >> 32;
   if (has_core) registers->rcx = 0;
   registers->rip += has_core ? 3 : 2;
   count_turns(thread, READINGS_PER_TRAP);

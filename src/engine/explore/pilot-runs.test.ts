@@ -9,7 +9,8 @@ import { createPilotRuns, type PilotRuns } from './pilot-runs.js';
 import { runFirstSeed } from './try-seeds.js';
 
 const reference = mutexLedger.program as NodeProgram<never>;
-const pilotOf = (program: unknown) => createPilotScenario({ ...mutexLedger, program } as unknown as System, { nodes: 3 });
+const pilotOf = (program: unknown) =>
+  createPilotScenario({ ...mutexLedger, program } as unknown as System, { nodes: 3 });
 
 afterEach(() => observeActivities(undefined));
 

@@ -153,7 +153,8 @@ function drawStorm(context: FaultContext, drawsFor: (purpose: string) => Draws):
     draw.sample(ingredients.filter(isUsable), draw.pick(counts), ({ weight = 1 }) => weight);
   const outages = [...choose(OUTAGES, OUTAGE_COUNTS), ...choose(AIMED_FAULTS, AIMED_COUNTS)];
   const chosen = [...choose(BACKGROUNDS, outages.length > 0 ? BACKGROUND_COUNTS : [1, 2]), ...outages];
-  const sparseness = Math.sqrt(outages.length) * (isFragile(profile) ? FRAGILE_SPARSENESS : (profile.shape.faultGap ?? 1));
+  const sparseness =
+    Math.sqrt(outages.length) * (isFragile(profile) ? FRAGILE_SPARSENESS : (profile.shape.faultGap ?? 1));
   const parts = chosen.map((ingredient) => prepare(ingredient, sparseness));
   const faults = parts.flatMap((part) => part.faults);
   const periods = drawBursts({ ...context, draw: drawsFor('bursts') }, faults);

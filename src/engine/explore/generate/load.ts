@@ -17,6 +17,15 @@ const MAX_EXTRA_LOAD = 3;
  * share of the calm phases therefore has only reads.
  */
 const READ_ONLY_CALM_SHARE = 0.3;
+/** These follow each client's operations, and a system may give their guarantees only to a client that stays with one node. */
+const SESSION_CHECKS = [
+  'read-your-writes',
+  'monotonic-reads',
+  'monotonic-writes',
+  'writes-follow-reads',
+  'serializability',
+  'message-log',
+];
 
 /**
  * Draws a workload without its length. A client that waits for a reply sends nothing to a deposed leader or to its
@@ -27,7 +36,8 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
   const perNode = draw.pick(profile.failoverMessages.length > 0 || assumesFailover ? [2, 3, 4] : [1, 2, 3]);
   const clients = setup.clients ?? Math.max(setup.nodes * perNode, minClients);
   const usual = draw.pick(operationsPerScale) * Math.max(1, scale / longestScaleMs);
-  const redirect = redirects === true && profile.answeredShare < 1;
+  const mayMove = setup.anyNode === true || !pilot.checks.some(({ name }) => SESSION_CHECKS.includes(name));
+  const redirect = redirects === true && mayMove && profile.answeredShare < 1;
   const operations = redirect ? usual : usual * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
   const weights = setup.mix ?? pilot.workload!.mix;
   return {
@@ -36,7 +46,7 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
     mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
     ...(setup.amount && { amount: setup.amount }),
     route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
-    ...(redirect && { redirect: redirect as boolean }),
+    ...(redirect && { redirect }),
     calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
   };
 }
@@ -71,11 +81,11 @@ export function restrictSerialOperations(
   if (serialOperations === undefined) return workload;
   // The calm phase sends requests to every node.
   if (workload.clients === 1 && (workload.route === 'own' || !hasFaults))
-    return { ...workload, redirect: false, calm: 'reads' };
+    return { ...workload, redirect: undefined, calm: 'reads' };
   const others = Object.entries(workload.mix).filter(([name]) => !serialOperations.includes(name));
   return others.length > 0
     ? { ...workload, mix: Object.fromEntries(others) }
-    : { ...workload, clients: 1, route: 'own', redirect: false, calm: 'reads' };
+    : { ...workload, clients: 1, route: 'own', redirect: undefined, calm: 'reads' };
 }
 
 export function hasFinalRead({ definition: { finalRead, spec } }: Scenario): boolean {

@@ -1,3 +1,4 @@
+import { isFinalAnswerCode } from '../../../../checkers/analysis/recovery.js';
 import { isUpdate } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
@@ -80,13 +81,13 @@ export function runEpisodes(
   return {
     position: () => Math.min(ports.now() - origin, ends[index]! - 1),
     stage: () => `episode ${index + 1} of ${ends.length}`,
-    observe({ at, name }, { kind, timedOut }, since) {
+    observe({ at, name }, { kind, timedOut, errorCode }, since) {
       // A node may answer reads from its own state, whether or not it has recovered.
       if (updates.length > 0 && !updates.includes(name)) return;
       contacted.add(at);
       if (recovery === undefined || since < recovery.since || timedOut) return;
       recovery.unanswered.delete(at);
-      recovery.isServed ||= kind === 'ok';
+      recovery.isServed ||= kind === 'ok' || isFinalAnswerCode(errorCode);
       if (recovery.isServed && recovery.unanswered.size === 0) recovery.finish();
     },
   };

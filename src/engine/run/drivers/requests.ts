@@ -13,20 +13,25 @@ import { periodAt } from './periods.js';
 export interface RequestGenerator {
   /**
    * Returns a client's nth operation. Its name, accounts and amount depend only on the seed, the client, the ordinal and
-   * the period at `position`, which is the time in the schedule.
+   * the period at `position`, which is the time in the schedule. It goes to the `target` if that node can serve it.
    */
-  generate(client: string, clientIndex: number, ordinal: number, position?: number): OperationRequest;
+  generate(
+    client: string,
+    clientIndex: number,
+    ordinal: number,
+    position?: number,
+    target?: RequestTarget,
+  ): OperationRequest;
   /** Returns a further operation of one kind for one node. If that kind can change the state, the operation tries to. */
   generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest;
   /** Call when an operation has completed, so that `route: sticky` can leave a node that did not reply. */
   observe(client: string, request: OperationRequest, completion: OperationCompletion): void;
-  /** With `redirect`, returns the operation that follows a refused one at once, unless all nodes have been `tried`. */
-  redirect(
-    client: { name: string; index: number },
+  /** With `redirect`, returns what follows a refused operation at once, unless all nodes have been `tried`. */
+  findRedirect(
     request: OperationRequest,
     completion: OperationCompletion,
     tried: readonly string[],
-  ): OperationRequest | undefined;
+  ): RequestTarget | undefined;
 }
 
 type RequestTarget = Pick<OperationRequest, 'at' | 'name'>;
@@ -104,27 +109,24 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     return route === 'sticky' ? { ...request, contacts } : request;
   }
 
-  function generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest {
-    for (let draws = 1; ; draws++) {
-      const request = generate(client, clientIndex, generated, undefined, target);
-      const { readOnly } = request.operation;
-      const isEmpty =
-        isUpdate({ do: target.name }, readOnly) && !isUpdate({ ...request.arguments, do: target.name }, readOnly);
-      if ((request.at === target.at && !isEmpty) || draws === MAX_DRAWS) return request;
-    }
-  }
-
   return {
     generate,
-    generateFor,
 
-    // The operation gets new arguments, because checkers may need each written value to be unique.
-    redirect(client, { at, name }, { kind, errorCode, timedOut }, tried) {
+    generateFor(client, clientIndex, target) {
+      for (let draws = 1; ; draws++) {
+        const request = generate(client, clientIndex, generated, undefined, target);
+        const { readOnly } = request.operation;
+        const isEmpty =
+          isUpdate({ do: target.name }, readOnly) && !isUpdate({ ...request.arguments, do: target.name }, readOnly);
+        if ((request.at === target.at && !isEmpty) || draws === MAX_DRAWS) return request;
+      }
+    },
+
+    findRedirect({ at, name }, { kind, errorCode, timedOut }, tried) {
       if (!workload.redirect || kind === 'ok' || !(timedOut || isUnavailableCode(errorCode))) return undefined;
       const inTurn = nodes.map((_, i) => nodes[(nodes.indexOf(at) + i) % nodes.length]!);
       const next = [servers.get(name) ?? at, ...inTurn].find((node) => !tried.includes(node));
-      const request = next === undefined ? undefined : generateFor(client.name, client.index, { at: next, name });
-      return request?.at === next ? request : undefined;
+      return next === undefined ? undefined : { at: next, name };
     },
 
     observe(client, { at, name, operation, arguments: args }, { kind, repliers = [] }) {

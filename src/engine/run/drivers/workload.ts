@@ -150,8 +150,10 @@ export function runWorkload(
         requests.observe(client.name, request, completion);
         episodes?.observe(request, completion, started.time);
         const tried = [...refusers, request.at];
-        const again = period === 'over' ? undefined : requests.redirect(client, request, completion, tried);
-        if (again !== undefined) return send(client, again, tried);
+        const target = period === 'over' ? undefined : requests.findRedirect(request, completion, tried);
+        // The operation gets new arguments, because checkers may need each written value to be unique.
+        const again = target && requests.generate(client.name, client.index, client.ordinal++, position(), target);
+        if (again !== undefined && again.at === target!.at) return send(client, again, tried);
         onFree(client, ports.now() === started.time);
         // A real timer takes at least 1 ms, which would keep a few clients from working off a backlog.
         if (rate !== undefined && ports.isRealTime) startDue();

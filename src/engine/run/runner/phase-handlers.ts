@@ -322,7 +322,7 @@ function createDriverContext(active: ActiveRun): DriverContext {
     },
     stopIfViolated() {
       if (run.phase() === 'working' && active.invariants.hasViolation()) {
-        run.record({ v: 'run', k: 'unsettled', why: 'the run ended early, after a violation' });
+        run.record({ v: 'run', k: 'unsettled', why: 'an episode had violated an invariant, or a member had exited' });
         run.advanceTo('stopping');
       }
       return run.phase() !== 'working';

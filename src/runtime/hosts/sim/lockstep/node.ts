@@ -125,7 +125,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     const input = canFillDisk ? withDiskState(words, disk.faults) : words;
     const send = () => link.step(canStall && context.isHealed() ? [...input, 'healed'] : input, payload, kind.answer);
     let result = send();
-    // The native link gives up a start-up that it has tried in vain to save.
+    // The native link begins again once it has recorded a start-up.
     if (command.native && words[0] === 'start' && result.last?.words[0] === 'ready') result = send();
     isRunning = result.last?.words[0] === 'idle' || result.last?.words[0] === 'block';
     // These outcomes invalidate the run even if a crash would have cut the step short.

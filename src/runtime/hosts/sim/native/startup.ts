@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { guardFolder, removeGuardedFolder } from '../../../../support/process-groups.js';
 import { sum } from '../../../../support/numbers.js';
+import { guardFolder, removeGuardedFolder } from '../../../../support/process-groups.js';
 import { integerIn, keyedRandom } from '../../../node-api/random.js';
 import type { IncarnationContext } from '../incarnation.js';
 import { EPOCH_SECONDS, type Frame } from '../lockstep/frames.js';
@@ -60,13 +60,14 @@ function keepSnapshot(key: string, block: number, image: Uint8Array): void {
     snapshots.delete(oldKey);
     rmSync(old.answer, { force: true });
   }
-  if (!fits()) return;
+  snapshots.set(key, { block, size: 0, answer: START_NORMALLY });
+  if (image.length === 0 || !fits()) return;
   try {
     if (folder === undefined) guardFolder((folder = mkdtempSync(join(tmpdir(), 'touchstone-snapshots-'))));
     writeFileSync(join(folder, key), image);
     snapshots.set(key, { block, size: image.length, answer: join(folder, key) });
   } catch {
-    // On a full disk, the start-up is only recorded again.
+    // On a full disk, the member only starts more slowly.
     if (folder !== undefined) rmSync(join(folder, key), { force: true });
   }
 }
@@ -99,9 +100,7 @@ export function planStartup(
         hasUsedSnapshots ||= size > 0;
         return Buffer.from(answer);
       }
-      hasUsedSnapshots ||= payload.length > 0;
-      if (payload.length > 0) keepSnapshot(keyOf(), block, payload);
-      else snapshots.set(keyOf(), { block, size: 0, answer: START_NORMALLY });
+      keepSnapshot(keyOf(), block, payload);
       return Buffer.alloc(0);
     },
   };
