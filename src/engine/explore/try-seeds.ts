@@ -39,7 +39,7 @@ export interface SearchPolicy {
   failFast?: boolean | undefined;
   /** Whether the scenarios are generated. See `tallyRun`. */
   isGenerated?: boolean;
-  /** Return the `recordings`, so that nobody has to simulate those runs again. */
+  /** Whether to return the `recordings`, which avoids simulating those runs again. */
   keepsRuns?: boolean | undefined;
 }
 
