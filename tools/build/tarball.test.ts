@@ -34,7 +34,7 @@ function shell(command: string, cwd = home): Promise<{ code: number; out: string
   // Keep the settings of the enclosing npm and Jest run out of the test project.
   const env = Object.fromEntries(
     Object.entries(process.env).filter(
-      ([name]) => !/^(npm_(?!config_(registry|cache)$)|TOUCHSTONE|JEST|NODE_ENV|GITHUB)/.test(name),
+      ([name]) => !/^(npm_(?!config_(registry|cache)$)|TOUCHSTONE(?!_PROGRESS$)|JEST|NODE_ENV|GITHUB)/.test(name),
     ),
   );
   // Call the binary directly, because npx is slow to start.
