@@ -15,7 +15,7 @@ enum { KERNEL_SIGACTION_SIZE = 32, THREAD_NAME_SIZE = 16 };
 
 typedef struct {
   enum { UNSAVED, FORGOTTEN, REPEATED, REPEATED_BY_THREAD } treatment;
-  // The argument that points to `size` bytes, and the one that points to a result which nobody needs. Each is 0 for none.
+  // The argument that points to `size` bytes, and the one that points to an unused result. Each is 0 for none.
   int input, size, output;
 } CallRule;
 

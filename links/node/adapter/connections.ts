@@ -22,7 +22,7 @@ export interface TcpConnection {
   /** Whether the network knows this end. */
   isOpen: boolean;
   onConnected: Done | undefined;
-  /** Called when `readBytes` may have something new. */
+  /** Called when `readFromConnection` may have something new. */
   onReadable(): void;
   readonly unread: Uint8Array[];
   /** What follows the unread bytes: 'EOF' or an error. */

@@ -123,14 +123,15 @@ function repeatWhole(scenario: Scenario, history: Uint8Array, onRepeated: Repeat
 }
 
 function repeatStart(scenario: Scenario, history: Uint8Array, events: number) {
+  const lines = splitLines(history);
   // The adapter may have been refused only after the cut.
-  const { adapterSimulator }: Header = JSON.parse(splitLines(history)[0]!);
+  const { adapterSimulator }: Header = JSON.parse(lines[0]!);
   const wasRefused = adapterSimulator === 'native' && chooseAdapterSimulator(scenario) === 'portable';
   const chosen = wasRefused ? withSimulator(scenario, 'native') : scenario;
   const repeated = recordInSimulation(chosen, Infinity, { cutAt: { events } }).serialize();
   // The header and the checkpoints have lines too, so these end before the cut.
-  const startOf = (bytes: Uint8Array) => Buffer.from(splitLines(bytes).slice(0, events).join('\n'));
-  return firstDivergence(startOf(history), startOf(repeated));
+  const startOf = (all: readonly string[]) => Buffer.from(all.slice(0, events).join('\n'));
+  return firstDivergence(startOf(lines), startOf(splitLines(repeated)));
 }
 
 /** Returns the first line in which two histories differ, or undefined if they record the same run. */
