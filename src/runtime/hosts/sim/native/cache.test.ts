@@ -1,4 +1,13 @@
-import { existsSync, mkdtempSync, rmSync, utimesSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findCachedFolder, pruneCachedFolders } from './cache.js';
@@ -13,4 +22,26 @@ test('pruning keeps the folders that were used last, and those of other kinds', 
   findCachedFolder('code', 1, () => {});
   pruneCachedFolders('code', 2);
   expect(folders.map(existsSync)).toEqual([true, true, false, true]);
+});
+
+const forEachFile = (folder: string, change: (path: string) => void) =>
+  readdirSync(folder).forEach((name) => void change(join(folder, name)));
+
+test.each<[string, number, (folder: string) => void]>([
+  ['nothing has changed', 1, () => {}],
+  ['a file was added', 1, (folder) => writeFileSync(join(folder, 'other'), '')],
+  ['a file is missing', 2, (folder) => rmSync(join(folder, 'program'))],
+  ['a file has other bytes', 2, (folder) => writeFileSync(join(folder, 'program'), 'CODE')],
+  ['a file is no longer executable', 2, (folder) => chmodSync(join(folder, 'program'), 0o600)],
+  ['all files are empty', 2, (folder) => forEachFile(folder, (path) => writeFileSync(path, ''))],
+  ['all files are missing', 2, (folder) => forEachFile(folder, rmSync)],
+])('if %s, a folder is filled %i times', (name, expectedFills, damage) => {
+  let fills = 0;
+  const find = () =>
+    findCachedFolder('damaged', name, (folder) => {
+      fills++;
+      writeFileSync(join(folder, 'program'), 'code', { mode: 0o700 });
+    });
+  damage(find());
+  expect([readFileSync(join(find(), 'program'), 'utf8'), find() && fills]).toEqual(['code', expectedFills]);
 });

@@ -2,40 +2,73 @@ import { createHash } from 'node:crypto';
 import {
   accessSync,
   constants,
-  existsSync,
   lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   utimesSync,
+  writeFileSync,
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { NotSimulableError } from '../not-simulable-error.js';
 
+/** Describes the files that `fill` has written. */
+const MANIFEST = '.manifest.json';
+
 /**
- * Returns the folder that the user's cache has for `key`, after calling `fill` if there is none. A folder appears only
- * when it is complete, so several processes may ask at once.
+ * Returns the folder that the user's cache has for `key`, after calling `fill` if it is missing or damaged. A folder appears
+ * only when it is complete, so several processes may ask at once.
  */
 export function findCachedFolder(kind: string, key: unknown, fill: (folder: string) => void): string {
-  const digest = createHash('sha256').update(JSON.stringify(key)).digest('hex').slice(0, 24);
+  const digest = createHash('sha256')
+    .update(JSON.stringify([MANIFEST, key]))
+    .digest('hex')
+    .slice(0, 24);
   const folder = join(findCacheRoot(), `${kind}-${digest}`);
-  if (existsSync(folder)) {
+  if (isIntact(folder)) {
     utimesSync(folder, new Date(), new Date());
     return folder;
   }
+  const isDamaged = lstatSync(folder, { throwIfNoEntry: false }) !== undefined;
   const partial = mkdtempSync(`${folder}.partial-`);
   try {
     fill(partial);
+    writeManifest(partial);
+    // Another process may have been faster, and be using its folder.
+    if (isIntact(folder)) return folder;
+    if (isDamaged) rmSync(folder, { recursive: true, force: true });
     renameSync(partial, folder);
   } catch (error) {
-    if (!existsSync(folder)) throw error;
+    if (!isIntact(folder)) throw error;
   } finally {
     rmSync(partial, { recursive: true, force: true });
   }
   return folder;
+}
+
+function writeManifest(folder: string): void {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  const entries = names.map((name) => [name, describeFile(join(folder, name))]);
+  writeFileSync(join(folder, MANIFEST), JSON.stringify(entries));
+}
+
+function isIntact(folder: string): boolean {
+  try {
+    const entries: [string, string][] = JSON.parse(readFileSync(join(folder, MANIFEST), 'utf8'));
+    return entries.every(([name, description]) => describeFile(join(folder, name)) === description);
+  } catch {
+    return false;
+  }
+}
+
+function describeFile(path: string): string {
+  const stats = lstatSync(path);
+  return stats.isFile() ? [stats.mode & constants.S_IRWXU, stats.size, crc32(readFileSync(path))].join(' ') : '';
 }
 
 /** Removes the folders of a kind, except the `kept` that were used last. */
