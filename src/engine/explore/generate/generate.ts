@@ -2,6 +2,7 @@ import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import { rolesOf } from '../../../history/groups.js';
 import { traitsOf } from '../../../history/traits.js';
 import { BUSIEST } from '../../../runtime/faults/dynamic-targets.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { AIMED_FAULTS } from './aimed-faults.js';
@@ -71,10 +72,11 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   };
   const first = drawStorm(context, (purpose) => createDraws(seed, purpose));
   const storms = [first, ...(first.faults.length > 0 ? drawLaterStorms(context, seed) : [])];
-  const faults = [prelude ?? [], storms].flat().flatMap((part) => part.faults);
   const periods = [prelude ?? [], storms].flat().flatMap((part) => part.periods);
   const ends = storms.map(({ end }) => end);
   const duration = ends.pop()! + chooseRecoveryMs(space, scale);
+  const drawnFaults = [prelude ?? [], storms].flat().flatMap((part) => part.faults);
+  const faults = profile.shape.episodes ? drawnFaults.filter((fault) => beginsBefore(fault, duration)) : drawnFaults;
   const timing = profile.shape.episodes
     ? { episodes: [...ends, duration].map(toDuration) }
     : { duration: toDuration(duration) };
@@ -92,6 +94,11 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     ...(createDraws(seed, 'stalls').chance(stallShare) && { stalls: 'random' }),
     ...chooseRequirements(space, duration, timeout),
   });
+}
+
+/** The later faults of an ingredient may fall after the end of its storm. */
+function beginsBefore({ at, when }: FaultEntry, ms: number): boolean {
+  return (parseDuration(at ?? (when as FaultEntry | undefined)?.since) ?? 0) < parseDuration(toDuration(ms))!;
 }
 
 function formatIngredients(names: readonly string[]): string {

@@ -67,3 +67,12 @@ test.each([
 ])('the workload %j is refused', (workload, message) => {
   expect(() => open(workload)).toThrow(message);
 });
+
+test.each([{ at: '2s' }, { when: { event: 'timer', since: '3s' }, for: '1s' }])(
+  'a fault after the last episode is refused: %j',
+  (timing) => {
+    const faults = [{ ...timing, crash: 'n1' }];
+    expect(() => open({ episodes: ['1s', '2s'] }, faults)).toThrow('never begin, because the last episode ends at 2s');
+    expect(open({ episodes: ['1s', '4s'] }, faults).faults).toHaveLength(1);
+  },
+);

@@ -40,6 +40,24 @@ export function resolveFaults(
   });
 }
 
+/** A fault belongs to the episode that includes its `at` or `since`, so one after the last episode would never begin. */
+export function checkFaultsInEpisodes(
+  document: ScenarioDocument,
+  faults: readonly PlannedFault[],
+  episodes: readonly number[],
+): void {
+  if (!document.isValid(['workload', 'episodes'])) return;
+  const end = ((document.value.workload as RawMap).episodes as string[]).at(-1);
+  for (const { number, trigger } of faults) {
+    if ('step' in trigger || ('at' in trigger ? trigger.at : (trigger.when.since ?? 0)) < episodes.at(-1)!) continue;
+    document.report({
+      path: ['faults', number - 1, ...('at' in trigger ? ['at'] : ['when', 'since'])],
+      message: `this fault can never begin, because the last episode ends at ${end}`,
+      expected: 'an earlier time, or another episode under workload.episodes',
+    });
+  }
+}
+
 export function isFaultStep(step: unknown): boolean {
   return typeof step === 'object' && step !== null && 'fault' in step;
 }

@@ -13,7 +13,7 @@ import type { Scenario, ScenarioLimits } from '../scenario.js';
 import { DEFAULT_PATIENCE } from '../scenario.js';
 import { resolveChecks, resolveExpectation } from './checks.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
-import { resolveFaults } from './faults.js';
+import { checkFaultsInEpisodes, resolveFaults } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
@@ -108,6 +108,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const program = resolveProgram(document, system, plannedNodes);
   const simulator = program ? 'native' : (value.simulator as Scenario['simulator']);
   const stalls = resolveStalls(document, nodes);
+  const faults = resolveFaults(document, registries.faults, names);
+  // A stored history must still open.
+  if (workload?.episodes && !registries.allowUnknownNames) checkFaultsInEpisodes(document, faults, workload.episodes);
 
   // The title is recorded with the source, because a history does not keep the file's name.
   const name = String(value.scenario ?? document.file.split(/[\\/]/).at(-1)!.slice(0, MAX_TITLE_LENGTH));
@@ -126,7 +129,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...(features.length > 0 && { features }),
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
-    faults: resolveFaults(document, registries.faults, names),
+    faults,
     ...(tolerates && { tolerates }),
     ...(simulator && { simulator }),
     ...(stalls && { stalls }),
