@@ -12,15 +12,8 @@ static int urgent_tid;
 static bool has_run_code;
 // Most turns only sleep or pass on a futex, after which the descriptors need not be polled.
 static bool needs_poll;
-static FILE *trace;
 
 void start_scheduler(void) { switch_odds = 2L << choose(5); }
-
-void open_trace(void) {
-  const char *path = getenv("TOUCHSTONE_NATIVE_TRACE");
-  trace = path ? fopen(path, "ae") : NULL;
-  if (trace) setlinebuf(trace);
-}
 
 void hold(Thread *thread, long until) {
   thread->state = HELD;
@@ -52,12 +45,6 @@ static void enter_call(Thread *thread) {
   else if (thread->state == READY) stall_at_call(thread);
 }
 
-static void trace_stop(const Thread *thread) {
-  const Registers *r = &thread->registers;
-  fprintf(trace, "%s %ld %d stop %x %s(%llx, %llx, %llx) at %llx\n", settings.hostname, shared->now, thread->tid,
-          thread->status >> 8, name_of_call((long)r->orig_rax), r->rdi, r->rsi, r->rdx, r->rip);
-}
-
 // Emulates a replaced instruction, or an `rdtsc` in generated code, which faults.
 static bool handle_instruction(Thread *thread) {
   if (IS_SIGNAL_STOP(thread->status, SIGTRAP)) return handle_breakpoint(thread);
@@ -70,7 +57,7 @@ static bool handle_instruction(Thread *thread) {
 
 static void handle_stop(Thread *thread) {
   shared->now += CALL_TIME;
-  if (trace) trace_stop(thread);
+  if (call_trace) trace_stop(thread);
   switch (EVENT_OF(thread->status)) {
     case PTRACE_EVENT_SECCOMP: enter_call(thread); break;
     case PTRACE_EVENT_EXEC: prepare_image(thread); break;
@@ -105,12 +92,18 @@ static bool is_pure_wait(long call) {
   return call == SYS_futex || call == SYS_nanosleep || call == SYS_epoll_wait || call == SYS_epoll_pwait;
 }
 
+static Outcome serve_open_call(Thread *thread) {
+  Outcome outcome = serve_call(thread);
+  if (call_trace && outcome != PARKED && thread->state != DEAD) trace_result(thread);
+  return outcome;
+}
+
 static void take_turn(Thread *thread) {
   do {
     needs_poll |= !is_pure_wait(thread->call.number);
     if (thread->progress.is_open) note_change();
     // A call that was found not to block must run before anything else does.
-    if (thread->progress.is_open && serve_call(thread) != RUN && !keeps_turn(thread)) return;
+    if (thread->progress.is_open && serve_open_call(thread) != RUN && !keeps_turn(thread)) return;
     run_code(thread);
     restore_poll_sites(thread);
   } while (keeps_turn(thread));

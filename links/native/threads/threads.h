@@ -128,8 +128,6 @@ void for_each_region(Thread *thread, void visit(Thread *thread, const Region *re
 
 // scheduler.c
 void start_scheduler(void);
-// Must precede the mount namespace, whose mounts could otherwise not become read-only.
-void open_trace(void);
 // Runs one thread for a while. Returns false if all are waiting.
 bool run_some_thread(void);
 long earliest_wake_time(void);
@@ -139,6 +137,15 @@ void hold(Thread *thread, long until);
 void yield_thread(Thread *thread);
 // Makes the threads that wait for descriptors or locks look again.
 void recheck_waiting_threads(void);
+
+// call-trace.c
+// NULL unless a trace is being written.
+extern FILE *call_trace;
+// Must precede the mount namespace, whose mounts could otherwise not become read-only.
+void open_trace(void);
+void trace_stop(const Thread *thread);
+// Call this once a call has been served. It may let the kernel run the call.
+void trace_result(Thread *thread);
 
 // exec.c
 // The instructions `syscall` and `int3`.

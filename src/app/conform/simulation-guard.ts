@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { repeatIfDue, repeatThoroughly } from '../../engine/explore/determinism.js';
 import { countEarlierOccurrences, createSeedTally, mergeTally } from '../../engine/explore/tally.js';
+import { traceDivergence } from '../../engine/explore/traced-runs.js';
 import type { EarlyStop } from '../../engine/explore/try-seeds.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -53,7 +54,11 @@ export function createSimulationGuard(
     const divergence =
       index === 0 ? repeatThoroughly(scenario, history) : repeatIfDue(scenario, () => history, index, occurrences);
     if (divergence === undefined) return run;
-    const stop: EarlyStop = { seed: scenario.seed, reason: 'nondeterministic', divergence };
+    const stop: EarlyStop = {
+      seed: scenario.seed,
+      reason: 'nondeterministic',
+      divergence: traceDivergence(scenario, divergence),
+    };
     const broken = { ...report, asExpected: false, broken: describeEarlyStop(stop) };
     return { ...run, report: broken, code: exitCodeOf(broken), stop, coverage: undefined };
   }

@@ -1,10 +1,12 @@
 import { basename } from 'node:path';
 import type { Divergence } from '../../engine/explore/determinism.js';
+import { TRACED_RUNS } from '../../engine/explore/traced-runs.js';
 import type { SearchStop } from '../../engine/explore/try-seeds.js';
 import { userCommandsOf } from '../../engine/explore/user-programs.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { truncateText } from '../../support/format-text.js';
 
 /** Describes in one clause why no more seeds were run. */
 export function describeEarlyStop(stop: SearchStop): string {
@@ -24,8 +26,28 @@ export function formatDivergence(scenario: Scenario, divergence: Divergence): st
     `${escapeTerminal(`${scenario.name}: ${headline}`)}.`,
     `  first run   ${first}`,
     `  second run  ${second}`,
+    ...(hasNativeNodes(scenario) ? formatCallDifference(divergence).map((line) => `  ${line}`) : []),
     '  A seed cannot reproduce a failure until this is fixed. The usual causes are:',
     ...listUsualCauses(scenario, divergence).map((cause) => `  - ${cause}`),
+  ];
+}
+
+const MAX_CALL_LENGTH = 200;
+
+/** Formats what `traceDivergence` has found. */
+export function formatCallDifference({ calls }: Pick<Divergence, 'calls'>): string[] {
+  if (calls === undefined)
+    return [
+      `Up to ${TRACED_RUNS} more runs showed no difference in their system calls. To trace others, set TOUCHSTONE_NATIVE_TRACE`,
+      '(see docs/reference/native.md#tracing-calls).',
+    ];
+  const format = (label: string, line = '(the run had ended)') =>
+    `  ${label.padEnd(9)} ${truncateText(escapeTerminal(line), MAX_CALL_LENGTH)}`;
+  return [
+    'The system calls of two more runs part here (machine, seconds since its start, thread, call):',
+    ...calls.before.map((line) => format('both', line)),
+    format('one', calls.first),
+    format('the other', calls.second),
   ];
 }
 

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { firstDivergence } from '../../engine/explore/determinism.js';
+import { traceDivergence } from '../../engine/explore/traced-runs.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { RunResult } from '../../engine/run/result.js';
@@ -17,6 +18,7 @@ import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
 import { withErrorPath } from '../../support/error-path.js';
 import type { AppContext } from '../context.js';
+import { formatCallDifference } from '../explore/early-stop.js';
 import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
@@ -87,7 +89,7 @@ export async function runAndReport(
           Math.ceil(availableParallelism() / (request.jobs ?? 1)),
         );
       }
-      if (!signal.aborted && !hooks.isConfirmed) result = await confirmNativeFailure(result, options);
+      if (!signal.aborted && !hooks.isConfirmed) result = await confirmNativeFailure(result, options, context);
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
       const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
       return { report, result, interrupted: signal.aborted };
@@ -117,7 +119,11 @@ async function runInSuitableSimulator(
 }
 
 /** Withdraws the verdict of a failing native run that does not repeat, because something has escaped the simulator. */
-async function confirmNativeFailure(result: RunResult, { signal, onProgress }: ScenarioRunOptions): Promise<RunResult> {
+async function confirmNativeFailure(
+  result: RunResult,
+  { signal, onProgress }: ScenarioRunOptions,
+  { onNotice }: AppContext,
+): Promise<RunResult> {
   const { scenario, host, history, verdict, unmet } = result;
   const hasFailed = verdict.verdict === 'fail' || unmet.length > 0;
   if (!hasFailed || host !== 'sim' || !hasNativeNodes(scenario) || history === undefined) return result;
@@ -125,6 +131,8 @@ async function confirmNativeFailure(result: RunResult, { signal, onProgress }: S
   const repeated = await recordInterruptibly(signal, scenario, Infinity, {});
   const divergence = repeated && firstDivergence(readFileSync(history), repeated.serialize());
   if (divergence === undefined) return result;
+  const traced = traceDivergence(scenario, { seed: scenario.seed, ...divergence });
+  onNotice(['Note: the run did not repeat.', ...formatCallDifference(traced)].join('\n'));
   const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
   const unknown = { verdict: 'unknown' as const, because, notExercised: [], remarks: [], onTrust: [] };
   return { ...result, checks: [], unmet: [], verdict: unknown, asExpected: false, broken: because };

@@ -3,6 +3,7 @@ import type { Header } from '../../history/header.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import { isHostingEnabled } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import type { TraceDifference } from '../../runtime/hosts/sim/native/call-trace.js';
 import { withActivity } from '../../support/activity.js';
 import { chooseAdapterSimulator, hasNativeNodes } from '../run/native-nodes.js';
 import type { RecordedSimulation } from '../run/run.js';
@@ -22,6 +23,8 @@ export interface Divergence {
   /** The differing line of each history. Absent if that history had already ended. */
   first?: string;
   second?: string;
+  /** Where further runs have differed in their system calls. See traced-runs.ts. */
+  calls?: TraceDifference;
 }
 
 /** One run in this many is repeated. */

@@ -20,6 +20,7 @@ import {
   type SeedTally,
   tallyRun,
 } from './tally.js';
+import { traceDivergence } from './traced-runs.js';
 import { hasUserPrograms } from './user-programs.js';
 
 /** A result after which more seeds would only waste time or mislead. */
@@ -175,7 +176,7 @@ function addRun(
     const { result, record, divergence } = run(scenario);
     // A run that its seed does not reproduce is not counted, because the command for repeating it would be wrong.
     if (divergence !== undefined) {
-      batch.stop = { seed, reason: 'nondeterministic', divergence };
+      batch.stop = { seed, reason: 'nondeterministic', divergence: traceDivergence(scenario, divergence) };
       return;
     }
     const tally = tallyRun(result, policy);

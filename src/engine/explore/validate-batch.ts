@@ -36,7 +36,11 @@ const TALLY = closedRecord(
   { firstNonPass: closedRecord({ seed: COUNT, because: TEXT }) },
 );
 
-const DIVERGENCE = closedRecord({ seed: COUNT, row: { type: 'integer' } }, { node: TEXT, first: TEXT, second: TEXT });
+const CALLS = closedRecord({ before: { type: 'array', items: TEXT } }, { first: TEXT, second: TEXT });
+const DIVERGENCE = closedRecord(
+  { seed: COUNT, row: { type: 'integer' } },
+  { node: TEXT, first: TEXT, second: TEXT, calls: CALLS },
+);
 
 const STOP = {
   type: 'object',

@@ -100,6 +100,17 @@ testNatively('a failure that does not repeat is no violation', async () => {
   expect(await touchstone(node, 'run', writeScenario(), '--sim')).toEqual(ending(4, 'could not repeat this run'));
 });
 
+for (const command of [
+  ['run', '--sim'],
+  ['explore', '--seeds', '1', '--jobs', '1'],
+])
+  testNatively(`${command[0]} shows the first system call in which two runs differ`, async () => {
+    const result = await touchstone(`${compile('counter.c')} rdrand`, ...command, writeScenario());
+    expect(result).toEqual(
+      ending(4, /both n0 \S+ \d+ write\(2, .* one n0 \S+ \d+ write = 17 "total \d+\." .* the other n0 /),
+    );
+  });
+
 testNatively('a crash is reported with its signal and its line', async () => {
   const result = await touchstone(`${compile('counter.c', '-g')} crash`, 'run', writeScenario(), '--sim');
   expect(result.text).toMatch(/SIGSEGV at counter\.c:\d+ in main/);

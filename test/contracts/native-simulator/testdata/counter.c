@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -52,6 +53,14 @@ static void await_other_thread(void) {
   for (volatile long turns = 0; !flag; turns++) __builtin_ia32_pause();
 }
 
+// The simulator cannot find `rdrand` in generated code.
+static void print_real_randomness(void) {
+  char *code = mmap(NULL, 4096, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  memcpy(code, "\x0f\xc7\xf0\xc3", 4);  // rdrand eax; ret
+  total = ((unsigned (*)(void))code)();
+  fprintf(stderr, "total %010ld\n", total);
+}
+
 int main(int count, char **arguments) {
   mistake = count > 1 ? arguments[1] : "";
   fputs("started\n", stderr);
@@ -61,6 +70,7 @@ int main(int count, char **arguments) {
   if (makes("lost")) open("/tmp/touchstone-private-state", O_RDWR | O_CREAT, 0600);
   if (makes("crash")) total = *arguments[count];
   if (makes("backoff")) await_other_thread();
+  if (makes("rdrand")) print_real_randomness();
   while (makes("endless")) total++;
   // The host's files are not simulated, and a run's folder gains a log when the run ends.
   if (makes("unrepeatable")) total = access(arguments[2], F_OK) == 0 ? 1000 : 2000;

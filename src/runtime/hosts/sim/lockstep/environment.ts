@@ -7,6 +7,7 @@ import type { Transport } from '../../../node-api/transport.js';
 import { inheritedEnvironment } from '../../process/node-process.js';
 import { stdioVariables } from '../../stdio/environment.js';
 import { findNativeLink } from '../native/build.js';
+import { findTraceFile } from '../native/call-trace.js';
 import { findNativeProgram, type NativeProgram, type NativeServer } from '../native/program.js';
 import { findTypeScriptLaunch, type TypeScriptLaunch } from './typescript-launch.js';
 import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
@@ -61,7 +62,7 @@ export function createLinkCommandFactory(): (command: readonly string[], transpo
 
 /** Prepares a stdio program for the native link. One process of that link can serve any program. Throws NotSimulableError. */
 export function createNativeLinkCommand(command: readonly string[], program = findNativeProgram(command)): LinkCommand {
-  const trace = process.env.TOUCHSTONE_NATIVE_TRACE;
+  const trace = findTraceFile();
   const variables: Record<string, string> = trace ? { TOUCHSTONE_NATIVE_TRACE: trace } : {};
   const native = { command: [findNativeLink()], variables, program };
   const key = JSON.stringify([native.command, variables]);
