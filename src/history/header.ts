@@ -16,7 +16,8 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * monotonic clocks, readings advance them, and wall clocks can be set back past the start of the run. A pause outlasts a
  * restart, and a fault that has hit no message outlasts the last step.
  * 4: members' timers have slack, their start-ups are the same in many seeds, their adapter runs under the Node.js link, and
- * their leader is asked for less often. Busy places of native programs stop stalling sooner.
+ * their leader is asked for less often. Busy places of native programs stop stalling sooner. Native machines have more files, and
+ * many readings of their clock in a row take longer.
  */
 export const WORKLOAD_REVISION = 4;
 
@@ -75,6 +76,8 @@ export interface Header {
   adapterSimulator?: AdapterSimulator;
   /** How late the timers of simulated members could expire, in ns. */
   timerSlack?: number;
+  /** When the simulated clocks started, in ISO 8601, if `members.date` has set that. */
+  date?: string;
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }

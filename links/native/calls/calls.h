@@ -47,8 +47,10 @@ Outcome finish_like(Thread *thread, long result);
 long perform(Thread *thread);
 long perform_instead(Thread *thread, Syscall call);
 Syscall with_argument(const Thread *thread, int index, long value);
-_Noreturn void refuse_variant(const Thread *thread, long argument);
 Handler run_call, ignore_call, deny_call, deny_and_report;
+
+// variants.c
+_Noreturn void refuse_variant(const Thread *thread, long argument);
 
 // waiting.c
 // These set the deadline of a call when it is first served. A negative timeout means none.
@@ -115,6 +117,9 @@ Handler set_alarm, use_interval_timer, create_posix_timer, use_posix_timer, crea
 #define PR_GET_AUXV 0x41555856
 #endif
 Handler clone_thread, exit_thread, set_tid_address, wait_for_child, control_process;
+
+// ipc.c
+Handler operate_on_semaphores, control_semaphores, pass_message, control_message_queue;
 
 // hardware.c
 Handler get_random, get_system_info, get_affinity, get_core, get_resident_pages;

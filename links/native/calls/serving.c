@@ -28,9 +28,11 @@ static void reenter_call(Thread *thread) {
 
 Outcome serve_call(Thread *thread) {
   const CallEntry *entry = find_entry(thread->call.number);
+  calling_pid = thread->process->pid;
   if (!entry) refuse("call", "%ld", thread->call.number);
   unwatch_all(thread);
   Outcome outcome = entry->handler(thread, thread->call.args);
+  calling_pid = 0;
   if (outcome == PARKED) {
     thread->progress.has_waited = true;
     return PARKED;
@@ -80,10 +82,6 @@ Syscall with_argument(const Thread *thread, int index, long value) {
   return call;
 }
 
-void refuse_variant(const Thread *thread, long argument) {
-  refuse("variant", "%s %ld", name_of_call(thread->call.number), argument);
-}
-
 Outcome run_call(Thread *thread, const long *args) { return RUN; }
 
 Outcome ignore_call(Thread *thread, const long *args) { return finish(thread, 0); }
@@ -91,7 +89,7 @@ Outcome ignore_call(Thread *thread, const long *args) { return finish(thread, 0)
 Outcome deny_call(Thread *thread, const long *args) { return finish(thread, -ENOSYS); }
 
 Outcome deny_and_report(Thread *thread, const long *args) {
-  send_frame("absent %s", name_of_call(thread->call.number));
+  send_frame("absent %s %s", name_of_call(thread->call.number), name_calling_program());
   // EINVAL is what programs expect from descriptors that cannot be spliced.
   return finish(thread, thread->call.number == SYS_splice ? -EINVAL : -ENOSYS);
 }

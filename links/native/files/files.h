@@ -55,6 +55,27 @@ void report_scratch_file(const char *path);
 // Refuses a program that looks for a file which it would still have on a real machine.
 void refuse_lost_file(const Thread *thread, long folder, long address);
 
+// machine-files.c
+void mount_machine_files(void);
+// Returns whether another file stands in for this one. Its path is then in `shared->path`.
+bool replace_machine_file(const char *path);
+// Creates such a replacement, if the path is that of one whose text is in the settings.
+void write_fixed_file(const char *replacement);
+// Returns whether the replacement depends on the state of the machine.
+bool is_generated_file(const char *path);
+bool is_hidden_in_proc(const char *path);
+// Tells the simulator if the program has looked for a file of /proc or /sys that only the host has.
+void report_if_hidden(const char *path);
+
+// pipes.c
+void restore_named_pipes(void);
+// Must follow the creation or the removal of one.
+void report_named_pipe(const char *path);
+bool is_named_pipe(const char *path);
+// `path_index` is the position of the path among the arguments. A call that has waited goes on with await_other_end.
+Outcome open_named_pipe(Thread *thread, const char *path, int path_index, int flags);
+Outcome await_other_end(Thread *thread);
+
 // opening.c
 Handler open_file;
 
@@ -62,7 +83,7 @@ Handler open_file;
 // Performs a call that changes `path`, and refuses the program if that is one of the host's files.
 long perform_change(Thread *thread, const char *path);
 void mark_parent_changed(const char *path);
-Handler make_folder, remove_name, rename_file, link_file, make_symlink;
+Handler make_folder, make_node, remove_name, rename_file, link_file, make_symlink;
 
 // status.c
 void start_file_times(void);

@@ -7,7 +7,7 @@
 typedef struct {
   char path[PATH_MAX];
   char name[MAX_NAME];  // Set if it is stored.
-  bool is_stored, exists;
+  bool is_stored, exists, is_pipe;
 } Entry;
 
 // `args` begin with a folder's descriptor and a path, or with a path alone.
@@ -16,8 +16,10 @@ static bool read_entry(const Thread *thread, const long *args, bool has_folder, 
   if (!resolve_parent(entry->path)) return false;
   struct stat status;
   entry->exists = lstat(entry->path, &status) == 0;
-  // The simulated disk has no sockets.
-  entry->is_stored = format_stored_name(entry->path, entry->name) && !(entry->exists && S_ISSOCK(status.st_mode));
+  entry->is_pipe = entry->exists && S_ISFIFO(status.st_mode);
+  // The simulated disk has no sockets or pipes.
+  entry->is_stored =
+      format_stored_name(entry->path, entry->name) && !entry->is_pipe && !(entry->exists && S_ISSOCK(status.st_mode));
   return true;
 }
 
@@ -44,6 +46,7 @@ void mark_parent_changed(const char *path) {
 static bool change_entry(Thread *thread, const Entry *entry) {
   if (perform_change(thread, entry->path) < 0) return false;
   mark_parent_changed(entry->path);
+  if (entry->is_pipe) report_named_pipe(entry->path);
   return true;
 }
 
@@ -54,6 +57,22 @@ Outcome make_folder(Thread *thread, const long *args) {
   if (!change_entry(thread, &entry)) return DONE;
   if (entry.is_stored) send_frame("mkdir %s", entry.name);
   mark_folder_changed(entry.path);
+  return DONE;
+}
+
+// The program may not create a device.
+Outcome make_node(Thread *thread, const long *args) {
+  Entry entry;
+  bool has_folder = thread->call.number == SYS_mknodat;
+  long type = args[1 + has_folder] & S_IFMT;
+  if (!read_entry(thread, args, has_folder, &entry)) return RUN;
+  if (lacks_space(&entry)) return deny_space(thread);
+  entry.is_pipe = type == S_IFIFO;
+  if (!change_entry(thread, &entry) || (type != 0 && type != S_IFREG)) return DONE;
+  struct stat status;
+  SCOPED_FD file = MUST(open(entry.path, O_RDONLY));
+  mark_changed(identify_anew(file, &status), file);
+  report_scratch_file(entry.path);
   return DONE;
 }
 
@@ -82,6 +101,12 @@ Outcome rename_file(Thread *thread, const long *args) {
     refuse("read-only", "%s", from.path);
   if (!change_entry(thread, &to)) return DONE;
   mark_parent_changed(from.path);
+  if (from.is_pipe) {
+    report_named_pipe(from.path);
+    report_named_pipe(to.path);
+    if (to.is_stored && to.exists) send_frame("remove %s", to.name);
+    return DONE;
+  }
   report_scratch_file(to.path);
   if (from.is_stored) send_frame("rename %s %s", from.name, to.name);
   return DONE;

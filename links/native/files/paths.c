@@ -27,10 +27,11 @@ static bool join_path(char path[PATH_MAX], const char *folder, const char *name)
 static bool replace_self(const Thread *thread, char path[PATH_MAX]) {
   char folder[32];
   const char *rest = path_within(path, "/proc/self");
+  int id = rest ? thread->process->pid : thread->tid;
   if (!rest) rest = path_within(path, "/proc/thread-self");
   if (path_within(path, "/dev/fd")) rest = path_within(path, "/dev");
   if (!rest || *rest == '\0') return true;
-  snprintf(folder, sizeof folder, "/proc/%d", thread->tid);
+  snprintf(folder, sizeof folder, "/proc/%d", id);
   return join_path(path, folder, rest + 1);
 }
 

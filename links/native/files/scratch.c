@@ -2,7 +2,8 @@
 #include "files/files.h"
 
 void report_scratch_file(const char *path) {
-  if (path_within(path, "/run") || path_within(path, "/dev") || path_within(path, "/proc")) return;
+  bool is_in_run_folder = path_within(path, "/run") && !path_within(path, SPARE_HOME);
+  if (is_in_run_folder || path_within(path, "/dev") || path_within(path, "/proc")) return;
   send_payload(path, (long)strlen(path), "scratch");
 }
 

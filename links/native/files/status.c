@@ -24,9 +24,15 @@ void start_file_times(void) {
   memory_device = status.st_dev;
 }
 
+// The simulated date may be today's. A time that the kernel has set is also that of the last change of status.
+static bool has_simulated_time(const struct stat *status) {
+  long time = to_ns(status->st_mtim);
+  return time >= settings.epoch && time <= read_clock(shared, CLOCK_REALTIME) && time != to_ns(status->st_ctim);
+}
+
 // The host's files keep their times, with which caches of compiled code are validated.
 static bool has_real_time(const struct stat *status) {
-  long age = real_start - to_ns(status->st_mtim);
+  long age = has_simulated_time(status) ? DAY : real_start - to_ns(status->st_mtim);
   // A store through a memory map may have given a file the real time in an earlier incarnation.
   if (status->st_dev == data_device) return labs(age) < DAY;
   return !S_ISREG(status->st_mode) || (age <= 0 && age > -DAY);
@@ -61,7 +67,10 @@ Outcome get_status(Thread *thread, const long *args) {
   long address = args[1 + has_folder];
   if (thread->call.number != SYS_fstat) refuse_lost_file(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder]);
   struct stat status;
-  if (perform(thread) < 0 || !READ(thread, address, status)) return DONE;
+  long result = perform(thread);
+  char path[PATH_MAX];
+  if (result == -ENOENT && read_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path)) report_if_hidden(path);
+  if (result < 0 || !READ(thread, address, status)) return DONE;
   normalize_status(&status, thread->call.number == SYS_fstat || (has_folder && args[3] & AT_EMPTY_PATH));
   WRITE(thread, address, status);
   return DONE;

@@ -1,4 +1,5 @@
 // The framing of the lockstep protocol.
+#include <ctype.h>
 #include <stdarg.h>
 
 #include "machine/machine.h"
@@ -6,6 +7,7 @@
 static FILE *from_simulator;
 static FILE *to_simulator;
 long last_frame_at;
+int calling_pid;
 
 void open_frames(const char *input_path, const char *output_path) {
   static char buffer[1 << 16];
@@ -65,13 +67,25 @@ const Frame *await_answer(void) {
   return &answer;
 }
 
+const char *name_calling_program(void) {
+  static char path[PATH_MAX];
+  char link[32];
+  snprintf(link, sizeof link, "/proc/%d/exe", calling_pid);
+  long length = readlink(link, path, sizeof path - 1);
+  if (length <= 0) return "-";
+  path[length] = '\0';
+  for (char *at = path; *at != '\0'; at++)
+    if (!isgraph((unsigned char)*at)) *at = '?';
+  return basename(path);
+}
+
 void refuse(const char *code, const char *format, ...) {
   char detail[PATH_MAX];
   va_list arguments;
   va_start(arguments, format);
   vsnprintf(detail, sizeof detail, format, arguments);
   va_end(arguments);
-  send_payload(detail, (long)strlen(detail), "unsupported %s", code);
+  send_payload(detail, (long)strlen(detail), "unsupported %s %s", code, name_calling_program());
   flush_frames();
   _exit(1);
 }

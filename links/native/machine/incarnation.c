@@ -16,6 +16,9 @@ bool is_disk_full;
 // A start-up is one step, which must not look like a hang.
 #define LONGEST_STARTUP (20 * MILLISECOND)
 
+// A machine that nothing has reached yet counts as booting for this long. See pass_reading_time.
+#define LONGEST_BOOT (3 * SECOND)
+
 // The link and the program take turns thousands of times a second.
 static void make_switches_cheap(void) {
   // Waking another core costs several times as much as a switch on this one.
@@ -38,6 +41,8 @@ static void boot(const Frame *start, int vdso) {
   mount_file_systems();
   shared = map_shared_page(vdso);
   shared->started_at = parse_number(start->words[1]);
+  shared->has_steady_readings = settings.is_legacy;
+  shared->boots_until = shared->started_at + LONGEST_BOOT;
   start_file_times();
   start_network();
   arm_call_stalls();
@@ -77,6 +82,7 @@ static void apply_input(const Frame *frame) {
   set_clocks(parse_number(frame->words[1]), parse_number(frame->words[2]));
   is_healed = has_word(frame, "healed");
   is_disk_full = has_word(frame, "full");
+  if (equals(word, "deliver") || equals(word, "packets")) shared->boots_until = 0;
   if (equals(word, "deliver")) append_to_stdin(frame->payload, frame->size);
   else if (equals(word, "synced")) complete_sync((int)parse_number(arguments[0]), equals(arguments[1], "ok"));
   else if (equals(word, "packets")) apply_packets(frame);

@@ -19,6 +19,7 @@
 #define NEVER LONG_MAX
 #define DATA_FOLDER "/run/data"
 #define LINK_FOLDER "/run/touchstone"
+#define SPARE_HOME "/run/home"
 #define VDSO_FILE LINK_FOLDER "/vdso"
 #define COUNT_OF(array) ((int)(sizeof(array) / sizeof *(array)))
 #define FORMATS(index) __attribute__((format(printf, index, (index) + 1)))
@@ -49,6 +50,10 @@ extern long last_frame_at;
 void flush_frames(void);
 // Waits for the answer to a question. It stays valid until the next one.
 const Frame *await_answer(void);
+// The process whose call is being served, or 0.
+extern int calling_pid;
+// Returns the name of its executable as one word, or "-". It stays valid until the next call.
+const char *name_calling_program(void);
 // Ends the link. README.md lists the codes.
 _Noreturn void refuse(const char *code, const char *format, ...) FORMATS(2);
 // Returns the result of a call, or refuses the program if that is -1.
@@ -64,15 +69,16 @@ typedef struct {
   uint64_t seed, startup_seed;
   long uptime, epoch, timer_slack;
   int cores, real_core;
-  bool has_terminal, has_startup, uses_snapshots;
-  const char *hostname, *address, *cwd;
-  Strings arguments, environment, private_folders, files, outputs, lost_files, stalled_calls;
+  bool has_terminal, has_startup, uses_snapshots, is_legacy;
+  const char *hostname, *address, *cwd, *home;
+  Strings arguments, environment, private_folders, files, sys_files, pipes, outputs, lost_files, stalled_calls;
 } Settings;
 extern Settings settings;
 void parse_settings(const Frame *start);
 
 // mounts.c
 void mount_file_systems(void);
+void mount_empty(const char *path);
 SharedPage *map_shared_page(int vdso);
 // Returns -1 on failure.
 int write_file(const char *path, const char *text);
@@ -86,6 +92,10 @@ long read_last_pid(void);
 void append_to_stdin(const char *bytes, long size);
 // Passes on what did not fit into the pipe before.
 void refill_stdin(void);
+
+// network/interfaces.c
+// Enters the network namespace that all incarnations share.
+void create_interfaces(void);
 
 // random.c
 void seed_randomness(uint64_t seed);

@@ -15,10 +15,11 @@ static void enter_namespaces(void) {
   char groups[32];
   snprintf(users, sizeof users, "%d %u 1", NOBODY, geteuid());
   snprintf(groups, sizeof groups, "%d %u 1", NOBODY, getegid());
-  require(unshare(CLONE_NEWUSER | CLONE_NEWNET | CLONE_NEWUTS), "namespaces", "unshare");
+  require(unshare(CLONE_NEWUSER | CLONE_NEWUTS), "namespaces", "unshare");
   require(write_file("/proc/self/setgroups", "deny"), "namespaces", "setgroups");
   require(write_file("/proc/self/uid_map", users), "namespaces", "uid_map");
   require(write_file("/proc/self/gid_map", groups), "namespaces", "gid_map");
+  create_interfaces();
 }
 
 static int open_vdso(void) {

@@ -1,8 +1,9 @@
 // The files that a program sees. Nothing that it writes outside its data folder reaches the host or another run.
+#include <dirent.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 
-#include "machine/machine.h"
+#include "files/files.h"
 
 // From Linux 5.12. Older C libraries do not declare mount_setattr.
 enum { MOUNT_SETATTR_CALL = 442, WHOLE_TREE = 0x8000, READ_ONLY_ATTRIBUTE = 1 };
@@ -20,7 +21,7 @@ static void set_mount_attributes(const char *path, MountAttributes attributes) {
   require(result, "mounts", "mount_setattr");
 }
 
-static void mount_empty(const char *path) { require(mount("tmpfs", path, "tmpfs", 0, "size=1g"), "mounts", path); }
+void mount_empty(const char *path) { require(mount("tmpfs", path, "tmpfs", 0, "size=1g"), "mounts", path); }
 
 static void mount_data_folder(int folder) {
   char source[32];
@@ -45,15 +46,20 @@ static void mount_private_copy(const char *path, int number) {
   mount("overlay", path, "overlay", 0, options);
 }
 
-// Leaves only the paths in `settings.files`. open_file finds the text by its position there.
-static void write_fixed_files(void) {
-  for (int i = 0; i < settings.files.count; i++) {
-    char path[64];
-    char *text = settings.files.items[i];
-    strsep(&text, "\n");
-    snprintf(path, sizeof path, LINK_FOLDER "/file-%d", i);
-    MUST(write_file(path, text ? text : ""));
+// A home folder that contains a mount cannot be copied. The program then gets another, with links to its entries.
+static void replace_home_folder(void) {
+  MUST(mkdir(SPARE_HOME, 0700));
+  for (int i = 0; i < settings.environment.count; i++)
+    if (strncmp(settings.environment.items[i], "HOME=", strlen("HOME=")) == 0) settings.environment.items[i] = "HOME=" SPARE_HOME;
+  DIR *home = opendir(settings.home);
+  if (!home) return;
+  SCOPED_FD spare = MUST(open(SPARE_HOME, O_PATH));
+  for (const struct dirent *entry; (entry = readdir(home));) {
+    char target[PATH_MAX];
+    snprintf(target, sizeof target, "%s/%s", settings.home, entry->d_name);
+    if (symlinkat(target, spare, entry->d_name) < 0 && errno != EEXIST) refuse("internal", "symlinkat: %m");
   }
+  closedir(home);
 }
 
 void mount_file_systems(void) {
@@ -64,14 +70,16 @@ void mount_file_systems(void) {
   require(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL), "mounts", "/proc");
   mount_empty("/run");
   MUST(mkdir("/run/tmp", 0777));
+  MUST(mkdir("/run/lock", 0777));
   MUST(mkdir(LINK_FOLDER, 0700));
   mount_data_folder(data);
   mount_empty("/dev/shm");
-  mount_empty("/sys");
+  mount_machine_files();
   // ttyname would search the host's terminals, which come and go.
   if (settings.has_terminal && access("/dev/pts", F_OK) == 0) mount_empty("/dev/pts");
   for (int i = 0; i < settings.private_folders.count; i++) mount_private_copy(settings.private_folders.items[i], i);
-  write_fixed_files();
+  if (settings.home && access(settings.home, W_OK) < 0) replace_home_folder();
+  restore_named_pipes();
 }
 
 SharedPage *map_shared_page(int vdso) {

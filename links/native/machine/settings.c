@@ -19,6 +19,8 @@ static void apply_setting(const char *key, char *value) {
   else if (equals(key, "cores")) settings.cores = (int)parse_number(value);
   else if (equals(key, "real-core")) settings.real_core = (int)parse_number(value);
   else if (equals(key, "terminal")) settings.has_terminal = true;
+  else if (equals(key, "legacy")) settings.is_legacy = true;
+  else if (equals(key, "home")) settings.home = value;
   else if (equals(key, "hostname")) settings.hostname = value;
   else if (equals(key, "address")) settings.address = value;
   else if (equals(key, "cwd")) settings.cwd = value;
@@ -26,6 +28,8 @@ static void apply_setting(const char *key, char *value) {
   else if (equals(key, "env")) append_string(&settings.environment, value);
   else if (equals(key, "private")) append_string(&settings.private_folders, value);
   else if (equals(key, "file")) append_string(&settings.files, value);
+  else if (equals(key, "sys")) append_string(&settings.sys_files, value);
+  else if (equals(key, "pipe")) append_string(&settings.pipes, value);
   else if (equals(key, "output")) append_string(&settings.outputs, value);
   else if (equals(key, "lost")) append_string(&settings.lost_files, value);
   else if (equals(key, "stall")) append_string(&settings.stalled_calls, value);

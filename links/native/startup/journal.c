@@ -213,6 +213,7 @@ void replay_journal(const char **image, long scratch) {
     const CallRule *rule = &call_rules[entry.call.number];
     Thread *thread = rule->treatment == REPEATED_BY_THREAD ? find_thread(entry.tid) : threads;
     if (entry.size > 0) entry.call.args[rule->input - 1] = scratch;
+    if (is_open_call(entry.call.number)) write_fixed_file(*image);
     write_memory(threads, scratch, *image, entry.size);
     *image += entry.size;
     // The thread may have ended before the snapshot.

@@ -75,7 +75,7 @@ bool is_pipe_or_eventfd(const Thread *thread, long fd) {
 static bool opens_host_file(const Thread *thread, long folder, long address, long flags) {
   char path[PATH_MAX];
   if (flags & (O_ACCMODE | O_CREAT | O_TRUNC) || is_stored_path(thread, folder, address)) return false;
-  return !read_path(thread, folder, address, path) || !path_within(path, DATA_FOLDER);
+  return !read_path(thread, folder, address, path) || (!path_within(path, DATA_FOLDER) && !is_generated_file(path));
 }
 
 // Returns whether a call neither depends on the run nor shows outside the process.

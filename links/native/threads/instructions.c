@@ -66,7 +66,7 @@ bool emulate_rdtsc(Thread *thread, const uint8_t *code) {
   Registers *registers = &thread->registers;
   bool has_core = memcmp(code, "\x0f\x01\xf9", 3) == 0;
   if (!has_core && memcmp(code, "\x0f\x31", 2) != 0) return false;
-  shared->now += READING_TIME;
+  pass_reading_time(shared, (long)registers->rsp);
   long time = read_clock(shared, CLOCK_MONOTONIC);
   registers->rax = (uint32_t)time;
   registers->rdx = time >> 32;

@@ -9,7 +9,7 @@ static long take_reading(int clock) {
   SharedPage *page = (SharedPage *)SHARED_PAGE_ADDRESS;
   long call = SYS_sched_yield;
   if (--page->readings_left < 0) __asm__ volatile("syscall" : "+a"(call) : : "rcx", "r11", "memory");
-  page->now += READING_TIME;
+  pass_reading_time(page, (long)__builtin_frame_address(0));
   return read_clock(page, clock);
 }
 

@@ -1,5 +1,6 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { quotePrintedException } from '../../../checkers/core/member-output.js';
+import { explainCertificateDate } from '../../engine/run/members/certificate-date.js';
 import { systemReference } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { comparedValuesOf } from '../../history/import/warnings.js';
@@ -34,7 +35,7 @@ export function buildRunReport(
     ...(verdict.verdict === 'fail' &&
       log && { explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log)) }),
     notExercised: verdict.notExercised,
-    remarks: verdict.remarks,
+    remarks: [...verdict.remarks, ...listDateRemarks(result)],
     ...(verdict.verdict === 'fail' && log && { printedException: quotePrintedException(log)?.text }),
     onTrust: verdict.onTrust,
     exercise: verdict.exercise,
@@ -48,6 +49,16 @@ export function buildRunReport(
     program,
     again,
   };
+}
+
+/** The reason why a run is broken has this remark already. */
+function listDateRemarks({ log, verdict, checks, broken, output = [] }: RunResult): string[] {
+  if (log?.header.native === undefined || verdict.verdict === 'pass' || broken !== undefined) return [];
+  const remark = explainCertificateDate(log.header, [
+    JSON.stringify([verdict, checks]),
+    ...output.map(({ text }) => text),
+  ]);
+  return remark === undefined ? [] : [remark];
 }
 
 /** If only the progress check failed and a node stopped responding, that node is the likely cause. */

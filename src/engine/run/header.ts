@@ -16,7 +16,7 @@ import { recordSystem } from './recorded-system.js';
 export function createRunHeader(
   scenario: Scenario,
   system: System,
-  where: Pick<Header, 'run' | 'host' | 'identities' | 'native' | 'adapterSimulator' | 'timerSlack'>,
+  where: Pick<Header, 'run' | 'host' | 'identities' | 'native' | 'adapterSimulator' | 'timerSlack' | 'date'>,
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
   // Only the input of a whole program describes its bank.
@@ -49,6 +49,7 @@ export function createRunHeader(
     ...(where.native && { native: where.native }),
     ...(where.adapterSimulator && { adapterSimulator: where.adapterSimulator }),
     ...(where.timerSlack !== undefined && { timerSlack: where.timerSlack }),
+    ...(where.date && { date: where.date }),
     identities: where.identities,
   };
 }

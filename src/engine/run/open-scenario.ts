@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { WORKLOAD_REVISION } from '../../history/header.js';
 import type { History } from '../../history/history.js';
+import { resolveMemberDate } from '../../support/member-date.js';
 import type { System } from '../../systems/api/system.js';
 import { loadScenario } from '../scenario/load.js';
 import { parseScenario } from '../scenario/parse.js';
@@ -46,7 +47,7 @@ function withCommandsFrom(folder: string, scenario: Scenario): Scenario {
  * pass that system. Throws ScenarioError if this version does not accept the scenario.
  */
 export function parseRecordedScenario(history: Pick<History, 'header'>, file: string, system?: System): Scenario {
-  const { scenario: source, workloadRevision = 1, adapterSimulator } = history.header;
+  const { scenario: source, workloadRevision = 1, adapterSimulator, date } = history.header;
   const isOld = source !== null && workloadRevision < WORKLOAD_REVISION;
   const scenario = parseScenario(
     JSON.stringify(isOld ? { ...(source as object), revision: workloadRevision } : source),
@@ -57,11 +58,15 @@ export function parseRecordedScenario(history: Pick<History, 'header'>, file: st
   const { members: plan } = scenario;
   return {
     ...scenario,
-    // The system file may have chosen otherwise since.
+    // The system file may have chosen otherwise since, and `today` may be another day.
     ...(plan && {
       members: {
         ...plan,
-        members: { ...plan.members, adapterSimulator: adapterSimulator === 'native' ? 'native' : 'auto' },
+        members: {
+          ...plan.members,
+          date: date && resolveMemberDate(date, 0),
+          adapterSimulator: adapterSimulator === 'native' ? 'native' : 'auto',
+        },
       },
     }),
     workloadRevision,

@@ -9,6 +9,7 @@ import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime
 import { identifyNativeRun } from '../../runtime/hosts/sim/native/identity.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
+import { epochOfDate } from '../../support/member-date.js';
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
@@ -21,6 +22,7 @@ import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioProcesses, wholeProgramOf } from './header.js';
+import { explainCertificateDate } from './members/certificate-date.js';
 import { chooseAdapterSimulator, chooseTimerSlack, runsNatively } from './native-nodes.js';
 import { findAdapterNeeds } from './outside.js';
 import { sinkRecorderFactory } from './recording.js';
@@ -232,12 +234,14 @@ export function startSimulation(
   if (plan) nativeCommands.push([process.execPath], ...listMemberPrograms(plan));
   const adapterSimulator = chooseAdapterSimulator(scenario);
   const timerSlack = chooseTimerSlack(scenario);
+  const date = plan?.members.date;
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
     host: 'sim',
     identities: 'enforced',
     ...(nativeCommands.length > 0 && { native: identifyNativeRun(nativeCommands) }),
     ...(!predatesRevision(scenario, 4) && { adapterSimulator, timerSlack }),
+    ...(date && { date }),
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
   const options: SimulatorOptions = {
@@ -249,6 +253,8 @@ export function startSimulation(
     onTimer,
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
     hasLegacyClocks: predatesRevision(scenario, 3),
+    hasLegacyMachines: predatesRevision(scenario, 4),
+    epoch: epochOfDate(date),
   };
   const program = wholeProgramOf(scenario);
   const simulator = plan
@@ -281,9 +287,11 @@ export function startSimulation(
     outcome() {
       const writeError = runner.writeError();
       if (writeError !== undefined) throw writeError;
+      const broken = runner.broken();
+      const note = broken && explainCertificateDate(header, [broken, ...simulator.output.map(({ text }) => text)]);
       return {
         stepRows: driver.stepRows,
-        broken: runner.broken(),
+        broken: note ? `${broken}\nNote: ${note}.` : broken,
         silent: runner.silent(),
         ...(simulator.hasHung() && { hung: true }),
         ...(simulator.output.length > 0 && { output: simulator.output }),

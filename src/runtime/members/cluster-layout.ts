@@ -44,6 +44,12 @@ export function expandMemberCommand(template: string, scope: TemplateScope): str
   return replaceShell(joinLines(expandMemberTemplate(template, { ...scope, quote: quoteForSh })));
 }
 
+export function expandMemberVariables({ env = {} }: MemberGroupSection, scope: TemplateScope): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(env).map(([name, value]) => [name, expandMemberTemplate(`${value}`, scope)]),
+  );
+}
+
 /**
  * Lets a single program take the place of its shell. A server that is killed together with its parent stays a zombie until
  * init reaps it, and PostgreSQL does not restart while the process in its lock file exists.

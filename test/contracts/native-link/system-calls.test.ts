@@ -92,10 +92,11 @@ test('every call that the link handles has a probe', () => {
 
 for (const [probe, message] of Object.entries({
   unknown_call: 'the system call 1000',
-  write_flags: 'pwritev2',
+  write_flags: 'pwritev2 with RWF_APPEND',
   full_batch: 'recvmmsg',
   stopping: 'stops a process',
-  exchanging: 'renameat2',
+  exchanging: 'renameat2 with RENAME_EXCHANGE',
+  raw_socket: 'socket with SOCK_RAW',
   other_machine: 'port 5432 of 192.0.2.1',
   other_name: 'a name server',
   host_service: 'port 5432 of 127.0.0.1',
@@ -107,7 +108,7 @@ for (const [probe, message] of Object.entries({
 
 testNative('optional calls fail as on a kernel or file system without them', async () => {
   expect(resultsOf(simulate('absent_calls'))).toEqual([
-    ...Array(12).fill('Function not implemented'),
+    ...Array(20).fill('Function not implemented'),
     ...['Invalid argument', 'Operation not supported', 'Operation not supported', 'done'],
   ]);
 });

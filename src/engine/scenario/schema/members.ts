@@ -45,6 +45,13 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
       '"etcd --name {name} --data-dir {dir}"',
     ),
     install: templateSchema('Runs once for each member, before its first start.', '"initdb -D {dir}/data"'),
+    env: {
+      description:
+        'Environment variables for `install` and `command`. Their values are templates. A group has only its own.',
+      type: 'object',
+      additionalProperties: { type: ['string', 'number', 'boolean'] },
+      examples: ['{PORT: "{port.client}", LOG_LEVEL: debug}'],
+    },
     files: {
       description: "Templates of the files that are written to each member's folder before `install`, by name.",
       type: 'object',
@@ -153,6 +160,13 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
         'What runs the adapter in the simulator: the Node.js link if it can, which is much faster (auto), or always a native machine (native).',
       enum: ['auto', 'native'],
       default: 'auto',
+    },
+    date: {
+      description:
+        'When the simulated clocks start: a date, with or without a time, or `today`, which is 23:59 UTC of the current day. Runs in real time use the real clock.',
+      type: 'string',
+      default: '2024-01-01',
+      examples: ['today', '2026-03-01T12:00:00Z'],
     },
     nonRoot: {
       description:

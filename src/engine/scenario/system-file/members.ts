@@ -2,11 +2,13 @@ import { statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
 import type { SystemSpec } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
+import { MEMBER_YEARS, resolveMemberDate } from '../../../support/member-date.js';
 import { assignMemberPorts, requestMemberPorts } from '../../../runtime/members/api/member-ports.js';
 import { expandMemberTemplate, TemplateError } from '../../../runtime/members/api/member-template.js';
 import {
   type Cluster,
   listMemberGroups,
+  MEMBER_EVENT_VARIABLES,
   type MemberGroupSection,
   type MembersSection,
   nameGroupMembers,
@@ -63,6 +65,8 @@ export function compileMembers(
     });
   validateTemplates(source, members, configSchema);
   validateFixedPorts(source, members);
+  validateVariableNames(source, members);
+  const dated = { ...members, ...(members.date !== undefined && { date: compileDate(source, members.date) }) };
 
   const others = Object.entries(members.groups ?? {}).flatMap(([name, group]) => nameGroupMembers(name, group));
   const { count = 1 } = members;
@@ -79,12 +83,36 @@ export function compileMembers(
     searchSetups: typesAtConsole(resolve(folder, adapter))
       ? setups.map((setup) => ({ clients: count, ...setup }))
       : setups,
-    cluster: { members: withTerminals(members, resolve(folder, adapter)), adapter: resolve(folder, adapter), folder },
+    cluster: { members: withTerminals(dated, resolve(folder, adapter)), adapter: resolve(folder, adapter), folder },
     node: {
       command: [process.execPath, compiledEntry('src/runtime/members/adapter/adapter-main.ts')],
       transport: 'stdio',
     },
   };
+}
+
+function compileDate(source: SystemFileSource, date: string): string | undefined {
+  const resolved = resolveMemberDate(date, Date.now());
+  if (resolved === undefined)
+    source.report({
+      path: ['members', 'date'],
+      message: `${JSON.stringify(date)} is not a date from ${MEMBER_YEARS.min} to ${MEMBER_YEARS.max}`,
+      expected: 'today, 2026-03-01 or 2026-03-01T12:00:00Z',
+    });
+  return resolved;
+}
+
+function validateVariableNames(source: SystemFileSource, members: MembersSection): void {
+  for (const { group, path } of listMemberGroups(members))
+    for (const name of Object.keys(group.env ?? {})) {
+      const reject = (message: string, expected: string) =>
+        source.report({ path: [...path, 'env', name], key: true, message, expected });
+      // The command runs in a shell, which may drop other names.
+      if (!/^[A-Za-z_]\w*$/.test(name))
+        reject(`"${name}" is not the name of a variable`, 'letters, digits and underscores');
+      else if (name === 'PATH') reject('PATH cannot be set here', 'the folders under members.path');
+      else if (MEMBER_EVENT_VARIABLES.includes(name)) reject(`Touchstone sets ${name}`, 'another name');
+    }
 }
 
 /** Each member needs a number for each fixed port, and members that share an address need different ones. */
@@ -133,7 +161,11 @@ function validateTemplates(source: SystemFileSource, members: MembersSection, co
     password: '',
   };
 
-  function validateGroup({ command, install = '', files = {} }: MemberGroupSection, path: FieldPath, name?: string) {
+  function validateGroup(
+    { command, install = '', files = {}, env = {} }: MemberGroupSection,
+    path: FieldPath,
+    name?: string,
+  ) {
     const member = (name === undefined ? cluster.members : cluster.groups[name]!)[0]!;
     const validate = (template: string, ...keys: string[]) => {
       try {
@@ -150,6 +182,7 @@ function validateTemplates(source: SystemFileSource, members: MembersSection, co
     };
     validate(command, 'command');
     validate(install, 'install');
+    for (const [variable, value] of Object.entries(env)) validate(`${value}`, 'env', variable);
     for (const [file, template] of Object.entries(files)) {
       validate(template, 'files', file);
       if (isAbsolute(file) || /^\.\.?(\/|$)|\/$/.test(normalize(file)))

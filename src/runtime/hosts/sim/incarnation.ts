@@ -40,6 +40,8 @@ export interface IncarnationContext {
   disk: SimulatedDisk;
   network: StreamNetwork;
   stalls: LinkStalls;
+  /** See SimulatorOptions.hasLegacyMachines. */
+  hasLegacyMachine: boolean;
   /** Returns whether the run's faults have ended. */
   isHealed(): boolean;
   /** Reports that a goroutine has begun to stall. */

@@ -38,6 +38,10 @@ export interface SimulatorOptions {
    * and readings in Python and Node.js take no time.
    */
   hasLegacyClocks?: boolean;
+  /** For runs from before revision 4: native machines have fewer files, no private home folder, and no slow readings of the clock. */
+  hasLegacyMachines?: boolean | undefined;
+  /** See SimulatedClock. */
+  epoch?: number | undefined;
 }
 
 export interface Simulator extends Host {
@@ -109,7 +113,12 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
         (call) => running.has(node) && listener.diskCalled?.(node, call),
         options.keepsCache,
       );
-      const clock = createSimulatedClock(queue, keyedRandom(seed, 'uptime', node)(0), options.hasLegacyClocks);
+      const clock = createSimulatedClock(
+        queue,
+        keyedRandom(seed, 'uptime', node)(0),
+        options.hasLegacyClocks,
+        options.epoch,
+      );
       machine = { disk, clock, bootedAt: 0 };
       machines.set(node, machine);
     }
@@ -137,6 +146,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       disk,
       network,
       stalls,
+      hasLegacyMachine: options.hasLegacyMachines ?? false,
       isHealed: () => isHealed,
       stalled: (stall) => listener.stalled?.(node, incarnation, stall),
       now: queue.now,

@@ -9,6 +9,8 @@ export interface MemberGroupSection {
   ports?: string[] | Record<string, number | number[]>;
   command: string;
   install?: string;
+  /** Templates of environment variables, for `command` and `install`. */
+  env?: Record<string, string | number | boolean>;
   /** Templates of files, by their path within the member's folder. */
   files?: Record<string, string>;
   stopSignal?: string;
@@ -27,6 +29,8 @@ export interface MembersSection extends MemberGroupSection {
   adapterSimulator?: 'auto' | 'native';
   nonRoot?: boolean;
   timeout?: string;
+  /** When the simulated clocks start. The compiler resolves it to a time in ISO 8601. */
+  date?: string | undefined;
   /** How many shards of equal size the members form, or the members of each by its name. */
   shards?: number | Record<string, string[]>;
   /** Groups and single members. Each starts once those before it listen. */

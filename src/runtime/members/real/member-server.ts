@@ -11,7 +11,7 @@ import { createOutputFile } from '../../hosts/process/output-file.js';
 import { withDeadline } from '../adapter/adapter.js';
 import { expandMemberTemplate, type TemplateScope } from '../api/member-template.js';
 import type { MemberGroupSection } from '../api/members.js';
-import { expandMemberCommand } from '../cluster-layout.js';
+import { expandMemberCommand, expandMemberVariables } from '../cluster-layout.js';
 import { createEventFiles, createEventFileUse, type EventFiles, type OpenedEventFile } from '../event-files.js';
 import {
   explainWrongAddress,
@@ -94,7 +94,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   const isIsolated = options.prefix.length > 0;
 
   function run(template: string, stdin: MemberProcessOptions['stdin'], variables = {}): MemberProcess {
-    const environment = { ...options.environment, ...variables };
+    const environment = { ...options.environment, ...expandMemberVariables(group, scope), ...variables };
     startedMs = Date.now();
     return startMemberProcess(expandMemberCommand(template, scope), {
       ...options,

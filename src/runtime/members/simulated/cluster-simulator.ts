@@ -43,7 +43,7 @@ export function createClusterSimulator(
     throw new NotSimulableError(
       `the simulator uses the name "${ADAPTER_NAME}" for the adapter's machine. Rename the member or client in the scenario.`,
     );
-  const { cluster, setups, layout } = placeMembers(plan, config);
+  const { cluster, setups, layout } = placeMembers(plan, config, options);
   const events: MemberLine[] = [];
   let memberListener: MemberListener;
   let unbind: (() => void) | undefined;
@@ -172,6 +172,7 @@ export function createClusterSimulator(
 function placeMembers(
   plan: MembersPlan,
   config: Cluster['config'],
+  { epoch, hasLegacyMachines }: SimulatorOptions,
 ): { cluster: Cluster; setups: MemberSetup[]; layout: NetworkLayout } {
   const sharesLocalhost = plan.members.network === 'shared';
   const planned = planMembers(plan);
@@ -195,6 +196,7 @@ function placeMembers(
     plan,
     group,
     scope: { member: members[i]!, cluster, folder: plan.folder },
+    machine: { epoch, hasLegacyMachines },
   }));
   return { cluster, setups, layout: { addresses, sharesLocalhost } };
 }

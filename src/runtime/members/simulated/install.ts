@@ -1,12 +1,14 @@
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import type { ExitStatus } from '../../hosts/host.js';
+import { EPOCH_SECONDS } from '../../hosts/sim/clock.js';
 import type { SimulatedDisk } from '../../hosts/sim/disk.js';
 import type { Inode } from '../../hosts/sim/disk-tree.js';
-import { EPOCH_SECONDS } from '../../hosts/sim/lockstep/frames.js';
+import { copyInstallLeftovers } from '../../hosts/sim/native/leftovers.js';
 import { createSimulator } from '../../hosts/sim/simulator.js';
 import { expandMemberTemplate } from '../api/member-template.js';
 import type { MemberGroupSection } from '../api/members.js';
+import { expandMemberVariables } from '../cluster-layout.js';
 import { createMemberProgram, type MemberSetup } from './programs.js';
 
 /** `install` runs in a simulation of its own, with a fixed seed, so that all runs can begin with a copy of one result. */
@@ -21,14 +23,20 @@ const mountDirectly = (disk: SimulatedDisk) => disk.mount(0, () => true, ignore)
 
 /** Fills a member's empty disk. Returns a message for the user if that fails. Throws NotSimulableError. */
 export function installMember(setup: MemberSetup, disk: SimulatedDisk, timeout: number): string | undefined {
-  const { group, scope } = setup;
+  const { group, scope, machine } = setup;
+  const { epoch = EPOCH_SECONDS } = machine;
   const { name } = scope.member;
   const files: MemberFiles = Object.entries(group.files ?? {}).map(([path, text]) => [
     posix.normalize(path),
     expandMemberTemplate(text, scope),
   ]);
-  if (group.install === undefined) return void writeFiles(disk, files);
-  const key = JSON.stringify([files, expandMemberTemplate(group.install, scope)]);
+  if (group.install === undefined) return void writeFiles(disk, files, epoch);
+  const key = JSON.stringify([
+    files,
+    expandMemberTemplate(group.install, scope),
+    expandMemberVariables(group, scope),
+    machine,
+  ]);
   if (!installed.has(group)) installed.set(group, new Map());
   const results = installed.get(group)!;
   if (results.get(name)?.key !== key) {
@@ -38,7 +46,8 @@ export function installMember(setup: MemberSetup, disk: SimulatedDisk, timeout: 
       return `the install command of ${name} exited with ${formatMemberExit(result.status)}`;
     results.set(name, { key, disk: result.disk });
   }
-  copyDisk(results.get(name)!.disk, disk);
+  copyDisk(results.get(name)!.disk, disk, epoch);
+  copyInstallLeftovers(results.get(name)!.disk, disk);
   return undefined;
 }
 
@@ -56,7 +65,7 @@ function simulateInstall(
   const program = createMemberProgram(setup.group.install!, setup, {});
   program.native!.program.argv.unshift('/bin/sh', '-c', 'exec "$0" "$@" </dev/null');
   const simulator = createSimulator(
-    { seed: 0, inbox: 0, programs: { [name]: program }, layout: { addresses: { [name]: host } } },
+    { ...setup.machine, seed: 0, inbox: 0, programs: { [name]: program }, layout: { addresses: { [name]: host } } },
     {
       started: ignore,
       published: ignore,
@@ -65,8 +74,8 @@ function simulateInstall(
       exited: (_name, _incarnation, exit) => void (status = exit),
     },
   );
-  const { disk } = simulator.machineOf(name);
-  writeFiles(disk, files);
+  const { disk, clock } = simulator.machineOf(name);
+  writeFiles(disk, files, clock.epoch);
   try {
     simulator.start(name, 1);
     simulator.run(() => status !== undefined || simulator.now() > timeout);
@@ -76,7 +85,7 @@ function simulateInstall(
   return { disk, status };
 }
 
-function writeFiles(disk: SimulatedDisk, files: MemberFiles): void {
+function writeFiles(disk: SimulatedDisk, files: MemberFiles, modifiedAt: number): void {
   const mounted = mountDirectly(disk);
   const folders = new Set(['.']);
   function createFolder(path: string): void {
@@ -90,12 +99,12 @@ function writeFiles(disk: SimulatedDisk, files: MemberFiles): void {
     mounted.open(0, path);
     mounted.write(0, 0, Buffer.from(text));
   }
-  disk.attributes.set('.', { modifiedAt: EPOCH_SECONDS, mode: constants.S_IFDIR | 0o700 });
+  disk.attributes.set('.', { modifiedAt, mode: constants.S_IFDIR | 0o700 });
   disk.writeBack();
   disk.end('none', 'exit');
 }
 
-function copyDisk(source: SimulatedDisk, disk: SimulatedDisk): void {
+function copyDisk(source: SimulatedDisk, disk: SimulatedDisk, modifiedAt: number): void {
   const mounted = mountDirectly(disk);
   const firstNames = new Map<Inode, string>();
   for (const { path, inode } of source.listing()) {
@@ -109,7 +118,7 @@ function copyDisk(source: SimulatedDisk, disk: SimulatedDisk): void {
     }
     firstNames.set(inode, path);
   }
-  for (const [path, { mode }] of source.attributes) disk.attributes.set(path, { modifiedAt: EPOCH_SECONDS, mode });
+  for (const [path, { mode }] of source.attributes) disk.attributes.set(path, { modifiedAt, mode });
   disk.writeBack();
   disk.end('none', 'exit');
 }

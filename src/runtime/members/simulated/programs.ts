@@ -11,11 +11,12 @@ import {
 } from '../../hosts/sim/lockstep/environment.js';
 import { type NativeServer, resolveShim } from '../../hosts/sim/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
+import type { SimulatorOptions } from '../../hosts/sim/simulator.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import type { TemplateScope } from '../api/member-template.js';
 import type { MembersPlan } from '../api/members.js';
 import { MEMBER_EVENT_VARIABLES, type MemberGroupSection } from '../api/members.js';
-import { expandMemberCommand, NO_PROXY, planMembers } from '../cluster-layout.js';
+import { expandMemberCommand, expandMemberVariables, NO_PROXY, planMembers } from '../cluster-layout.js';
 import { memberSearchPath } from '../requirements.js';
 
 /** What the links start for the members of a cluster and for their adapter. */
@@ -24,6 +25,8 @@ export interface MemberSetup {
   plan: MembersPlan;
   group: MemberGroupSection;
   scope: TemplateScope;
+  /** What the simulation of `install` shares with the run. */
+  machine: Pick<SimulatorOptions, 'epoch' | 'hasLegacyMachines'>;
 }
 
 const EVENT_FILES = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `/run/events.${i}.jsonl`]));
@@ -45,7 +48,11 @@ const PRELOAD_FLAG = /(^|\s)(-r|--(require|import|loader|experimental-loader))\b
 /** Asking a version manager is slow. */
 const shimTargets = new Map<string, string | undefined>();
 
-export function createMemberProgram(template: string, { plan, scope }: MemberSetup, server: NativeServer): LinkCommand {
+export function createMemberProgram(
+  template: string,
+  { plan, group, scope }: MemberSetup,
+  server: NativeServer,
+): LinkCommand {
   const command = expandMemberCommand(template, scope);
   const searchPath = memberSearchPath(plan);
   const found = locateExecutable(firstWordOf(command), { PATH: searchPath });
@@ -58,7 +65,7 @@ export function createMemberProgram(template: string, { plan, scope }: MemberSet
   };
   return {
     ...createNativeLinkCommand([firstWordOf(command), `(member ${scope.member.name})`], program),
-    server: { ...server, outputs: Object.values(EVENT_FILES) },
+    server: { ...server, variables: expandMemberVariables(group, scope), outputs: Object.values(EVENT_FILES) },
   };
 }
 

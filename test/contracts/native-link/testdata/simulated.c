@@ -14,6 +14,8 @@ PROBE(full_batch) {
   recvmmsg(ends[0], (struct mmsghdr[2]){0}, 2, 0, NULL);
 }
 
+PROBE(raw_socket) { socket(AF_INET, SOCK_RAW, IPPROTO_ICMP); }
+
 PROBE(stopping) { raise(SIGSTOP); }
 
 PROBE(exchanging) {
@@ -38,7 +40,15 @@ PROBE(absent_calls) {
   CALL(get_mempolicy);
   CALL(set_mempolicy);
   CALL(mbind);
+  CALL(move_pages);
   CALL(sched_getattr);
+  CALL(sched_setattr);
+  CALL(name_to_handle_at);
+  CALL(perf_event_open);
+  CALL(userfaultfd);
+  CALL(bpf);
+  CALL(keyctl);
+  CALL(seccomp);
   CALL(io_uring_setup);
   CALL(io_setup);
   CALL(splice);

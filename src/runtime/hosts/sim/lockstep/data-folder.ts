@@ -113,8 +113,8 @@ export function findUnreportedChange(folder: string, listing: readonly DiskEntry
       continue;
     }
     for (const entry of readdirSync(join(folder, prefix), { withFileTypes: true })) {
-      // A socket holds no data.
-      if (entry.isSocket()) continue;
+      // These hold no data.
+      if (entry.isSocket() || entry.isFIFO()) continue;
       const path = prefix + entry.name;
       const inode = expected.get(path);
       if (inode === undefined || !matchesInode(join(folder, path), entry, inode)) return path;

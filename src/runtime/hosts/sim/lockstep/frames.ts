@@ -7,9 +7,6 @@ import type { InputWords } from './hosted/link-api.js';
 
 export const LOCKSTEP_VERSION = '1';
 
-/** What wall clocks show at the start of a run, as Unix time in seconds: 2024-01-01T00:00:00Z. */
-export const EPOCH_SECONDS = 1_704_067_200;
-
 export interface Frame {
   /** The frame's word, followed by its arguments. */
   words: string[];
@@ -61,7 +58,9 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['output', [1, 1]],
   ['scratch', [0, 0]],
   ['stack', [1, 1]],
-  ['absent', [1, 1]],
+  ['absent', [2, 2]],
+  ['hidden', [2, 2]],
+  ['pipe', [1, 1]],
   ['listen', [3, 3]],
   ['connect', [5, 5]],
   ['accepted', [1, 1]],
@@ -75,15 +74,15 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
 
 /** Returns the words of a frame that begins a step at a virtual time: `word`, the two clocks, and `rest`. */
 export function stepWords(word: string, clock: SimulatedClock, time: number, ...rest: (string | number)[]): InputWords {
-  return [word, clock.monotonic(time), formatWallClock(clock.wall(time)), ...rest];
+  return [word, clock.monotonic(time), formatWallClock(clock.epoch, clock.wall(time)), ...rest];
 }
 
 /** Unix time in ns exceeds 2^53, and small integers are also much faster to format. */
-function formatWallClock(ns: number): string {
+function formatWallClock(epoch: number, ns: number): string {
   const seconds = Math.floor(ns / 1e9);
   // With a skew of years, the division may round up to a whole second.
   const fraction = Math.max(0, ns - seconds * 1e9);
-  return `${EPOCH_SECONDS + seconds}${String(fraction | 0).padStart(9, '0')}`;
+  return `${epoch + seconds}${String(fraction | 0).padStart(9, '0')}`;
 }
 
 export function syncedWords(clock: SimulatedClock, time: number, id: string, hasFailed: boolean): InputWords {

@@ -10,7 +10,6 @@ import { findUnreportedChange, rebuildDataFolder, saveFileAttributes } from './d
 import type { LinkCommand } from './environment.js';
 import { createFileFrames, type FileFrames } from './file-frames.js';
 import {
-  EPOCH_SECONDS,
   type Frame,
   integerArgument,
   LinkError,
@@ -76,7 +75,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     canFillDisk = features.includes('space');
     // Output from before this incarnation would make the log depend on which process serves it.
     link.takeDirectOutput();
-    rebuildDataFolder(link.dataFolder, disk, EPOCH_SECONDS + clock.wall() / 1e9);
+    rebuildDataFolder(link.dataFolder, disk, clock.epoch + clock.wall() / 1e9);
     const seed = integerIn(keyedRandom(context.seed, 'process', node)(context.incarnation), 0, 2 ** 32 - 1);
     const stalls = canStall ? selectIncarnationStalls(context.stalls, node, context.incarnation) : undefined;
     step(stepWords('start', clock, context.now()), kind.boot(seed, stalls, link.dataFolder));

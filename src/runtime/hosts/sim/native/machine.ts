@@ -1,11 +1,13 @@
 import { constants } from 'node:os';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { hintAtStdio } from '../../stdio/transport-hints.js';
-import type { SimulatedDisk } from '../disk.js';
-import { integerArgument } from '../lockstep/frames.js';
+import { type Frame, integerArgument } from '../lockstep/frames.js';
 import type { LinkedNode, LinkKind, LinkTransport } from '../lockstep/link-kind.js';
 import type { ProcessEnd } from '../lockstep/monitor.js';
 import { createFrameTransport, createStdioTransport } from '../lockstep/transports.js';
 import { describeStack } from './code/stacks.js';
+import { findFatalLookup, type HiddenLookup } from './hidden-files.js';
+import { isInUserCache, leftoversOf, listLostFiles } from './leftovers.js';
 import type { NodeBroker } from './node-broker.js';
 import type { NativeServer } from './program.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
@@ -19,13 +21,6 @@ import { planStartup, type Startup } from './startup.js';
 
 /** A program that runs this many ns after a missing call has found another way. */
 const ABSENT_CALL_WINDOW = 50e6;
-
-/** A file outside the data folder that an incarnation has synced. A node keeps its disk for the whole run. */
-const volatileFiles = new WeakMap<SimulatedDisk, string>();
-/** The other files that its incarnations have written there. */
-const scratchFiles = new WeakMap<SimulatedDisk, Set<string>>();
-/** A program may look for these after a restart, but does not need them. */
-const DISPENSABLE_FILE = /\.(log|out|err|pid|lock|so|pyc)$|\/(logs?|hsperfdata_\w+|\.?cache)\//;
 
 /** A node under the native link. */
 export function createNativeKind(node: LinkedNode): LinkKind {
@@ -75,9 +70,9 @@ function createMachine(
   const sockets = createMachineSockets(command, context);
   let questions: QuestionHandler;
   let startup: Startup | undefined;
-  let absent: { name: string; time: number } | undefined;
-  const scratch = scratchFiles.get(context.disk) ?? new Set();
-  scratchFiles.set(context.disk, scratch);
+  let absent: { name: string; program: string; time: number } | undefined;
+  const leftovers = leftoversOf(context.disk);
+  const lookups: HiddenLookup[] = [];
   /** By signal. The stack of a long computation has 0. */
   const stacks = new Map<number, string>();
 
@@ -89,21 +84,40 @@ function createMachine(
       : refuseNatively(command, 'hang', hang + describeStack(stacks.get(0)), tail);
   }
 
+  function noteLookup(frame: Frame): void {
+    const path = frame.payload.toString();
+    const followsCrash = [...stacks.keys()].some((signal) => signal !== 0);
+    if (addIfAbsent(leftovers.hiddenFiles, path))
+      lookups.push({ path, program: frame.words[1]!, time: integerArgument(frame, 2), followsCrash });
+  }
+
+  function noteVolatileFile(path: string): void {
+    if (!isInUserCache(path, { ...command.environment, ...command.server?.variables })) leftovers.volatileFile = path;
+  }
+
+  function notePipe(path: string, mode: number): void {
+    if (mode === 0) leftovers.pipes.delete(path);
+    else leftovers.pipes.set(path, mode);
+  }
+
   return {
     transport: createTransport(sockets.broker),
     stallsThreads: true,
     boot(seed, stalls) {
       sockets.attach(interrupt);
-      const lost = volatileFiles.get(context.disk);
+      const lost = leftovers.volatileFile;
       if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
       questions = createQuestionHandler(seed, stalls!, context.isHealed, command.server?.stallsBriefly);
-      const lostFiles = [...scratch].filter((path) => !DISPENSABLE_FILE.test(path));
+      const lostFiles = listLostFiles(leftovers);
       const settings = listMachineSettings({
         server: command.server,
         node: context.node,
         program: command.native!.program,
         environment: command.environment,
         lostFiles,
+        pipes: leftovers.pipes,
+        epoch: context.clock.epoch,
+        isLegacy: context.hasLegacyMachine,
         addresses: context.network.layout.addresses,
         natsVariables: sockets.broker?.variables,
       });
@@ -127,13 +141,15 @@ function createMachine(
         : questions.answer(question),
     applyFrame(frame) {
       const [word, name] = frame.words;
-      if (word === 'volatile') volatileFiles.set(context.disk, frame.payload.toString());
+      if (word === 'volatile') noteVolatileFile(frame.payload.toString());
       else if (word === 'stack') stacks.set(Number(name), frame.payload.toString());
-      else if (word === 'scratch') scratch.add(frame.payload.toString());
-      else if (word === 'absent') absent = { name: name!, time: context.now() };
+      else if (word === 'scratch') leftovers.scratchFiles.add(frame.payload.toString());
+      else if (word === 'pipe') notePipe(frame.payload.toString(), integerArgument(frame, 1));
+      else if (word === 'hidden') noteLookup(frame);
+      else if (word === 'absent') absent = { name: name!, program: frame.words[2]!, time: context.now() };
       else sockets.apply(frame);
     },
-    refuse: (frame) => refuseNatively(command, frame.words[1] ?? '', output.decode(frame)),
+    refuse: (frame) => refuseNatively(command, frame.words[1] ?? '', output.decode(frame), '', frame.words[2]),
     refuseUnlinked: refuseEnd,
     refuseEnd,
     explainExit(code) {
@@ -142,8 +158,11 @@ function createMachine(
     },
     reviewExit(hasFailed, outputTail) {
       sockets.refuseMissingService();
-      if (hasFailed && absent !== undefined && context.now() - absent.time <= ABSENT_CALL_WINDOW)
-        throw refuseNatively(command, 'absent', absent.name, outputTail);
+      if (!hasFailed) return;
+      if (absent !== undefined && context.now() - absent.time <= ABSENT_CALL_WINDOW)
+        throw refuseNatively(command, 'absent', absent.name, outputTail, absent.program);
+      const lookup = findFatalLookup(lookups, context.clock.monotonic(), outputTail);
+      if (lookup !== undefined) throw refuseNatively(command, 'hidden', lookup.path, outputTail, lookup.program);
     },
     end() {
       if (context.isHealed()) sockets.refuseMissingService();

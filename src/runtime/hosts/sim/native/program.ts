@@ -15,6 +15,8 @@ export interface NativeProgram {
 
 /** A member of a cluster, or its adapter. */
 export interface NativeServer {
+  /** These replace the machine's own, such as TZ. */
+  variables?: Record<string, string>;
   /** Further files that the program can read, by path. */
   files?: Record<string, string>;
   /** The paths of files under /run whose contents go to `onOutput`. */

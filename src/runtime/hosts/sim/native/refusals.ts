@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { refuseProgram, type UserProgram } from '../lockstep/refusal.js';
 import type { NotSimulableError } from '../not-simulable-error.js';
 import { nameSystemCall } from './build.js';
@@ -12,8 +13,11 @@ const NAMESPACE_REMEDIES = [
 const FILE_REMEDY = 'Keep lasting files in $TOUCHSTONE_DATA_DIR, and temporary ones in $TMPDIR.';
 const MEMBER_FILE_REMEDY = 'Keep data and logs in {dir}, and temporary files in $TMPDIR.';
 
-/** The reason and the remedies for each code of links/native/README.md, and for those that the simulator finds itself. */
-const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]]>> = {
+/**
+ * The reason and the remedies for each code of links/native/README.md, and for those that the simulator finds itself. `caller` is
+ * the program that made the call, or "it".
+ */
+const REFUSALS: Readonly<Record<string, (detail: string, caller: string) => [string, ...string[]]>> = {
   namespaces: (step) => [`the native simulator may not create namespaces here (${step})`, ...NAMESPACE_REMEDIES],
   mounts: (step) => [`the native simulator may not mount its private folders here (${step})`, ...NAMESPACE_REMEDIES],
   ptrace: (step) => [
@@ -22,15 +26,19 @@ const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]
     DOCKER_REMEDY,
   ],
   exec: (error) => [`it cannot be started: ${error}`],
-  call: (number) => [`it makes the system call ${nameSystemCall(number)}, which the native simulator does not support`],
-  variant: (call) => [`it makes a system call with an argument that the native simulator does not support: ${call}`],
-  'read-only': (path) => [`it writes to ${path}, which is outside the simulated machine`, FILE_REMEDY],
-  'outside-socket': (path) => [`it connects to ${path}, which is outside the simulated machine`],
+  call: (number, caller) => [
+    `${caller} makes the system call ${nameSystemCall(number)}, which the native simulator does not support`,
+  ],
+  variant: (call, caller) => [`${caller} makes the system call ${call}, which the native simulator does not support`],
+  'read-only': (path, caller) => [`${caller} writes to ${path}, which is outside the simulated machine`, FILE_REMEDY],
+  'outside-socket': (path, caller) => [`${caller} connects to ${path}, which is outside the simulated machine`],
   'outside-address': (address) => [
     `it connects or sends to ${address}, which is outside the simulated machine`,
     'To simulate servers that connect to each other, list them under "members" in a system file (docs/clusters.md).',
   ],
-  'stop-signal': () => ['it stops a process with a signal, which the native simulator does not support'],
+  'stop-signal': (_, caller) => [
+    `${caller} stops a process with a signal, which the native simulator does not support`,
+  ],
   '32-bit': () => ['it makes 32-bit system calls', 'Build it for x86-64.'],
   threads: (limit) => [`it has more than ${limit} threads at once`],
   internal: (call) => [
@@ -38,8 +46,16 @@ const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]
     'This is a bug in Touchstone, not in your system. Please report it.',
   ],
   volatile: (path) => [`it synced ${path} and was restarted, but only its data folder survives a restart`, FILE_REMEDY],
-  lost: (path) => [`it looks for ${path} after a restart, but only its data folder survives one`, FILE_REMEDY],
-  absent: (name) => [`it failed soon after the system call ${name}, which the native simulator does not provide`],
+  lost: (path, caller) => [
+    `${caller} looks for ${path} after a restart, but only its data folder survives one`,
+    FILE_REMEDY,
+  ],
+  absent: (name, caller) => [
+    `it failed soon after ${caller} made the system call ${name}, which the native simulator does not provide`,
+  ],
+  hidden: (path, caller) => [
+    `it failed soon after ${caller} looked for ${path}, which the native simulator hides because it describes the host`,
+  ],
   hang: (what) => [
     `it ${what} without waiting for a message, a timer or a sync`,
     'Look for an endless loop. Threads run one at a time, so a loop that waits for another thread without a system call may never end: sleep or yield in it.',
@@ -47,10 +63,18 @@ const REFUSALS: Readonly<Record<string, (detail: string) => [string, ...string[]
   ],
 };
 
-export function refuseNatively(program: UserProgram, code: string, detail: string, outputTail = ''): NotSimulableError {
+/** `executable` is the name of the one that made the call. The link has "-" for none. */
+export function refuseNatively(
+  program: UserProgram,
+  code: string,
+  detail: string,
+  outputTail = '',
+  executable = '-',
+): NotSimulableError {
+  const caller = [basename(program.command[0]!), '-'].includes(executable) ? 'it' : executable;
   const [why, ...remedies] = Object.hasOwn(REFUSALS, code)
-    ? REFUSALS[code]!(detail)
-    : REFUSALS.internal!(`${code} ${detail}`);
+    ? REFUSALS[code]!(detail, caller)
+    : REFUSALS.internal!(`${code} ${detail}`, caller);
   if ('server' in program && remedies[0] === FILE_REMEDY) remedies[0] = MEMBER_FILE_REMEDY;
   const output = outputTail === '' ? [] : ['Its last output:', outputTail.replace(/^/gm, '  ')];
   return refuseProgram(program, why, ...remedies, ...output);

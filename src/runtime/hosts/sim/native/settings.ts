@@ -1,6 +1,12 @@
 import { existsSync } from 'node:fs';
 import { stdioVariables } from '../../stdio/environment.js';
-import { EPOCH_SECONDS } from '../lockstep/frames.js';
+import {
+  listFixedFiles,
+  listLegacyFiles,
+  listSysFiles,
+  type MachineDescription,
+  type MachineFiles,
+} from './machine-files.js';
 import type { NativeProgram, NativeServer } from './program.js';
 
 /** What a program sees of its machine. See "Settings" in links/native/README.md. */
@@ -13,6 +19,12 @@ export interface MachineSettings {
   natsVariables?: Record<string, string> | undefined;
   /** What earlier incarnations wrote outside the data folder. */
   lostFiles: readonly string[];
+  /** The modes of the named pipes that they left in the data folder, by path. */
+  pipes: ReadonlyMap<string, number>;
+  /** See SimulatedClock. */
+  epoch: number;
+  /** See SimulatorOptions.hasLegacyMachines. */
+  isLegacy: boolean;
   server?: NativeServer | undefined;
   /** See NetworkLayout. */
   addresses: Readonly<Record<string, string>>;
@@ -25,9 +37,10 @@ export const NAME_SERVER = '192.0.2.53';
 
 /** On one core, a runtime starts fewer threads and never spins, which makes a large server much cheaper. */
 const CORES = { forRaces: 2, forSpeed: 1 };
-const MEMORY_KIB = 4 * 2 ** 20;
-const RESIDENT_KIB = 64 * 2 ** 10;
-const PAGE_KIB = 4;
+const TEMPORARY_FOLDERS = ['/tmp', '/var/tmp'];
+const USER_FOLDER_VARIABLES = ['XDG_CACHE_HOME', 'XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME'];
+/** For a user who has none. The link creates it. */
+const SPARE_HOME = '/run/home';
 
 /** These differ between shells, workers or runs. Even an unused variable moves the program's stack and heap. */
 const UNSTABLE_VARIABLES = [
@@ -39,26 +52,27 @@ const UNSTABLE_VARIABLES = [
 
 /** Returns the records in the payload of `start` that describe the machine. */
 export function listMachineSettings(settings: MachineSettings): string[] {
-  const { node, program, server } = settings;
+  const { node, program, server, epoch, isLegacy } = settings;
   const cores = server && !server.canStall ? CORES.forSpeed : CORES.forRaces;
   const addresses = { [node]: '127.0.0.1', ...settings.addresses };
+  const machine = { hostname: node, addresses, coreCount: cores, epoch, nameServer: server ? undefined : NAME_SERVER };
+  const variables = { ...(!isLegacy && { HOME: SPARE_HOME }), ...listMachineVariables(settings) };
   return [
+    `epoch=${epoch}000000000`,
     `cores=${cores}`,
     `hostname=${node}`,
     `address=${addresses[node]}`,
     `cwd=${program.cwd}`,
     ...program.argv.map((argument) => `arg=${argument}`),
-    ...Object.entries(listMachineVariables(settings))
+    ...Object.entries(variables)
       .map(([name, value]) => `env=${name}=${value}`)
       .sort(),
-    ...listPrivateFolders(program.cwd).map((folder) => `private=${folder}`),
-    ...Object.entries(listFixedFiles(addresses, server === undefined, cores)).map(
-      ([path, lines]) => `file=${path}\n${lines.join('\n')}\n`,
-    ),
+    ...(isLegacy ? listLegacyRecords(machine, program.cwd) : listFileRecords(machine, program.cwd, variables)),
     ...Object.entries(server?.files ?? {}).map(([path, text]) => `file=${path}\n${text}`),
     ...(server?.outputs ?? []).map((path) => `output=${path}`),
     ...(server?.onTerminalOutput ? ['terminal=1'] : []),
     ...settings.lostFiles.map((path) => `lost=${path}`),
+    ...[...settings.pipes].map(([path, mode]) => `pipe=${mode} ${path}`),
   ];
 }
 
@@ -84,68 +98,41 @@ export function listMachineVariables({
     TMPDIR: '/run/tmp',
     TZ: 'UTC',
     PYTHONDONTWRITEBYTECODE: '1',
+    ...server?.variables,
   };
 }
 
-/** A folder inside another is private already. */
-function listPrivateFolders(cwd: string): string[] {
-  const folders = [...new Set(['/tmp', '/var/tmp', cwd])].filter((folder) => folder !== '/' && existsSync(folder));
-  return folders.filter((folder) => !folders.some((other) => folder.startsWith(`${other}/`)));
+/** The link skips a folder that is already private as a part of another, so the outer ones come first. */
+function listPrivateFolders(folders: readonly (string | undefined)[]): string[] {
+  return [...new Set(folders)]
+    .filter((folder): folder is string => folder !== undefined && isHostFolder(folder))
+    .sort((a, b) => a.length - b.length);
 }
 
-/** Returns the lines of the files from which runtimes size their heaps and pools. See proc(5). */
-function listFixedFiles(
-  addresses: MachineSettings['addresses'],
-  isNode: boolean,
-  coreCount: number,
-): Record<string, string[]> {
-  const cores = Array.from({ length: coreCount }, (_, core) => core);
-  const allCores = [`0-${coreCount - 1}`];
-  const pages = RESIDENT_KIB / PAGE_KIB;
-  const sizes = (names: string[], kib: number) => names.map((name) => `${name}:\t${kib} kB`);
-  return {
-    '/proc/cpuinfo': cores.flatMap((core) => [
-      `processor\t: ${core}`,
-      'model name\t: Simulated CPU',
-      'cpu MHz\t\t: 1000.000',
-      'physical id\t: 0',
-      `siblings\t: ${coreCount}`,
-      `core id\t\t: ${core}`,
-      `cpu cores\t: ${coreCount}`,
-      'flags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 lm',
-      '',
-    ]),
-    '/proc/meminfo': [
-      ...sizes(['MemTotal', 'MemFree', 'MemAvailable'], MEMORY_KIB),
-      ...sizes(['Buffers', 'Cached', 'Active', 'Inactive', 'SwapTotal', 'SwapFree', 'Shmem'], 0),
-    ],
-    '/proc/stat': [
-      ...[' ', ...cores].map((core) => `cpu${core}${' 0'.repeat(10)}`),
-      'ctxt 0',
-      `btime ${EPOCH_SECONDS}`,
-    ],
-    '/proc/loadavg': ['0.00 0.00 0.00 1/1 2'],
-    '/proc/uptime': ['1000.00 1000.00'],
-    '/proc/self/stat': [
-      `2 (node) R 1 2 2 0 -1${' 0'.repeat(9)} 20 0 1 0 0 ${RESIDENT_KIB * 1024} ${pages}${' 0'.repeat(28)}`,
-    ],
-    '/proc/self/statm': [`${pages} ${pages} 0 0 0 0 0`],
-    '/proc/self/status': [
-      'Name:\tnode',
-      'State:\tR (running)',
-      'TracerPid:\t0',
-      ...sizes(['VmPeak', 'VmSize', 'VmHWM', 'VmRSS'], RESIDENT_KIB),
-      'Threads:\t1',
-    ],
-    '/sys/devices/system/cpu/online': allCores,
-    '/sys/devices/system/cpu/possible': allCores,
-    '/sys/devices/system/cpu/present': allCores,
-    '/etc/hosts': [
-      '127.0.0.1 localhost',
-      '::1 localhost',
-      ...Object.entries(addresses).map(([name, host]) => `${host} ${name}`),
-    ],
-    '/etc/resolv.conf': isNode ? [`nameserver ${NAME_SERVER}`] : [],
-    '/etc/nsswitch.conf': ['passwd: files', 'group: files', isNode ? 'hosts: files dns' : 'hosts: files'],
-  };
+function isHostFolder(path: string): boolean {
+  return /^\/(?!$|run\/|dev\/)/.test(path) && existsSync(path);
+}
+
+function formatFiles(key: string, files: MachineFiles): string[] {
+  return Object.entries(files).map(([path, lines]) => `${key}=${path}\n${lines.join('\n')}\n`);
+}
+
+function listLegacyRecords(machine: MachineDescription, cwd: string): string[] {
+  return [
+    'legacy=1',
+    ...listPrivateFolders([...TEMPORARY_FOLDERS, cwd]).map((folder) => `private=${folder}`),
+    ...formatFiles('file', listLegacyFiles(machine)),
+  ];
+}
+
+function listFileRecords(machine: MachineDescription, cwd: string, variables: Record<string, string>): string[] {
+  const home = variables.HOME!;
+  const own = [home, `${home}/.cache`, ...USER_FOLDER_VARIABLES.map((name) => variables[name])];
+  return [
+    ...listPrivateFolders([...TEMPORARY_FOLDERS, cwd, ...own]).map((folder) => `private=${folder}`),
+    // The member may have one in its own folder, and create it later.
+    ...(`${home}/`.startsWith(`${NATIVE_DATA_FOLDER}/`) ? [] : [`home=${home}`]),
+    ...formatFiles('file', listFixedFiles(machine, home)),
+    ...formatFiles('sys', listSysFiles(machine)),
+  ];
 }

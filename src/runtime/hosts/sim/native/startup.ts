@@ -6,7 +6,7 @@ import { sum } from '../../../../support/numbers.js';
 import { guardFolder, removeGuardedFolder } from '../../../../support/process-groups.js';
 import { integerIn, keyedRandom } from '../../../node-api/random.js';
 import type { IncarnationContext } from '../incarnation.js';
-import { EPOCH_SECONDS, type Frame } from '../lockstep/frames.js';
+import type { Frame } from '../lockstep/frames.js';
 
 /**
  * Makes the start-up of a member the same in many runs, and keeps the snapshots that save repeating it. See "Start-ups" in
@@ -85,7 +85,6 @@ export function planStartup(
   const records = [
     `startup-seed=${integerIn(draw(incarnation), 0, 2 ** 32 - 1)}`,
     `uptime=${uptime}000000`,
-    `epoch=${EPOCH_SECONDS}000000000`,
     ...(usesSnapshots && allowsSnapshot ? ['snapshots=1'] : []),
   ];
   const keyOf = () =>
