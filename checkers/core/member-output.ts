@@ -27,6 +27,17 @@ export function quotePrintedException(history: History): Warning | undefined {
   };
 }
 
+/** Quotes the error line that was printed most often. It is no violation either. */
+export function quoteRepeatedError(history: History): Warning | undefined {
+  const all = listOutputReviews(history).flatMap(({ repeatedErrors }) => listObjects(repeatedErrors));
+  const [quoted] = all.sort((a, b) => b.count - a.count);
+  if (quoted === undefined) return undefined;
+  return {
+    text: `${quoted.member} printed this error ${quoted.count} times: ${quoted.line}`,
+    group: 'a member kept printing an error',
+  };
+}
+
 function listOutputReviews(history: History): Partial<MemberOutputGaps>[] {
   return Array.from(rowsOfKind(history, 'run', 'member-output'), (row) => history.body(row));
 }

@@ -11,7 +11,7 @@ import { measureExercise, type RunExercise } from './exercise/exercise.js';
 import { asksForEffects, type ExerciseGap, findExerciseGaps } from './exercise/gaps.js';
 import { violatedRules } from './expected-verdict.js';
 import { endSentence } from './findings.js';
-import { quotePrintedException } from './member-output.js';
+import { quotePrintedException, quoteRepeatedError } from './member-output.js';
 import { HISTORY_TRUNCATED, isRemedyFutile, REMEDY_BY_REASON, UNTOLERATED_FAULT_REMEDY } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
 import { findUnreadEvidence } from './unread-evidence.js';
@@ -91,8 +91,9 @@ export function computeRunVerdict(
   );
   const doubt = unread.find(({ isDecisive }) => isDecisive);
   const exception = quotePrintedException(history);
+  const repeated = quoteRepeatedError(history);
   const signs = [
-    ...(exception && failed.length > 0 ? [exception] : []),
+    ...(failed.length > 0 ? [exception, repeated].flatMap((quote) => quote ?? []) : []),
     ...unread.filter(({ isDecisive }) => !isDecisive),
   ];
   const runWarnings = [
@@ -137,7 +138,10 @@ export function computeRunVerdict(
       history,
       passed.filter((check) => !isUnrequestedInvariants(history, check)),
     );
-  if (reason !== undefined) return { verdict: 'unknown', ...leadWith(exception?.text, reason), ...common };
+  if (reason !== undefined) {
+    const remarks = [repeated?.text ?? [], common.remarks].flat();
+    return { verdict: 'unknown', ...leadWith(exception?.text, reason), ...common, remarks };
+  }
   const missing = Object.entries({ 'not checked': notChecked, 'not exercised': notExercised })
     .map(([label, names]) => (names.length === 0 ? '' : `; ${label}: ${names.join(', ')}`))
     .join('');

@@ -64,7 +64,14 @@ export type ObservedDisks = ReturnType<typeof observeDisks>;
 
 const NEVER = Number.NEGATIVE_INFINITY;
 export const WRITE_KINDS: ReadonlySet<string> = new Set(['append', 'overwrite', 'truncate', 'replace']);
-const DIRECTORY_CHANGE_KINDS: ReadonlySet<string> = new Set(['create', 'mkdir', 'link', 'rename', 'remove']);
+const DIRECTORY_CHANGE_KINDS: ReadonlySet<string> = new Set([
+  'create',
+  'mkdir',
+  'link',
+  'rename',
+  'remove',
+  'attribute',
+]);
 
 /** Tracks every node's disk. Call `step` with each event that belongs to a process. */
 export function observeDisks(history: History, counts: { writes: number }) {
@@ -143,7 +150,9 @@ export function observeDisks(history: History, counts: { writes: number }) {
     if (WRITE_KINDS.has(kind)) onWrite(disk, file, kind, row);
     else if (DIRECTORY_CHANGE_KINDS.has(kind)) onDirectoryChange(disk, file, kind, row);
     else if (kind === 'sync') onSync(disk, file, row);
-    else if (kind === 'lost') file.unsynced.splice(-Number(body.writes));
+    // A write that survived after a lost one may be the one that recovery needs.
+    else if (kind === 'lost')
+      file.unsynced.splice(Math.max(0, file.unsynced.length - Number(body.newest ?? body.writes)));
     // A failed sync discards its writes only if the event has a `lost` field. Releases that did not record that field
     // kept the writes pending, so a later sync could still make them durable.
     else if (kind === 'failed' && body.lost !== undefined)

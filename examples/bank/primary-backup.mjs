@@ -81,11 +81,11 @@ function start({ node_id, node_ids, config }) {
   id = node_id;
   [primary, ...backups] = node_ids;
   balances = config.balances;
-  const saved = readFileSync(LOG_PATH);
-  // A crash can cut off the last line.
-  ftruncateSync(logFile, saved.lastIndexOf('\n') + 1);
+  // A crash can cut off the last line, or leave zeros in place of unsynced data.
+  const [saved] = readFileSync(LOG_PATH, 'utf8').split('\0');
+  ftruncateSync(logFile, Buffer.from(saved).lastIndexOf('\n') + 1);
   fsyncSync(logFile);
-  const lines = saved.toString().split('\n').slice(0, -1);
+  const lines = saved.split('\n').slice(0, -1);
   log = lines.map((line) => JSON.parse(line));
   report('monotonic', { key: 'log length', value: log.length });
   if (id !== primary) return;

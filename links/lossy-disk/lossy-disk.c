@@ -1,10 +1,14 @@
 // A FUSE file system that can forget the writes that were not synced: lossy-disk FOLDER
 //
-// It mounts itself over FOLDER and passes every call on to the files beneath. For each write, it keeps the bytes that were
-// replaced, until the file is synced. Creating, renaming, truncating and removing are durable at once.
+// It mounts itself over FOLDER and passes every call on to the files beneath. For each page that is written, it keeps the
+// old bytes until the file is synced. Creating, renaming, truncating and removing are durable at once.
 //
-// Each byte on stdin is a command: 'd' discards the unsynced writes, and 'k' keeps them. One line on stdout confirms the
-// mount, and one each command. It has the number of bytes written since the last 'k'. The program ends with stdin.
+// Each byte on stdin is a command. 'd' is a power loss: a file that was never synced loses all its writes, and any other keeps
+// a random subset of its pages or sectors, and its old or its new length. 's' ends the first start. 'l' does so for a run from
+// before revision 4: it keeps the writes so far, and makes 'd' discard all later ones.
+//
+// One line on stdout confirms the mount, and one each command. It has the number of bytes written since the first start, or if
+// there are none, that of the files with unsynced writes. The program ends with stdin.
 #define FUSE_USE_VERSION 31
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -12,18 +16,22 @@
 #include <fuse.h>
 #include <fuse_lowlevel.h>
 #include <poll.h>
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/xattr.h>
+#include <time.h>
 #include <unistd.h>
 
-// The bytes that one write replaced.
+enum { PAGE_BYTES = 4096, SECTOR_BYTES = 512 };
+
+// A page as it was at the last sync.
 struct undo {
-  struct undo *earlier;
   off_t offset;
-  ssize_t length;
-  char bytes[];
+  struct undo *earlier;
+  char *bytes;  // NULL if it lay beyond the end of the file.
 };
 
 // A file with unsynced writes.
@@ -33,11 +41,15 @@ struct dirty {
   int fd;
   off_t synced_size;
   struct undo *latest;
+  void *by_offset;
 };
 
 static struct dirty *dirty_files;
 static int root;
 static unsigned long long written_bytes;
+static int is_legacy;
+// The numbers of the files that have been synced.
+static void *synced_inodes;
 
 // A handle is a descriptor, plus this bit if the file was opened with O_SYNC or O_DSYNC.
 #define SYNCHRONOUS (1ULL << 32)
@@ -67,26 +79,65 @@ static struct dirty **find_dirty(ino_t inode) {
   return link;
 }
 
-// Removes an entry from the list, after undoing its writes if `discard` is set.
+// The keys of `synced_inodes` are the numbers themselves.
+static int compare_numbers(const void *a, const void *b) { return ((size_t)a > (size_t)b) - ((size_t)a < (size_t)b); }
+
+static int compare_offsets(const void *a, const void *b) {
+  return compare_numbers((void *)((const struct undo *)a)->offset, (void *)((const struct undo *)b)->offset);
+}
+
+static void free_undo(void *undo) {
+  free(((struct undo *)undo)->bytes);
+  free(undo);
+}
+
+static void discard_pages(const struct dirty *file) {
+  static const char zeros[PAGE_BYTES];
+  int is_torn = !is_legacy && tfind((void *)file->inode, &synced_inodes, compare_numbers) && random() % 4 != 0;
+  off_t size = is_torn && random() % 4 != 0 ? lseek(file->fd, 0, SEEK_END) : file->synced_size;
+  int unit = random() % 2 == 0 ? PAGE_BYTES : SECTOR_BYTES;
+  for (const struct undo *undo = file->latest; undo; undo = undo->earlier)
+    for (int at = 0; at < PAGE_BYTES && undo->offset + at < size; at += unit) {
+      if (is_torn && random() % 2 == 0) continue;
+      if (pwrite(file->fd, (undo->bytes ? undo->bytes : zeros) + at, unit, undo->offset + at) != unit) fail("undo a write");
+    }
+  if (ftruncate(file->fd, size) < 0) fail("undo an append");
+}
+
+// Removes an entry from the list, after a power loss if `discard` is set.
 static void settle(struct dirty **link, int discard) {
   struct dirty *file = *link;
-  for (struct undo *undo; (undo = file->latest);) {
-    if (discard && pwrite(file->fd, undo->bytes, undo->length, undo->offset) != undo->length) fail("undo a write");
-    file->latest = undo->earlier;
-    free(undo);
-  }
-  if (discard && ftruncate(file->fd, file->synced_size) < 0) fail("undo an append");
+  if (discard) discard_pages(file);
+  tdestroy(file->by_offset, free_undo);
   close(file->fd);
   *link = file->next;
   free(file);
 }
 
-static int mark_synced(int fd) {
+static void note_sync(ino_t inode) {
+  if (!tsearch((void *)inode, &synced_inodes, compare_numbers)) fail("tsearch");
+}
+
+// A truncation keeps the writes too, but does not show that the program syncs the file.
+static int keep_writes(int fd, int is_sync) {
   struct stat status;
   if (fstat(fd, &status) < 0) return -errno;
+  if (is_sync) note_sync(status.st_ino);
   struct dirty **link = find_dirty(status.st_ino);
   if (*link) settle(link, 0);
   return 0;
+}
+
+static void remember_page(struct dirty *file, off_t offset) {
+  if (tfind(&(struct undo){.offset = offset}, &file->by_offset, compare_offsets)) return;
+  struct undo *undo = malloc(sizeof *undo);
+  if (!undo) fail("malloc");
+  *undo = (struct undo){.offset = offset, .earlier = file->latest};
+  file->latest = undo;
+  if (!tsearch(undo, &file->by_offset, compare_offsets)) fail("tsearch");
+  if (offset >= file->synced_size) return;
+  if (!(undo->bytes = calloc(1, PAGE_BYTES))) fail("calloc");
+  if (pread(file->fd, undo->bytes, PAGE_BYTES, offset) < 0) fail("pread");
 }
 
 static void remember_write(int fd, size_t size, off_t offset) {
@@ -98,28 +149,32 @@ static void remember_write(int fd, size_t size, off_t offset) {
     **link = (struct dirty){.inode = status.st_ino, .fd = dup(fd), .synced_size = status.st_size};
     if ((*link)->fd < 0) fail("dup");
   }
-  if (offset >= (*link)->synced_size) return;
-  struct undo *undo = malloc(sizeof *undo + size);
-  if (!undo) fail("malloc");
-  undo->earlier = (*link)->latest;
-  undo->offset = offset;
-  if ((undo->length = pread(fd, undo->bytes, size, offset)) < 0) fail("pread");
-  (*link)->latest = undo;
+  for (off_t at = offset - offset % PAGE_BYTES; at < offset + (off_t)size; at += PAGE_BYTES) remember_page(*link, at);
 }
 
 static int on_write(const char *path, const char *data, size_t size, off_t offset, struct fuse_file_info *file) {
   written_bytes += size;
-  if (file->fh & SYNCHRONOUS) mark_synced(fd_of(file));
+  if (file->fh & SYNCHRONOUS) keep_writes(fd_of(file), 1);
   else remember_write(fd_of(file), size, offset);
   return result_of(pwrite(fd_of(file), data, size, offset));
 }
 
-static int on_fsync(const char *path, int data_only, struct fuse_file_info *file) { return mark_synced(fd_of(file)); }
+static int on_fsync(const char *path, int data_only, struct fuse_file_info *file) { return keep_writes(fd_of(file), 1); }
 
-// forward-syncs.c reports sync and syncfs by setting this attribute.
+// The calls for extended attributes have no variant that is relative to a folder.
+static const char *absolute(const char *path) {
+  static char result[PATH_MAX + 32];
+  snprintf(result, sizeof result, "/proc/self/fd/%d/%s", root, relative(path));
+  return result;
+}
+
+// forward-syncs.c reports sync and syncfs by setting an attribute.
 static int on_setxattr(const char *path, const char *name, const char *value, size_t size, int flags) {
-  if (strcmp(name, "user.touchstone.sync") != 0) return -EOPNOTSUPP;
-  while (dirty_files) settle(&dirty_files, 0);
+  if (strcmp(name, "user.touchstone.sync") != 0) return result_of(lsetxattr(absolute(path), name, value, size, flags));
+  while (dirty_files) {
+    note_sync(dirty_files->inode);
+    settle(&dirty_files, 0);
+  }
   return 0;
 }
 
@@ -129,7 +184,10 @@ static int on_create(const char *path, mode_t mode, struct fuse_file_info *file)
   int flags = (file->flags & (O_CREAT | O_EXCL | O_TRUNC)) | (is_reader ? O_RDONLY : O_RDWR);
   int fd = openat(root, relative(path), flags, mode);
   if (fd < 0) return -errno;
-  if (flags & O_TRUNC) mark_synced(fd);
+  struct stat status;
+  // A new file may have the number of a removed one.
+  if (flags & O_CREAT && fstat(fd, &status) == 0) tdelete((void *)status.st_ino, &synced_inodes, compare_numbers);
+  if (flags & O_TRUNC) keep_writes(fd, 0);
   file->fh = fd | (file->flags & O_DSYNC ? SYNCHRONOUS : 0);
   return 0;
 }
@@ -139,7 +197,7 @@ static int on_open(const char *path, struct fuse_file_info *file) { return on_cr
 static int on_truncate(const char *path, off_t size, struct fuse_file_info *file) {
   int fd = file ? dup(fd_of(file)) : openat(root, relative(path), O_RDWR);
   if (fd < 0) return -errno;
-  if (size < lseek(fd, 0, SEEK_END)) mark_synced(fd);
+  if (size < lseek(fd, 0, SEEK_END)) keep_writes(fd, 0);
   int result = result_of(ftruncate(fd, size));
   close(fd);
   return result;
@@ -196,6 +254,11 @@ static int on_symlink(const char *target, const char *path) { return result_of(s
 static int on_mkdir(const char *path, mode_t mode) { return result_of(mkdirat(root, relative(path), mode)); }
 static int on_unlink(const char *path) { return result_of(unlinkat(root, relative(path), 0)); }
 static int on_rmdir(const char *path) { return result_of(unlinkat(root, relative(path), AT_REMOVEDIR)); }
+static int on_getxattr(const char *path, const char *name, char *value, size_t size) {
+  return result_of(lgetxattr(absolute(path), name, value, size));
+}
+static int on_listxattr(const char *path, char *names, size_t size) { return result_of(llistxattr(absolute(path), names, size)); }
+static int on_removexattr(const char *path, const char *name) { return result_of(lremovexattr(absolute(path), name)); }
 static int on_statfs(const char *path, struct statvfs *status) { return result_of(fstatvfs(root, status)); }
 static int on_release(const char *path, struct fuse_file_info *file) { return result_of(close(fd_of(file))); }
 
@@ -233,10 +296,21 @@ static const struct fuse_operations OPERATIONS = {
     .fallocate = on_fallocate,
     .releasedir = on_release,
     .setxattr = on_setxattr,
+    .getxattr = on_getxattr,
+    .listxattr = on_listxattr,
+    .removexattr = on_removexattr,
 };
 
-static void confirm(void) {
-  if (dprintf(STDOUT_FILENO, "%llu\n", written_bytes) < 0) fail("write");
+static void confirm(unsigned long long count) {
+  if (dprintf(STDOUT_FILENO, "%llu\n", count) < 0) fail("write");
+}
+
+static void run_command(char command) {
+  unsigned long long files = 0;
+  is_legacy |= command == 'l';
+  for (; command != 's' && dirty_files; files++) settle(&dirty_files, command == 'd');
+  if (command != 'd') written_bytes = 0;
+  confirm(written_bytes > 0 ? written_bytes : files);
 }
 
 int main(int argc, char **argv) {
@@ -247,11 +321,12 @@ int main(int argc, char **argv) {
   files.rlim_cur = files.rlim_max;
   setrlimit(RLIMIT_NOFILE, &files);
   umask(0);
+  srandom(time(NULL) ^ getpid());
 
   struct fuse_args arguments = FUSE_ARGS_INIT(1, argv);
   struct fuse *fuse = fuse_new(&arguments, &OPERATIONS, sizeof OPERATIONS, NULL);
   if (!fuse || fuse_mount(fuse, argv[1]) != 0) fail("mount");
-  confirm();
+  confirm(0);
 
   // One thread serves both the kernel and the commands, so the list needs no lock.
   struct fuse_session *session = fuse_get_session(fuse);
@@ -264,9 +339,7 @@ int main(int argc, char **argv) {
     if (inputs[0].revents) {
       char command;
       if (read(STDIN_FILENO, &command, 1) != 1) return 0;
-      while (dirty_files) settle(&dirty_files, command == 'd');
-      if (command == 'k') written_bytes = 0;
-      confirm();
+      run_command(command);
     }
     if (inputs[1].revents) {
       int size = fuse_session_receive_buf(session, &request);

@@ -32,6 +32,7 @@ export const EVENT_KINDS = {
     'undone',
     'link',
     'nospace',
+    'attribute',
   ],
   run: [
     'start',
@@ -50,6 +51,7 @@ export const EVENT_KINDS = {
     'member-output',
     'member-stall',
     'member-loss',
+    'member-disk-error',
     'member-exit',
     'unrecovered',
     'crash',

@@ -17,7 +17,8 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * restart, and a fault that has hit no message outlasts the last step.
  * 4: members' timers have slack, their start-ups are the same in many seeds, their adapter runs under the Node.js link, and
  * their leader is asked for less often. Busy places of native programs stop stalling sooner. Native machines have more files, and
- * many readings of their clock in a row take longer.
+ * many readings of their clock in a row take longer. A power loss keeps any subset of the unsynced pages, including those of a
+ * member's first start.
  */
 export const WORKLOAD_REVISION = 4;
 

@@ -7,12 +7,21 @@ export const KILL_MARKER = '[touchstone killed this member]';
 export interface MemberLoss {
   member: string;
   cause: 'crash' | 'power-loss' | 'disk-error';
-  /** The unsynced writes that were dropped. */
-  dropped: { file: string; bytes: number }[];
+  /** The unsynced writes that were dropped. In a torn file, `kept` bytes of later writes survived, and `zeros` replace appended data. */
+  dropped: { file: string; bytes: number; kept?: number; zeros?: number }[];
   /** The incarnation's last disk calls, oldest first. A sync counts when it has ended. */
   calls: MemberDiskCall[];
   /** The other machines to which it had connections. */
   peers: string[];
+}
+
+/** The body of a `member-disk-error` event. A history has only the first of several equal errors in a second. */
+export interface MemberDiskError {
+  member: string;
+  fault: 'failed-sync' | 'disk-full';
+  /** For a failed sync: the file, and the size of the writes that it covered. */
+  file?: string;
+  bytes?: number;
 }
 
 export interface MemberDiskCall {
@@ -33,7 +42,12 @@ export function readMemberLoss(history: History, row: number): MemberLoss {
     cause: cause === 'power-loss' || cause === 'disk-error' ? cause : 'crash',
     dropped: listOf(dropped)
       .map(Object)
-      .map(({ file, bytes }) => ({ file: textOf(file), bytes: sizeOf(bytes) })),
+      .map(({ file, bytes, kept, zeros }) => ({
+        file: textOf(file),
+        bytes: sizeOf(bytes),
+        kept: sizeOf(kept),
+        zeros: sizeOf(zeros),
+      })),
     calls: listOf(calls)
       .map(Object)
       .map(({ call, file, from, bytes }) => ({
@@ -43,6 +57,16 @@ export function readMemberLoss(history: History, row: number): MemberLoss {
         bytes: sizeOf(bytes),
       })),
     peers: listOf(peers).map(textOf),
+  };
+}
+
+export function readMemberDiskError(history: History, row: number): Required<MemberDiskError> {
+  const { member, fault, file, bytes } = history.body(row);
+  return {
+    member: textOf(member),
+    fault: fault === 'disk-full' ? fault : 'failed-sync',
+    file: textOf(file),
+    bytes: sizeOf(bytes),
   };
 }
 

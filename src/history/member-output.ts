@@ -4,6 +4,15 @@ export interface MemberOutputGaps {
   emptyFiles: EmptyEventFile[];
   /** At most one for each member. */
   exceptions: PrintedException[];
+  /** Likewise. */
+  repeatedErrors?: RepeatedError[];
+}
+
+/** An error that a member printed again and again. `line` is its last occurrence. */
+export interface RepeatedError {
+  member: string;
+  line: string;
+  count: number;
 }
 
 /** An exception whose stack trace a member printed. */

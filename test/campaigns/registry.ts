@@ -19,6 +19,7 @@ import { nativeNodesCampaign } from './native-nodes.js';
 import { openBanksCampaign } from './open-banks.js';
 import { outputsCampaign } from './outputs.js';
 import { plantedBugsCampaign, simulatedPlantedBugsCampaign } from './planted-bugs/campaign.js';
+import { powerLossesCampaign } from './power-losses.js';
 import { printFormatsCampaign } from './print-formats.js';
 import { randomFaultsCampaign } from './random-faults.js';
 import { registerSearchCampaign } from './register-search.js';
@@ -53,6 +54,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'print-formats': printFormatsCampaign,
   'planted-bugs': plantedBugsCampaign,
   'planted-bugs-sim': simulatedPlantedBugsCampaign,
+  'power-losses': powerLossesCampaign,
   'random-faults': randomFaultsCampaign,
   'register-search': registerSearchCampaign,
   replay: replayCampaign,

@@ -79,7 +79,8 @@ func (b *bank) replayLog() {
 	must(err)
 	saved, err := io.ReadAll(b.file)
 	must(err)
-	// A crash can cut off the last line.
+	// A crash can cut off the last line, or leave zeros in place of unsynced data.
+	saved, _, _ = bytes.Cut(saved, []byte{0})
 	saved = saved[:bytes.LastIndexByte(saved, '\n')+1]
 	must(b.file.Truncate(int64(len(saved))))
 	must(b.file.Sync())

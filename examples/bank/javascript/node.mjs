@@ -38,11 +38,11 @@ function start(init) {
   id = init.node_id;
   primary = init.node_ids[0];
   balances = init.config.balances;
-  const saved = readFileSync(LOG_PATH);
-  // A crash can cut off the last line.
-  ftruncateSync(logFile, saved.lastIndexOf('\n') + 1);
+  // A crash can cut off the last line, or leave zeros in place of unsynced data.
+  const [saved] = readFileSync(LOG_PATH, 'utf8').split('\0');
+  ftruncateSync(logFile, Buffer.from(saved).lastIndexOf('\n') + 1);
   fsyncSync(logFile);
-  for (const line of saved.toString().split('\n').slice(0, -1)) apply(JSON.parse(line));
+  for (const line of saved.split('\n').slice(0, -1)) apply(JSON.parse(line));
   report('monotonic', { key: 'transfers', value: results.size });
 }
 

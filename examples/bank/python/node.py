@@ -21,8 +21,8 @@ class Bank:
         self.results = {}  # By tx, so that a repeated request is not applied twice.
         self.log = open(os.path.join(os.environ['TOUCHSTONE_DATA_DIR'], 'transfers.jsonl'), 'a+b')
         self.log.seek(0)
-        saved = self.log.read()
-        complete = saved[: saved.rfind(b'\n') + 1]  # A crash can cut off the last line.
+        saved = self.log.read().partition(b'\0')[0]  # A crash can leave zeros in place of unsynced data.
+        complete = saved[: saved.rfind(b'\n') + 1]  # It can also cut off the last line.
         self.log.truncate(len(complete))
         os.fsync(self.log.fileno())
         for line in complete.splitlines():

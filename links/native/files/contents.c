@@ -1,33 +1,39 @@
 // Changes to the contents and sizes of regular files.
 #include "files/files.h"
 
-Outcome deny_space(Thread *thread) {
+static long report_no_space(void) {
   send_frame("nospace");
-  return finish(thread, -ENOSPC);
+  return -ENOSPC;
 }
+
+Outcome deny_space(Thread *thread) { return finish(thread, report_no_space()); }
 
 static bool cannot_grow(const Inode *inode, const struct stat *status, long size) {
   return is_disk_full && inode->kind == STORED && size > status->st_size;
 }
 
-Outcome write_regular_file(Thread *thread, int fd, const struct stat *status, long offset, long size) {
+long write_buffer(int fd, const struct stat *status, long offset, long size) {
   Inode *inode = inode_at(status->st_dev, status->st_ino);
-  int flags = fcntl(fd, F_GETFL);
   // On Linux, O_APPEND overrides even the offset of pwrite.
-  long start = flags & O_APPEND ? status->st_size : offset;
+  long start = fcntl(fd, F_GETFL) & O_APPEND ? status->st_size : offset;
   if (start < 0) start = lseek(fd, 0, SEEK_CUR);
-  if (size > 0 && cannot_grow(inode, status, start + size)) return deny_space(thread);
+  if (size > 0 && cannot_grow(inode, status, start + size)) return report_no_space();
   long count = offset < 0 ? write(fd, transfer_buffer(), size) : pwrite(fd, transfer_buffer(), size, offset);
   if (count < 0 && errno == ENOSPC) refuse("internal", "write: %m");
-  if (count <= 0) return finish_like(thread, count);
+  if (count <= 0) return count < 0 ? -errno : 0;
   mark_changed(inode, fd);
-  if (inode->kind == STORED) {
-    send_payload(transfer_buffer(), count, "write %d %ld", inode->number, start);
-    forget_pages(inode, start, start + count);
-    if (flags & O_DSYNC) begin_sync(thread, inode);
-  } else if (flags & O_DSYNC) {
-    report_volatile_sync(fd);
-  }
+  if (inode->kind != STORED) return count;
+  send_payload(transfer_buffer(), count, "write %d %ld", inode->number, start);
+  forget_pages(inode, start, start + count);
+  return count;
+}
+
+Outcome write_regular_file(Thread *thread, int fd, const struct stat *status, long offset, long size) {
+  long count = write_buffer(fd, status, offset, size);
+  if (count <= 0 || !(fcntl(fd, F_GETFL) & O_DSYNC)) return finish(thread, count);
+  const Inode *inode = inode_at(status->st_dev, status->st_ino);
+  if (inode->kind == STORED) begin_sync(thread, inode, fd);
+  else report_volatile_sync(fd);
   return finish(thread, count);
 }
 

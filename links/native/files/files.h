@@ -1,8 +1,11 @@
 // Files. A change in the data folder happens for real, and is reported to the simulator, whose disk decides what a crash loses.
 #pragma once
+#include <linux/aio_abi.h>
 #include <sys/uio.h>
 
 #include "calls/calls.h"
+
+#define PAGE_BYTES ((long)PAGE_SIZE)
 
 // What the link knows about a file, folder, pipe or socket.
 typedef struct Inode {
@@ -116,6 +119,9 @@ typedef struct {
 char *transfer_buffer(void);
 // Returns false if the call is invalid.
 bool decode_transfer(const Thread *thread, Transfer *transfer);
+bool decode_aio_transfer(const Thread *thread, const struct iocb *block, Transfer *transfer);
+// Whether O_DIRECT rejects a transfer on a regular file.
+bool is_misaligned(int fd, const struct stat *status, const Transfer *transfer, bool writes);
 // These copy between the transfer buffer and the program's buffers, after what the call has already transferred.
 bool gather_bytes(const Thread *thread, const Transfer *transfer, long size);
 bool scatter_bytes(const Thread *thread, const Transfer *transfer, long size);
@@ -131,20 +137,52 @@ Handler write_descriptor, copy_from_file;
 // contents.c
 // Fails a call that needs space on the full disk.
 Outcome deny_space(Thread *thread);
-// Writes the transfer buffer to a regular file.
+// Writes the transfer buffer to a regular file. Returns the count or a negative errno.
+long write_buffer(int fd, const struct stat *status, long offset, long size);
+// The same as the result of a call, which also waits for the sync of O_DSYNC.
 Outcome write_regular_file(Thread *thread, int fd, const struct stat *status, long offset, long size);
 Handler truncate_file, allocate_space;
 
+// attributes.c
+Handler change_attribute;
+
+// aio.c
+Handler create_aio_context, destroy_aio_context, submit_aio, await_aio, cancel_aio;
+
 // syncs.c
-// Holds the thread until the simulator has synced the file.
-void begin_sync(Thread *thread, const Inode *inode);
-void complete_sync(int tid, bool has_succeeded);
+// Whether a sync has failed, in any incarnation. It is false on a legacy machine.
+bool has_failed_sync(void);
+// Reports what must precede the sync of a file or folder. Returns false if the simulated disk does not have it.
+bool prepare_sync(Inode *inode, int fd, const struct stat *status);
+typedef void SyncHandler(long context, bool has_succeeded);
+// Syncs a file or folder, or with NULL the whole disk. Errors are reported through `fd`, which may be -1.
+void request_sync(const Inode *inode, int fd, SyncHandler *handler, long context);
+// The same, and holds the thread until the end.
+void begin_sync(Thread *thread, const Inode *inode, int fd);
+void complete_sync(int id, bool has_succeeded);
 void report_volatile_sync(int fd);
 Handler sync_file, sync_everything;
 
+// sync-errors.c. NULL stands for the whole disk.
+void spread_sync_error(const Inode *failed);
+// Returns whether a description has yet to learn of a failed sync, and clears that.
+bool take_sync_error(int fd, const Inode *synced);
+
+// store-watches.c
+// The thread must be stopped in a call that has its result. Returns NULL if the kernel cannot watch.
+struct StoreWatch *watch_stores(Thread *thread, const Region *region);
+bool overlaps_watch(const struct StoreWatch *watch, const Region *region);
+void end_watch(struct StoreWatch **watch);
+// Reports the pages in a range that may have had a store since the last call. Without a watch, those are all.
+void report_dirty_pages(const struct StoreWatch *watch, const Inode *inode, long start, long end);
+
 // mappings.c
-// Reports what the program has stored through memory maps in a range of a file.
-void report_stores(Inode *inode, long start, long end);
+// Before a sync, reports what the program has stored through memory maps in a range of a file, or with NULL of all files.
+void report_stores(const Inode *inode, long start, long end);
+// Watches the mappings of a thread's process. Call it before the program learns of the first failed sync.
+void watch_mappings(Thread *thread);
+// Returns the description through which msync reports errors, or -1.
+int descriptor_of_mapping(const Inode *inode);
 void report_all_stores(void);
 // Notes that a system call has changed a range of a file.
 void forget_pages(Inode *inode, long start, long end);

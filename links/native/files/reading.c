@@ -43,11 +43,20 @@ static Outcome read_in_thread(Thread *thread, int fd, const struct stat *status,
   return is_too_short || (fcntl(fd, F_GETFL) & O_ACCMODE) == O_WRONLY ? RUN : park_on_descriptor(thread, fd, POLLIN);
 }
 
+// The data folder is in memory, where the kernel does not check the alignment of O_DIRECT.
+static Outcome read_regular_file(Thread *thread, int fd, const struct stat *status) {
+  Transfer transfer;
+  bool has_flags = thread->call.number == SYS_preadv2 && (int)thread->call.args[5] != 0;
+  if (has_flags || !decode_transfer(thread, &transfer) || transfer.needs_socket) return RUN;
+  return is_misaligned(fd, status, &transfer, false) ? finish(thread, -EINVAL) : RUN;
+}
+
 Outcome read_descriptor(Thread *thread, const long *args) {
   SCOPED_FD fd = borrow_descriptor(thread, args[0]);
   struct stat status;
   Transfer transfer;
-  if (fd < 0 || syscall(SYS_fstat, fd, &status) < 0 || S_ISREG(status.st_mode)) return RUN;
+  if (fd < 0 || syscall(SYS_fstat, fd, &status) < 0) return RUN;
+  if (S_ISREG(status.st_mode)) return read_regular_file(thread, fd, &status);
   if (!decode_transfer(thread, &transfer)) return RUN;
   if (transfer.needs_socket ? !S_ISSOCK(status.st_mode) : transfer.size == 0) return RUN;
   if (is_random_device(&status)) {

@@ -65,11 +65,13 @@ static bool decode_arguments(const Thread *thread, Transfer *transfer) {
   }
 }
 
-bool decode_transfer(const Thread *thread, Transfer *transfer) {
+static void clear_transfer(Transfer *transfer, long offset) {
   // The parts are too large to clear for every call.
   memset((char *)transfer + sizeof transfer->parts, 0, sizeof *transfer - sizeof transfer->parts);
-  transfer->offset = -1;
-  if (!decode_arguments(thread, transfer)) return false;
+  transfer->offset = offset;
+}
+
+static bool measure_transfer(const Thread *thread, Transfer *transfer) {
   size_t skipped = thread->progress.transferred;
   for (int i = 0; i < transfer->part_count; i++) {
     struct iovec *part = &transfer->parts[i];
@@ -80,6 +82,34 @@ bool decode_transfer(const Thread *thread, Transfer *transfer) {
     transfer->size = (long)MIN(transfer->size + part->iov_len, MAX_TRANSFER);
   }
   return true;
+}
+
+bool decode_transfer(const Thread *thread, Transfer *transfer) {
+  clear_transfer(transfer, -1);
+  return decode_arguments(thread, transfer) && measure_transfer(thread, transfer);
+}
+
+bool decode_aio_transfer(const Thread *thread, const struct iocb *block, Transfer *transfer) {
+  const long args[] = {block->aio_fildes, (long)block->aio_buf, (long)block->aio_nbytes};
+  bool is_vector = block->aio_lio_opcode == IOCB_CMD_PREADV || block->aio_lio_opcode == IOCB_CMD_PWRITEV;
+  clear_transfer(transfer, block->aio_offset);
+  bool is_decoded = is_vector ? decode_vector(thread, transfer, args[1], args[2]) : decode_buffer(transfer, args);
+  return is_decoded && transfer->offset >= 0 && measure_transfer(thread, transfer);
+}
+
+// Offsets, lengths and addresses must be multiples of the disk's logical block. See O_DIRECT in open(2).
+bool is_misaligned(int fd, const struct stat *status, const Transfer *transfer, bool writes) {
+  enum { LOGICAL_BLOCK_BYTES = 512 };
+  int flags = fcntl(fd, F_GETFL);
+  if (!(flags & O_DIRECT) || transfer->size == 0 || (flags & O_ACCMODE) == (writes ? O_RDONLY : O_WRONLY)) return false;
+  long start = writes && flags & O_APPEND ? status->st_size : transfer->offset;
+  if (start < 0) start = lseek(fd, 0, SEEK_CUR);
+  // A read that has reached the end of the file stands at any offset.
+  if (!writes && start >= status->st_size) return false;
+  size_t bits = start;
+  for (int i = 0; i < transfer->part_count; i++)
+    if (transfer->parts[i].iov_len > 0) bits |= (size_t)transfer->parts[i].iov_base | transfer->parts[i].iov_len;
+  return bits % LOGICAL_BLOCK_BYTES != 0 && !settings.is_legacy;
 }
 
 bool gather_bytes(const Thread *thread, const Transfer *transfer, long size) {

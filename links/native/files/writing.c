@@ -73,6 +73,7 @@ Outcome write_descriptor(Thread *thread, const long *args) {
   if (transfer.needs_socket && !S_ISSOCK(status.st_mode)) return RUN;
   if (transfer.offset >= 0 && !S_ISREG(status.st_mode)) return RUN;
   if (inode->kind == OUTPUT || S_ISREG(status.st_mode)) {
+    if (inode->kind != OUTPUT && is_misaligned(fd, &status, &transfer, true)) return finish(thread, -EINVAL);
     if (!gather_bytes(thread, &transfer, transfer.size)) return finish(thread, -EFAULT);
     return write_at_once(thread, fd, &status, transfer.offset, transfer.size);
   }

@@ -39,6 +39,7 @@ _REFUSED_EVENTS = {
     'os.killpg': 'signals a process group',
     'os.link': 'creates a hard link',
     'os.symlink': 'creates a symbolic link',
+    'os.setxattr': 'sets an extended attribute',
 }
 
 # Native code makes system calls that the link cannot see. These packages are refused if they are installed.

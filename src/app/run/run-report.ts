@@ -1,5 +1,5 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
-import { quotePrintedException } from '../../../checkers/core/member-output.js';
+import { quotePrintedException, quoteRepeatedError } from '../../../checkers/core/member-output.js';
 import { explainCertificateDate } from '../../engine/run/members/certificate-date.js';
 import { systemReference } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
@@ -36,7 +36,8 @@ export function buildRunReport(
       log && { explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log)) }),
     notExercised: verdict.notExercised,
     remarks: [...verdict.remarks, ...listDateRemarks(result)],
-    ...(verdict.verdict === 'fail' && log && { printedException: quotePrintedException(log)?.text }),
+    ...(verdict.verdict === 'fail' &&
+      log && { printedException: (quotePrintedException(log) ?? quoteRepeatedError(log))?.text }),
     onTrust: verdict.onTrust,
     exercise: verdict.exercise,
     ...(log && comparedValuesOf(log) !== undefined && { valuesCompared: comparedValuesOf(log) }),

@@ -93,7 +93,8 @@ function describeLoss(history: History, rows: readonly number[], truncation: num
   return [
     writes > 0 && `had synced ${Math.min(synced, writes)} of ${pluralize(writes, 'write')}`,
     lost > 0 && `loses ${pluralize(lost, 'write')} (${pluralize(sum('lost', 'bytes'), 'byte')})`,
-    count('torn') > 0 && `keeps ${pluralize(sum('torn', 'bytes'), 'byte')} of a torn write`,
+    sum('torn', 'bytes') > 0 && `keeps ${pluralize(sum('torn', 'bytes'), 'byte')} of a torn write`,
+    sum('torn', 'zeros') > 0 && `has zeros in place of ${pluralize(sum('torn', 'zeros'), 'appended byte')}`,
     undone > 0 && `loses ${pluralize(undone, 'directory change')} (such as a new file with its writes)`,
     count('flipped') > 0 && `has ${pluralize(count('flipped'), 'flipped bit')}`,
     writes > 0 &&

@@ -66,6 +66,7 @@ const RUN_LABELS = new Map([
   ['healed', 'all faults end'],
   ['catch-up', 'the wait for the replicas ends,'],
   ['member-output', "the members' output has gaps or errors,"],
+  ['member-disk-error', 'a disk reports an error,'],
   ['done', 'the run ends'],
 ]);
 

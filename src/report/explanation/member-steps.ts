@@ -1,7 +1,12 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
-import { type MemberDiskCall, readMemberLoss } from '../../history/member-losses.js';
+import {
+  type MemberDiskCall,
+  type MemberLoss,
+  readMemberDiskError,
+  readMemberLoss,
+} from '../../history/member-losses.js';
 import { readTrafficRoutes } from '../../history/traffic-events.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -18,6 +23,7 @@ type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' |
 /** The fault's own line may be left out for lack of room. */
 const LOSS_CAUSES = { crash: 'crashes', 'power-loss': 'loses power', 'disk-error': 'exits after a disk error' };
 const MAX_FACTS_OF_A_KIND = 3;
+const MAX_TORN_FILES = 2;
 const MAX_CHANGED_KEYS = 3;
 /** A member may report its state only after the step that changed it. */
 const CHANGE_WINDOW_NS = 100e6;
@@ -49,6 +55,7 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
       }));
   return [
     ...select(listLosses(history), RELEVANCE.memberLoss),
+    ...select(listDiskErrors(history), RELEVANCE.memberLoss),
     ...select(listStateChanges(history, violation), RELEVANCE.memberState),
     ...select(listHeldData(history, end), RELEVANCE.heldData),
   ];
@@ -82,14 +89,34 @@ function listLosses(history: History): MemberFact[] {
   return [...rowsOfKind(history, 'run', 'member-loss')].flatMap((row) => {
     const { member, cause, calls, dropped, peers } = readMemberLoss(history, row);
     const losesData = dropped.length > 0;
+    const torn = dropped.filter(({ kept, zeros }) => kept || zeros);
     const parts = [
-      `${LOSS_CAUSES[cause]}${losesData ? ' and its unsynced writes' : ''}`,
+      `${LOSS_CAUSES[cause]}${torn.length > 0 ? ' and some unsynced writes' : losesData ? ' and its unsynced writes' : ''}`,
+      ...torn.slice(0, MAX_TORN_FILES).map(formatTornFile),
       calls.length > 0 && `last disk calls: ${calls.map(formatDiskCall).join(', ')}`,
       peers.length > 0 && `its connections to ${peers.join(', ')} ${cause === 'power-loss' ? 'go silent' : 'close'}`,
     ].filter(Boolean);
     return parts.length === 1 && cause !== 'disk-error' && !losesData
       ? []
       : { events: [row], time: history.time[row]!, subject: member, text: parts.join('; '), losesData };
+  });
+}
+
+function formatTornFile({ file, bytes, kept, zeros }: MemberLoss['dropped'][number]): string {
+  const effects = [
+    kept && `keeps ${pluralize(kept, 'byte')} of that or a later write`,
+    zeros && `has zeros in place of ${pluralize(zeros, 'appended byte')}`,
+  ];
+  return `${shortenPath(file)} loses ${pluralize(bytes, 'byte')}, but ${effects.filter(Boolean).join(' and ')}`;
+}
+
+function listDiskErrors(history: History): MemberFact[] {
+  return Array.from(rowsOfKind(history, 'run', 'member-disk-error'), (row) => {
+    const { member, fault, file, bytes } = readMemberDiskError(history, row);
+    const effect = bytes > 0 ? `, which leaves ${pluralize(bytes, 'byte')} only in the page cache` : '';
+    const text =
+      fault === 'disk-full' ? 'finds its disk full (ENOSPC)' : `fails to sync ${shortenPath(file)} (EIO)${effect}`;
+    return { events: [row], time: history.time[row]!, subject: member, text, losesData: bytes > 0 };
   });
 }
 

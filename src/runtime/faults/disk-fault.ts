@@ -12,7 +12,7 @@ interface DiskFaultOptions {
 /** A crash interrupts the disk in the middle of a write. */
 export const tornWrite = createDiskFault({
   name: 'torn-write',
-  says: `makes every crash of the given nodes (n2, [n1, n2] or a role) leave only part of an unsynced write on disk. Without this fault, a node's crash tears a write with a probability of ${DEFAULT_TEAR_PROBABILITY * 100}%, and a member's write is never torn. On a member, it changes only power-loss`,
+  says: `makes every crash of the given nodes (n2, [n1, n2] or a role) tear their files: any subset of the unsynced pages or sectors survives, and a file that grew may end in zeros. Without this fault, a file is torn with a probability of ${DEFAULT_TEAR_PROBABILITY * 100}%. On a member, it changes only power-loss, which may then also tear a file that was never synced, and undo unsynced creations and renames`,
   faulty: () => ({ tear: 1 }),
   healthy: { tear: DEFAULT_TEAR_PROBABILITY },
 });

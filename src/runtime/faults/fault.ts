@@ -220,6 +220,8 @@ export interface EventPattern {
 /** Matches a call to a simulated disk. */
 export interface DiskPattern {
   disk: DiskCall;
+  /** Matches the calls before the workload begins, instead of those after. */
+  startup?: boolean;
   /** The default is any node. */
   node?: string;
 }

@@ -1,4 +1,4 @@
-import type { MemberLoss } from '../../history/member-losses.js';
+import type { MemberDiskError, MemberLoss } from '../../history/member-losses.js';
 import type { MemberOutputGaps } from '../../history/member-output.js';
 import type { MachineChange, MemberChannel, MemberFault } from '../members/api/members.js';
 import type { PacketExchanges } from '../network/streams/exchanges.js';
@@ -16,15 +16,15 @@ export interface MemberHost {
   /** Writes each member's files and runs its `install` command, for at most `timeout` ns. */
   install(timeout: number): void;
   start(member: string): void;
-  /** Kills a member, if it is running. After a crash it keeps all its writes, and after a power loss only the synced ones. */
+  /** Kills a member, if it is running. After a crash it keeps all its writes, and after a power loss it may lose unsynced ones. */
   end(member: string, how: 'crash' | 'power-loss'): void;
   pause(member: string, paused: boolean): void;
   /** Begins or ends a fault on a member's machine. Only the simulator can. */
   changeMachine?(change: MachineChange): void;
   /** Cuts exactly these channels, and restores all others. */
   cut(channels: readonly MemberChannel[]): void;
-  /** Called once the members serve requests. Makes their writes so far durable, and runs `outside.setup`. */
-  finishStartup(): void;
+  /** Called once the members serve requests. Runs `outside.setup`. Before revision 4, it makes their writes durable. */
+  finishStartup(hasLegacyDisks: boolean): void;
   /** Calls `then` when all changes so far have taken effect. */
   whenApplied(then: () => void): void;
   /** Called before the changes that begin a fault. The returned function is called before those that end it. */
@@ -66,6 +66,8 @@ export interface MemberListener {
   exited(member: string, why: string): void;
   /** A fault ends a member. Only the simulator knows what that interrupts. */
   wentDown(loss: MemberLoss): void;
+  /** A simulated member's disk has reported an error. */
+  diskFailed(error: MemberDiskError): void;
   /** `pollEvents` has new lines. Only the simulator reports that, so that events have their exact times. */
   wroteEvents?(): void;
   /** The adapter's process has written a line. See AdapterOutput. */

@@ -52,7 +52,7 @@ const FORMATS: readonly TraceFormat[] = [
 
 const MAY_HAVE_TRACE = /Traceback|Exception in thread|panic|Error(?: \[\w+\])?: /;
 /** A correct program may print these when its peer is killed. */
-const LOST_CONNECTION = /Connection ?(?:reset|refused|aborted)|Broken ?pipe|ECONN|EPIPE|\bEOF/i;
+export const LOST_CONNECTION = /Connection ?(?:reset|refused|aborted)|Broken ?pipe|ECONN|EPIPE|\bEOF/i;
 const MAX_TRACES = 200;
 const MAX_TRACE_LINES = 100;
 const MAX_LINE_LENGTH = 400;

@@ -59,7 +59,7 @@ export interface FaultInjector extends FaultFilter {
   lastPlannedEnd(): number;
   /** Ends and begins the faults that a local event triggers, and retries those that wait for a role holder. */
   onReport(node: string, kind: string): void;
-  /** Begins the faults that a call to a node's disk triggers. Calls before `start` do not count. */
+  /** Begins the faults that a call to a node's disk triggers. Calls before `start` count only for `startup`. */
   onDiskCall(node: string, call: DiskCall): void;
 }
 

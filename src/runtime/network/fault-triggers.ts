@@ -86,11 +86,11 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
       }
     },
     onDiskCall(node, call) {
-      if (startTime === undefined) return;
       for (const plan of plans) {
         const when = pendingTrigger(plan);
         const isMatch = when !== undefined && 'disk' in when && when.disk === call && (when.node ?? node) === node;
-        if (isMatch && countMatch(plan, when)) fire(plan, when, { sender: node });
+        if (isMatch && Boolean(when.startup) === (startTime === undefined) && countMatch(plan, when))
+          fire(plan, when, { sender: node });
       }
     },
   };

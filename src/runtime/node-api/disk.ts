@@ -1,6 +1,6 @@
 /**
  * A node's disk: a single file that persists across incarnations. A write is durable only after a later `sync` has
- * succeeded. A crash may keep any prefix of the unsynced writes, and part of the write that follows that prefix.
+ * succeeded. A crash may keep any subset of the unsynced sectors, with zeros in place of the others.
  */
 export interface Disk {
   /** Returns a copy of the contents, including this incarnation's unsynced writes. */

@@ -8,7 +8,7 @@ export interface ClockSkew {
   drift: number;
 }
 
-/** Probability that a crash leaves a partial write on a healthy disk. */
+/** Probability that a crash tears a file on a healthy disk. */
 export const DEFAULT_TEAR_PROBABILITY = 0.5;
 
 /** The faults of a simulated disk. When used as an update, omitted fields keep their values. */
@@ -17,7 +17,7 @@ export interface DiskFaults {
   slow?: DurationDistribution | undefined;
   /** Probability that a sync fails. */
   fail?: number;
-  /** Probability that a crash leaves a partial write. */
+  /** Probability that a crash tears a file. */
   tear?: number;
   /** Number of bits that each crash flips. */
   flip?: number;

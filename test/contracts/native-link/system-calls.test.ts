@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -72,15 +72,21 @@ function simulate(
 
 const resultsOf = (lines: readonly string[]) => lines.map((line) => line.replace(/.*[:=] /, ''));
 
+const TMPFS_MAGIC = 0x01021994;
+const isInMemory = statfsSync(folder).type === TMPFS_MAGIC;
+
 for (const probe of findInSources(
   SOURCES.filter((name) => name !== 'simulated.c'),
   /(?<=^PROBE\()\w+/gm,
 )) {
-  testNative(`the link agrees with the kernel: ${probe}`, async () => {
-    const expected = runOnKernel(probe);
-    expect(expected.at(-1)).toBe('done');
-    for (const seed of [1, 2, 3]) expect(simulate(probe, seed)).toEqual(expected);
-  });
+  (probe === 'direct_io' && isInMemory ? test.skip : testNative)(
+    `the link agrees with the kernel: ${probe}`,
+    async () => {
+      const expected = runOnKernel(probe);
+      expect(expected.at(-1)).toBe('done');
+      for (const seed of [1, 2, 3]) expect(simulate(probe, seed)).toEqual(expected);
+    },
+  );
 }
 
 test('every call that the link handles has a probe', () => {
@@ -132,15 +138,33 @@ testNative('stdio does not buffer the lines of an output file', async () => {
   expect(writes).toEqual(['', 'first\n', '', 'second\n']);
 });
 
+const restart = (host: Simulator) =>
+  host.schedule(1e9, () => {
+    host.end('n1', 1, 'kill');
+    host.start('n1', 2);
+  });
+
 testNative('a power loss keeps what was synced, and may keep the rest', async () => {
-  const restart = (host: Simulator) =>
-    host.schedule(1e9, () => {
-      host.end('n1', 1, 'kill');
-      host.start('n1', 2);
-    });
   const lines = Array.from({ length: 12 }, (_, seed) => simulate('durability', seed, restart)).flat();
   const kept = ['fsync', 'o_dsync', 'msync', 'unsynced', 'stored'].map((name) => `${name} holds 1: "1"`);
   expect(new Set(lines)).toEqual(new Set([...kept, 'unsynced holds 1: "0"', 'stored holds 1: "0"', 'done']));
+});
+
+testNative('extended attributes survive a power loss once they are synced, but not a run', async () => {
+  const results = Array.from({ length: 8 }, (_, seed) =>
+    resultsOf(simulate('lasting_attributes', seed, restart)).join(),
+  );
+  expect(new Set(results)).toEqual(new Set(['1,2,3,done', '1,2,No data available,done']));
+  expect(resultsOf(simulate('lasting_attributes'))[0]).toBe('No data available');
+});
+
+testNative('a failed sync is reported once to each description that was open, and to syncfs', async () => {
+  const lines = simulate('shared_errors', 1, (host) => {
+    host.setDisk!('n1', { fail: 1 });
+    host.schedule(1e9, () => host.setDisk!('n1', { fail: 0 }));
+  });
+  const error = 'Input/output error';
+  expect(resultsOf(lines)).toEqual(['0', error, '0', '0', '0', error, '0', error, '0', 'done']);
 });
 
 testNative('a full and failing disk gives ENOSPC and EIO', async () => {

@@ -5,7 +5,8 @@ import { createTestDisk } from './test-disk.js';
 
 /**
  * A model of the simulated disk that keeps whole copies instead of a journal: every state of the names since the last
- * sync, and every state of each file. A crash may leave any one state of the names, with any one state of each file.
+ * sync, and every state of each file. A crash may leave any one state of the names, and of each
+ * file the length of one state, with each sector from any state. A legacy disk leaves one state of the whole file.
  */
 interface ModelEntry {
   /** The possible contents after a crash, with the current contents last. A folder has only null. */
@@ -17,10 +18,10 @@ const PATHS = ['a', 'b', 'c', 'a/x', 'a/y', 'b/x', 'a/x/z'];
 const [STEPS, HANDLES, SECTOR] = [60, 3, 512];
 
 /** Makes random calls, valid or not, and crashes. Returns the first difference from the model, or undefined. */
-export function findModelMismatch(seed: number): string | undefined {
+export function findModelMismatch(seed: number, isLegacy = false): string | undefined {
   const random = randomSequence(keyedRandom(seed, 'disk model', 'test'));
   const below = (limit: number) => integerIn(random(), 0, limit - 1);
-  const { mount, crash, syncNow, read } = createTestDisk(seed);
+  const { mount, crash, syncNow, read } = createTestDisk(seed, { isLegacy });
   const root: ModelEntry = { states: [null] };
   let files = mount();
   let namings: Names[] = [new Map([['.', root]])];
@@ -66,7 +67,7 @@ export function findModelMismatch(seed: number): string | undefined {
       const data = String.fromCharCode(97 + below(26)).repeat(1 + below(6));
       const write = () => {
         for (let end = at + 1; end <= at + data.length; end++)
-          if (end === at + data.length || end >= text!.length || end % SECTOR === 0)
+          if (end === at + data.length || (isLegacy && end >= text!.length) || end % SECTOR === 0)
             handles[handle]!.states.push(
               text!.slice(0, at).padEnd(at, '\0') + data.slice(0, end - at) + text!.slice(end),
             );
@@ -93,12 +94,21 @@ export function findModelMismatch(seed: number): string | undefined {
     namings = namings.slice(namings.findLastIndex(differs) + 1);
   }
 
+  function mayRemain(states: readonly (string | null)[], text: string | null): boolean {
+    if (isLegacy || text === null) return states.includes(text);
+    const hasSector = (at: number) =>
+      states.some((state) => state?.padEnd(text.length, '\0').startsWith(text.slice(at, at + SECTOR), at));
+    const hasLength = text.length === SECTOR || states.some((state) => state?.length === text.length);
+    return hasLength && hasSector(0) && (text.length <= SECTOR || hasSector(SECTOR));
+  }
+
   function crashAndCompare(): boolean {
     crash();
     const found = Object.entries(read());
     const isPossible = namings.some(
       (naming) =>
-        naming.size === found.length + 1 && found.every(([path, text]) => naming.get(path)?.states.includes(text)),
+        naming.size === found.length + 1 &&
+        found.every(([path, text]) => mayRemain(naming.get(path)?.states ?? [], text)),
     );
     namings = [new Map(found.map(([path, text]) => [path, { states: [text] }])).set('.', root)];
     [files, handles] = [mount(), []];

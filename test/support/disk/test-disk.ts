@@ -1,11 +1,18 @@
-import { createSimulatedDisk, type FileSystem } from '../../../src/runtime/hosts/sim/disk.js';
+import { createSimulatedDisk, type DiskOptions, type FileSystem } from '../../../src/runtime/hosts/sim/disk.js';
 import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
 
 /** A simulated disk with its own event queue, for tests that call the file system directly. */
-export function createTestDisk(seed: number) {
+export function createTestDisk(seed: number, options: DiskOptions = {}) {
   const queue = createEventQueue();
   const events: Record<string, unknown>[] = [];
-  const disk = createSimulatedDisk('n1', seed, queue, (_, kind, fields) => events.push({ kind, ...fields }));
+  const disk = createSimulatedDisk(
+    'n1',
+    seed,
+    queue,
+    (_, kind, fields) => events.push({ kind, ...fields }),
+    undefined,
+    options,
+  );
   let incarnation = 0;
 
   /** Starts an incarnation that crashes instead of making more than `calls` calls. */
@@ -22,7 +29,7 @@ export function createTestDisk(seed: number) {
 
   function crash(): void {
     incarnation++;
-    disk.end('prefix');
+    disk.end('anything');
   }
 
   /** Syncs a handle and waits. Returns false if the sync failed or the incarnation has ended. */

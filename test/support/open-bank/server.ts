@@ -52,7 +52,8 @@ const JOURNAL_PAGE = 40;
 /** Restores the replica from the disk, and returns a function that applies a transfer and writes it. */
 export function recoverBankReplica({ disk }: NodeContext, replica: BankReplica): (record: BankRecord) => void {
   const text = Buffer.from(disk.contents()).toString();
-  const complete = text.slice(0, text.lastIndexOf('\n') + 1);
+  const [intact] = text.split('\0');
+  const complete = text.slice(0, intact!.lastIndexOf('\n') + 1);
   if (complete.length < text.length) disk.truncate(complete.length);
   for (const line of complete.split('\n').slice(0, -1)) replica.apply(JSON.parse(line));
   return (record) => {

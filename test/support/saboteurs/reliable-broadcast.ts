@@ -68,7 +68,8 @@ export function createReliableBroadcast<Value>(node: NodeContext, { isLazy, deli
 function openLog<Entry>(disk: Disk, onDurable: (entry: Entry) => void) {
   const recovered: Entry[] = [];
   const lines: string[] = [];
-  for (const line of Buffer.from(disk.contents()).toString().split('\n').slice(0, -1)) {
+  const [intact] = Buffer.from(disk.contents()).toString().split('\0');
+  for (const line of intact!.split('\n').slice(0, -1)) {
     recovered.push(JSON.parse(line));
     lines.push(`${line}\n`);
   }

@@ -61,6 +61,7 @@ export function createMemberSupervisor(
   let isWatching = false;
   let hasExit = false;
   let hasReviewed = false;
+  let hasHadFault = false;
   /** When a fault last began or ended. */
   let changedAt = 0;
 
@@ -120,7 +121,8 @@ export function createMemberSupervisor(
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
   const isRealTime = run.host.kind !== 'sim';
-  const alwaysAsks = isRealTime || predatesRevision(run.scenario, 4);
+  const isLegacy = predatesRevision(run.scenario, 4);
+  const alwaysAsks = isRealTime || isLegacy;
   const readEvents = createMemberEventReader({
     earliestOf: timing.earliestOf,
     ...(isRealTime && { order: createEventOrder(run.header) }),
@@ -171,10 +173,16 @@ export function createMemberSupervisor(
   function startServers(needsLeader: boolean, then: () => void): void {
     states.startAll();
     keepReadingEvents();
+    awaitService(needsLeader, then);
+  }
+
+  function awaitService(needsLeader: boolean, then: () => void): void {
     readiness.waitForStart(needsLeader, (problem) => {
+      // The wait for the recovery from a fault during the first start has the verdict.
+      if (problem !== undefined && faults.isDisturbed()) return awaitService(needsLeader, then);
       if (problem !== undefined)
         return run.abort(`the cluster did not become ready ${problem}\n${host.explainNoService()}`);
-      host.finishStartup();
+      host.finishStartup(isLegacy);
       whenApplied(() => {
         hasStarted = true;
         for (const [member, executables] of Object.entries(host.executables()))
@@ -185,16 +193,19 @@ export function createMemberSupervisor(
   }
 
   function exited(member: string, why: string): void {
-    if (!hasStarted) return run.abort(`the member ${member} exited with ${why}${host.explainEarlyExit?.(why) ?? ''}`);
+    if (!hasStarted && !hasHadFault)
+      return run.abort(`the member ${member} exited with ${why}${host.explainEarlyExit?.(why) ?? ''}`);
     pollEvents();
     hasExit = true;
     states.exited(member);
     run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) });
+    if (!hasStarted) after(0, () => run.advanceTo('stopping'));
   }
 
   /** The injector applies a fault's actions after this call, so the wait for them begins a moment later. */
   function whenChanged(then: () => void): void {
     changedAt = now();
+    hasHadFault = true;
     after(0, () => {
       pollEvents();
       for (const leader of leaders) leader.report();
@@ -220,6 +231,7 @@ export function createMemberSupervisor(
           pollEvents();
           if (isWatching) for (const leader of leaders) leader.report();
         },
+        diskFailed: (error) => run.record({ v: 'run', k: 'member-disk-error', body: JSON.stringify(error) }),
         wentDown: (loss) => run.record({ v: 'run', k: 'member-loss', body: JSON.stringify(loss) }),
       });
       if (host.pollAdapters !== undefined) keepPolling();
@@ -244,6 +256,7 @@ export function createMemberSupervisor(
       pollEvents();
       const gaps = hasReviewed || !hasStarted ? undefined : host.findOutputGaps();
       hasReviewed = true;
+      if (isLegacy) delete gaps?.repeatedErrors;
       if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
         run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
       pollAdapters();

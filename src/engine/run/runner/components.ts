@@ -101,10 +101,13 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     record,
     onAllReady: events.onAllReady,
     onStartFailure(node, why) {
-      if (run.phase() === 'starting') return run.abort(`${node} ${why}`);
+      if (run.phase() === 'starting' && supervisor.incarnationOf(node) <= 1) return run.abort(`${node} ${why}`);
       // After a failed restart, the remaining nodes still have final balances to check.
       components.detector?.died(node);
       events.onSilent(node, why);
+      // A fault has interrupted its first start, so the workload would never begin.
+      if (run.phase() === 'starting')
+        schedule(now(), () => isPhaseBefore(run.phase(), 'stopping') && run.advanceTo('stopping'));
     },
     onLaunchFailure: run.abort,
     onAllExited: events.onAllExited,

@@ -65,6 +65,10 @@ export function resolveTrigger(
     document.report({ path, message: 'the fault has no trigger', expected });
     return undefined;
   }
+  if ((entry.when as RawMap).startup === true && entry.for === undefined) {
+    const message = 'a fault during the first start needs a duration, because the workload may wait for its end';
+    document.report({ path: [...path, 'when'], key: true, message, expected: '"for: DURATION" next to "when"' });
+  }
   return { when: resolveCondition(document, names, entry.when as RawMap, [...path, 'when']) };
 }
 
@@ -77,9 +81,23 @@ function resolveCondition(
   const timeAt = (key: 'after' | 'since') =>
     when[key] !== undefined && { [key]: resolveDuration(document, [...path, key], when[key]) };
   const times = { ...timeAt('after'), ...timeAt('since') };
+  if (when.startup === true) checkStartupTrigger(document, when, path);
   if (when.disk === undefined) return { ...resolveTriggerPattern(document, names, when, path), ...times };
   rejectKeys(document, when, path, 'disk', ['event', 'message', 'from', 'to']);
-  return { disk: when.disk as DiskCall, ...resolveNodeAndNth(document, names, when, path), ...times };
+  return {
+    disk: when.disk as DiskCall,
+    ...(when.startup === true && { startup: true }),
+    ...resolveNodeAndNth(document, names, when, path),
+    ...times,
+  };
+}
+
+function checkStartupTrigger(document: ScenarioDocument, when: RawMap, path: FieldPath): void {
+  const report = (message: string, expected: string) =>
+    document.report({ path: [...path, 'startup'], key: true, message, expected });
+  if (path[0] === 'steps') report('the steps begin after the first start', 'this fault under "faults"');
+  else if (when.disk === undefined) report('"startup" selects disk calls', 'a call next to it, such as disk: write');
+  else if (when.since !== undefined) report('"startup" and "since" cannot be combined', 'one of the two');
 }
 
 /** Resolves a pattern that matches messages or local events, as in an `until` step. */

@@ -18,6 +18,11 @@ const conditionKeys: Record<string, GrammarSchema> = {
     description:
       'Triggers just after a node makes this call to its simulated disk. A sync has then begun, but not finished.',
   },
+  startup: {
+    type: 'boolean',
+    description:
+      'With "disk": matches the calls of the first start, before the workload begins. Default: only later calls.',
+  },
   after: { ...schemaRef('duration'), description: 'Starts the fault this long after the match. Default: at once.' },
   since: {
     ...schemaRef('duration'),

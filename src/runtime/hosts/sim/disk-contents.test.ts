@@ -1,5 +1,5 @@
 import { integerIn, keyedRandom, randomSequence } from '../../node-api/random.js';
-import { createDiskContents } from './disk-contents.js';
+import { countWriteCalls, createDiskContents } from './disk-contents.js';
 
 test('paged contents agree with two plain buffers', () => {
   const random = randomSequence(keyedRandom(1, 'test', ''));
@@ -18,11 +18,11 @@ test('paged contents agree with two plain buffers', () => {
       contents.truncate(cached.length);
     },
     () => {
-      contents.markSynced(contents.unsynced.length);
+      contents.markSynced(contents.beginSync());
       stored = cached;
     },
     () => {
-      contents.rollBack(0, 0);
+      contents.rollBack([]);
       cached = stored;
     },
   ];
@@ -35,9 +35,28 @@ test('paged contents agree with two plain buffers', () => {
 test('a write after a failed sync saves the rest of its page, but not the page before', () => {
   const contents = createDiskContents();
   contents.write(4094, Uint8Array.of(1, 2, 3, 4));
-  contents.markSyncFailed(1, true);
+  contents.markSyncFailed(contents.beginSync(), true);
   contents.write(4098, Uint8Array.of(5));
-  contents.markSynced(1);
-  contents.rollBack(0, 0);
+  contents.markSynced(contents.beginSync());
+  contents.rollBack([]);
   expect([...contents.copy().subarray(4094)]).toEqual([0, 0, 3, 4, 5]);
+});
+
+test('repeated writes to one page take bounded memory, and merging them changes nothing that a sync stores', () => {
+  const contents = createDiskContents();
+  contents.write(0, new Uint8Array(6000).fill(9));
+  const position = contents.beginSync();
+  let longest = 0;
+  for (let i = 0; i < 30_000; i++) {
+    if (i % 1000 === 999) contents.truncate(5000);
+    contents.write(8192 + (i % 3000), Uint8Array.of(i));
+    contents.mergeWrites();
+    longest = Math.max(longest, contents.unsynced.length);
+  }
+  expect(longest).toBeLessThan(10_000);
+  const expected = Buffer.from(contents.copy());
+  expect(countWriteCalls(contents.markSynced(position))).toBe(1);
+  expect(countWriteCalls(contents.markSynced(contents.beginSync()))).toBe(30_030);
+  contents.rollBack([]);
+  expect(expected.equals(contents.copy())).toBe(true);
 });

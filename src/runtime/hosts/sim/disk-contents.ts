@@ -4,16 +4,21 @@ import {
   type FileExtent,
   flipImageBit,
   listExtents,
+  pageNumberOf,
+  readPage,
   resizeImage,
   writeImage,
 } from './disk-image.js';
 
 /** A change to a file's contents that a crash may still undo. */
-export type UnsyncedWrite =
-  /** `was` is the length of the file before the write. */
-  | { kind: 'write'; at: number; bytes: Uint8Array; was: number }
-  | { kind: 'truncate'; length: number; was: number }
-  | { kind: 'replace'; bytes: Uint8Array };
+export type UnsyncedWrite = {
+  /** The length of the file before the change. */
+  was: number;
+  /** How many of the program's calls it stands for, if it is the result of `mergeWrites`. */
+  calls?: number;
+} & (({ kind: 'write' } & FileExtent) | { kind: 'truncate'; length: number } | { kind: 'replace'; bytes: Uint8Array });
+
+export type DataWrite = Extract<UnsyncedWrite, { kind: 'write' }>;
 
 /** The contents of a simulated file: what the page cache holds, what the disk holds, and the writes in between. */
 export interface DiskContents {
@@ -30,96 +35,129 @@ export interface DiskContents {
   replace(bytes: Uint8Array): void;
   /** Writes that are not durable yet, oldest first. */
   readonly unsynced: readonly UnsyncedWrite[];
-  /** Makes the first `count` unsynced writes durable. */
-  markSynced(count: number): void;
+  /** Replaces the writes since the last `beginSync` by one for each page, whenever the memory that they take has doubled. */
+  mergeWrites(): void;
+  /** Returns the position after the writes so far, which the sync covers. */
+  beginSync(): number;
+  /** Whether a sync has ever begun. */
+  isEverSynced(): boolean;
+  /** Makes the writes before a position durable, and returns those that were not. */
+  markSynced(position: number): UnsyncedWrite[];
   /**
-   * Handles a failed sync of the first `count` unsynced writes, and returns the number of bytes lost. As on Linux, their
-   * pages are marked clean: no later sync writes them, and only a crash reveals the loss. Truncations and replacements
-   * survive, because they are in the file system's journal. With `writesWholePages`, a later write to one of those pages
-   * makes all of it durable again, as Linux does.
+   * Handles a failed sync of the writes before a position, and returns them. As on Linux, their pages are marked clean: no
+   * later sync writes them, and only a crash reveals the loss. Truncations and replacements survive, because they are in
+   * the file system's journal. With `writesWholePages`, a later write to one of those pages makes all of it durable again.
+   * Without, the page behaves as if Linux had evicted it before that write.
    */
-  markSyncFailed(count: number, writesWholePages?: boolean): number;
-  /**
-   * Undoes the unsynced writes except the first `whole` writes and `part` bytes of the next. Returns the bytes lost.
-   */
-  rollBack(whole: number, part: number): number;
+  markSyncFailed(position: number, writesWholePages?: boolean): UnsyncedWrite[];
+  /** Returns the pages in a range that a failed sync has left only in the cache. The caller must write them again. */
+  takeStrandedPages(start: number, end: number): FileExtent[];
+  /** Stores `survivors` in place of the unsynced writes, and empties the cache. */
+  rollBack(survivors: readonly UnsyncedWrite[]): void;
   /** Flips the bit at the given offset from the start of the file. */
   flip(bit: number): void;
 }
 
-/** A disk overwrites a sector of this many bytes atomically. */
-export const SECTOR_SIZE = 512;
-
-/**
- * Lists the sizes of the parts that a crash may leave of a write, as a count and a lookup. Overwritten data tears only
- * between sectors. Appended data tears anywhere, because the file's new length is stored separately from it.
- */
-export function tearPointsOf(write: UnsyncedWrite | undefined): { count: number; nth(index: number): number } {
-  if (write?.kind !== 'write') return { count: 0, nth: () => 0 };
-  const overwritten = Math.min(Math.max(write.was - write.at, 1), write.bytes.length);
-  const firstBoundary = SECTOR_SIZE - (write.at % SECTOR_SIZE);
-  const boundaries = Math.max(0, Math.ceil((overwritten - firstBoundary) / SECTOR_SIZE));
-  return {
-    count: boundaries + write.bytes.length - overwritten,
-    nth: (index) => (index < boundaries ? firstBoundary + index * SECTOR_SIZE : overwritten + index - boundaries),
-  };
-}
+/** Writes that take less memory are not merged, so that a crash can still fall between any two. */
+const MIN_MERGED_BYTES = 2 ** 21;
+/** About how much memory a write takes besides its data. */
+const WRITE_OVERHEAD_BYTES = 256;
 
 export function createDiskContents(): DiskContents {
   const unsynced: UnsyncedWrite[] = [];
   const cached: DiskImage = { length: 0, pages: new Map() };
   const stored: DiskImage = { length: 0, pages: new Map() };
-  /** What failed syncs have left only in the cache, split at the ends of pages. */
-  let stranded: DataWrite[] = [];
+  /** What failed syncs have left only in the cache, by page. */
+  const stranded = new Map<number, DataWrite[]>();
+  let savesStranded = false;
+  /** The position of the first unsynced write, and that at which the last sync began. */
+  let [firstPosition, syncPosition] = [0, -1];
+  /** How much more memory the writes may take before they are merged. */
+  let allowance = MIN_MERGED_BYTES;
 
   function store(write: UnsyncedWrite): void {
-    if (stranded.length > 0 && write.kind === 'write') {
-      const pages = new Set(splitAtPages(write).map(pageOf));
-      for (const part of stranded) if (pages.has(pageOf(part))) applyWrite(stored, cached, part);
-      stranded = stranded.filter((part) => !pages.has(pageOf(part)));
-    } else if (write.kind === 'truncate') {
-      const cut = (part: DataWrite) => ({ ...part, bytes: part.bytes.subarray(0, write.length - part.at) });
-      stranded = stranded.filter(({ at }) => at < write.length).map(cut);
-    }
+    if (stranded.size > 0 && write.kind === 'truncate') cutStranded(write.length);
+    if (stranded.size > 0 && write.kind === 'write' && savesStranded)
+      for (const { at } of splitWrite(write, DISK_PAGE_BYTES)) {
+        for (const part of stranded.get(pageNumberOf(at)) ?? []) applyWrite(stored, cached, part);
+        stranded.delete(pageNumberOf(at));
+      }
     applyWrite(stored, cached, write);
+  }
+
+  function strand(write: DataWrite): void {
+    for (const part of splitWrite(write, DISK_PAGE_BYTES)) {
+      const others = stranded.get(pageNumberOf(part.at)) ?? [];
+      const visible = others.filter((other) => other.at < part.at || endOfWrite(other) > endOfWrite(part));
+      stranded.set(pageNumberOf(part.at), [...visible, part]);
+    }
+  }
+
+  function cutStranded(length: number): void {
+    for (const [page, parts] of stranded)
+      stranded.set(
+        page,
+        parts.flatMap((part) => (part.at < length ? cutWrite(part, length) : [])),
+      );
   }
 
   function change(write: UnsyncedWrite): void {
     applyWrite(cached, stored, write);
     unsynced.push(write);
+    allowance -= memoryOf(write);
+  }
+
+  function takeBefore(position: number): UnsyncedWrite[] {
+    const taken = unsynced.splice(0, position - firstPosition);
+    firstPosition += taken.length;
+    return taken;
   }
 
   return {
     unsynced,
     length: () => cached.length,
     storedBytes: () => cached.pages.size * DISK_PAGE_BYTES,
-    copy() {
-      const whole = new Uint8Array(cached.length);
-      for (const { at, bytes } of listExtents(cached)) whole.set(bytes, at);
-      return whole;
-    },
+    copy: () => copyImage(cached),
     extents: () => listExtents(cached),
     write: (at, bytes) => change({ kind: 'write', at, bytes: new Uint8Array(bytes), was: cached.length }),
     truncate: (length) => change({ kind: 'truncate', length, was: cached.length }),
-    replace: (bytes) => change({ kind: 'replace', bytes: new Uint8Array(bytes) }),
-    markSynced(count) {
-      for (const write of unsynced.splice(0, count)) store(write);
-    },
-    markSyncFailed(count, writesWholePages) {
-      const failed = unsynced.splice(0, count);
-      for (const write of failed) {
-        if (write.kind !== 'write') store(write);
-        else if (writesWholePages) stranded = stranded.concat(splitAtPages(write));
+    replace: (bytes) => change({ kind: 'replace', bytes: new Uint8Array(bytes), was: cached.length }),
+    mergeWrites() {
+      if (allowance >= 0) return;
+      allowance = MIN_MERGED_BYTES;
+      const writes = unsynced.splice(Math.max(0, syncPosition - firstPosition));
+      for (const write of writes.length > 1 ? mergeIntoPages(writes, cached) : writes) {
+        unsynced.push(write);
+        allowance += memoryOf(write);
       }
-      return countBytes(failed);
     },
-    rollBack(whole, part) {
-      for (const write of unsynced.splice(0, whole)) store(write);
-      const lost = unsynced.splice(0);
-      if (part > 0 && lost[0]?.kind === 'write') store({ ...lost[0], bytes: lost[0].bytes.subarray(0, part) });
-      stranded = [];
+    beginSync() {
+      allowance = MIN_MERGED_BYTES;
+      syncPosition = firstPosition + unsynced.length;
+      return syncPosition;
+    },
+    isEverSynced: () => syncPosition >= 0,
+    markSynced(position) {
+      const writes = takeBefore(position);
+      for (const write of writes) store(write);
+      return writes;
+    },
+    markSyncFailed(position, writesWholePages = false) {
+      savesStranded = writesWholePages;
+      const writes = takeBefore(position);
+      for (const write of writes) (write.kind === 'write' ? strand : store)(write as DataWrite);
+      return writes;
+    },
+    takeStrandedPages(start, end) {
+      const pages = [...stranded.keys()].filter((page) => page >= pageNumberOf(start) && page * DISK_PAGE_BYTES < end);
+      for (const page of pages) stranded.delete(page);
+      return pages.flatMap((page) => readPage(cached, page) ?? []);
+    },
+    rollBack(survivors) {
+      for (const write of survivors) store(write);
+      takeBefore(Number.POSITIVE_INFINITY);
+      stranded.clear();
       Object.assign(cached, { length: stored.length, pages: new Map(stored.pages) });
-      return countBytes(lost) - part;
     },
     flip(bit) {
       flipImageBit(cached, stored, bit);
@@ -128,21 +166,60 @@ export function createDiskContents(): DiskContents {
   };
 }
 
-type DataWrite = Extract<UnsyncedWrite, { kind: 'write' }>;
+export const endOfWrite = ({ at, bytes }: DataWrite) => at + bytes.length;
 
-const pageOf = ({ at }: DataWrite) => Math.floor(at / DISK_PAGE_BYTES);
+/** Returns the part of a write before an offset in the file. */
+export function cutWrite(write: DataWrite, end: number): DataWrite {
+  return { ...write, bytes: write.bytes.subarray(0, Math.max(0, end - write.at)) };
+}
 
-function splitAtPages(write: DataWrite): DataWrite[] {
+/** Splits a write where its offset in the file is a multiple of `size`. */
+export function splitWrite(write: DataWrite, size: number): DataWrite[] {
   const parts: DataWrite[] = [];
   for (let done = 0; done < write.bytes.length; done += parts.at(-1)!.bytes.length) {
     const at = write.at + done;
-    parts.push({ ...write, at, bytes: write.bytes.subarray(done, done + DISK_PAGE_BYTES - (at % DISK_PAGE_BYTES)) });
+    parts.push({ ...write, at, bytes: write.bytes.subarray(done, done + size - (at % size)) });
   }
   return parts;
 }
 
-function countBytes(writes: readonly UnsyncedWrite[]): number {
+export function countWriteCalls(writes: readonly UnsyncedWrite[]): number {
+  return writes.reduce((sum, { calls = 1 }) => sum + calls, 0);
+}
+
+export function countWrittenBytes(writes: readonly UnsyncedWrite[]): number {
   return writes.reduce((sum, write) => sum + (write.kind === 'write' ? write.bytes.length : 0), 0);
+}
+
+function memoryOf(write: UnsyncedWrite): number {
+  return WRITE_OVERHEAD_BYTES + (write.kind === 'truncate' ? 0 : write.bytes.length);
+}
+
+function copyImage(image: DiskImage): Uint8Array {
+  const whole = new Uint8Array(image.length);
+  for (const { at, bytes } of listExtents(image)) whole.set(bytes, at);
+  return whole;
+}
+
+/** Returns changes with the same effect as `writes`, whose result is `image`. They write each page at most once. */
+function mergeIntoPages(writes: readonly UnsyncedWrite[], image: DiskImage): UnsyncedWrite[] {
+  const [{ was }, calls] = [writes[0]!, countWriteCalls(writes)];
+  if (writes.some(({ kind }) => kind === 'replace')) return [{ kind: 'replace', bytes: copyImage(image), was, calls }];
+  const pages = new Set<number>();
+  let length = was;
+  for (const write of writes) {
+    if (write.kind === 'truncate') length = Math.min(length, write.length);
+    else if (write.kind === 'write')
+      for (let page = pageNumberOf(write.at); page * DISK_PAGE_BYTES < endOfWrite(write); page++) pages.add(page);
+  }
+  const merged: UnsyncedWrite[] = length < was ? [{ kind: 'truncate', length, was }] : [];
+  for (const { at, bytes } of [...pages].sort((a, b) => a - b).flatMap((page) => readPage(image, page) ?? [])) {
+    merged.push({ kind: 'write', at, bytes, was: length });
+    length = Math.max(length, at + bytes.length);
+  }
+  merged.push({ kind: 'truncate', length: image.length, was: length });
+  // A checker takes the calls for durable if a crash may have kept any of them.
+  return merged.map((write, index) => ({ ...write, calls: index === 0 ? calls : 0 }));
 }
 
 function applyWrite(image: DiskImage, twin: DiskImage, write: UnsyncedWrite): void {

@@ -1,12 +1,13 @@
 import { DEFAULT_TEAR_PROBABILITY, type DiskFaults } from '../../node-api/machine-faults.js';
-import { integerIn, type KeyedRandom } from '../../node-api/random.js';
-import { type DiskContents, tearPointsOf } from './disk-contents.js';
+import { integerIn, type KeyedRandom, randomSequence } from '../../node-api/random.js';
+import type { DiskContents } from './disk-contents.js';
+import { keepPrefix, listLegacyTearPoints, scatterWrites, type WriteLoss } from './disk-tearing.js';
 import type { DiskTree, Inode } from './disk-tree.js';
 
 /** Applies the models of DiskLoss to a disk. `crash` is the number of the crash, which keys its random choices. */
 export interface DiskDamage {
-  keepPrefix(crash: number): void;
-  dropAllWrites(): void;
+  loseAnything(crash: number): void;
+  loseData(crash: number): void;
   /** Every stored bit is equally likely to flip. */
   flipBits(crash: number): void;
 }
@@ -16,12 +17,13 @@ export type FileInode = Inode & { contents: DiskContents };
 interface DamagedDisk {
   tree: DiskTree;
   faults: Readonly<DiskFaults>;
+  isLegacy: boolean;
   allFiles(): FileInode[];
   randomFor(purpose: string, file?: FileInode): KeyedRandom;
   record(kind: string, fields: Record<string, unknown>, file?: FileInode): void;
 }
 
-export function createDiskDamage({ tree, faults, allFiles, randomFor, record }: DamagedDisk): DiskDamage {
+export function createDiskDamage({ tree, faults, isLegacy, allFiles, randomFor, record }: DamagedDisk): DiskDamage {
   function loseDirectoryChanges(crash: number): void {
     const unsynced = tree.countUnsynced();
     const kept = integerIn(randomFor('journal')(crash), 0, unsynced);
@@ -29,22 +31,26 @@ export function createDiskDamage({ tree, faults, allFiles, randomFor, record }: 
     if (kept < unsynced) record('undone', { changes: unsynced - kept });
   }
 
-  /** Keeps a random number of a file's unsynced writes whole, and possibly a part of the next one. */
-  function loseWrites(file: FileInode, crash: number): void {
-    const { unsynced } = file.contents;
+  function drawLoss(file: FileInode, crash: number): WriteLoss {
+    const { unsynced, length } = file.contents;
     const sample = (purpose: string) => randomFor(purpose, file)(crash);
-    const tear = sample('torn') < (faults.tear ?? DEFAULT_TEAR_PROBABILITY);
-    const whole = integerIn(
-      sample('kept'),
-      0,
-      unsynced.length - (tear && tearPointsOf(unsynced.at(-1)).count > 0 ? 1 : 0),
+    const keepWhole = (max: number) => integerIn(sample('kept'), 0, max);
+    const tears = unsynced.length > 0 && sample('torn') < (faults.tear ?? DEFAULT_TEAR_PROBABILITY);
+    if (!tears) return keepPrefix(unsynced, keepWhole(unsynced.length));
+    if (!isLegacy) return scatterWrites(unsynced, length(), randomSequence(randomFor(`pages ${crash}`, file)));
+    const whole = keepWhole(unsynced.length - (listLegacyTearPoints(unsynced.at(-1)).count > 0 ? 1 : 0));
+    const points = listLegacyTearPoints(unsynced[whole]);
+    return keepPrefix(
+      unsynced,
+      whole,
+      points.count > 0 ? points.nth(integerIn(sample('part'), 0, points.count - 1)) : 0,
     );
-    const [next, writes] = [unsynced[whole], unsynced.length - whole];
-    const points = tearPointsOf(next);
-    const part = tear && points.count > 0 ? points.nth(integerIn(sample('part'), 0, points.count - 1)) : 0;
-    const bytes = file.contents.rollBack(whole, part);
-    if (writes > 0) record('lost', { writes, bytes }, file);
-    if (part > 0 && next?.kind === 'write') record('torn', { at: next.at, bytes: part }, file);
+  }
+
+  function applyLoss(file: FileInode, { survivors, lost, torn }: WriteLoss): void {
+    file.contents.rollBack(survivors);
+    if (lost.writes + lost.bytes > 0) record('lost', lost, file);
+    if (torn !== undefined) record('torn', torn, file);
   }
 
   function flipBits(crash: number): void {
@@ -61,16 +67,15 @@ export function createDiskDamage({ tree, faults, allFiles, randomFor, record }: 
   }
 
   return {
-    keepPrefix(crash) {
+    loseAnything(crash) {
       loseDirectoryChanges(crash);
-      for (const file of allFiles()) loseWrites(file, crash);
+      for (const file of allFiles()) applyLoss(file, drawLoss(file, crash));
     },
-    dropAllWrites() {
+    loseData(crash) {
       tree.markSynced(Number.POSITIVE_INFINITY);
       for (const file of allFiles()) {
-        const writes = file.contents.unsynced.length;
-        const bytes = file.contents.rollBack(0, 0);
-        if (writes > 0) record('lost', { writes, bytes }, file);
+        const { unsynced, isEverSynced } = file.contents;
+        applyLoss(file, isEverSynced() && !isLegacy ? drawLoss(file, crash) : keepPrefix(unsynced, 0));
       }
     },
     flipBits,

@@ -1,22 +1,22 @@
 import { findModelMismatch } from '../../../../test/support/disk/disk-model.js';
 import { findLostSave, type SaveStyle } from '../../../../test/support/disk/save-by-rename.js';
 import { createTestDisk } from '../../../../test/support/disk/test-disk.js';
-import type { FileSystem } from './disk.js';
+import type { DiskLoss, DiskOptions, FileSystem } from './disk.js';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
 type Script = (files: FileSystem, sync: (path: string) => void) => void;
 
 /** Returns every state that a crash after the script leaves, as `path=text` for files and `path/` for folders. */
-function crashStatesAfter(script: Script): string[] {
+function crashStatesAfter(script: Script, options: DiskOptions = {}, loss: DiskLoss = 'anything'): string[] {
   const states = seeds(300).map((seed) => {
-    const { mount, crash, syncNow, read } = createTestDisk(seed);
+    const { disk, mount, syncNow, read } = createTestDisk(seed, options);
     const files = mount();
     script(files, (path) => {
       files.open(9, path);
       syncNow(files, 9);
     });
-    crash();
+    disk.end(loss);
     return Object.entries(read()).map(([path, text]) => (text === null ? `${path}/` : `${path}=${text}`));
   });
   return [...new Set(states.map((state) => state.join(' ')))].sort();
@@ -27,12 +27,56 @@ function put(files: FileSystem, path: string, text: string, at = 0): void {
   files.write(1, at, Buffer.from(text));
 }
 
-test('random calls and crashes agree with a model that keeps every state', () => {
-  expect(seeds(150).flatMap((seed) => findModelMismatch(seed) ?? [])).toEqual([]);
+test.each([false, true])(
+  'random calls and crashes agree with a model that keeps every state (legacy: %s)',
+  (isLegacy) => {
+    expect(seeds(150).flatMap((seed) => findModelMismatch(seed, isLegacy) ?? [])).toEqual([]);
+  },
+);
+
+test('a crash may lose a new file or its data, or leave zeros. Before revision 4, it cut the data anywhere', () => {
+  const script: Script = (files) => put(files, 'log', 'ab');
+  expect(crashStatesAfter(script)).toEqual(['', 'log=', 'log=\0\0', 'log=ab']);
+  expect(crashStatesAfter(script, { isLegacy: true })).toEqual(['', 'log=', 'log=a', 'log=ab']);
 });
 
-test('a crash may lose a new file, or any suffix of its data', () => {
-  expect(crashStatesAfter((files) => put(files, 'log', 'ab'))).toEqual(['', 'log=', 'log=a', 'log=ab']);
+test("a member's power loss keeps any subset of the pages of a file that it syncs, and nothing of another", () => {
+  const script: Script = (files, sync) => {
+    put(files, 'a', '.'.repeat(3 * 4096));
+    sync('a');
+    for (const page of [0, 1, 2]) put(files, 'a', `${page}`, page * 4096);
+    put(files, 'b', 'x');
+  };
+  const statesWith = (options: DiskOptions) =>
+    crashStatesAfter(script, options, 'data').map((state) => state.replaceAll('.', ''));
+  expect(statesWith({}).sort()).toEqual(['', '0', '01', '012', '02', '1', '12', '2'].map((pages) => `a=${pages} b=`));
+  expect(statesWith({ isLegacy: true })).toEqual(['a= b=']);
+});
+
+test('a sync of the whole disk covers an earlier incarnation, and only syncfs can fail', () => {
+  const { disk, queue, mount, crash, read } = createTestDisk(1, { keepsCache: true });
+  put(mount(), 'a', 'x');
+  disk.end('none');
+  disk.faults.fail = 1;
+  const [files, errors] = [mount(), [] as unknown[]];
+  for (const target of ['sync', 'syncfs'] as const) {
+    files.sync(target, (error) => errors.push(error));
+    while (queue.step());
+  }
+  crash();
+  expect([errors, read()]).toEqual([[undefined, expect.any(String)], { a: 'x' }]);
+});
+
+test('a failed sync is reported once to each handle that was open', () => {
+  const { disk, mount, syncNow } = createTestDisk(1);
+  const files = mount();
+  put(files, 'a', 'x');
+  files.open(2, 'a');
+  disk.faults.fail = 1;
+  expect(syncNow(files, 2)).toBe(false);
+  disk.faults.fail = 0;
+  files.open(3, 'a');
+  expect([3, 2, 1, 1].map((handle) => syncNow(files, handle))).toEqual([true, true, false, true]);
 });
 
 test('syncing a new file also makes its name and its new folders durable', () => {
@@ -50,14 +94,14 @@ test('files lose their unsynced writes independently', () => {
     put(files, 'b', '2');
     sync('.');
   });
-  expect(states).toEqual(['a= b=', 'a= b=2', 'a=1 b=', 'a=1 b=2']);
+  expect(states).toEqual(['', '\0', '1'].flatMap((a) => ['', '\0', '2'].map((b) => `a=${a} b=${b}`)).sort());
 });
 
 test.each<[string, string[], string[], string[]]>([
   ['both syncs', ['tmp'], ['.'], ['state=ab']],
   ['a sync of the file under its new name', [], ['state'], ['state=ab']],
   ['no sync of the folder', ['tmp'], [], ['state=ab', 'state=old tmp=ab']],
-  ['no sync of the file', [], ['.'], ['state=', 'state=a', 'state=ab']],
+  ['no sync of the file', [], ['.'], ['state=', 'state=\0\0', 'state=ab']],
 ])('replacing a file by a rename, with %s', (_, before, after, expected) => {
   const states = crashStatesAfter((files, sync) => {
     put(files, 'state', 'old');
@@ -98,7 +142,7 @@ test('an overwrite tears only between sectors', () => {
     sync('f');
     put(files, 'f', 'abcdef', 509);
   });
-  expect(states.map((state) => state.slice(-7))).toEqual(['.......', 'abc....', 'abcdef.']);
+  expect(states.map((state) => state.slice(-7))).toEqual(['.......', '...def.', 'abc....', 'abcdef.']);
 });
 
 test('a failed sync of an overwrite leaves the old data on disk, and keeps a rename pending', () => {

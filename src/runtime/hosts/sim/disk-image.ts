@@ -17,7 +17,7 @@ export interface FileExtent {
   bytes: Uint8Array;
 }
 
-const pageNumberOf = (offset: number) => Math.floor(offset / DISK_PAGE_BYTES);
+export const pageNumberOf = (offset: number) => Math.floor(offset / DISK_PAGE_BYTES);
 
 /** `twin` is the other copy of the file, which must not change. */
 export function writeImage(image: DiskImage, twin: DiskImage, at: number, bytes: Uint8Array): void {
@@ -55,6 +55,12 @@ export function listExtents({ length, pages }: DiskImage): FileExtent[] {
     if (page !== ZERO_PAGE) extents.push({ at, bytes: page.subarray(0, length - at) });
   }
   return extents.sort((a, b) => a.at - b.at);
+}
+
+/** Returns a copy of a page, or undefined if the file ends before it. */
+export function readPage({ length, pages }: DiskImage, number: number): FileExtent | undefined {
+  const at = number * DISK_PAGE_BYTES;
+  return at < length ? { at, bytes: (pages.get(number) ?? ZERO_PAGE).slice(0, length - at) } : undefined;
 }
 
 /** Returns a page that may be changed, after copying it if it was shared. */

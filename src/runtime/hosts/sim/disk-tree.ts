@@ -10,7 +10,9 @@ export interface Inode {
   readonly contents: DiskContents | undefined;
   /** Set only for a symbolic link. The disk never follows it. */
   readonly target?: string;
-  /** The journal position of the last change to this inode's name or, for a folder, to its entries. */
+  /** The extended attributes. A name has one character for each of its bytes. */
+  extendedAttributes?: Map<string, Uint8Array>;
+  /** The journal position of the last change to this inode's name or attributes or, for a folder, to its entries. */
   lastChange: number;
 }
 
@@ -21,8 +23,9 @@ export interface DiskEntry {
 }
 
 /**
- * The names on a simulated disk. As on ext4 and XFS, all directory changes go through one journal, so they are atomic
- * and become durable in order. A call that the same system call would reject throws an Error and changes nothing.
+ * The names on a simulated disk. As on ext4 and XFS, all changes to directories and extended attributes go through
+ * one journal, so they are atomic and become durable in order.
+ * A call that the same system call would reject throws an Error and changes nothing.
  */
 export interface DiskTree {
   find(path: string): Inode | undefined;
@@ -33,8 +36,12 @@ export interface DiskTree {
   symlink(path: string, target: string): Inode;
   rename(from: string, to: string): Inode;
   remove(path: string): Inode;
+  /** Sets an extended attribute, or without a value removes it. */
+  setAttribute(inode: Inode, name: string, value: Uint8Array | undefined): void;
   /** The number of changes that are not durable yet. */
   countUnsynced(): number;
+  /** The journal position of the last change. */
+  lastPosition(): number;
   /** Makes the changes up to a journal position durable, and returns how many of them were not durable yet. */
   markSynced(position: number): number;
   /** Undoes the unsynced changes except the first `kept`. */
@@ -46,6 +53,8 @@ interface DirectoryChange {
   inode: Inode;
   from?: string;
   to?: string;
+  /** Set for a change to an attribute, which changes no name. */
+  undo?(): void;
 }
 
 const ROOT = '.';
@@ -113,6 +122,7 @@ export function createDiskTree(): DiskTree {
         .filter(({ path }) => path !== ROOT)
         .sort((a, b) => (a.path < b.path ? -1 : 1)),
     countUnsynced: () => unsynced.length,
+    lastPosition: () => synced + unsynced.length,
     create(path, kind) {
       requireFree(path);
       const contents = kind === 'file' ? createDiskContents() : undefined;
@@ -148,9 +158,17 @@ export function createDiskTree(): DiskTree {
       requireNoEntries(inode, `remove ${path}`);
       return change({ inode, from: path });
     },
+    setAttribute(inode, name, value) {
+      const before = inode.extendedAttributes;
+      inode.extendedAttributes = new Map(before);
+      if (value === undefined) inode.extendedAttributes.delete(name);
+      else inode.extendedAttributes.set(name, new Uint8Array(value));
+      const undo = () => void Object.assign(inode, { extendedAttributes: before });
+      inode.lastChange = synced + unsynced.push({ inode, undo });
+    },
     rollBack(kept) {
       markSynced(synced + kept);
-      unsynced.length = 0;
+      for (const { undo } of unsynced.splice(0).reverse()) undo?.();
       cached = new Map(stored);
       for (const [path, inode] of cached) Object.assign(inode, { path, lastChange: 0 });
     },

@@ -22,7 +22,7 @@ function setup(faults: DiskFaults = {}, seed = 1) {
   };
   const crash = () => {
     incarnation++;
-    simulated.end('prefix');
+    simulated.end('anything');
   };
   const run = () => {
     while (queue.step());
@@ -32,7 +32,7 @@ function setup(faults: DiskFaults = {}, seed = 1) {
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
-test('a crash keeps all synced data and only a prefix of the unsynced data', () => {
+test('a crash keeps all synced data and of one sector a prefix of its writes, or zeros in their place', () => {
   const outcomes = new Set<string>();
   for (let seed = 0; seed < 200; seed++) {
     const { open, crash, run } = setup({}, seed);
@@ -45,7 +45,7 @@ test('a crash keeps all synced data and only a prefix of the unsynced data', () 
     crash();
     outcomes.add(text(open().contents()));
   }
-  expect([...outcomes].sort()).toEqual(['safe.', 'safe.a', 'safe.ab', 'safe.abc', 'safe.abcd']);
+  expect([...outcomes].sort()).toEqual(['safe.', 'safe.\0\0', 'safe.\0\0\0\0', 'safe.ab', 'safe.ab\0\0', 'safe.abcd']);
 });
 
 test('syncs take time, and waiting callers share one sync', () => {
@@ -146,7 +146,7 @@ test('a crash leaves the old or the new contents of a replacement, never a mixtu
     crash();
     seen.add(text(open().contents()));
   }
-  expect([...seen].sort()).toEqual(['new', 'newe', 'newer', 'old']);
+  expect([...seen].sort()).toEqual(['new', 'new\0\0', 'newer', 'old']);
 });
 
 test('a crash flips the configured number of bits', () => {
@@ -198,7 +198,7 @@ test('rolling back writes gives the same contents as never making them', () => {
       };
       const all = apply(writes);
       const whole = Math.min(keep, all.done);
-      all.contents.rollBack(whole, 0);
+      all.contents.rollBack(all.contents.unsynced.slice(0, whole));
       const effective = (): typeof writes => {
         for (let n = 0; n <= writes.length; n++)
           if (apply(writes.slice(0, n)).done === whole) return writes.slice(0, n);

@@ -1,25 +1,48 @@
 import type { Disk } from '../../node-api/disk.js';
 import type { DiskCall, DiskFaults } from '../../node-api/machine-faults.js';
 import { keyedRandom } from '../../node-api/random.js';
-import { createDiskContents } from './disk-contents.js';
+import { countWriteCalls, countWrittenBytes, createDiskContents } from './disk-contents.js';
 import { createDiskDamage, type FileInode } from './disk-damage.js';
-import { createDiskSyncs, type SyncCallback } from './disk-syncs.js';
+import { createDiskSyncs, SYNC_ERROR, type SyncCallback, type SyncTarget } from './disk-syncs.js';
 import { createDiskTree, type DiskEntry, type Inode } from './disk-tree.js';
 import type { EventQueue } from './event-queue.js';
 
 /**
- * What a disk loses when its machine's process ends. Synced changes always survive.
+ * The disk may do what Linux may do, and no more:
+ *
+ * - A sync makes a file's dirty pages and its metadata durable, whichever process changed them (fsync(2)). `sync` and
+ *   `syncfs` do that for every file (sync(2)). A store through a mapping makes a page dirty, whatever its bytes (msync(2)).
+ * - Until then, the kernel may write a dirty page at any time, and promises no order. Each page, or each sector of one, is
+ *   therefore left as it was at some moment since the last sync.
+ * - The length is metadata, which may reach the journal before the data (the kernel's admin-guide/ext4, under
+ *   `data=writeback` and `auto_da_alloc`). A file that grew may therefore end in zeros. It never shows another file's data.
+ * - A failed sync leaves its pages clean, and is reported once to each descriptor that was open (the kernel's
+ *   filesystems/vfs, "Handling errors during writeback", and EIO in fsync(2)). See `markSyncFailed`.
+ *
+ * This type says what a disk loses when its machine's process ends. Synced changes always survive.
  *
  * - `none`: every change survives. A node's changes become durable. A member's stay in the cache, where a later power
  *   loss finds them. This is an exit, the crash of a member, and that of a node whose system has `powerLoss: false`.
- * - `prefix`: a random prefix survives of each file's unsynced writes, and of the unsynced directory changes. The next
- *   write may be torn. This is every other crash of a node. specs/README.md states it for the authors of nodes.
- * - `all`: every unsynced write is lost, and all directory changes survive, as on the lossy disk of a real member. This is
- *   the power loss of a member. While `torn-write` is active, it becomes `prefix`.
+ * - `anything`: a random prefix of the unsynced directory changes survives. Each file keeps a random prefix of its unsynced
+ *   writes, or is torn: it keeps any subset of its pages or sectors. This is every other crash of a node. specs/README.md
+ *   states it for the authors of nodes.
+ * - `data`: the same for files, but all directory changes survive, as on the lossy disk of a real member. A file that was
+ *   never synced loses all its writes, so that a missing sync shows on every seed. This is the power loss of a member.
+ *   While `torn-write` is active, it becomes `anything`.
  *
- * While `bit-flip` is active, a crash also flips bits of what survives. A failed sync loses data at once: see `markSyncFailed`.
+ * While `bit-flip` is active, a crash also flips bits of what survives.
  */
-export type DiskLoss = 'none' | 'prefix' | 'all';
+export type DiskLoss = 'none' | 'anything' | 'data';
+
+export interface DiskOptions {
+  /** True for a member's disk. See SimulatorOptions.keepsCache. */
+  keepsCache?: boolean | undefined;
+  /**
+   * For runs from before revision 4: writes survive in order, appended data tears at any byte, a member's power loss drops
+   * all writes, and only the caller of a failed sync learns of it.
+   */
+  isLegacy?: boolean | undefined;
+}
 
 /** The simulated disk of a node or a member, which persists across its incarnations. */
 export interface SimulatedDisk {
@@ -32,10 +55,15 @@ export interface SimulatedDisk {
   open(incarnation: number, allowCall: () => boolean, runCallback: (action: () => void) => void): Disk;
   /** Returns all names, each folder before its entries. */
   listing(): DiskEntry[];
+  listExtendedAttributes(): { path: string; name: string; value: Uint8Array }[];
   /** The attributes of each path. The disk only keeps these between incarnations. */
   readonly attributes: Map<string, FileAttributes>;
   /** The current faults. The caller may modify them. */
   readonly faults: DiskFaults;
+  /** See DiskOptions. */
+  readonly isLegacy: boolean;
+  /** Whether a sync has ever failed. */
+  hasFailedSync(): boolean;
   /** Predicts the latency, in ns, and the outcome of the sync after the next `skipped`, given the current faults. */
   predictSync(skipped: number): { latency: number; fails: boolean };
   /** Ends an incarnation. `how` is `exit` if the process ended by itself or on request, which corrupts nothing. */
@@ -59,7 +87,11 @@ export interface FileSystem {
   /** Binds a handle to a file or folder. Creates a file if the path does not exist. */
   open(handle: number, path: string): void;
   write(handle: number, offset: number, bytes: Uint8Array): void;
+  /** Notes that the program may have stored to a range of a mapping without changing its bytes. */
+  markDirty(handle: number, start: number, end: number): void;
   truncate(handle: number, length: number): void;
+  /** Sets an extended attribute, or without a value removes it. */
+  setAttribute(handle: number, name: string, value: Uint8Array | undefined): void;
   rename(from: string, to: string): void;
   /** Gives the file at `from` the further name `to`. */
   link(from: string, to: string): void;
@@ -69,8 +101,8 @@ export interface FileSystem {
   mkdir(path: string): void;
   /** Records that a call has failed because the disk is full. */
   reportNoSpace(): void;
-  /** Makes a file's contents and name, or a folder's entries and name, durable. `error` is set if the sync failed. */
-  sync(handle: number, done: (error?: string) => void): void;
+  /** Makes a file's contents and name, a folder's entries and name, or everything durable. `error` is set if that failed. */
+  sync(handle: number | Exclude<SyncTarget, Inode>, done: (error?: string) => void): void;
 }
 
 export type DiskEventRecorder = (incarnation: number, kind: string, fields: Record<string, unknown>) => void;
@@ -86,8 +118,7 @@ export function createSimulatedDisk(
   recordEvent: DiskEventRecorder,
   /** Called at the end of each call, when a crash would find the disk in a consistent state. A sync has then only begun. */
   afterCall: (call: DiskCall) => void = () => {},
-  /** True for a member's disk. See SimulatorOptions.keepsCache. */
-  keepsCache = false,
+  { keepsCache = false, isLegacy = false }: DiskOptions = {},
 ): SimulatedDisk {
   const tree = createDiskTree();
   const unnamed: FileInode = { number: 0, path: '', contents: createDiskContents(), lastChange: 0 };
@@ -95,6 +126,8 @@ export function createSimulatedDisk(
   const randomFor = (purpose: string, inode: Inode = unnamed) =>
     keyedRandom(seed, `disk ${purpose}`, inode === unnamed ? node : `${node} ${inode.number}`);
   const syncs = createDiskSyncs(queue, { faults, randomFor, beginSync });
+  /** How many syncs of each target have failed. */
+  const failures = new Map<SyncTarget, number>();
   let incarnation = 0;
   let crashes = 0;
 
@@ -102,6 +135,7 @@ export function createSimulatedDisk(
   const damage = createDiskDamage({
     tree,
     faults,
+    isLegacy,
     allFiles,
     randomFor,
     record: (kind, fields, file = unnamed) => record(kind, file, fields),
@@ -114,28 +148,47 @@ export function createSimulatedDisk(
   function write(file: FileInode, at: number, bytes: Uint8Array): void {
     record(at < file.contents.length() ? 'overwrite' : 'append', file, { at, bytes: bytes.length });
     file.contents.write(at, bytes);
-    afterCall('write');
+    finishChange(file, 'write');
   }
 
   function truncate(file: FileInode, length: number): void {
     record('truncate', file, { at: length, bytes: Math.max(0, file.contents.length() - length) });
     file.contents.truncate(length);
-    afterCall('truncate');
+    finishChange(file, 'truncate');
   }
 
-  function sync(inode: Inode, done: SyncCallback): void {
-    syncs.request(inode, done);
+  function finishChange({ contents }: FileInode, call: DiskCall): void {
+    if (!isLegacy) contents.mergeWrites();
+    afterCall(call);
+  }
+
+  function sync(target: SyncTarget, done: SyncCallback): void {
+    syncs.request(target, done);
     afterCall('sync');
   }
 
   /** A sync covers only the changes that were made before it started. */
-  function beginSync(inode: Inode): (hasFailed: boolean) => void {
-    const { contents, lastChange } = inode;
-    const writes = contents?.unsynced.length ?? 0;
+  function beginSync(target: SyncTarget): (hasFailed: boolean) => void {
+    const finishes = typeof target === 'string' ? beginSyncOfDisk() : [beginSyncOf(target, target.lastChange)];
     return (hasFailed) => {
-      if (hasFailed)
-        return record('failed', inode, { writes, lost: contents?.markSyncFailed(writes, keepsCache) ?? 0 });
-      contents?.markSynced(writes);
+      if (hasFailed) failures.set(target, (failures.get(target) ?? 0) + 1);
+      for (const finish of finishes) finish(hasFailed);
+    };
+  }
+
+  function beginSyncOfDisk(): ((hasFailed: boolean) => void)[] {
+    const dirty = allFiles().filter(({ contents }) => contents.unsynced.length > 0);
+    return [...dirty.map((file) => beginSyncOf(file, 0)), beginSyncOf(tree.find('.')!, tree.lastPosition())];
+  }
+
+  function beginSyncOf(inode: Inode, lastChange: number): (hasFailed: boolean) => void {
+    const { contents } = inode;
+    const position = contents?.beginSync() ?? 0;
+    return (hasFailed) => {
+      const covered =
+        (hasFailed ? contents?.markSyncFailed(position, keepsCache) : contents?.markSynced(position)) ?? [];
+      const writes = countWriteCalls(covered);
+      if (hasFailed) return record('failed', inode, { writes, lost: countWrittenBytes(covered) });
       const changes = tree.markSynced(lastChange);
       record('sync', inode, changes > 0 ? { writes, changes } : { writes });
     };
@@ -143,16 +196,17 @@ export function createSimulatedDisk(
 
   function writeBack(): void {
     tree.markSynced(Number.POSITIVE_INFINITY);
-    for (const { contents } of allFiles()) contents.markSynced(contents.unsynced.length);
+    for (const { contents } of allFiles()) contents.markSynced(Number.POSITIVE_INFINITY);
   }
 
   function end(loss: DiskLoss, how: 'crash' | 'exit' = 'crash'): void {
-    const isTorn = loss === 'prefix' || (loss === 'all' && faults.tear === 1);
+    const losesAnything = loss === 'anything' || (loss === 'data' && faults.tear === 1);
+    const isRandom = losesAnything || (loss === 'data' && !isLegacy);
     const isCorrupted = how === 'crash' && Boolean(faults.flip);
     // The count keys the random choices, so recorded runs depend on which ends advance it.
-    if (isTorn || isCorrupted || (how === 'crash' && !keepsCache)) crashes++;
-    if (isTorn) damage.keepPrefix(crashes);
-    else if (loss === 'all') damage.dropAllWrites();
+    if (isRandom || isCorrupted || (how === 'crash' && !keepsCache)) crashes++;
+    if (losesAnything) damage.loseAnything(crashes);
+    else if (loss === 'data') damage.loseData(crashes);
     else if (isCorrupted || !keepsCache) writeBack();
     if (isCorrupted) damage.flipBits(crashes);
     syncs.abandon();
@@ -161,9 +215,13 @@ export function createSimulatedDisk(
 
   return {
     faults,
+    isLegacy,
+    hasFailedSync: () => failures.size > 0,
     mount(number, allowCall, runCallback) {
       incarnation = number;
       const handles = new Map<number, Inode>();
+      /** For each handle: how many failed syncs of its file came before its opening or its last sync. */
+      const knownFailures = new Map<number, number>();
       const inodeOf = (handle: number): Inode => {
         const inode = handles.get(handle);
         if (inode === undefined) throw new Error(`the file handle ${handle} was never opened`);
@@ -174,14 +232,33 @@ export function createSimulatedDisk(
         record(kind === 'file' ? 'create' : 'mkdir', inode);
         return inode;
       };
+      /** Returns whether a sync of the file has failed since the last call for this handle. */
+      const takeFailure = (handle: number, inode: Inode): boolean => {
+        if (isLegacy || handles.get(handle) !== inode) return false;
+        const [known, count] = [knownFailures.get(handle) ?? 0, failures.get(inode) ?? 0];
+        knownFailures.set(handle, count);
+        return count > known;
+      };
       return {
         open(handle, path) {
           const inode = tree.find(path) ?? (allowCall() ? create(path, 'file') : undefined);
-          if (inode !== undefined) handles.set(handle, inode);
+          if (inode === undefined) return;
+          handles.set(handle, inode);
+          takeFailure(handle, inode);
         },
         write(handle, offset, bytes) {
           if (bytes.length > 0 && allowCall())
             write(requireWritable(inodeOf(handle), offset, bytes.length), offset, bytes);
+        },
+        markDirty(handle, start, end) {
+          const file = requireWritable(inodeOf(handle), 0, 0);
+          for (const { at, bytes } of file.contents.takeStrandedPages(start, end))
+            if (allowCall()) write(file, at, bytes);
+        },
+        setAttribute(handle, name, value) {
+          if (!allowCall()) return;
+          tree.setAttribute(inodeOf(handle), name, value);
+          record('attribute', inodeOf(handle), { name });
         },
         truncate(handle, length) {
           const isUnchanged = handles.get(handle)?.contents?.length() === length;
@@ -211,7 +288,13 @@ export function createSimulatedDisk(
         },
         reportNoSpace: () => recordEvent(incarnation, 'nospace', {}),
         sync(handle, done) {
-          if (allowCall()) sync(inodeOf(handle), (error) => runCallback(() => done(error)));
+          if (!allowCall()) return;
+          if (typeof handle === 'string') return sync(handle, (error) => runCallback(() => done(error)));
+          const inode = inodeOf(handle);
+          sync(inode, (error) => {
+            const result = takeFailure(handle, inode) ? SYNC_ERROR : error;
+            runCallback(() => done(result));
+          });
         },
       };
     },
@@ -230,7 +313,7 @@ export function createSimulatedDisk(
           if (!allowCall()) return;
           record('replace', unnamed, { was: contents.length(), bytes: bytes.length });
           contents.replace(bytes);
-          afterCall('rename');
+          finishChange(unnamed, 'rename');
         },
         sync(done) {
           if (allowCall()) sync(unnamed, (error) => runCallback(() => done(error)));
@@ -238,6 +321,10 @@ export function createSimulatedDisk(
       };
     },
     listing: tree.list,
+    listExtendedAttributes: () =>
+      [{ path: '.', inode: tree.find('.')! }, ...tree.list()].flatMap(({ path, inode }) =>
+        Array.from(inode.extendedAttributes ?? [], ([name, value]) => ({ path, name, value })),
+      ),
     attributes: new Map(),
     predictSync: syncs.predict,
     end,

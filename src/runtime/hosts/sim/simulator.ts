@@ -1,3 +1,4 @@
+import { constants } from 'node:os';
 import { createStreamNetwork, type NetworkLayout, type StreamNetwork } from '../../network/streams/stream-network.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import { keyedRandom } from '../../node-api/random.js';
@@ -38,7 +39,10 @@ export interface SimulatorOptions {
    * and readings in Python and Node.js take no time.
    */
   hasLegacyClocks?: boolean;
-  /** For runs from before revision 4: native machines have fewer files, no private home folder, and no slow readings of the clock. */
+  /**
+   * For runs from before revision 4: native machines have fewer files, no private home folder, and no slow readings of the clock.
+   * Disks are as in DiskOptions.isLegacy, and their errors excuse any exit.
+   */
   hasLegacyMachines?: boolean | undefined;
   /** See SimulatedClock. */
   epoch?: number | undefined;
@@ -48,7 +52,7 @@ export interface Simulator extends Host {
   kind: 'sim';
   readonly network: StreamNetwork;
   machineOf(node: string): Readonly<Machine>;
-  /** Crashes a member's program, if it has one, without notifying the listener. A power loss drops all unsynced writes. */
+  /** Crashes a member's program, if it has one, without notifying the listener. A power loss drops unsynced writes. */
   halt(node: string, losesPower: boolean): void;
   /** Advances virtual time until `done()` returns true or no actions are left. Throws NotSimulableError. */
   run(done: () => boolean): void;
@@ -111,7 +115,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
         },
         // The last stores to a memory map arrive after the incarnation's end, too late to trigger a fault.
         (call) => running.has(node) && listener.diskCalled?.(node, call),
-        options.keepsCache,
+        { keepsCache: options.keepsCache, isLegacy: options.hasLegacyMachines },
       );
       const clock = createSimulatedClock(
         queue,
@@ -191,16 +195,16 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     return true;
   }
 
-  /** Ends an incarnation whose code has exited on its own. After a disk error, that counts as a crash. */
+  /** Ends an incarnation whose code has exited on its own. After a disk error, a deliberate exit counts as a crash. */
   function exit(node: string, instance: SimulatedNode, status: ExitStatus): void {
     if (!remove(node, instance)) return;
     const machine = machineOf(node);
-    if (!instance.hasDiskError) {
+    if (!instance.hasDiskError || (isSegmentationFault(status) && !options.hasLegacyMachines)) {
       machine.disk.end('none', 'exit');
       return listener.exited(node, instance.incarnation, status);
     }
     if (options.keepsCache) machine.disk.end('none', 'exit');
-    else machine.disk.end(options.powerLoss === false ? 'none' : 'prefix');
+    else machine.disk.end(options.powerLoss === false ? 'none' : 'anything');
     machine.bootedAt = queue.now() + REBOOT_TIME;
     listener.exited(node, instance.incarnation, { ...status, afterDiskError: true });
   }
@@ -209,7 +213,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   function crash(node: string, instance: SimulatedNode): void {
     const losesPower = options.powerLoss !== false || instance.losesPower === true;
     if (!remove(node, instance, losesPower)) return;
-    machineOf(node).disk.end(losesPower ? 'prefix' : 'none');
+    machineOf(node).disk.end(losesPower ? 'anything' : 'none');
     const status = { code: null, signal: 'SIGKILL', planned: true };
     queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
   }
@@ -225,7 +229,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       const instance = running.get(node);
       if (instance !== undefined) remove(node, instance, losesPower);
       else network.detach(node, losesPower);
-      machineOf(node).disk.end(losesPower ? 'all' : 'none');
+      machineOf(node).disk.end(losesPower ? 'data' : 'none');
     },
     end(node, incarnation, how, losesPower) {
       const instance = running.get(node);
@@ -265,6 +269,12 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     hasHung: () => hasHung,
     output,
   };
+}
+
+/** The native link reports a signal as a shell does. Go catches this one, prints that line, and exits with 2. */
+function isSegmentationFault({ code, signal, stderrTail = '' }: ExitStatus): boolean {
+  const isCaughtByGo = code === 2 && stderrTail.includes('SIGSEGV: segmentation violation');
+  return signal === 'SIGSEGV' || code === 128 + constants.signals.SIGSEGV || isCaughtByGo;
 }
 
 /** The state of a node's machine, which persists across incarnations. */

@@ -11,10 +11,13 @@ import { withDeadline } from '../adapter/adapter.js';
 export interface LossyDisk {
   /** The words that run a command so that its calls of `sync` and `syncfs` reach this disk. */
   wrapper: string[];
-  /** Undoes those writes. The member must be down. Returns the bytes written since `keepUnsynced`, synced or not. */
+  /**
+   * Undoes some of those writes. The member must be down. Returns the bytes written since `finishStartup`, synced or not, or if
+   * there are none, the number of files that had unsynced writes.
+   */
   discardUnsynced(): Promise<number>;
-  /** Makes them durable, as if enough time had passed. */
-  keepUnsynced(): Promise<void>;
+  /** With `isLegacy`, this makes the writes so far durable, and later discards undo all writes. */
+  finishStartup(isLegacy: boolean): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -70,7 +73,7 @@ export async function mountLossyDisk(buildFolder: string, dir: string, prefix: r
   return {
     wrapper: [join(buildFolder, 'forward-syncs'), dir],
     discardUnsynced: () => send('d'),
-    keepUnsynced: async () => void (await send('k')),
+    finishStartup: async (isLegacy) => void (await send(isLegacy ? 'l' : 's')),
     close,
   };
 }

@@ -3,7 +3,6 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { KILL_MARKER } from '../../../history/member-losses.js';
-import type { PrintedException } from '../../../history/member-output.js';
 import { STOP_GRACE_MS } from '../../../support/child-processes.js';
 import type { MemberLine } from '../../hosts/member-host.js';
 import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
@@ -21,7 +20,6 @@ import {
   sharesOwnNetwork,
 } from '../listening-ports.js';
 import { quoteLatestLogFile, readFileRange } from '../member-files.js';
-import { findPrintedException } from '../printed-exceptions.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 import { openPseudoTerminal, type PseudoTerminal } from './pseudo-terminal.js';
@@ -49,8 +47,8 @@ export interface MemberServer {
   pid(): number | undefined;
   /** `openPaths` are the files that the members have open now. */
   listEventFiles(openPaths?: readonly string[]): OpenedEventFile[];
-  /** Searches the output of all its incarnations for a stack trace. */
-  findException(): PrintedException | undefined;
+  /** Returns the output of all its incarnations. */
+  readPrinted(): string;
   /** Rejects if it turns out that pauses cannot have reached the server. */
   close(): Promise<void>;
 }
@@ -190,7 +188,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
       return fileUse.listOpened();
     },
-    findException: () => findPrintedException(name, readLog()),
+    readPrinted: readLog,
     listExecutables: async () => current?.listExecutables() ?? [],
     hasProcess: () => current !== undefined,
     *readEvents() {

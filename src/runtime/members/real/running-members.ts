@@ -5,6 +5,7 @@ import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
 import type { MemberFault, MembersPlan } from '../api/members.js';
 import { findEmptyEventFiles } from '../event-files.js';
+import { findPrintedErrors } from '../printed-errors.js';
 import { findMissingServer } from '../requirements.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
@@ -119,10 +120,9 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       pause: (member, paused) => change([member], () => serverOf(member).setState(paused ? 'paused' : 'running')),
       cut: (channels) =>
         change([NETWORK], () => machines.network.cut(channels.map(([from, to]) => [hostOf(from), hostOf(to)]))),
-      finishStartup: () =>
+      finishStartup: (hasLegacyDisks) =>
         changeAll(async () => {
-          // Real servers would have run for a long time before the first fault.
-          for (const disk of disks.values()) await disk.keepUnsynced();
+          for (const disk of disks.values()) await disk.finishStartup(hasLegacyDisks);
           await Promise.all(
             machines.servers.map(async (server) => (executables[server.name] = await server.listExecutables())),
           );
@@ -141,7 +141,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         return {
           unmatched: machines.terminals.listUnmatched(),
           emptyFiles: findEmptyEventFiles(machines.servers.flatMap((server) => server.listEventFiles(openPaths))),
-          exceptions: machines.servers.flatMap((server) => server.findException() ?? []),
+          ...findPrintedErrors(machines.servers),
         };
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),

@@ -14,6 +14,7 @@ import { assignMemberPorts, requestMemberPorts } from '../api/member-ports.js';
 import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan } from '../api/members.js';
 import { assembleCluster, listTerminalMembers, planMembers } from '../cluster-layout.js';
 import { createEventSplitter, findEmptyEventFiles } from '../event-files.js';
+import { findPrintedErrors } from '../printed-errors.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';
 import { listMemberSecrets } from '../secrets.js';
@@ -70,6 +71,7 @@ export function createClusterSimulator(
       terminals,
       onEvent,
       onLoss: (loss) => memberListener.wentDown(loss),
+      onDiskError: (error) => memberListener.diskFailed(error),
       onExit: (why) => memberListener.exited(setup.scope.member.name, why),
     }),
   );
@@ -123,8 +125,8 @@ export function createClusterSimulator(
     changeMachine: ({ node, kind, phase, options }) =>
       MACHINE_EFFECTS[kind][phase]?.(byName.get(node)!, effectContext, options),
     cut: simulator.network.cut,
-    finishStartup() {
-      for (const member of all) member.finishStartup();
+    finishStartup(hasLegacyDisks) {
+      for (const member of all) member.finishStartup(hasLegacyDisks);
     },
     whenApplied: soon,
     measure(fault) {
@@ -144,7 +146,7 @@ export function createClusterSimulator(
     findOutputGaps: () => ({
       unmatched: terminals.listUnmatched(),
       emptyFiles: findEmptyEventFiles(all.flatMap((member) => member.listEventFiles())),
-      exceptions: all.flatMap((member) => member.findException() ?? []),
+      ...findPrintedErrors(all),
     }),
     listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),
     executables: () => Object.fromEntries(all.map((member) => [member.name, member.listExecutables()])),

@@ -1,4 +1,4 @@
-import type { MemberDiskCall, MemberLoss } from '../../../history/member-losses.js';
+import type { MemberDiskCall, MemberDiskError, MemberLoss } from '../../../history/member-losses.js';
 
 /** Sums up the disk events of a member. A history would grow too large with the events themselves. */
 export interface DiskTrace {
@@ -13,7 +13,18 @@ export interface DiskTrace {
 const MAX_CALLS = 5;
 const CALL_KINDS = ['create', 'truncate', 'rename', 'link', 'remove', 'sync', 'failed', 'nospace'];
 
-export function createDiskTrace(): DiskTrace {
+/** An error is not reported again for this many ns. */
+const ERROR_INTERVAL = 1e9;
+
+interface DiskTracePorts {
+  now(): number;
+  /** Runs from before revision 4 record neither errors nor tears. */
+  isLegacy(): boolean;
+  onError(error: Omit<MemberDiskError, 'member'>): void;
+}
+
+export function createDiskTrace({ now, isLegacy, onError }: DiskTracePorts): DiskTrace {
+  const reportedAt = new Map<string, number>();
   const counts = new Map<string, number>();
   const calls: MemberDiskCall[] = [];
   const dropped: MemberLoss['dropped'] = [];
@@ -26,16 +37,29 @@ export function createDiskTrace(): DiskTrace {
     else calls.push({ call: 'write', file, bytes });
   }
 
+  function addError(error: Omit<MemberDiskError, 'member'>): void {
+    const key = `${error.fault} ${Boolean(error.bytes)}`;
+    if (isLegacy() || now() < (reportedAt.get(key) ?? -Infinity) + ERROR_INTERVAL) return;
+    reportedAt.set(key, now());
+    onError(error);
+  }
+
   return {
     counts,
     add(kind, fields) {
-      const { file, from, bytes } = fields as Required<MemberDiskCall>;
+      const { file, from, bytes, lost, zeros } = fields as Required<MemberDiskCall> & Record<'lost' | 'zeros', number>;
       count(kind, 1);
+      if (kind === 'failed') addError({ fault: 'failed-sync', file, bytes: lost });
+      if (kind === 'nospace') addError({ fault: 'disk-full' });
       if (kind === 'append' || kind === 'overwrite') addWrite(file, bytes);
       else if (kind === 'lost') dropped.push({ file, bytes });
+      else if (kind === 'torn' && !isLegacy()) Object.assign(dropped.at(-1)!, { kept: bytes, zeros });
       else if (CALL_KINDS.includes(kind)) calls.push({ call: kind, file, from });
       if (calls.length > MAX_CALLS) calls.shift();
     },
-    take: () => ({ calls: calls.splice(0), dropped: dropped.splice(0) }),
+    take() {
+      reportedAt.clear();
+      return { calls: calls.splice(0), dropped: dropped.splice(0) };
+    },
   };
 }

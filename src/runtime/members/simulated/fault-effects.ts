@@ -37,7 +37,7 @@ export function startCountingHits(
   const countEvents = (key: string) =>
     targets.reduce((sum, { diskTrace }) => sum + (diskTrace.counts.get(key) ?? 0), 0);
   if (channels.length > 0) return measureIncrease(() => context.simulator.network.countHits(channels));
-  if (kind === 'power-loss') return () => countEvents('written');
+  if (kind === 'power-loss') return () => countEvents('written') || countEvents('lost');
   const { diskEvent } = FAULT_KINDS[kind];
   if (diskEvent !== undefined) return measureIncrease(() => countEvents(diskEvent));
   if (actsOnMachine(kind)) {

@@ -118,6 +118,10 @@ function copyDisk(source: SimulatedDisk, disk: SimulatedDisk, modifiedAt: number
     }
     firstNames.set(inode, path);
   }
+  for (const { path, name, value } of source.listExtendedAttributes()) {
+    mounted.open(0, path);
+    mounted.setAttribute(0, name, value);
+  }
   for (const [path, { mode }] of source.attributes) disk.attributes.set(path, { modifiedAt, mode });
   disk.writeBack();
   disk.end('none', 'exit');

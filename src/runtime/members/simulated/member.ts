@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import { KILL_MARKER, type MemberLoss } from '../../../history/member-losses.js';
+import { KILL_MARKER, type MemberDiskError, type MemberLoss } from '../../../history/member-losses.js';
 import type { ExitStatus } from '../../hosts/host.js';
 import type { MemberLine } from '../../hosts/member-host.js';
 import type { LinkCommand } from '../../hosts/sim/lockstep/environment.js';
@@ -11,7 +11,6 @@ import { MEMBER_EVENT_VARIABLES } from '../api/members.js';
 import { createEventFileUse, createEventSplitter } from '../event-files.js';
 import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
 import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
-import { findPrintedException } from '../printed-exceptions.js';
 import type { MemberServer } from '../real/member-server.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { createDiskTrace, type DiskTrace } from './disk-trace.js';
@@ -23,7 +22,7 @@ import { createMemberProgram, type MemberSetup } from './programs.js';
 export interface SimulatedMember
   extends Pick<
     MemberServer,
-    'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess' | 'listEventFiles' | 'findException'
+    'name' | 'tail' | 'explainAddress' | 'isListening' | 'hasProcess' | 'listEventFiles' | 'readPrinted'
   > {
   program: LinkCommand;
   install(timeout: number): string | undefined;
@@ -31,8 +30,8 @@ export interface SimulatedMember
   end(losesPower: boolean): void;
   pause(paused: boolean): void;
   exited(status: ExitStatus): void;
-  /** Makes its writes so far durable, and resets the counts of `diskTrace`. */
-  finishStartup(): void;
+  /** Resets the counts of `diskTrace`. See MemberHost.finishStartup. */
+  finishStartup(hasLegacyDisk: boolean): void;
   diskTrace: DiskTrace;
   listExecutables(): string[];
   /** Returns what its finished incarnations have printed, and its log files. */
@@ -47,6 +46,7 @@ export interface SimulatedMemberPorts {
   onEvent(line: MemberLine): void;
   onExit(why: string): void;
   onLoss(loss: MemberLoss): void;
+  onDiskError(error: MemberDiskError): void;
 }
 
 /** A server that exits after a disk error has done nothing wrong. As under a service manager, it restarts after this many ns. */
@@ -59,7 +59,11 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   const machine = () => simulator().machineOf(name);
   const listSockets = () => simulator().network.listListeners(name, 'tcp');
   const tail = () => machine().latestCode?.outputTail?.() || quoteSimulatedLogFile(machine().disk);
-  const diskTrace = createDiskTrace();
+  const diskTrace = createDiskTrace({
+    now: () => simulator().now(),
+    isLegacy: () => machine().disk.isLegacy,
+    onError: (error) => ports.onDiskError({ member: name, ...error }),
+  });
   const executables = new Set<string>();
   const killTimes = new Map<number, number>();
   let incarnation = 0;
@@ -115,16 +119,16 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       ports.onLoss({ member: name, cause: 'disk-error', ...diskTrace.take(), peers: [] });
       restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
     },
-    finishStartup() {
+    finishStartup(hasLegacyDisk) {
       machine().latestCode?.flushMappings?.();
-      machine().disk.writeBack();
+      if (hasLegacyDisk) machine().disk.writeBack();
       diskTrace.counts.clear();
     },
     hasProcess: () => isRunning,
     listEventFiles: fileUse.listOpened,
-    findException() {
+    readPrinted() {
       const ended = simulator().output.flatMap(({ node, text }) => (node === name ? text : []));
-      return findPrintedException(name, [...ended, machine().latestCode?.outputText?.() ?? ''].join('\n'));
+      return [...ended, (isRunning && machine().latestCode?.outputText?.()) || ''].join('\n');
     },
     isListening: () => hasOwnPort(setup.scope.member, listSockets()),
     explainAddress: () => explainWrongAddress(setup.scope, listSockets()),

@@ -4,6 +4,7 @@
 #include <netdb.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/xattr.h>
 #include <termios.h>
 
 PROBE(unknown_call) { syscall(1000); }
@@ -50,7 +51,7 @@ PROBE(absent_calls) {
   CALL(keyctl);
   CALL(seccomp);
   CALL(io_uring_setup);
-  CALL(io_setup);
+  CALL(io_pgetevents);
   CALL(splice);
   CALL(open, ".", O_TMPFILE | O_RDWR, 0600);
   CALL(fallocate, create_file("a", "x"), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, 1);
@@ -114,6 +115,36 @@ PROBE(disk_errors) {
   CALL(mkdir, "b", 0755);
   CALL(link, "a", "b");
   CALL(symlink, "a", "b");
+}
+
+PROBE(shared_errors) {
+  int first = create_file("a", "1"), second = open("a", O_RDWR), other = create_file("b", "");
+  CALL(sync);
+  write(second, "2", 1);
+  CALL(fsync, first);
+  sleep(2);
+  CALL(fsync, first);
+  CALL(fsync, open("a", O_RDWR));
+  CALL(fsync, other);
+  CALL(fsync, second);
+  CALL(fsync, second);
+  CALL(syncfs, other);
+  CALL(syncfs, other);
+}
+
+PROBE(lasting_attributes) {
+  char text[8] = "";
+  CALL(getxattr, ".", "user.folder", text, sizeof text);
+  CALL(getxattr, "b", "user.\xff", text, sizeof text);
+  CALL(getxattr, "b", "user.unsynced", text, sizeof text);
+  if (access("b", F_OK) == 0) return;
+  int fd = create_file("a", "");
+  setxattr(".", "user.folder", "1", 1, 0);
+  fsetxattr(fd, "user.\xff", "2\0", 2, 0);
+  rename("a", "b");
+  fsync(fd);
+  fsetxattr(fd, "user.unsynced", "345", 3, 0);
+  fchmod(fd, 0444);
 }
 
 static void connect_to(const char *host) {

@@ -53,10 +53,11 @@ function findScratchRoot(): string {
 /** Makes the folder contain exactly what is on the disk. An entry without a saved time is dated `now`, in Unix seconds. */
 export function rebuildDataFolder(folder: string, disk: SimulatedDisk, now: number): void {
   const listing = disk.listing();
-  // The previous incarnation may have removed the folder itself.
-  if (!existsSync(folder)) mkdirSync(folder);
+  // The folder itself is replaced, because it may have extended attributes. The previous incarnation may have removed it.
+  if (existsSync(folder)) chmodSync(folder, DEFAULT_FOLDER_MODE);
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder);
   chmodSync(folder, DEFAULT_FOLDER_MODE);
-  for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
   const firstNames = new Map<Inode, string>();
   for (const { path, inode } of listing) {
     const [real, first] = [join(folder, path), firstNames.get(inode)];

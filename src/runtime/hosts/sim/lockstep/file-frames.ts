@@ -41,6 +41,9 @@ export function createFileFrames(
   const handlers: Readonly<Record<string, (frame: Frame) => void>> = {
     open: (frame) => files.open(integerArgument(frame, 1), pathArgument(frame, 2)),
     write: (frame) => files.write(integerArgument(frame, 1), integerArgument(frame, 2), frame.payload),
+    dirty: (frame) => files.markDirty(integerArgument(frame, 1), integerArgument(frame, 2), integerArgument(frame, 3)),
+    setxattr: (frame) => files.setAttribute(integerArgument(frame, 1), readAttributeName(frame), frame.payload),
+    removexattr: (frame) => files.setAttribute(integerArgument(frame, 1), readAttributeName(frame), undefined),
     truncate: (frame) => files.truncate(integerArgument(frame, 1), integerArgument(frame, 2)),
     rename: (frame) => files.rename(pathArgument(frame, 1), pathArgument(frame, 2)),
     link: (frame) => files.link(pathArgument(frame, 1), pathArgument(frame, 2)),
@@ -48,6 +51,8 @@ export function createFileFrames(
     remove: (frame) => files.remove(pathArgument(frame, 1)),
     mkdir: (frame) => files.mkdir(pathArgument(frame, 1)),
     sync: (frame) => hasEnded || files.sync(integerArgument(frame, 1), beginSync(frame.words[2]!)),
+    syncall: (frame) => hasEnded || files.sync('sync', beginSync(frame.words[1]!)),
+    syncfs: (frame) => hasEnded || files.sync('syncfs', beginSync(frame.words[1]!)),
     nospace: files.reportNoSpace,
     mapped: () => void (isMapped = true),
   };
@@ -80,4 +85,8 @@ export function createFileFrames(
       for (const frame of remaining) apply(frame);
     },
   };
+}
+
+function readAttributeName({ words }: Frame): string {
+  return Buffer.from(words[2]!, 'hex').toString('latin1');
 }

@@ -54,6 +54,11 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['unsupported', [0, 2]],
   // Only the native link sends these, and the link for adapters some of them.
   ['ask', [1, 4]],
+  ['syncfs', [1, 1]],
+  ['syncall', [1, 1]],
+  ['dirty', [3, 3]],
+  ['setxattr', [2, 2]],
+  ['removexattr', [2, 2]],
   ['volatile', [0, 0]],
   ['output', [1, 1]],
   ['scratch', [0, 0]],

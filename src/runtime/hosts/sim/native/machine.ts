@@ -6,6 +6,7 @@ import type { LinkedNode, LinkKind, LinkTransport } from '../lockstep/link-kind.
 import type { ProcessEnd } from '../lockstep/monitor.js';
 import { createFrameTransport, createStdioTransport } from '../lockstep/transports.js';
 import { describeStack } from './code/stacks.js';
+import { restoreExtendedAttributes } from './extended-attributes.js';
 import { findFatalLookup, type HiddenLookup } from './hidden-files.js';
 import { isInUserCache, leftoversOf, listLostFiles } from './leftovers.js';
 import type { NodeBroker } from './node-broker.js';
@@ -103,7 +104,8 @@ function createMachine(
   return {
     transport: createTransport(sockets.broker),
     stallsThreads: true,
-    boot(seed, stalls) {
+    boot(seed, stalls, dataFolder) {
+      restoreExtendedAttributes(dataFolder, context.disk);
       sockets.attach(interrupt);
       const lost = leftovers.volatileFile;
       if (lost !== undefined) throw refuseNatively(command, 'volatile', lost);
@@ -135,10 +137,13 @@ function createMachine(
       ];
       return Buffer.from(`${records.join('\0')}\0`);
     },
-    answer: (question) =>
-      ['snapshot', 'keep'].includes(question.words[1]!)
+    answer(question) {
+      const topic = question.words[1];
+      if (topic === 'disk') return { payload: Buffer.from(context.disk.hasFailedSync() ? 'failed' : '') };
+      return topic === 'snapshot' || topic === 'keep'
         ? { payload: startup!.answer(question) }
-        : questions.answer(question),
+        : questions.answer(question);
+    },
     applyFrame(frame) {
       const [word, name] = frame.words;
       if (word === 'volatile') noteVolatileFile(frame.payload.toString());
