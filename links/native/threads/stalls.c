@@ -3,7 +3,7 @@
 
 // The passes through one place for which the simulator has answered in advance. Any stall cancels those that are left.
 typedef struct {
-  long left, taken, stall_count;
+  long left, taken, stall_count, end;
 } FreePasses;
 
 static bool is_call_armed[CALL_COUNT];
@@ -16,7 +16,7 @@ void arm_call_stalls(void) {
 }
 
 static bool take_free_pass(FreePasses *passes) {
-  if (passes->left == 0 || passes->stall_count != stall_count) return false;
+  if (passes->left == 0 || passes->stall_count != stall_count || shared->now >= passes->end) return false;
   passes->left--;
   passes->taken++;
   return true;
@@ -28,7 +28,8 @@ static bool ask_for_stall(Thread *thread, const char *kind, const char *name, Fr
   const char *answer = await_answer()->payload;
   char *rest;
   long length = strtol(answer, &rest, 10);
-  *passes = (FreePasses){.left = parse_number(rest), .stall_count = stall_count};
+  long left = strtol(rest, &rest, 10);
+  *passes = (FreePasses){.left = left, .stall_count = stall_count, .end = *rest ? parse_number(rest) : NEVER};
   if (length > 0) {
     hold(thread, shared->now + length);
     stall_count++;

@@ -17,6 +17,8 @@ export interface StallSite {
   canStall(): boolean;
   /** Returns how many of the next passes are certain not to stall. It looks ahead only for listed stalls. */
   countFreePasses(): number;
+  /** Returns a time before which no random stall begins anywhere, because the budget is used up. It may be in the past. */
+  findQuietEnd(): number;
   /** Counts a pass at the monotonic time `now`. Returns the length of the stall in ns, or 0. */
   pass(now: number): number;
 }
@@ -51,7 +53,7 @@ export function createStallSites(
 ): (at: string, isLibrary: boolean) => StallSite {
   const { longest, listed } = plan;
   const share = pick(SHARES_OF_LINES, keyedRandom(seed, 'stalls', '')(0));
-  const admit = createBudget(Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
+  const { admit, findQuietEnd } = createBudget(Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
   const sites = new Map<string, StallSite>();
 
   function chooseAtRandom(at: string, isLibrary: boolean): Chooser | undefined {
@@ -83,6 +85,7 @@ export function createStallSites(
           const later = own?.map(({ nth = site.passes + 1 }) => nth - site.passes - 1).filter((gap) => gap >= 0) ?? [];
           return later.length === 0 ? 0 : later.reduce((a, b) => Math.min(a, b));
         },
+        findQuietEnd: listed ? () => 0 : findQuietEnd,
         pass(now) {
           site.passes++;
           return choose?.(site.passes, now) ?? 0;
@@ -96,11 +99,12 @@ export function createStallSites(
 
 type Chooser = (nth: number, now: number) => number;
 
-/** Returns a function that returns the length of a stall if the budget has room for it, and 0 otherwise. */
-function createBudget(longest: number): (length: number, now: number) => number {
+function createBudget(longest: number) {
   const burst = BURST_STALLS * longest;
   let [budget, refilledAt, stalledUntil] = [burst, 0, 0];
-  return (length, now) => {
+
+  /** Returns the length of a stall if the budget has room for it, and 0 otherwise. */
+  function admit(length: number, now: number): number {
     budget = Math.min(burst, budget + (now - refilledAt) * TIME_SHARE);
     refilledAt = now;
     const cost = Math.max(0, now + length - Math.max(now, stalledUntil));
@@ -109,7 +113,14 @@ function createBudget(longest: number): (length: number, now: number) => number 
     budget -= cost;
     stalledUntil = Math.max(stalledUntil, now + length);
     return length;
-  };
+  }
+
+  function findQuietEnd(): number {
+    // A stall within another one is free.
+    return refilledAt < stalledUntil ? 0 : refilledAt + Math.floor((longest - budget) / TIME_SHARE);
+  }
+
+  return { admit, findQuietEnd };
 }
 
 function pick(values: readonly number[], sample: number): number {

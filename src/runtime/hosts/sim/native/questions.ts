@@ -73,6 +73,8 @@ export function createQuestionHandler(
   /** Handovers replace the ordinary stalls, which would add to their share of the time. */
   const hasLongStalls = (site: StallSite) => (gilRoles.size > 0 ? gilRoles.has(site) : site.canStall());
   const isArmed = (site: StallSite) => briefSites.has(site) || hasLongStalls(site);
+  /** A large binary has too many places to create a site for each at every start. */
+  const listedPlaces = plan.listed && new Set(plan.listed.map(({ at }) => at));
   let firstAskedAt: number | undefined;
 
   function listInstructions(path: string): Buffer {
@@ -83,9 +85,10 @@ export function createQuestionHandler(
     }
     const records: Buffer[] = [];
     for (const { offset, kind, length, place, callee } of instructions) {
+      const mayPoll = callee === 'sem_trywait' && PYTHON_FILE.test(path);
+      if (place && listedPlaces?.has(place.at) === false && !mayPoll) continue;
       const site = place && findSite(place.at, place.isLibrary);
       const canStall = site !== undefined && isArmed(site);
-      const mayPoll = callee === 'sem_trywait' && PYTHON_FILE.test(path);
       if (site !== undefined && !canStall && !mayPoll) continue;
       const pollKind = canStall ? POLL_KINDS.withStalls : POLL_KINDS.plain;
       const record = Buffer.alloc(RECORD_BYTES);
@@ -97,6 +100,15 @@ export function createQuestionHandler(
     return Buffer.concat(records);
   }
 
+  /** Answers in advance for at most `limit` passes that are certain not to stall. */
+  function grantFreePasses(site: StallSite, time: number, limit: number): string {
+    const role = gilRoles.get(site);
+    const quietEnd = role === undefined && !briefSites.has(site) ? site.findQuietEnd() : 0;
+    if (quietEnd > time) return `0 ${Math.max(0, limit)} ${quietEnd}`;
+    const free = role === 'mutex' && !handovers!.isUnderWay() ? Infinity : site.countFreePasses();
+    return `0 ${Math.max(0, Math.min(free, limit))}`;
+  }
+
   function decideStall(site: StallSite, time: number): ReturnType<Answerer> {
     firstAskedAt ??= time;
     const maxPasses = countAllowedPasses(plan, time - firstAskedAt);
@@ -105,10 +117,7 @@ export function createQuestionHandler(
     const [usualLength, role] = [site.pass(time), gilRoles.get(site)];
     const longLength = role === undefined ? (gilRoles.size > 0 ? 0 : usualLength) : handovers!.pass(role, time);
     const length = longLength || (briefSites.has(site) ? briefStalls!(site.at, site.passes) : 0);
-    if (length === 0) {
-      const free = role === 'mutex' && !handovers!.isUnderWay() ? Infinity : site.countFreePasses();
-      return { payload: Buffer.from(`0 ${Math.max(0, Math.min(free, Math.floor(maxPasses) - site.passes))}`) };
-    }
+    if (length === 0) return { payload: Buffer.from(grantFreePasses(site, time, Math.floor(maxPasses) - site.passes)) };
     const frame: Frame = { words: ['stall', String(site.passes), String(length)], payload: Buffer.from(site.at) };
     return { payload: Buffer.from(String(length)), frame };
   }
