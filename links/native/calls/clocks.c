@@ -78,6 +78,7 @@ Outcome sleep_thread(Thread *thread, const long *args) {
   if (!thread->progress.has_waited) {
     long time = is_valid_clock(clock) ? read_time(thread, times[0], 1) : -EINVAL;
     if (time < 0) return finish(thread, time);
+    note_sleep(thread, time);
     if (is_absolute) set_deadline(thread, clock, time);
     else set_timeout(thread, time < SHORTEST_SLEEP ? next_nap(thread) : time);
   }

@@ -4,8 +4,6 @@
 
 #include "calls/calls.h"
 
-enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6 };
-
 void set_timeout(Thread *thread, long timeout) {
   if (!thread->progress.has_waited && timeout >= 0) thread->progress.deadline = shared->now + timeout;
 }
@@ -32,20 +30,13 @@ static Outcome interrupt_call(Thread *thread, Wait wait) {
   return finish(thread, -ERESTARTSYS);
 }
 
-// Timers that may expire late can share a step. A thread that naps is only polling, and can wait longer.
-static long choose_slack(const Thread *thread) {
-  long call = thread->call.number;
-  if (thread->nap > 0 && (call == SYS_nanosleep || call == SYS_clock_nanosleep)) return NAP_SLACK_FACTOR * settings.timer_slack;
-  return MIN((thread->wake_at - shared->now) / SLACK_DIVISOR, settings.timer_slack);
-}
-
 Outcome park(Thread *thread, Wait wait) {
   if (is_signaled(thread, wait.mask)) return interrupt_call(thread, wait);
   if (shared->now >= thread->progress.deadline) return finish(thread, wait.on_timeout);
   thread->sends = 0;
   thread->state = wait.state;
   thread->wake_at = thread->progress.deadline;
-  thread->slack = startup_phase == STARTED ? choose_slack(thread) : 0;
+  thread->slack = choose_slack(thread);
   return PARKED;
 }
 

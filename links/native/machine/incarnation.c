@@ -116,6 +116,7 @@ static long run_step(long started_at) {
     long next_timer = fire_timers();
     if (shared->now > started_at + LONGEST_STEP) {
       settle();
+      end_needed_rests();
       return shared->now;
     }
     if (run_some_thread()) {
@@ -123,7 +124,7 @@ static long run_step(long started_at) {
     } else if (!is_settled) {
       settle();
       is_settled = true;
-    } else {
+    } else if (!end_needed_rests()) {
       long next = MIN(next_timer, earliest_wake_time());
       if (next > started_at + RUN_AHEAD) return next;
       shared->now = next;

@@ -118,6 +118,7 @@ static Thread *choose_thread(void) {
   Thread *chosen = NULL;
   long ready_count = 0;
   FOR_EACH_THREAD(thread) {
+    if (is_resting(thread)) continue;
     if (thread->wake_at <= shared->now) thread->state = READY;
     if (thread->state == READY && choose(++ready_count) == 0) chosen = thread;
   }
@@ -128,19 +129,7 @@ bool run_some_thread(void) {
   Thread *thread = choose_thread();
   if (!thread) return false;
   take_turn(thread);
+  begin_rest(thread);
   free_dead_threads();
   return true;
-}
-
-long earliest_wake_time(void) {
-  long exact = NEVER;
-  long latest = NEVER;
-  // While a thread is in a sync or a stall, Go's monitor must wake on time to give its core to another.
-  bool has_slack = true;
-  FOR_EACH_THREAD(thread) {
-    has_slack &= thread->state != HELD;
-    exact = MIN(exact, thread->wake_at);
-    if (thread->wake_at != NEVER) latest = MIN(latest, thread->wake_at + thread->slack);
-  }
-  return has_slack ? latest : exact;
 }

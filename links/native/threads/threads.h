@@ -63,6 +63,9 @@ typedef struct Thread {
   ThreadState state;
   long wake_at;
   long slack;  // How much later an idle machine may wake it.
+  long longest_wait, longest_wait_ends_at;
+  bool has_slept, is_monitor;
+  long rests_until;  // Until then, Go's monitor thread runs only if it is needed.
   Syscall call;
   CallProgress progress;
   struct pollfd *watched;
@@ -130,7 +133,6 @@ void for_each_region(Thread *thread, void visit(Thread *thread, const Region *re
 void start_scheduler(void);
 // Runs one thread for a while. Returns false if all are waiting.
 bool run_some_thread(void);
-long earliest_wake_time(void);
 void run_next(Thread *thread);
 void hold(Thread *thread, long until);
 // Lets other threads run, and time pass: the more of it, the more often the thread has just yielded.
@@ -146,6 +148,17 @@ void open_trace(void);
 void trace_stop(const Thread *thread);
 // Call this once a call has been served. It may let the kernel run the call.
 void trace_result(Thread *thread);
+
+// calls/slack.c
+// Returns the slack of a thread that has begun to wait.
+long choose_slack(Thread *thread);
+void note_sleep(Thread *thread, long length);
+// Call this after a thread's turn.
+void begin_rest(Thread *thread);
+bool is_resting(const Thread *thread);
+// Wakes the monitors of processes that are busy or blocked. Returns false if there are none.
+bool end_needed_rests(void);
+long earliest_wake_time(void);
 
 // exec.c
 // The instructions `syscall` and `int3`.

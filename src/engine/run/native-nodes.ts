@@ -27,8 +27,8 @@ export function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator | u
   return isAutomatic && scenario.live === undefined && !predatesRevision(scenario, 4) ? 'portable' : 'native';
 }
 
-/** Slack hides what depends on fine timing, so some seeds have none. */
-const TIMER_SLACKS = [0, 8e6, 8e6, 8e6, 8e6];
+/** Slack hides what depends on fine timing, so some seeds have only as much as Linux has by default. */
+const TIMER_SLACKS = [50e3, 8e6, 8e6, 8e6, 8e6];
 
 /** Returns how late the timers of simulated members may expire, in ns, or undefined without members. */
 export function chooseTimerSlack({ members, seed, limits }: Scenario): number | undefined {

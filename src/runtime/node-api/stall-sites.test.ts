@@ -40,3 +40,25 @@ test('counts the passes before the next listed one', () => {
   expect(Array(8).fill('some').map(countAfterEachPass)).toEqual([1, 0, 3, 2, 1, 0, 0, 0]);
   expect(countAfterEachPass('all')).toBe(0);
 });
+
+test('skipping the passes before the end of a quiet time changes no stall', () => {
+  function listStalls(seed: number, skips: boolean) {
+    const findSite = createStallSites(seed, { longest: 5 * MS });
+    const sites = Array.from({ length: 20 }, (_, line) => findSite(`a.go:${line}`, false));
+    const stalls: string[] = [];
+    let skipped = 0;
+    for (let pass = 0; pass < 4000; pass++) {
+      const [site, now] = [sites[pass % sites.length]!, pass * 70_001];
+      if (skips && now < site.findQuietEnd()) {
+        site.passes++;
+        skipped++;
+      } else if (site.pass(now) > 0) stalls.push(`${site.at} ${site.passes}`);
+    }
+    return { stalls, skipped };
+  }
+  for (let seed = 1; seed <= 10; seed++) {
+    const { stalls, skipped } = listStalls(seed, true);
+    expect(stalls).toEqual(listStalls(seed, false).stalls);
+    expect(skipped).toBeGreaterThan(0);
+  }
+});

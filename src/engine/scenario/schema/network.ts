@@ -64,7 +64,7 @@ export function limitsSchema(duration: GrammarSchema, description: string): Gram
         timerSlack: {
           ...duration,
           description:
-            'How late a timer of a simulated member may expire, so that several share a step. With 0ms, timers are exact. Default: 0ms or 8ms, depending on the seed.',
+            'How late a timer of a simulated member may expire, so that several share a step. With 0ms, timers are exact. Default: 0.05ms or 8ms, depending on the seed.',
         },
       },
       [],

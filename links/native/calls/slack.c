@@ -1,0 +1,77 @@
+// Lets timers expire late, so that several share a step. With a slack of 0, none of this applies.
+#include "calls/calls.h"
+
+enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6 };
+
+// Go's monitor thread is the only one whose first sleep has this length.
+#define FIRST_NAP_OF_MONITOR (20 * MICROSECOND)
+#define MONITOR_REST (250 * MILLISECOND)
+
+static bool has_slack(void) { return settings.timer_slack > 0 && startup_phase == STARTED; }
+
+// An event loop waits only for what is left of a timer, so its longest recent wait says how fine its timers are.
+static long find_usual_wait(Thread *thread, long wait) {
+  if (thread->state != POLLING) return wait;
+  if (wait >= thread->longest_wait || shared->now > thread->longest_wait_ends_at) {
+    thread->longest_wait = wait;
+    thread->longest_wait_ends_at = shared->now + 2 * MIN(wait, SLACK_DIVISOR * settings.timer_slack);
+  }
+  return thread->longest_wait;
+}
+
+long choose_slack(Thread *thread) {
+  long call = thread->call.number;
+  long wait = thread->wake_at - shared->now;
+  if (!has_slack() || thread->wake_at == NEVER) return 0;
+  // A thread that naps is only polling, and can wait longer.
+  if (thread->nap > 0 && (call == SYS_nanosleep || call == SYS_clock_nanosleep)) return NAP_SLACK_FACTOR * settings.timer_slack;
+  // Such a short wait ends within the step.
+  if (wait <= MILLISECOND) return 0;
+  return MIN(find_usual_wait(thread, wait) / SLACK_DIVISOR, settings.timer_slack);
+}
+
+void note_sleep(Thread *thread, long length) {
+  if (!thread->has_slept) thread->is_monitor = thread->call.number == SYS_nanosleep && length == FIRST_NAP_OF_MONITOR;
+  thread->has_slept = true;
+}
+
+// Every message would wake the monitor, although it has no work while a thread waits for the network.
+void begin_rest(Thread *thread) {
+  if (thread->is_monitor && thread->state == WAITING && has_slack()) thread->rests_until = shared->now + MONITOR_REST;
+}
+
+bool is_resting(const Thread *thread) { return thread->rests_until > shared->now; }
+
+static bool awaits_network(const Process *process) {
+  bool is_polling = false;
+  FOR_EACH_THREAD(thread) {
+    if (thread->process != process) continue;
+    if (thread->state == HELD) return false;
+    is_polling |= thread->state == POLLING && thread->call.number == SYS_epoll_pwait;
+  }
+  return is_polling;
+}
+
+bool end_needed_rests(void) {
+  bool has_ended = false;
+  FOR_EACH_THREAD(thread) {
+    if (!is_resting(thread) || awaits_network(thread->process)) continue;
+    thread->rests_until = 0;
+    has_ended = true;
+  }
+  return has_ended;
+}
+
+long earliest_wake_time(void) {
+  long exact = NEVER;
+  long latest = NEVER;
+  // While a thread is in a sync or a stall, Go's monitor must wake on time to give its core to another.
+  bool may_be_late = true;
+  FOR_EACH_THREAD(thread) {
+    may_be_late &= thread->state != HELD;
+    if (is_resting(thread)) continue;
+    exact = MIN(exact, thread->wake_at);
+    if (thread->wake_at != NEVER) latest = MIN(latest, thread->wake_at + thread->slack);
+  }
+  return may_be_late ? latest : exact;
+}
