@@ -22,7 +22,8 @@ static long find_usual_wait(Thread *thread, long wait) {
 long choose_slack(Thread *thread) {
   long call = thread->call.number;
   long wait = thread->wake_at - shared->now;
-  if (!has_slack() || thread->wake_at == NEVER) return 0;
+  // A monitor that does not rest is needed on time.
+  if (!has_slack() || thread->wake_at == NEVER || thread->is_monitor) return 0;
   // A thread that naps is only polling, and can wait longer.
   if (thread->nap > 0 && (call == SYS_nanosleep || call == SYS_clock_nanosleep)) return NAP_SLACK_FACTOR * settings.timer_slack;
   // Such a short wait ends within the step.
