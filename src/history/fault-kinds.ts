@@ -11,6 +11,7 @@ export type FaultKind =
   | 'reorder'
   | 'duplicate'
   | 'reset-connections'
+  | 'split'
   | 'crash'
   | 'power-loss'
   | 'torn-write'
@@ -92,6 +93,8 @@ export interface SearchedSystem {
   assumesOnlyPartitions: boolean;
   /** Whether its state can be expected to outlive a process, even if no pilot run saw it use a disk. */
   isServer: boolean;
+  /** Whether its members reach each other on localhost. */
+  sharesLocalhost: boolean;
   /** Returns whether another kind is on, by a flag or by default. */
   isOn(kind: FaultKind): boolean;
 }
@@ -180,6 +183,17 @@ const ROWS = {
       isDefault: ({ isOn }) => isOn('loss') && isOn('crash'),
       tolerates: 'loss',
     },
+  },
+  split: {
+    label: 'split writes',
+    target: 'machine',
+    hosts: {
+      ...onlySimulated('only the data of simulated connections can be split'),
+      ...notOnNodes('only members have connections, and a node receives whole messages'),
+    },
+    memberMiss: 'split no TCP data between machines',
+    // On localhost, Linux delivers a short write in one piece.
+    search: { hosts: ['simulatedMembers'], isDefault: ({ sharesLocalhost }) => !sharesLocalhost },
   },
   crash: {
     label: 'crashes',

@@ -67,7 +67,7 @@ typedef struct {
 } Strings;
 typedef struct {
   uint64_t seed, startup_seed;
-  long uptime, epoch, timer_slack;
+  long uptime, epoch, timer_slack, max_busy_calls, max_memory;
   int cores, real_core;
   bool has_terminal, has_startup, uses_snapshots, is_legacy;
   const char *hostname, *address, *cwd, *home;

@@ -16,6 +16,8 @@ static void apply_setting(const char *key, char *value) {
   else if (equals(key, "epoch")) settings.epoch = parse_number(value);
   else if (equals(key, "snapshots")) settings.uses_snapshots = true;
   else if (equals(key, "slack")) settings.timer_slack = parse_number(value);
+  else if (equals(key, "max-calls")) settings.max_busy_calls = parse_number(value);
+  else if (equals(key, "max-memory")) settings.max_memory = parse_number(value);
   else if (equals(key, "cores")) settings.cores = (int)parse_number(value);
   else if (equals(key, "real-core")) settings.real_core = (int)parse_number(value);
   else if (equals(key, "terminal")) settings.has_terminal = true;

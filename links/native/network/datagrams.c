@@ -1,7 +1,9 @@
-// UDP. In the Unix socket, each datagram begins with its sender's address. There is no ICMP, as behind a firewall.
+// UDP. The Unix socket queues the payloads, and the link their senders. There is no ICMP, as behind a firewall.
 #include "network/network.h"
 
 enum { MAX_DATAGRAM = 65507 };
+// What a datagram takes in a receive buffer besides its bytes. As in Linux, a buffer of the default size holds about 250.
+enum { DATAGRAM_OVERHEAD = 832 };
 
 Outcome send_datagram(Thread *thread, int fd, Socket *socket, const Transfer *transfer) {
   if (transfer->flags & MSG_MORE) refuse_variant(thread, transfer->flags);
@@ -17,26 +19,40 @@ Outcome send_datagram(Thread *thread, int fd, Socket *socket, const Transfer *tr
   return finish_transfer(thread, transfer, transfer->size);
 }
 
-Outcome receive_datagram(Thread *thread, int fd, const Socket *socket, const Transfer *transfer) {
-  Address sender;
-  struct iovec parts[] = {{&sender, sizeof sender}, {transfer_buffer(), MAX_DATAGRAM}};
-  struct msghdr message = {.msg_iov = parts, .msg_iovlen = COUNT_OF(parts)};
-  long size = recvmsg(fd, &message, (transfer->flags & MSG_PEEK) | MSG_DONTWAIT) - (long)sizeof sender;
+Outcome receive_datagram(Thread *thread, int fd, Socket *socket, const Transfer *transfer) {
+  long size = recv(fd, transfer_buffer(), MAX_DATAGRAM, (transfer->flags & MSG_PEEK) | MSG_DONTWAIT);
   if (size < 0 && !may_block(fd, transfer)) return finish(thread, -EAGAIN);
   // An empty socket is ready only after shutdown, with which programs wake a receiver.
   if (size < 0) return is_ready(fd, POLLIN) ? finish(thread, 0) : park_on_descriptor(thread, fd, POLLIN);
+  Address sender;
+  memcpy(&sender, socket->senders.bytes + socket->senders.start, sizeof sender);
+  if (!(transfer->flags & MSG_PEEK)) {
+    socket->senders.start += sizeof sender;
+    socket->queued -= size + DATAGRAM_OVERHEAD;
+    admit_surplus(socket);
+  }
   long copied = MIN(size, transfer->size);
   if (!scatter_bytes(thread, transfer, copied)) return finish(thread, -EFAULT);
   write_message_header(thread, transfer, socket, &sender, copied < size ? MSG_TRUNC : 0);
   return finish_transfer(thread, transfer, transfer->flags & MSG_TRUNC ? size : copied);
 }
 
+bool admit_datagram(const Arrival *arrival) {
+  Socket *receiver = arrival->receiver;
+  long queued = receiver->queued + arrival->size + DATAGRAM_OVERHEAD;
+  bool fits = receiver->queued == 0 || queued <= buffer_size(receiver, SO_RCVBUF, SYSTEM_BUFFER_SIZE);
+  if (!fits && !settings.is_legacy) return false;
+  SCOPED_FD sender = MUST(socket(AF_UNIX, SOCK_DGRAM, 0));
+  if (connect_to_name(sender, receiver->id) < 0) return true;
+  // The Unix socket also limits the number of datagrams.
+  if (send(sender, arrival->bytes, arrival->size, MSG_DONTWAIT) < 0) return errno != EAGAIN || settings.is_legacy;
+  enqueue(&receiver->senders, (const char *)&arrival->from, sizeof arrival->from);
+  receiver->queued = queued;
+  return true;
+}
+
 void deliver_datagram(const char *const *arguments, const Frame *frame) {
   Address from = parse_address(arguments[0], arguments[1]);
-  const Socket *receiver = find_receiver(SOCK_DGRAM, from, parse_address(arguments[2], arguments[3]));
-  SCOPED_FD sender = MUST(socket(AF_UNIX, SOCK_DGRAM, 0));
-  if (!receiver || connect_to_name(sender, receiver->id) < 0) return;
-  struct iovec parts[] = {{&from, sizeof from}, {frame->payload, frame->size}};
-  // A full queue drops it.
-  sendmsg(sender, &(struct msghdr){.msg_iov = parts, .msg_iovlen = COUNT_OF(parts)}, MSG_DONTWAIT);
+  Socket *receiver = find_receiver(SOCK_DGRAM, from, parse_address(arguments[2], arguments[3]));
+  if (receiver) offer_arrival((Arrival){receiver, .from = from, .bytes = frame->payload, .size = frame->size});
 }

@@ -20,6 +20,26 @@ int integer_option(const Socket *socket, int level, int name, int otherwise) {
   return value ? *value : otherwise;
 }
 
+long buffer_size(const Socket *socket, int name, long otherwise) {
+  enum { MIN_SEND_BUFFER = 4608, MIN_RECEIVE_BUFFER = 2304 };
+  const unsigned *size = find_option_value(socket, SOL_SOCKET, name);
+  if (!size || settings.is_legacy) return otherwise;
+  long least = name == SO_SNDBUF ? MIN_SEND_BUFFER : MIN_RECEIVE_BUFFER;
+  return MAX(2L * MIN(*size, SYSTEM_BUFFER_SIZE), least);
+}
+
+void set_send_buffer(int fd, long size) { setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){(int)size / 2}, sizeof(int)); }
+
+static bool is_buffer_size(int level, int name) {
+  return level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF) && !settings.is_legacy;
+}
+
+// The values for TCP are those of tcp(7).
+static long default_buffer_size(const Socket *socket, int name) {
+  if (socket->type == SOCK_DGRAM) return SYSTEM_BUFFER_SIZE;
+  return name == SO_SNDBUF ? 16 << 10 : 128 << 10;
+}
+
 static void store_option(Socket *socket, const SocketOption *option) {
   SocketOption *place = find_option(socket, option->level, option->name);
   if (!place) {
@@ -42,7 +62,7 @@ static bool is_call_timeout(const SocketOption *option) {
 }
 
 void apply_options(const Socket *socket, int fd) {
-  setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){STREAM_BUFFER_SIZE}, sizeof(int));
+  set_send_buffer(fd, buffer_size(socket, SO_SNDBUF, STREAM_BUFFER_SIZE));
   for (int i = 0; i < socket->option_count; i++)
     if (is_call_timeout(&socket->options[i])) set_option_on(fd, &socket->options[i]);
 }
@@ -95,7 +115,19 @@ Outcome set_socket_option(Thread *thread, const long *args) {
   if (!is_valid) return finish_like(thread, -1);
   store_option(socket, &option);
   report_timeouts(socket);
+  if (is_buffer_size(option.level, option.name)) {
+    // A larger buffer would make a socket writable before it is connected.
+    if (socket->state != CONNECTING) apply_options(socket, fd);
+    resize_stream(socket);
+  }
   return finish(thread, 0);
+}
+
+// A reset after a FIN has the error EPIPE, which reads do not report.
+static int take_pending_error(Socket *socket, int fd) {
+  bool has_error = poll_events(fd, 0) & POLLERR;
+  int error = take_socket_error(socket, fd);
+  return error == 0 && has_error ? EPIPE : error;
 }
 
 Outcome get_socket_option(Thread *thread, const long *args) {
@@ -115,7 +147,8 @@ Outcome get_socket_option(Thread *thread, const long *args) {
   const SocketOption *option = find_option(socket, level, name);
   if (option) set_option_on(real, option);
   if (getsockopt(real, level, name, &value, &size) < 0) return finish_like(thread, -1);
-  if (level == SOL_SOCKET && name == SO_ERROR) value.number = take_socket_error(socket, fd);
+  if (level == SOL_SOCKET && name == SO_ERROR) value.number = take_pending_error(socket, fd);
+  if (is_buffer_size(level, name)) value.number = (int)buffer_size(socket, name, default_buffer_size(socket, name));
   if (level == IPPROTO_TCP && name == TCP_INFO) {
     int open_state = socket->has_received_fin ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
     value.info = (struct tcp_info){.tcpi_state = socket->state == CONNECTED ? open_state : TCP_CLOSE};

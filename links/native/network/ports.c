@@ -5,7 +5,9 @@
 
 enum { FIRST_FREE_PORT = 32768, FREE_PORT_COUNT = 28232 };
 
+// The latest comes first.
 static Socket *bound_sockets;
+static Socket *port_holders;
 
 static struct sockaddr_un name_of_socket(long id) {
   struct sockaddr_un name = {.sun_family = AF_UNIX};
@@ -65,9 +67,52 @@ int choose_free_port(const Socket *socket, Address address) {
   return address.port;
 }
 
+int reuse_bits_of(const Socket *socket) {
+  return have_option(socket, socket, SO_REUSEADDR) | have_option(socket, socket, SO_REUSEPORT) << 1;
+}
+
+void hold_port(Socket *connection) {
+  connection->next_holder = port_holders;
+  port_holders = connection;
+}
+
+// A connection shares its port only if both it and the new socket allow that.
+static bool is_blocked_by(const Socket *socket, Address address, Address held, int reuse_bits) {
+  return covers(socket, address, held) && !(reuse_bits_of(socket) & reuse_bits);
+}
+
+static bool is_held_by_own_connection(const Socket *socket, Address address) {
+  move_stream_bytes();
+  for (Socket **link = &port_holders; *link;) {
+    const Socket *holder = *link;
+    if (!is_stream_open(holder) && holder->time_wait_ends <= shared->now) *link = holder->next_holder;
+    else if (is_blocked_by(socket, address, holder->local, reuse_bits_of(holder))) return true;
+    else link = &(*link)->next_holder;
+  }
+  return false;
+}
+
+static bool is_held_by_earlier_incarnation(const Socket *socket, Address address) {
+  long previous = last_frame_at;
+  send_frame("ask port %d", address.port);
+  last_frame_at = previous;
+  for (char *rest = await_answer()->payload; *rest != '\0';) {
+    Address held = parse_address(strsep(&rest, " "), "0");
+    held.port = address.port;
+    if (is_blocked_by(socket, address, held, (int)parse_number(strsep(&rest, "\n")))) return true;
+  }
+  return false;
+}
+
+static bool is_port_held(const Socket *socket, Address address) {
+  if (socket->type != SOCK_STREAM || settings.is_legacy) return false;
+  return is_held_by_own_connection(socket, address) || is_held_by_earlier_incarnation(socket, address);
+}
+
 long claim_port(Socket *socket, int fd, Address address) {
+  if (address.port != 0 && (is_port_taken(socket, address) || is_port_held(socket, address))) return -EADDRINUSE;
+  socket->has_chosen_port = address.port != 0;
   if (address.port == 0) address.port = choose_free_port(socket, address);
-  else if (is_port_taken(socket, address)) return -EADDRINUSE;
   MUST(bind_to_name(fd, socket->id));
   socket->local = address;
   socket->next_bound = bound_sockets;
@@ -81,12 +126,26 @@ static bool takes_input_from(const Socket *socket, Address from) {
   return socket->state != CONNECTED || (is_same_host(socket->peer, from) && socket->peer.port == from.port);
 }
 
+// Linux prefers a connected socket, then one that is bound to the address, and then one that is only for IPv4.
+static int rank_receiver(const Socket *socket) {
+  return 4 * (socket->state == CONNECTED) + 2 * !is_wildcard(socket->local) + (socket->family == AF_INET);
+}
+
+static uint64_t hash_flow(const Socket *socket, Address from) { return hash_bytes(settings.seed + socket->id, &from, sizeof from); }
+
+// Of equal sockets, the one that was bound last gets everything, unless they share the senders through SO_REUSEPORT.
+static bool is_better_receiver(const Socket *older, const Socket *newer, Address from) {
+  if (rank_receiver(older) != rank_receiver(newer)) return rank_receiver(older) > rank_receiver(newer);
+  return have_option(older, newer, SO_REUSEPORT) && hash_flow(older, from) > hash_flow(newer, from);
+}
+
 Socket *find_receiver(int type, Address from, Address to) {
   forget_closed_sockets(to.port);
   Socket *chosen = NULL;
-  long count = 0;
-  for (Socket *socket = bound_sockets; socket; socket = socket->next_bound)
-    if (socket->type == type && covers(socket, socket->local, to) && takes_input_from(socket, from) && choose(++count) == 0)
-      chosen = socket;
+  long count = 1;
+  for (Socket *socket = bound_sockets; socket; socket = socket->next_bound) {
+    if (socket->type != type || !covers(socket, socket->local, to) || !takes_input_from(socket, from)) continue;
+    if (!chosen || (settings.is_legacy ? choose(++count) == 0 : is_better_receiver(socket, chosen, from))) chosen = socket;
+  }
   return chosen;
 }

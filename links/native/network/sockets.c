@@ -9,7 +9,7 @@ enum { TYPE_BITS = 0xf };
 
 Socket *create_socket_state(long id, int family, int type) {
   Socket *socket = allocate(sizeof *socket);
-  *socket = (Socket){.id = id, .family = family, .type = type, .far_end = -1};
+  *socket = (Socket){.id = id, .family = family, .type = type, .descriptor = -1, .far_end = -1};
   socket->local = parse_address(family == AF_INET ? "0.0.0.0" : "::", "0");
   return socket;
 }
@@ -20,7 +20,32 @@ Socket *socket_of(int fd) {
   return inode ? inode->socket : NULL;
 }
 
+static int borrow_socket_as(const Socket *socket, int number) {
+  FOR_EACH_THREAD(thread) {
+    int fd = thread->tid == thread->process->pid ? borrow_descriptor(thread, number) : -1;
+    struct stat status;
+    if (fd < 0) continue;
+    if (fstat(fd, &status) == 0 && S_ISSOCK(status.st_mode) && socket_of(fd) == socket) return fd;
+    close(fd);
+  }
+  return -1;
+}
+
+int borrow_socket(const Socket *socket) {
+  if (socket->descriptor < 0) return -1;
+  int fd = borrow_socket_as(socket, socket->descriptor);
+  // The program has moved it to another number.
+  for (int number = 0; fd < 0 && number < MAX_DESCRIPTORS; number++) fd = borrow_socket_as(socket, number);
+  return fd;
+}
+
+int poll_events(int fd, int events) {
+  struct pollfd entry = {.fd = fd, .events = (short)events};
+  return poll(&entry, 1, 0) > 0 ? entry.revents : 0;
+}
+
 static void attach_socket(const Thread *thread, long fd, Socket *socket) {
+  socket->descriptor = (int)fd;
   struct stat status;
   SCOPED_FD copy = MUST(borrow_descriptor(thread, fd));
   identify_anew(copy, &status)->socket = socket;
@@ -92,31 +117,57 @@ Outcome bind_socket(Thread *thread, const long *args) {
   return finish(thread, socket->local.port != 0 ? -EINVAL : claim_port(socket, fd, address));
 }
 
+// A TCP socket can be used again after a refusal or shutdown, but a Unix socket cannot. The program gets a new one
+// under the same number.
+static Socket *renew_socket(Thread *thread, int fd, const Socket *old) {
+  long number = (int)thread->call.args[0];
+  long flags = perform_instead(thread, (Syscall){SYS_fcntl, {number, F_GETFD}}) & FD_CLOEXEC ? O_CLOEXEC : 0;
+  long fresh = perform_instead(thread, (Syscall){SYS_socket, {AF_UNIX, SOCK_STREAM | (is_blocking(fd) ? 0 : SOCK_NONBLOCK)}});
+  perform_instead(thread, (Syscall){SYS_dup3, {fresh, number, flags}});
+  perform_instead(thread, (Syscall){SYS_close, {fresh}});
+  Socket *socket = create_socket_state(next_socket_id(), old->family, SOCK_STREAM);
+  copy_options(socket, old);
+  attach_socket(thread, number, socket);
+  return socket;
+}
+
+// `shutdown` does not stop a thread, so the link notices only at the listener's next call.
+static void stop_listening(Socket *listener) {
+  listener->state = UNCONNECTED;
+  for (; listener->next_waiting; listener->next_waiting = listener->next_waiting->next_waiting)
+    if (listener->next_waiting->far_end >= 0) reset_stream(listener->next_waiting);
+}
+
+static long start_listening(Socket *socket, int fd, unsigned backlog) {
+  if (socket->state != UNCONNECTED && socket->state != LISTENING) return -EINVAL;
+  if (socket->state == LISTENING && settings.is_legacy) return 0;
+  if (socket->local.port == 0) claim_port(socket, fd, socket->local);
+  if (socket->state != LISTENING && is_port_taken(socket, socket->local)) return -EADDRINUSE;
+  MUST(listen(fd, SOMAXCONN));
+  socket->state = LISTENING;
+  socket->backlog = settings.is_legacy ? INT_MAX : MIN(backlog, SOMAXCONN);
+  send_frame("listen tcp %s %ld %d", format_address(socket->local).text, socket->backlog, reuse_bits_of(socket));
+  return 0;
+}
+
+static long listen_again(Thread *thread, int fd, Socket *old) {
+  Address local = old->local;
+  stop_listening(old);
+  old->local.port = 0;
+  Socket *socket = renew_socket(thread, fd, old);
+  SCOPED_FD fresh = MUST(borrow_descriptor(thread, socket->descriptor));
+  long error = claim_port(socket, fresh, local);
+  return error < 0 ? error : start_listening(socket, fresh, thread->call.args[1]);
+}
+
 Outcome listen_on_socket(Thread *thread, const long *args) {
   SCOPED_FD fd = borrow_descriptor(thread, args[0]);
   Socket *socket = socket_of(fd);
   // With the longest backlog, connecting to a Unix socket does not block.
   if (!socket) return finish(thread, perform_instead(thread, with_argument(thread, 1, SOMAXCONN)));
   if (socket->type != SOCK_STREAM) return finish(thread, -EOPNOTSUPP);
-  if (socket->state != UNCONNECTED) return finish(thread, socket->state == LISTENING ? 0 : -EINVAL);
-  if (socket->local.port == 0) claim_port(socket, fd, socket->local);
-  if (is_port_taken(socket, socket->local)) return finish(thread, -EADDRINUSE);
-  MUST(listen(fd, SOMAXCONN));
-  socket->state = LISTENING;
-  send_frame("listen tcp %s", format_address(socket->local).text);
-  return finish(thread, 0);
-}
-
-// A TCP socket can try again after a refusal, but a Unix socket cannot. The program gets a new one under the same number.
-static void renew_socket(Thread *thread, int fd, const Socket *refused) {
-  long number = (int)thread->call.args[0];
-  long flags = perform_instead(thread, (Syscall){SYS_fcntl, {number, F_GETFD}}) & FD_CLOEXEC ? O_CLOEXEC : 0;
-  long fresh = perform_instead(thread, (Syscall){SYS_socket, {AF_UNIX, SOCK_STREAM | (is_blocking(fd) ? 0 : SOCK_NONBLOCK)}});
-  perform_instead(thread, (Syscall){SYS_dup3, {fresh, number, flags}});
-  perform_instead(thread, (Syscall){SYS_close, {fresh}});
-  Socket *socket = create_socket_state(next_socket_id(), refused->family, SOCK_STREAM);
-  copy_options(socket, refused);
-  attach_socket(thread, number, socket);
+  bool is_shut_down = socket->state < CONNECTING && poll_events(fd, POLLRDHUP) & POLLRDHUP;
+  return finish(thread, is_shut_down ? listen_again(thread, fd, socket) : start_listening(socket, fd, args[1]));
 }
 
 static Outcome await_connection(Thread *thread, int fd, Socket *socket) {
@@ -171,14 +222,22 @@ static bool is_listening(int fd) {
 Outcome accept_connection(Thread *thread, const long *args) {
   SCOPED_FD fd = borrow_descriptor(thread, args[0]);
   if (!is_listening(fd)) return RUN;
-  if (!is_ready(fd, POLLIN)) return is_blocking(fd) ? park_on_descriptor(thread, fd, POLLIN) : RUN;
+  int events = poll_events(fd, POLLIN | POLLRDHUP);
+  if (events == 0 && is_blocking(fd)) return park_on_descriptor(thread, fd, POLLIN);
+  if (events == 0) return settings.is_legacy ? RUN : finish(thread, -EAGAIN);
   Socket *listener = socket_of(fd);
+  if (listener && events & POLLRDHUP && !settings.is_legacy) {
+    stop_listening(listener);
+    return finish(thread, -EINVAL);
+  }
   if (!listener || !listener->next_waiting) return RUN;
   long accepted = perform_instead(thread, with_argument(thread, 1, 0));
   if (accepted < 0) return DONE;
   Socket *socket = listener->next_waiting;
   listener->next_waiting = socket->next_waiting;
+  listener->queued--;
   attach_socket(thread, accepted, socket);
+  admit_surplus(listener);
   if (args[1] != 0) write_address(thread, socket, &socket->peer, args[1], args[2]);
   return DONE;
 }

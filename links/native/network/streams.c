@@ -4,11 +4,9 @@
 
 #include "network/network.h"
 
-// A connection has at most this many bytes in the network, and its receiver returns credit in quarters of that.
+// By default, a connection has at most this many bytes in the network. Its receiver returns credit in quarters of its window.
 enum { WINDOW_SIZE = 1 << 20 };
-// A Unix socket connects at once. It is not writable while a quarter of its buffer is in use, so this many bytes are put
-// into it until the peer has accepted.
-enum { PLUG_SIZE = STREAM_BUFFER_SIZE / 2 + 1024 };
+#define TIME_WAIT_LENGTH (60 * SECOND)
 
 static int own_listener;
 static int far_ends;
@@ -26,10 +24,30 @@ static int compare_ids(const void *a, const void *b) {
   return (difference > 0) - (difference < 0);
 }
 
+static long send_buffer_of(const Socket *socket) { return buffer_size(socket, SO_SNDBUF, STREAM_BUFFER_SIZE); }
+
+static void return_credit(Socket *socket, long window) {
+  send_frame("credit %ld %ld", socket->id, socket->consumed + window - socket->window);
+  socket->window = window;
+  socket->consumed = 0;
+}
+
+// A Unix socket wastes most of its buffer on small writes. So each size also counts as credit, and a connection holds at least
+// as much as in Linux, and at most twice as much.
+void resize_stream(Socket *socket) {
+  if (socket->far_end < 0) return;
+  set_send_buffer(socket->far_end, buffer_size(socket, SO_RCVBUF, STREAM_BUFFER_SIZE));
+  long window = buffer_size(socket, SO_RCVBUF, WINDOW_SIZE);
+  if (window != socket->window) return_credit(socket, window);
+  socket->credit -= socket->own_credit;
+  socket->own_credit = buffer_size(socket, SO_SNDBUF, 0);
+  socket->credit += socket->own_credit;
+}
+
 static void add_stream(Socket *socket, int far_end) {
   socket->far_end = far_end;
-  socket->credit = WINDOW_SIZE;
-  setsockopt(far_end, SOL_SOCKET, SO_SNDBUF, &(int){STREAM_BUFFER_SIZE}, sizeof(int));
+  socket->credit = socket->window = WINDOW_SIZE;
+  resize_stream(socket);
   if (!tsearch(socket, &open_streams, compare_ids)) refuse("internal", "tsearch: %m");
   report_timeouts(socket);
 }
@@ -41,8 +59,9 @@ static void close_stream(Socket *socket) {
   socket->far_end = -1;
 }
 
-static void reset_stream(Socket *socket) {
+void reset_stream(Socket *socket) {
   send_frame("reset %ld", socket->id);
+  socket->time_wait_ends = 0;
   close_stream(socket);
 }
 
@@ -53,14 +72,21 @@ static void watch_far_end(Socket *socket, int operation) {
 
 void open_stream(Socket *socket, int fd) {
   MUST(connect_to_name(fd, 0));
-  MUST(send(fd, transfer_buffer(), PLUG_SIZE, MSG_DONTWAIT));
+  // A Unix socket connects at once. It is not writable while a quarter of its buffer is in use, so it is plugged until the
+  // peer has accepted.
+  MUST(send(fd, transfer_buffer(), send_buffer_of(socket) / 4 + 1024, MSG_DONTWAIT));
   socket->state = CONNECTING;
-  send_frame("connect %ld %s %s", socket->id, format_address(socket->local).text, format_address(socket->peer).text);
+  char reuse[16] = "";
+  if (socket->has_chosen_port) {
+    hold_port(socket);
+    snprintf(reuse, sizeof reuse, " %d", reuse_bits_of(socket));
+  }
+  send_frame("connect %ld %s %s%s", socket->id, format_address(socket->local).text, format_address(socket->peer).text, reuse);
   add_stream(socket, MUST(accept4(own_listener, NULL, NULL, SOCK_NONBLOCK)));
 }
 
 static void complete_connection(Socket *socket) {
-  MUST(read(socket->far_end, transfer_buffer(), PLUG_SIZE));
+  MUST(read(socket->far_end, transfer_buffer(), WINDOW_SIZE));
   socket->state = CONNECTED;
   watch_far_end(socket, EPOLL_CTL_ADD);
 }
@@ -74,8 +100,7 @@ static void pair_if_partner(const void *node, VISIT visit, void *context) {
   accepted->partner = socket;
 }
 
-static void accept_stream(long id, Address from, Address to) {
-  Socket *listener = find_receiver(SOCK_STREAM, from, to);
+static void accept_stream(Socket *listener, long id, Address from, Address to) {
   int far_end = MUST(socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0));
   if (!listener || connect_to_name(far_end, listener->id) < 0) {
     close(far_end);
@@ -92,13 +117,30 @@ static void accept_stream(long id, Address from, Address to) {
   Socket *last = listener;
   while (last->next_waiting) last = last->next_waiting;
   last->next_waiting = accepted;
+  listener->queued++;
+  hold_port(accepted);
   send_frame("accepted %ld", id);
   add_stream(accepted, far_end);
   watch_far_end(accepted, EPOLL_CTL_ADD);
 }
 
+// Linux queues one connection more than the backlog.
+bool admit_connection(const Arrival *arrival) {
+  if (arrival->receiver->queued > arrival->receiver->backlog) return false;
+  accept_stream(arrival->receiver, arrival->id, arrival->from, arrival->to);
+  return true;
+}
+
+static void receive_connection(long id, Address from, Address to, bool is_established) {
+  Socket *listener = find_receiver(SOCK_STREAM, from, to);
+  if (!listener || is_established) accept_stream(listener, id, from, to);
+  else offer_arrival((Arrival){listener, id, from, .to = to});
+}
+
 // Whether the program has closed its end, as opposed to shutting down one direction.
 static bool is_hung_up(const Socket *socket) { return is_ready(socket->far_end, 0); }
+
+bool is_stream_open(const Socket *socket) { return socket->far_end >= 0 && !(socket->has_sent_fin && is_hung_up(socket)); }
 
 static bool closes_with_reset(const Socket *socket) {
   const struct linger *linger = find_option_value(socket, SOL_SOCKET, SO_LINGER);
@@ -120,11 +162,19 @@ static void send_bytes(Socket *socket, long size) {
 }
 
 bool send_at_once(Socket *socket, long size) {
-  if (size == 0 || size > MIN(socket->credit, STREAM_BUFFER_SIZE) || socket->far_end < 0) return false;
+  if (size == 0 || size > MIN(socket->credit, send_buffer_of(socket) / 2) || socket->far_end < 0) return false;
   // The far end is readable if earlier bytes are waiting, or if the program has shut down its side.
   if (is_ready(socket->far_end, POLLIN)) return false;
   send_bytes(socket, size);
   return true;
+}
+
+// The end that closes first enters TIME_WAIT.
+static void send_fin(Socket *socket) {
+  send_frame("fin %ld", socket->id);
+  socket->has_sent_fin = true;
+  bool has_peer_closed = socket->has_received_fin || (socket->partner && socket->partner->has_sent_fin);
+  if (!has_peer_closed) socket->time_wait_ends = shared->now + TIME_WAIT_LENGTH;
 }
 
 static void send_written_bytes(Socket *socket) {
@@ -137,8 +187,7 @@ static void send_written_bytes(Socket *socket) {
       // As with TCP, closing a socket with unread input resets the connection.
       reset_stream(socket);
     } else {
-      send_frame("fin %ld", socket->id);
-      socket->has_sent_fin = true;
+      send_fin(socket);
     }
   }
 }
@@ -151,22 +200,24 @@ static void pass_on_received_bytes(Socket *socket) {
     return;
   }
   socket->consumed += MAX(count, 0);
-  if (socket->consumed >= WINDOW_SIZE / 4) {
-    send_frame("credit %ld %ld", socket->id, socket->consumed);
-    socket->consumed = 0;
-  }
+  if (socket->consumed >= socket->window / 4) return_credit(socket, socket->window);
   if (socket->unread.bytes) watch_far_end(socket, EPOLL_CTL_MOD);
   else if (socket->has_received_fin && socket->has_sent_fin) close_stream(socket);
   else if (socket->has_received_fin && !socket->has_passed_fin) socket->has_passed_fin = shutdown(socket->far_end, SHUT_WR) == 0;
 }
 
-void pump_streams(void) {
+void move_stream_bytes(void) {
   static struct epoll_event events[MAX_DESCRIPTORS];
   int count = open_streams ? epoll_wait(far_ends, events, COUNT_OF(events), 0) : 0;
   for (int i = 0; i < count; i++) {
     send_written_bytes(events[i].data.ptr);
     pass_on_received_bytes(events[i].data.ptr);
   }
+}
+
+void pump_streams(void) {
+  move_stream_bytes();
+  drop_surplus();
 }
 
 static int error_of_reset(const Socket *socket, const char *reason) {
@@ -177,14 +228,30 @@ static int error_of_reset(const Socket *socket, const char *reason) {
   return socket->has_passed_fin ? 0 : ECONNRESET;
 }
 
+// A Unix socket reports POLLERR if its peer closes with unread input. A connecting one has its plug for that.
+static void leave_unread_byte(const Socket *socket) {
+  SCOPED_FD fd = is_hung_up(socket) ? -1 : borrow_socket(socket);
+  if (fd >= 0) send(fd, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+static void receive_reset(Socket *socket, const char *reason) {
+  if (socket->state == CONNECTED && !settings.is_legacy) leave_unread_byte(socket);
+  socket->error = error_of_reset(socket, reason);
+  socket->state = socket->state == CONNECTING ? REFUSED : RESET;
+  socket->time_wait_ends = 0;
+  close_stream(socket);
+}
+
 void apply_stream_frame(const char *const *arguments, const Frame *frame) {
   const char *word = frame->words[0];
   Socket key = {.id = parse_number(arguments[0])};
   if (equals(word, "incoming")) {
-    accept_stream(key.id, parse_address(arguments[1], arguments[2]), parse_address(arguments[3], arguments[4]));
+    Address from = parse_address(arguments[1], arguments[2]);
+    receive_connection(key.id, from, parse_address(arguments[3], arguments[4]), equals(arguments[5], "established"));
     return;
   }
   Socket **found = tfind(&key, &open_streams, compare_ids);
+  if (!found && equals(word, "reset")) withdraw_surplus(key.id);
   if (!found) return;
   Socket *socket = *found;
   if (equals(word, "accepted")) {
@@ -197,9 +264,7 @@ void apply_stream_frame(const char *const *arguments, const Frame *frame) {
     socket->credit += parse_number(arguments[1]);
     send_written_bytes(socket);
   } else {
-    socket->error = error_of_reset(socket, arguments[1]);
-    socket->state = socket->state == CONNECTING ? REFUSED : RESET;
-    close_stream(socket);
+    receive_reset(socket, arguments[1]);
   }
   pass_on_received_bytes(socket);
 }

@@ -84,6 +84,7 @@ static void follow_counters(const Thread *thread) {
 }
 
 static void take_nap(Thread *thread) {
+  thread->busy_calls = 0;
   if (thread->polls_since == 0) thread->polls_since = shared->now;
   hold(thread, shared->now + MIN(MAX((shared->now - thread->polls_since) / NAP_DIVISOR, 100 * MICROSECOND), LONGEST_POLL_NAP));
 }
@@ -107,10 +108,21 @@ static bool is_poll(long call) {
   return call == SYS_poll || call == SYS_ppoll || call == SYS_select || call == SYS_pselect6 || call == SYS_wait4;
 }
 
+// Such a call is a poll if it fails with EAGAIN.
+static bool takes_input(long call) {
+  bool is_accept = call == SYS_accept || call == SYS_accept4;
+  return (is_accept || call == SYS_read || call == SYS_recvfrom || call == SYS_recvmsg) && !settings.is_legacy;
+}
+
+void note_poll_result(Thread *thread, bool has_result) {
+  bool has_found_nothing = has_result && (long)thread->registers.rax == -EAGAIN;
+  if (takes_input(thread->call.number) && !has_found_nothing) thread->polls = thread->polls_since = 0;
+}
+
 void count_call(Thread *thread, bool has_waited) {
   long call = thread->call.number;
   // A polling thread hands over the interpreter's lock through futexes, and the vDSO yields for it.
   if (call == SYS_futex || call == SYS_sched_yield) return;
-  if (!is_poll(call) || has_waited) thread->polls = thread->polls_since = 0;
+  if (!(is_poll(call) || takes_input(call)) || has_waited) thread->polls = thread->polls_since = 0;
   else if (++thread->polls >= CALLS_BEFORE_NAPS && thread->polls % CALLS_PER_NAP == 0) take_nap(thread);
 }

@@ -94,7 +94,10 @@ static bool is_pure_wait(long call) {
 
 static Outcome serve_open_call(Thread *thread) {
   Outcome outcome = serve_call(thread);
-  if (call_trace && outcome != PARKED && thread->state != DEAD) trace_result(thread);
+  if (thread->state == DEAD) return outcome;
+  note_poll_result(thread, outcome == DONE);
+  count_busy_call(thread);
+  if (call_trace && outcome != PARKED) trace_result(thread);
   return outcome;
 }
 

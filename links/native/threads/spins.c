@@ -9,6 +9,7 @@
 #include "calls/calls.h"
 
 #define WATCH_INTERVAL (10 * MILLISECOND)
+enum { TICKS_PER_MEMORY_CHECK = 10 };
 // A probe takes over 20 ms, and most programs never spin. So a machine that has not spun yet may compute this long.
 #define FIRST_PATIENCE (100 * MILLISECOND)
 enum { USUAL_CYCLE = 600, LONGEST_CYCLE = 6000, PUSHF_OPCODE = 0x9c, POPF_OPCODE = 0x9d, RESUME_FLAG = 0x10000 };
@@ -30,12 +31,11 @@ static long read_cpu_time(int pid) {
   return time.tv_sec * SECOND + time.tv_nsec;
 }
 
-static void check_computing_thread(int signal) {
+static void check_computing_thread(void) {
   static long watched_stop;
   static long cpu_time_at_start;
   const Thread *thread = computing;
   if (!thread) return;
-  int saved_errno = errno;
   long cpu_time = read_cpu_time(thread->process->pid);
   long message;
   if (watched_stop != stop_count) {
@@ -45,11 +45,18 @@ static void check_computing_thread(int signal) {
     // A thread that has stopped by now is left alone, because the interruption would hit its next call.
     ptrace(PTRACE_INTERRUPT, thread->tid, 0, 0);
   }
+}
+
+static void watch_program(int signal) {
+  static long ticks;
+  int saved_errno = errno;
+  if (is_awaiting_stop && ++ticks % TICKS_PER_MEMORY_CHECK == 0) check_memory_use();
+  check_computing_thread();
   errno = saved_errno;
 }
 
 void start_spin_watch(void) {
-  struct sigaction action = {.sa_handler = check_computing_thread, .sa_flags = SA_RESTART};
+  struct sigaction action = {.sa_handler = watch_program, .sa_flags = SA_RESTART};
   sigaddset(&action.sa_mask, SIGALRM);
   sigaction(SIGALRM, &action, NULL);
   sigprocmask(SIG_UNBLOCK, &action.sa_mask, NULL);

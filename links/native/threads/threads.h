@@ -79,6 +79,7 @@ typedef struct Thread {
   long spun_at;      // The value of `change_count` when it was last found spinning.
   long polls;        // Its calls in a row that only looked whether something is ready.
   long polls_since;  // When it began to take naps as a polling thread, or 0.
+  long busy_calls;   // Its calls since it last waited.
   int pending_syncs;
   int vfork_parent;
   long tid_address;  // See set_tid_address(2).
@@ -93,6 +94,8 @@ extern Thread *threads;
 extern int first_pid;
 extern int exit_code;  // That of the first process, or -1.
 extern volatile long stop_count;
+// Whether the link is waiting for the program, so that a signal handler may use its state.
+extern volatile bool is_awaiting_stop;
 Thread *find_thread(int tid);
 void seize_process(int pid);
 // Runs a thread until it stops or dies. `how` is a request such as PTRACE_CONT.
@@ -211,6 +214,13 @@ void restart_lock_count(void);
 bool count_lock(Thread *thread);
 // `has_waited` refers to the thread's previous call.
 void count_call(Thread *thread, bool has_waited);
+// Call this once a call has been served. `has_result` is false if the kernel has yet to run it.
+void note_poll_result(Thread *thread, bool has_result);
+
+// bounds.c. These may refuse the program.
+// Call this once a call has been served.
+void count_busy_call(Thread *thread);
+void check_memory_use(void);
 
 // startup/startup.c
 typedef enum { STARTED, STARTING, ENDING } StartupPhase;

@@ -7,6 +7,7 @@ Thread *threads;
 int first_pid;
 int exit_code = -1;
 volatile long stop_count;
+volatile bool is_awaiting_stop;
 
 // Callers may still refer to these.
 static Thread *dead_threads;
@@ -80,7 +81,10 @@ static void replace_main_thread(int pid) {
 
 static void collect_event(void) {
   int status;
-  int tid = MUST(waitpid(-1, &status, __WALL));
+  is_awaiting_stop = true;
+  int tid = waitpid(-1, &status, __WALL);
+  is_awaiting_stop = false;
+  require(tid, "internal", "waitpid");
   if (WIFSTOPPED(status)) {
     if (EVENT_OF(status) == PTRACE_EVENT_EXEC) replace_main_thread(tid);
     Thread *thread = find_or_add_thread(tid);

@@ -29,6 +29,7 @@ export interface TcpConnection {
   end: string | undefined;
   /** The number of bytes that were read since the last `credit`. */
   consumed: number;
+  /** Negative if the peer has reduced its receive buffer since. */
   credit: number;
   /** A stream has one write at a time. */
   unsent: { bytes: Uint8Array; done: Done } | undefined;
@@ -74,7 +75,7 @@ export function writeToConnection(connection: TcpConnection, bytes: Uint8Array, 
 const writeErrorOf = ({ end = 'EOF' }: TcpConnection) => (end === 'EOF' ? 'EPIPE' : end);
 
 function sendWithinWindow(connection: TcpConnection, bytes: Uint8Array): Uint8Array {
-  const size = Math.min(bytes.length, connection.credit);
+  const size = Math.max(0, Math.min(bytes.length, connection.credit));
   connection.credit -= size;
   if (size > 0) sendFrame(`data ${connection.id}`, bytes.subarray(0, size));
   return bytes.subarray(size);

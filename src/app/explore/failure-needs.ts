@@ -57,7 +57,8 @@ function describeNeededFault({ kind, reruns, isConclusive, ranOutOfTime }: Neede
   const finding = isConclusive
     ? `fails only with ${label}: ${count} passed without`
     : `passes without ${label} in ${count}, but ${doubt}`;
-  const setting = `--without-faults ${kind}, or tolerates: {${search?.tolerates}: false} in a system file`;
+  const inSystemFile = search?.tolerates ? `, or tolerates: {${search.tolerates}: false} in a system file` : '';
+  const setting = `--without-faults ${kind}${inSystemFile}`;
   return { kind, reruns, conclusive: isConclusive, summary: `${finding}. To rule that out, use ${setting}` };
 }
 

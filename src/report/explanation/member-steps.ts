@@ -58,6 +58,7 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
     ...select(listDiskErrors(history), RELEVANCE.memberLoss),
     ...select(listStateChanges(history, violation), RELEVANCE.memberState),
     ...select(listHeldData(history, end), RELEVANCE.heldData),
+    ...select(listSplitData(history), RELEVANCE.splitData),
   ];
 }
 
@@ -145,5 +146,18 @@ function listHeldData(history: History, end: number): MemberFact[] {
       return until <= end
         ? { ...route, time: until, text: `arrival of ${size} that a partition held for up to ${length}` }
         : { ...route, time: since, text: `a partition holds ${size} during the next ${length}` };
+    });
+}
+
+/** A history has only the last split of each route and period. */
+function listSplitData(history: History): MemberFact[] {
+  return [...rowsOfKind(history, 'run', 'traffic')]
+    .flatMap((row) => readTrafficRoutes(history, row))
+    .flatMap(({ from, to, split }) => {
+      if (!split || typeof from !== 'string' || typeof to !== 'string') return [];
+      const { time, first, bytes } = split;
+      if (![time, first, bytes].every(Number.isFinite)) return [];
+      const text = `split: only the first ${first} of ${bytes} bytes arrive, and the rest follows`;
+      return { events: [], time, subject: `${from} → ${to}`, text };
     });
 }

@@ -33,6 +33,7 @@ export const RELEVANCE = {
   memberState: 21,
   memberLoss: 17.5,
   log: 14,
+  splitData: 14,
   heldData: 10.5,
   bystanderLog: 6,
   none: 0,

@@ -11,6 +11,14 @@ export const resetConnections = createMachineFault({
   breaks: () => ({ loss: true }),
 });
 
+/** TCP carries a stream, so a program must not take what one read returns for a whole message. */
+export const split = createMachineFault({
+  name: 'split',
+  says: 'delivers the TCP data from and to the given members of a cluster (n2, [n1, n2], all or a role) in parts, 1 ms apart; "probability" sets the chance that an arrival is split (default 1)',
+  siblings: { probability: { type: 'number', minimum: 0, maximum: 1 } },
+  breaks: () => ({}),
+});
+
 /** The fault's value names the members. The values of its `siblings` are passed to its effect as `options`. */
 function createMachineFault(
   definition: Pick<Fault, 'says' | 'siblings' | 'breaks'> & { name: FaultKindOn<'machine'> },

@@ -6,7 +6,7 @@ import { bitFlip, diskFull, failedSync, slowSync, tornWrite } from './disk-fault
 import { duplicate } from './duplicate.js';
 import type { Fault } from './fault.js';
 import { loss } from './loss.js';
-import { resetConnections } from './machine-fault.js';
+import { resetConnections, split } from './machine-fault.js';
 import { createNemesisFault } from './nemesis.js';
 import { outsideCommand, proxyCut, proxyLoseReply, proxyStall } from './outside.js';
 import { partition } from './partition.js';
@@ -27,6 +27,7 @@ const BASIC_FAULTS = {
   'power-loss': powerLoss,
   reorder,
   'reset-connections': resetConnections,
+  split,
   skew,
   'bit-flip': bitFlip,
   'disk-full': diskFull,

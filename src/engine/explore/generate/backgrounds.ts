@@ -102,6 +102,12 @@ export const BACKGROUNDS: readonly Ingredient[] = [
     })),
   },
   {
+    name: 'split writes',
+    weight: 3,
+    needs: ['split'],
+    create: throughout(({ draw, nodes }) => ({ split: nodes, probability: draw.pick([0.03, 0.1, 0.3]) })),
+  },
+  {
     name: 'slow disks',
     needs: ['slow-sync'],
     applies: usesDisk,

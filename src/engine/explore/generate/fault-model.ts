@@ -39,7 +39,7 @@ interface ModelInputs {
 
 /** Returns a test for whether the scenarios of a setup may have a kind of fault. */
 export function selectFaultKinds(
-  { spec }: System,
+  { spec, cluster }: System,
   setup: SearchSetup,
   { profile, faults = {} }: ModelInputs,
 ): (kind: FaultKind) => boolean {
@@ -49,6 +49,7 @@ export function selectFaultKinds(
     usesDisk: usesDisk({ profile }),
     assumesOnlyPartitions,
     isServer: persistsState,
+    sharesLocalhost: cluster?.members.network === 'shared',
     isOn: (kind) => faults[kind] ?? FAULT_KINDS[kind].search?.isDefault(system) === true,
   };
   const injectable: readonly string[] = profile.faultKinds ?? listGeneratedKinds('simulatedNodes');

@@ -4,7 +4,7 @@
  */
 
 import { isUpdateIn } from '../../../history/updates.js';
-import { countParts, type PlannedOperation, type ShrinkCandidate } from './candidate.js';
+import { countParts, type PlannedOperation, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester, FailingRun } from './candidate-tester.js';
 import {
   cutAfterEvidence,
@@ -27,6 +27,7 @@ const ROUND: readonly ShrinkPass[] = [
   cutToRareRace,
   (candidate, tester) => reduceStalls(candidate, tester, 0),
   minimizeFaults,
+  splitAlways,
   (candidate, tester) => minimizeOperations(candidate, tester, withOperations),
   simplifyTimes,
 ];
@@ -68,6 +69,14 @@ async function repeatHalves(candidate: ShrinkCandidate, tester: CandidateTester)
 async function cutToRareRace(candidate: ShrinkCandidate, tester: CandidateTester) {
   const run = hasFewParts(candidate) ? undefined : await tester.fails(candidate);
   return run && findSmaller(candidate, listRaceCuts(readFailureEvidence(candidate, run)).all, tester);
+}
+
+/** With a low probability, a failure needs all the operations that precede the one whose data is split. */
+function splitAlways(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate | undefined> {
+  const isChance = (fault: ScenarioFields) => 'split' in fault && 'probability' in fault;
+  const withoutChance = ({ probability: _, ...fault }: ScenarioFields) => fault;
+  const faults = candidate.faults.map((fault) => (isChance(fault) ? withoutChance(fault) : fault));
+  return findFailing(candidate.faults.some(isChance) ? [{ ...candidate, faults }] : [], tester);
 }
 
 async function simplifyTimes(

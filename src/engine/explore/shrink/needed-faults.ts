@@ -56,6 +56,12 @@ const REMOVALS: readonly Removal[] = [
     remove: (scenario) => withoutKind(scenario, 'skew'),
   },
   {
+    kind: 'split',
+    changesTiming: () => true,
+    isPresent: ({ faults }) => faults.some(({ fault }) => fault === 'split'),
+    remove: (scenario) => withoutKind(scenario, 'split'),
+  },
+  {
     kind: 'duplicate',
     changesTiming: () => true,
     isPresent: (scenario) => conditionsOf(scenario).duplication,

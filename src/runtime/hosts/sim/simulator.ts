@@ -41,7 +41,7 @@ export interface SimulatorOptions {
   hasLegacyClocks?: boolean;
   /**
    * For runs from before revision 4: native machines have fewer files, no private home folder, and no slow readings of the clock.
-   * Disks are as in DiskOptions.isLegacy, and their errors excuse any exit.
+   * Disks are as in DiskOptions.isLegacy, and their errors excuse any exit. Sockets are simpler, and data is split without a fault.
    */
   hasLegacyMachines?: boolean | undefined;
   /** See SimulatedClock. */
@@ -98,6 +98,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     schedule: queue.schedule,
     layout: options.layout ?? { addresses: {} },
     decide: (packet) => (isClosed ? undefined : listener.packetSent?.(packet)),
+    isLegacy: options.hasLegacyMachines,
     onTraffic: (routes) => isClosed || listener.traffic?.(routes),
   });
 

@@ -16,15 +16,22 @@ export interface EffectContext {
 interface MachineEffect {
   begin(member: SimulatedMember, context: EffectContext, options: Record<string, unknown>): void;
   end?(member: SimulatedMember, context: EffectContext, options: Record<string, unknown>): void;
-  /** Returns how many things `begin` is about to affect. If that is 0 for all members, the run warns with `memberMiss`. */
-  countHits(member: SimulatedMember, context: EffectContext): number;
+  /** Called before `begin`. The result counts what the fault has affected since. If that is 0, the run warns with `memberMiss`. */
+  startCounting(targets: readonly string[], context: EffectContext): () => number;
 }
 
 export const MACHINE_EFFECTS: Readonly<Record<FaultKindOn<'machine'>, MachineEffect>> = {
   'reset-connections': {
     begin: ({ name }, { simulator, members }) => simulator.network.resetConnections(name, members),
-    countHits: ({ name }, { simulator }) =>
-      simulator.network.listPeers(name).filter((peer) => peer !== ADAPTER_NAME).length,
+    startCounting(targets, { simulator }) {
+      const peers = targets.flatMap(simulator.network.listPeers).filter((peer) => peer !== ADAPTER_NAME);
+      return () => peers.length;
+    },
+  },
+  split: {
+    begin: ({ name }, { simulator }, { probability = 1 }) => simulator.network.split(name, Number(probability), true),
+    end: ({ name }, { simulator }, { probability = 1 }) => simulator.network.split(name, Number(probability), false),
+    startCounting: (targets, { simulator }) => measureIncrease(() => simulator.network.countSplits(targets)),
   },
 };
 
@@ -40,10 +47,8 @@ export function startCountingHits(
   if (kind === 'power-loss') return () => countEvents('written') || countEvents('lost');
   const { diskEvent } = FAULT_KINDS[kind];
   if (diskEvent !== undefined) return measureIncrease(() => countEvents(diskEvent));
-  if (actsOnMachine(kind)) {
-    const hits = targets.reduce((sum, member) => sum + MACHINE_EFFECTS[kind].countHits(member, context), 0);
-    return () => hits;
-  }
+  const names = targets.map(({ name }) => name);
+  if (actsOnMachine(kind)) return MACHINE_EFFECTS[kind].startCounting(names, context);
   const listRunning = () => targets.filter((member) => member.hasProcess());
   const before = listRunning();
   return () => new Set([...before, ...listRunning()]).size;

@@ -1,14 +1,21 @@
 import type { ConnectionEnd, MachineKernel } from './kernel.js';
-import type { AddressPair, TcpSegment } from './packets.js';
+import type { ConnectSegment, TcpSegment } from './packets.js';
 import type { MachineRoute } from './routes.js';
 import { createSegmentQueue, type SegmentQueuePorts } from './segment-queue.js';
 import { createTcpTimers, type TcpTimers } from './tcp-timers.js';
+import type { PortHolder } from './time-wait.js';
 import type { TrafficMeter } from './traffic-meter.js';
 
 export interface ConnectionPorts extends Pick<SegmentQueuePorts, 'now' | 'schedule' | 'awaitChange'> {
   routeOf(from: string, to: string): MachineRoute;
   meter: TrafficMeter;
+  /** See StreamNetworkOptions. */
+  isLegacy: boolean;
 }
+
+const LEGACY_SPLIT_PROBABILITY = 1 / 32;
+/** A `connect` is sent again after `firstDelay` ns, which then doubles. See tcp_syn_retries in tcp(7). */
+const SYN_RETRIES = { count: 6, firstDelay: 1e9 };
 
 /** Returns the client's end of a new connection, on which `connect` must be sent first. */
 export function createTcpConnection(
@@ -31,6 +38,7 @@ interface TcpEnd extends ConnectionEnd {
   isEstablished: boolean;
   open(id: number): void;
   receive(segment: TcpSegment): void;
+  retryConnect(): void;
 }
 
 function createTcpEnd(
@@ -39,18 +47,31 @@ function createTcpEnd(
   peer: () => TcpEnd,
   ports: ConnectionPorts,
 ): TcpEnd {
-  const { now, schedule, meter } = ports;
+  const { now, schedule, meter, isLegacy } = ports;
   const route = ports.routeOf(kernel.name, remote.name);
   const timers = createTcpTimers({ now, schedule, probe, expire });
   /** The kernel's count when this end last sent something. */
   let powerLosses = 0;
   let hasSentFin = false;
   let hasReceivedFin = false;
+  /** Whether data has arrived since this end last sent some. */
+  let mayHaveUnreadInput = false;
+  /** Set if the program knows the local port, and so may want it again. */
+  let holder: PortHolder | undefined;
+  let syn: ConnectSegment;
+  let synRetries = 0;
   const outgoing = createSegmentQueue({
     now,
     schedule,
     route,
     canArrive: () => !route.isCut && remote.hasPower,
+    splitProbability() {
+      if (kernel === remote) return 0;
+      return isLegacy
+        ? LEGACY_SPLIT_PROBABILITY
+        : Math.max(0, ...kernel.splitProbabilities, ...remote.splitProbabilities);
+    },
+    onSplit: (first, bytes) => isLegacy || meter.countSplit(route, first, bytes),
     awaitChange(retry) {
       timers.onUnacknowledged();
       // The client is still waiting for the answer to its `connect`.
@@ -75,7 +96,15 @@ function createTcpEnd(
     if (segment.kind === 'accepted' && end.isEstablished) return;
     if (powerLosses !== kernel.powerLosses) outgoing.clear();
     powerLosses = kernel.powerLosses;
-    hasSentFin ||= segment.kind === 'fin';
+    if (segment.kind === 'data') mayHaveUnreadInput = false;
+    else if (segment.kind === 'connect') {
+      syn = segment;
+      if (syn.reuse !== undefined) holder = { at: syn.from, reuse: syn.reuse };
+    } else if (segment.kind === 'fin') {
+      hasSentFin = true;
+      if (holder !== undefined && !hasReceivedFin) kernel.timeWait.add(holder);
+    }
+    if (segment.kind === 'reset') releasePort();
     meter.count(route, segment);
     outgoing.push(segment);
     if (!isPeerReachable()) timers.onUnacknowledged();
@@ -83,8 +112,9 @@ function createTcpEnd(
   }
 
   function abandon(): void {
-    // Linux resets the connection if input was unread. The network cannot see that, so it chooses.
-    if (kernel.hasPower && !hasSentFin) send({ kind: end.isEstablished && route.random() < 0.5 ? 'fin' : 'reset' });
+    // Linux resets the connection if input was unread. The network cannot see that, so it chooses where that is likely.
+    const isOrderly = end.isEstablished && ((!mayHaveUnreadInput && !isLegacy) || route.random() < 0.5);
+    if (kernel.hasPower && !hasSentFin) send({ kind: isOrderly ? 'fin' : 'reset' });
     close();
   }
 
@@ -101,7 +131,9 @@ function createTcpEnd(
   }
 
   function receive(segment: TcpSegment): void {
+    if (segment.kind === 'connect' && isBacklogFull(segment)) return overflow();
     if (segment.kind === 'connect') admit(segment);
+    if (segment.kind === 'reset') releasePort();
     const { id } = end;
     if (id === undefined) {
       const isExpected =
@@ -110,17 +142,45 @@ function createTcpEnd(
       return;
     }
     hasReceivedFin ||= segment.kind === 'fin';
+    mayHaveUnreadInput ||= segment.kind === 'data';
     timers.onReceived();
     advanceState(segment);
-    kernel.receive?.({ id, ...segment });
+    if (segment.kind === 'connect' && end.isEstablished) kernel.receive?.({ id, ...segment, isEstablished: true });
+    else kernel.receive?.({ id, ...segment });
+  }
+
+  /** Linux queues one connection more than the backlog. A running program counts for itself. */
+  function isBacklogFull({ to: { port } }: ConnectSegment): boolean {
+    return (kernel.acceptedInPause.get(port) ?? 0) > (kernel.listenOptions.get(port)?.backlog ?? Infinity);
   }
 
   /** A running program answers for itself, because only it knows whether it still listens. */
-  function admit({ to }: AddressPair): void {
+  function admit({ to }: ConnectSegment): void {
     if (kernel.receive === undefined || (kernel.isPaused && !kernel.listening.tcp.has(to.port))) return;
     open(kernel.nextIncomingId);
     kernel.nextIncomingId += 2;
-    if (kernel.isPaused) send({ kind: 'accepted' });
+    const options = kernel.listenOptions.get(to.port);
+    holder = options && { at: to, reuse: options.reuse };
+    if (!kernel.isPaused) return;
+    kernel.acceptedInPause.set(to.port, (kernel.acceptedInPause.get(to.port) ?? 0) + 1);
+    send({ kind: 'accepted' });
+  }
+
+  function overflow(): void {
+    forgetId();
+    peer().retryConnect();
+  }
+
+  function retryConnect(): void {
+    schedule(now() + SYN_RETRIES.firstDelay * 2 ** synRetries++, () => {
+      if (end.id === undefined) return;
+      if (synRetries > SYN_RETRIES.count) expire();
+      else send(syn);
+    });
+  }
+
+  function releasePort(): void {
+    if (holder !== undefined) kernel.timeWait.delete(holder);
   }
 
   function advanceState({ kind }: TcpSegment): void {
@@ -144,9 +204,13 @@ function createTcpEnd(
     receive({ kind: 'reset', reason: 'timeout' });
   }
 
-  function close(): void {
+  function forgetId(): void {
     if (end.id !== undefined) kernel.ends.delete(end.id);
     end.id = undefined;
+  }
+
+  function close(): void {
+    forgetId();
     timers.stop();
   }
 
@@ -159,6 +223,8 @@ function createTcpEnd(
     receive,
     send,
     configure: timers.configure,
+    overflow,
+    retryConnect,
     abandon,
     reset,
     onNetworkChange,

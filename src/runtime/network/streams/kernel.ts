@@ -1,5 +1,6 @@
-import type { SocketAddress, SocketInput, SocketProtocol, TcpSegment, TcpTimeouts } from './packets.js';
+import type { ListenOptions, SocketAddress, SocketInput, SocketProtocol, TcpSegment, TcpTimeouts } from './packets.js';
 import type { MachineRoute } from './routes.js';
+import { createTimeWaitTable, type TimeWaitTable } from './time-wait.js';
 
 /** What the network knows about one machine. It outlasts the machine's programs. */
 export interface MachineKernel {
@@ -12,6 +13,13 @@ export interface MachineKernel {
   powerLosses: number;
   /** The hosts at which the running program has listened, by port. */
   listening: Record<SocketProtocol, Map<number, SocketAddress>>;
+  /** Of its TCP listeners, by port. */
+  readonly listenOptions: Map<number, ListenOptions>;
+  /** The number of connections that it has accepted during the current pause, by port. */
+  readonly acceptedInPause: Map<number, number>;
+  readonly timeWait: TimeWaitTable;
+  /** The probability of each active `split` fault. */
+  readonly splitProbabilities: number[];
   /** The open ends of connections, by their ID. */
   readonly ends: Map<number, ConnectionEnd>;
   nextIncomingId: number;
@@ -21,6 +29,8 @@ export interface ConnectionEnd {
   readonly route: MachineRoute;
   send(segment: TcpSegment): void;
   configure(timeouts: TcpTimeouts): void;
+  /** Drops the `connect` that has opened this end, because the backlog is full. The client sends it again later. */
+  overflow(): void;
   /** Closes the end of a program that has ended. The peer is notified, unless the machine has lost power. */
   abandon(): void;
   /** Resets the connection at both ends, and discards what this one has sent. */
@@ -29,7 +39,7 @@ export interface ConnectionEnd {
   onNetworkChange(): void;
 }
 
-export function createMachineKernel(name: string): MachineKernel {
+export function createMachineKernel(name: string, now: () => number): MachineKernel {
   return {
     name,
     receive: undefined,
@@ -37,6 +47,10 @@ export function createMachineKernel(name: string): MachineKernel {
     hasPower: true,
     powerLosses: 0,
     listening: { tcp: new Map(), udp: new Map() },
+    listenOptions: new Map(),
+    acceptedInPause: new Map(),
+    timeWait: createTimeWaitTable(now),
+    splitProbabilities: [],
     ends: new Map(),
     nextIncomingId: 1,
   };

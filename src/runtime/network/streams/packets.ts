@@ -12,9 +12,23 @@ export interface AddressPair {
   to: SocketAddress;
 }
 
+export interface ConnectSegment extends AddressPair {
+  kind: 'connect';
+  /** Set if the client has chosen its port. See PortHolder. */
+  reuse?: number;
+  /** Set if the kernel of a paused server has accepted it already. */
+  isEstablished?: true;
+}
+
+export interface ListenOptions {
+  backlog: number;
+  /** See PortHolder. */
+  reuse: number;
+}
+
 /** What travels on a connection, in order. */
 export type TcpSegment =
-  | ({ kind: 'connect' } & AddressPair)
+  | ConnectSegment
   | { kind: 'accepted' | 'fin' }
   | { kind: 'data'; bytes: Uint8Array }
   | { kind: 'credit'; size: number }
@@ -35,7 +49,8 @@ export type SocketInput = (TcpSegment & { id: number }) | UdpDatagram;
 
 export type SocketOutput =
   | SocketInput
-  | { kind: 'listen'; protocol: SocketProtocol; at: SocketAddress }
+  | { kind: 'listen'; protocol: SocketProtocol; at: SocketAddress; options?: ListenOptions }
+  | { kind: 'overflow'; id: number }
   | { kind: 'timeouts'; id: number; timeouts: TcpTimeouts };
 
 export function isLocalhost({ host }: SocketAddress): boolean {

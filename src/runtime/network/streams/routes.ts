@@ -19,6 +19,8 @@ export interface MachineRoute {
   isCut: boolean;
   /** How many packets a partition has stopped. */
   hits: number;
+  /** How often a fault has split data. */
+  splits: number;
   /** Returns a random number that depends only on the time, so that what is sent together arrives together. */
   random(): number;
   /** Returns when a packet that is sent now arrives: once for TCP, and any number of times for UDP. */
@@ -40,6 +42,7 @@ export function createMachineRoute(from: string, to: string, ports: RoutePorts):
     to,
     isCut: false,
     hits: 0,
+    splits: 0,
     random,
     planArrivals(protocol) {
       if (from === to) return [ports.now() + LOOPBACK_LATENCY];

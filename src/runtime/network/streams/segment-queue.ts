@@ -13,14 +13,14 @@ export interface SegmentQueue {
 export interface SegmentQueuePorts extends Pick<RoutePorts, 'now' | 'schedule'> {
   route: MachineRoute;
   canArrive(): boolean;
+  /** Returns the probability that the data that is due now arrives in parts. */
+  splitProbability(): number;
+  onSplit(first: number, bytes: number): void;
   /** Calls `retry` after the next change of partitions or power. */
   awaitChange(retry: () => void): void;
   /** `heldSince` is set if a partition has held the segment. */
   arrive(segment: TcpSegment, heldSince: number | undefined): void;
 }
-
-/** This share of the data between machines arrives in two parts. */
-const SPLIT_SHARE = 1 / 32;
 
 export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
   const { route, now } = ports;
@@ -67,9 +67,11 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
     }
     queue.splice(0, parts.length);
     const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
-    const sample = route.random() / SPLIT_SHARE;
-    if (sample >= 1 || bytes.length < 2 || route.from === route.to) return { kind: 'data', bytes };
+    const probability = ports.splitProbability();
+    const sample = probability > 0 ? route.random() / probability : 1;
+    if (sample >= 1 || bytes.length < 2) return { kind: 'data', bytes };
     const size = integerIn(sample, 1, bytes.length - 1);
+    ports.onSplit(size, bytes.length);
     queue.unshift({ segment: { kind: 'data', bytes: bytes.subarray(size) }, due: now() + INTERRUPT_INTERVAL });
     return { kind: 'data', bytes: bytes.subarray(0, size) };
   }

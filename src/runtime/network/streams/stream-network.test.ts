@@ -31,7 +31,7 @@ function setUp(options: Partial<StreamNetworkOptions> = {}) {
   }
   start('a');
   start('b');
-  network.send('b', { kind: 'listen', protocol: 'tcp', at: to });
+  network.send('b', { kind: 'listen', protocol: 'tcp', at: to, options: { backlog: 8, reuse: 2 } });
   return {
     network,
     traffic,
@@ -69,7 +69,7 @@ test('a reset reaches both ends, loses the data in flight, and spares other peer
   expect([take('a'), take('b', 0)]).toEqual([['reset'], ['reset']]);
 });
 
-test('a stream is ordered and lossless under any partitions, delays and losses', () => {
+test('a stream is ordered and lossless under any partitions, delays, losses and splits', () => {
   const steps = fc.array(fc.record({ text: fc.string({ minLength: 1 }), isCut: fc.boolean(), ms: fc.nat(300) }));
   fc.assert(
     fc.property(fc.nat(), steps, (seed, steps) => {
@@ -80,6 +80,7 @@ test('a stream is ordered and lossless under any partitions, delays and losses',
             { why: 'test', delay: ((seed * nth) % 97) * 1e6, copies: 1, ...(nth % 3 === 0 && { drop: true }) },
           ]),
       });
+      network.split('b', 0.2, true);
       for (const { text, isCut, ms } of steps) {
         write(text);
         network.cut(isCut ? [['a', 'b']] : []);
@@ -92,15 +93,83 @@ test('a stream is ordered and lossless under any partitions, delays and losses',
   );
 });
 
-test('joins data that is sent together, and sometimes splits it', () => {
-  const { write, take } = setUpConnected();
-  const arrivals = Array.from({ length: 300 }, () => {
+function listArrivals({ write, take }: ReturnType<typeof setUp>): string[] {
+  return Array.from({ length: 300 }, () => {
     write('ab');
     write('c');
     return take('b').join('|');
   });
+}
+
+test('joins data that is sent together, and in an old run sometimes splits it', () => {
+  const world = setUpConnected({ isLegacy: true });
+  const arrivals = listArrivals(world);
   expect(arrivals.filter((text) => text === 'abc').length).toBeGreaterThan(270);
   expect(arrivals).toContain('a|bc');
+  expect(world.traffic.filter(({ split }) => split)).toEqual([]);
+});
+
+test.each(['a', 'b'])('splits data only while a fault of %s is active, and reports it', (machine) => {
+  const world = setUpConnected();
+  const { network, traffic } = world;
+  expect(new Set(listArrivals(world))).toEqual(new Set(['abc']));
+  for (const probability of [0.01, 1]) network.split(machine, probability, true);
+  network.split(machine, 0.01, false);
+  expect(new Set(listArrivals(world))).toEqual(new Set(['a|b|c', 'ab|c']));
+  network.split(machine, 1, false);
+  expect(new Set(listArrivals(world))).toEqual(new Set(['abc']));
+  const reported = traffic.reduce((sum, { split }) => sum + (split?.count ?? 0), 0);
+  expect([network.countSplits(['a', 'b']), network.countSplits(['c'])]).toEqual([reported, 0]);
+  expect(reported).toBeGreaterThan(300);
+});
+
+test('a connection that overflows the backlog is tried again with growing delays, until it times out', () => {
+  const { network, connect, take } = setUp();
+  let attempts = 0;
+  network.attach('b', (input) => {
+    attempts++;
+    if ('id' in input) network.send('b', { kind: 'overflow', id: input.id });
+  });
+  connect();
+  expect([take('a', 2), attempts]).toEqual([[], 2]);
+  expect([take('a', 124), take('a', 2), attempts]).toEqual([[], ['timeout'], 7]);
+});
+
+test("a paused machine's kernel accepts only what fits into the backlog", () => {
+  const { network, take } = setUp();
+  network.send('b', { kind: 'listen', protocol: 'tcp', at: to, options: { backlog: 1, reuse: 0 } });
+  network.pause('b', true);
+  for (const id of [2, 4, 6]) network.send('a', { kind: 'connect', id, from, to });
+  expect(take('a', 2)).toEqual(['accepted', 'accepted']);
+  network.pause('b', false);
+  expect(take('a', 2)).toEqual(['accepted']);
+});
+
+test.each<[string, number, (world: ReturnType<typeof setUp>) => void]>([
+  ['a crash', 1, () => {}],
+  ['a crash after the server has closed', 1, ({ network }) => network.send('b', { kind: 'fin', id: 1 })],
+  ['a crash after the client has closed', 0, ({ network }) => network.send('a', { kind: 'fin', id: 2 })],
+  ['a crash after a reset', 0, ({ network }) => network.resetConnections('a', ['b'])],
+  ['a power loss', 0, ({ network }) => network.detach('b', true)],
+])('%s leaves %i connections in TIME_WAIT for a minute', (_, count, prepare) => {
+  const world = setUpConnected();
+  const { network, wait } = world;
+  prepare(world);
+  wait(1);
+  expect(network.listTimeWait('b', to.port)).toEqual([]);
+  network.detach('b', false);
+  wait(58);
+  expect(network.listTimeWait('b', to.port)).toEqual(Array(count).fill({ at: to, reuse: 2 }));
+  wait(3);
+  expect(network.listTimeWait('b', to.port)).toEqual([]);
+});
+
+test('data for a crashed program frees its port', () => {
+  const { network, write, wait } = setUpConnected();
+  network.detach('b', false);
+  write('x');
+  wait(1);
+  expect(network.listTimeWait('b', to.port)).toEqual([]);
 });
 
 test('a one-way partition holds data and drops datagrams in its direction, and counts both', () => {

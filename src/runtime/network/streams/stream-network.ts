@@ -3,7 +3,7 @@
  *
  * A connection is ordered and lossless. A partition holds its data until it heals or an end times out, and drops
  * datagrams. The kernel of a paused or crashed program still answers. A machine without power is silent, and afterward
- * resets the connections that it has forgotten.
+ * resets the connections that it has forgotten. Data that arrives together is joined, and only a fault splits it.
  */
 
 import type { RouteTraffic } from '../../../history/traffic-events.js';
@@ -20,6 +20,7 @@ import {
   type UdpDatagram,
 } from './packets.js';
 import { createMachineRoute, type MachineRoute, type RoutePorts } from './routes.js';
+import type { PortHolder } from './time-wait.js';
 import { createTrafficMeter } from './traffic-meter.js';
 
 export interface NetworkLayout {
@@ -32,6 +33,8 @@ export interface NetworkLayout {
 export interface StreamNetworkOptions extends RoutePorts {
   layout: NetworkLayout;
   onTraffic(routes: RouteTraffic[]): void;
+  /** For runs from before revision 4: some data is split without a fault, and a crash may reset any connection. */
+  isLegacy?: boolean | undefined;
 }
 
 export interface StreamNetwork {
@@ -50,6 +53,12 @@ export interface StreamNetwork {
   resetConnections(machine: string, peers: readonly string[]): void;
   /** Returns how many packets have been stopped on these channels since the start of the run. */
   countHits(channels: readonly MemberChannel[]): number;
+  /** Splits the data between a machine and the others with this probability, or ends that. The highest probability applies. */
+  split(machine: string, probability: number, isActive: boolean): void;
+  /** Returns how often data from or to these machines has been split since the start of the run. */
+  countSplits(machines: readonly string[]): number;
+  /** Returns the connections in TIME_WAIT that the machine's earlier programs have left on a port. */
+  listTimeWait(machine: string, port: number): PortHolder[];
   /** Calls `onTraffic` with what it has not been given yet. */
   flushTraffic(): void;
   /** Returns the other machines to which a machine has open connections. */
@@ -62,17 +71,24 @@ export interface StreamNetwork {
 const UNREACHABLE_DELAY = 1e6;
 
 export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwork {
-  const { layout, now, schedule } = options;
+  const { layout, now, schedule, isLegacy = false } = options;
   const owners = new Map(Object.entries(layout.addresses).map(([machine, host]) => [host, machine]));
   const kernels = new Map<string, MachineKernel>();
   const routes = new Map<string, MachineRoute>();
   const retries: (() => void)[] = [];
   const meter = createTrafficMeter(options, options.onTraffic);
   const exchanges = createPacketExchanges(now);
-  const ports: ConnectionPorts = { now, schedule, routeOf, meter, awaitChange: (retry) => retries.push(retry) };
+  const ports: ConnectionPorts = {
+    now,
+    schedule,
+    routeOf,
+    meter,
+    isLegacy,
+    awaitChange: (retry) => retries.push(retry),
+  };
 
   function kernelOf(machine: string): MachineKernel {
-    if (!kernels.has(machine)) kernels.set(machine, createMachineKernel(machine));
+    if (!kernels.has(machine)) kernels.set(machine, createMachineKernel(machine, now));
     return kernels.get(machine)!;
   }
 
@@ -96,6 +112,11 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       schedule(now() + UNREACHABLE_DELAY, () => {
         if (client.receive === receive) receive?.({ kind: 'reset', id, reason: 'unreachable' });
       });
+  }
+
+  function listen(kernel: MachineKernel, { protocol, at, options }: Extract<SocketOutput, { kind: 'listen' }>): void {
+    kernel.listening[protocol].set(at.port, at);
+    if (options !== undefined) kernel.listenOptions.set(at.port, options);
   }
 
   function sendDatagram(sender: MachineKernel, datagram: UdpDatagram): void {
@@ -130,7 +151,8 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     send(machine, output) {
       const kernel = kernelOf(machine);
       if (output.kind === 'data' || output.kind === 'datagram' || output.kind === 'fin') exchanges.sent(machine);
-      if (output.kind === 'listen') kernel.listening[output.protocol].set(output.at.port, output.at);
+      if (output.kind === 'listen') listen(kernel, output);
+      else if (output.kind === 'overflow') kernel.ends.get(output.id)?.overflow();
       else if (output.kind === 'datagram') sendDatagram(kernel, output);
       else if (output.kind === 'connect') connect(kernel, output);
       else if (output.kind === 'timeouts') kernel.ends.get(output.id)?.configure(output.timeouts);
@@ -141,7 +163,9 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     },
     pause(machine, isPaused) {
       kernelOf(machine).isPaused = isPaused;
-      if (!isPaused) exchanges.received(machine);
+      if (isPaused) return;
+      kernelOf(machine).acceptedInPause.clear();
+      exchanges.received(machine);
     },
     detach(machine, losesPower) {
       const kernel = kernelOf(machine);
@@ -151,8 +175,9 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
         kernel.hasPower = false;
         kernel.powerLosses++;
       }
-      for (const listeners of Object.values(kernel.listening)) listeners.clear();
+      for (const map of [...Object.values(kernel.listening), kernel.listenOptions, kernel.acceptedInPause]) map.clear();
       for (const end of kernel.ends.values()) end.abandon();
+      kernel.timeWait.onProgramEnd(losesPower);
     },
     cut(channels) {
       for (const route of routes.values()) route.isCut = false;
@@ -163,6 +188,16 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       for (const { route, reset } of kernelOf(machine).ends.values())
         if (route.to !== machine && peers.includes(route.to)) schedule(now(), reset);
     },
+    split(machine, probability, isActive) {
+      const { splitProbabilities } = kernelOf(machine);
+      if (isActive) splitProbabilities.push(probability);
+      else splitProbabilities.splice(splitProbabilities.indexOf(probability), 1);
+    },
+    countSplits: (machines) =>
+      [...routes.values()]
+        .filter(({ from, to }) => machines.includes(from) || machines.includes(to))
+        .reduce((sum, { splits }) => sum + splits, 0),
+    listTimeWait: (machine, port) => kernelOf(machine).timeWait.listInherited(port),
     flushTraffic: meter.flush,
     countHits: (channels) => channels.reduce((sum, [from, to]) => sum + routeOf(from, to).hits, 0),
     listPeers(machine) {

@@ -8,6 +8,8 @@ export interface TrafficMeter {
   count(route: MachineRoute, packet: TcpSegment | UdpDatagram): void;
   /** Counts data that arrives now, after a partition has held it. */
   countHeld(route: MachineRoute, bytes: number, since: number): void;
+  /** Counts data of which only the first bytes arrive now. */
+  countSplit(route: MachineRoute, first: number, bytes: number): void;
   /** Reports the unfinished period. */
   flush(): void;
 }
@@ -33,6 +35,11 @@ export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraf
       const total = totalOf(route);
       const { held = { bytes: 0, since } } = total;
       total.held = { bytes: held.bytes + bytes, since: Math.min(held.since, since), until: ports.now() };
+    },
+    countSplit(route, first, bytes) {
+      route.splits++;
+      const total = totalOf(route);
+      total.split = { count: (total.split?.count ?? 0) + 1, time: ports.now(), first, bytes };
     },
     count(route, packet) {
       const total = totalOf(route);

@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 static union {
@@ -156,4 +157,216 @@ PROBE(udp) {
   CALL(write, server, "z", 1);
   CALL(read, client, text, 8);
   SHOW_TEXT(text);
+}
+
+static void set_option(int fd, int name, int value) { setsockopt(fd, SOL_SOCKET, name, &value, sizeof value); }
+
+static int socket_with(int type, int option) {
+  int fd = socket(AF_INET, type, 0);
+  if (option != 0) set_option(fd, option, 1);
+  return fd;
+}
+
+// Leaves a free port in `address`.
+static void find_free_port(int type) { close(bind_free_port(AF_INET, type)); }
+
+static int bind_with(int type, int option) {
+  int fd = socket_with(type, option);
+  CALL(bind, fd, &address, length);
+  return fd;
+}
+
+static int connect_new(int type) {
+  int fd = socket(AF_INET, type, 0);
+  connect(fd, &address.any, length);
+  return fd;
+}
+
+static void connect_pair_with(int option) {
+  find_free_port(SOCK_STREAM);
+  listener = bind_with(SOCK_STREAM, option);
+  listen(listener, 8);
+  client = connect_new(SOCK_STREAM);
+  server = accept(listener, NULL, NULL);
+}
+
+static void close_in_order(int first, int second) {
+  close(first);
+  await(second, POLLIN);
+  close(second);
+  usleep(20000);
+}
+
+PROBE(tcp_time_wait) {
+  const int options[] = {0, SO_REUSEADDR, SO_REUSEPORT};
+  for (int old = 0; old < 3; old++) {
+    connect_pair_with(options[old]);
+    close(listener);
+    for (int next = 0; next < 3; next++) close(bind_with(SOCK_STREAM, options[next]));
+    close_in_order(server, client);
+    for (int next = 0; next < 3; next++) close(bind_with(SOCK_STREAM, options[next]));
+    close(bind_with(SOCK_DGRAM, 0));
+  }
+  address.v4.sin_addr.s_addr = INADDR_ANY;
+  bind_with(SOCK_STREAM, 0);
+
+  connect_pair_with(0);
+  close(listener);
+  close_in_order(client, server);
+  bind_with(SOCK_STREAM, 0);
+
+  connect_pair_with(0);
+  close(listener);
+  setsockopt(server, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger));
+  close(server);
+  bind_with(SOCK_STREAM, 0);
+}
+
+PROBE(tcp_time_wait_of_client) {
+  connect_pair_with(0);
+  struct sockaddr_in target = address.v4;
+  find_free_port(SOCK_STREAM);
+  client = bind_with(SOCK_STREAM, 0);
+  CALL(connect, client, &target, length);
+  close_in_order(client, accept(listener, NULL, NULL));
+  bind_with(SOCK_STREAM, 0);
+}
+
+PROBE(tcp_error_events) {
+  for (int moves = 0; moves < 2; moves++) {
+    connect_pair();
+    if (moves) {
+      dup2(server, 200);
+      close(server);
+      server = 200;
+    }
+    write(client, "ab", 2);
+    setsockopt(client, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger));
+    close(client);
+    await(server, 0);
+    SHOW(await(server, POLLIN | POLLOUT | POLLRDHUP));
+    CALL(read, server, text, 4);
+    if (moves) SHOW(option_of(server, SOL_SOCKET, SO_ERROR));
+    CALL(read, server, text, 4);
+    SHOW(await(server, POLLIN));
+  }
+  connect_pair();
+  close(server);
+  CALL(read, client, text, 4);
+  CALL(write, client, "x", 1);
+  SHOW(await(client, 0));
+  SHOW(option_of(client, SOL_SOCKET, SO_ERROR));
+  SHOW(await(client, 0));
+}
+
+PROBE(tcp_listener_shutdown) {
+  find_free_port(SOCK_STREAM);
+  listener = bind_with(SOCK_STREAM | SOCK_NONBLOCK, SO_REUSEADDR);
+  listen(listener, 8);
+  CALL(accept, listener);
+  client = connect_new(SOCK_STREAM);
+  CALL(shutdown, listener, SHUT_RD);
+  CALL(accept, listener);
+  CALL(read, client, text, 4);
+  CALL(connect, socket(AF_INET, SOCK_STREAM, 0), &address, length);
+  CALL(listen, listener, 8);
+  CALL(connect, socket(AF_INET, SOCK_STREAM, 0), &address, length);
+  await(listener, POLLIN);
+  TRY(accept, listener);
+  fcntl(listener, F_SETFL, 0);
+  LATER(shutdown(listener, SHUT_RDWR));
+  CALL(accept, listener);
+}
+
+static int count_connected(const int *clients, int count) {
+  int connected = 0;
+  for (int i = 0; i < count; i++) connected += poll(&(struct pollfd){clients[i], POLLOUT, 0}, 1, 0);
+  return connected;
+}
+
+PROBE(tcp_backlog) {
+  int clients[5];
+  listener = bind_free_port(AF_INET, SOCK_STREAM);
+  listen(listener, 8);
+  CALL(listen, listener, 2);
+  for (int i = 0; i < 5; i++) clients[i] = connect_new(SOCK_STREAM | SOCK_NONBLOCK);
+  usleep(100000);
+  SHOW(count_connected(clients, 5));
+  for (int i = 0; i < 5; i++) TRY(accept, listener);
+  for (int i = 0; i < 5; i++) SHOW(await(clients[i], POLLOUT));
+}
+
+PROBE(tcp_buffer_sizes) {
+  static char block[1 << 16];
+  listener = bind_free_port(AF_INET, SOCK_STREAM);
+  set_option(listener, SO_RCVBUF, 4096);
+  listen(listener, 8);
+  client = socket(AF_INET, SOCK_STREAM, 0);
+  set_option(client, SO_SNDBUF, 1);
+  CALL(connect, client, &address, length);
+  server = accept(listener, NULL, NULL);
+  SHOW(option_of(client, SOL_SOCKET, SO_SNDBUF));
+  SHOW(option_of(server, SOL_SOCKET, SO_RCVBUF));
+  long unread = 0;
+  while (poll(&(struct pollfd){client, POLLOUT, 0}, 1, 100) == 1) unread += send(client, block, sizeof block, MSG_DONTWAIT);
+  SHOW(unread >= 4096 && unread < (long)sizeof block);
+  LATER(write(client, block, 20000));
+  close(client);
+  for (long count; (count = read(server, block, sizeof block)) > 0;) unread -= count;
+  SHOW(unread);
+}
+
+static void send_datagrams(int fd, int count) {
+  while (count-- > 0) send(fd, text, 10, 0);
+  usleep(50000);
+}
+
+static int count_datagrams(int fd) {
+  int count = 0;
+  while (recv(fd, text, sizeof text, MSG_DONTWAIT) > 0) count++;
+  return count;
+}
+
+PROBE(udp_receivers) {
+  find_free_port(SOCK_DGRAM);
+  int connected = bind_with(SOCK_DGRAM, SO_REUSEADDR), first = bind_with(SOCK_DGRAM, SO_REUSEADDR);
+  int last = bind_with(SOCK_DGRAM, SO_REUSEADDR), peer = connect_new(SOCK_DGRAM), stranger = connect_new(SOCK_DGRAM);
+  address.v4.sin_addr.s_addr = INADDR_ANY;
+  int wildcard = bind_with(SOCK_DGRAM, SO_REUSEADDR);
+  getsockname(peer, &address.any, &length);
+  CALL(connect, connected, &address, length);
+  send_datagrams(peer, 7);
+  send_datagrams(stranger, 9);
+  int size;
+  CALL(ioctl, connected, FIONREAD, &size);
+  SHOW(size);
+  SHOW(count_datagrams(connected));
+  SHOW(count_datagrams(first));
+  SHOW(count_datagrams(last));
+  SHOW(count_datagrams(wildcard));
+}
+
+PROBE(udp_shared_port) {
+  find_free_port(SOCK_DGRAM);
+  int first = bind_with(SOCK_DGRAM, SO_REUSEPORT), second = bind_with(SOCK_DGRAM, SO_REUSEPORT);
+  for (int flow = 0; flow < 40; flow++) {
+    client = connect_new(SOCK_DGRAM);
+    for (int i = 0; i < 5; i++) send(client, text, 10, 0);
+  }
+  usleep(50000);
+  int counts[] = {count_datagrams(first), count_datagrams(second)};
+  SHOW(counts[0] + counts[1]);
+  SHOW(counts[0] % 5 == 0 && counts[0] > 0 && counts[1] > 0);
+}
+
+PROBE(udp_buffer_size) {
+  server = bind_free_port(AF_INET, SOCK_DGRAM);
+  set_option(server, SO_RCVBUF, 4096);
+  SHOW(option_of(server, SOL_SOCKET, SO_RCVBUF));
+  client = connect_new(SOCK_DGRAM);
+  for (int round = 0; round < 2; round++) {
+    send_datagrams(client, 100);
+    int count = count_datagrams(server);
+    SHOW(count > 4 && count < 30);
+  }
 }

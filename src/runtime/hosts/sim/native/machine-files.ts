@@ -16,7 +16,7 @@ export interface MachineDescription {
 /** Lines by path. */
 export type MachineFiles = Record<string, readonly string[]>;
 
-const MEMORY_KIB = 4 * 2 ** 20;
+export const MEMORY_KIB = 4 * 2 ** 20;
 const RESIDENT_KIB = 64 * 2 ** 10;
 const RESIDENT_PAGES = RESIDENT_KIB / 4;
 const NOBODY = 65534;

@@ -5,6 +5,7 @@ import { type Frame, integerArgument } from '../lockstep/frames.js';
 import type { LinkedNode, LinkKind, LinkTransport } from '../lockstep/link-kind.js';
 import type { ProcessEnd } from '../lockstep/monitor.js';
 import { createFrameTransport, createStdioTransport } from '../lockstep/transports.js';
+import { listBounds } from './bounds.js';
 import { describeStack } from './code/stacks.js';
 import { restoreExtendedAttributes } from './extended-attributes.js';
 import { findFatalLookup, type HiddenLookup } from './hidden-files.js';
@@ -132,6 +133,7 @@ function createMachine(
         ...(startup?.records ?? []),
         `seed=${seed}`,
         `slack=${timerSlack}`,
+        ...listBounds(),
         ...(realCore === undefined ? [] : [`real-core=${realCore}`]),
         ...questions.stallCalls.map((name) => `stall=${name}`),
       ];
@@ -139,6 +141,7 @@ function createMachine(
     },
     answer(question) {
       const topic = question.words[1];
+      if (topic === 'port') return { payload: sockets.answer(question) };
       if (topic === 'disk') return { payload: Buffer.from(context.disk.hasFailedSync() ? 'failed' : '') };
       return topic === 'snapshot' || topic === 'keep'
         ? { payload: startup!.answer(question) }

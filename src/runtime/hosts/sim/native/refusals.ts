@@ -56,6 +56,18 @@ const REFUSALS: Readonly<Record<string, (detail: string, caller: string) => [str
   hidden: (path, caller) => [
     `it failed soon after ${caller} looked for ${path}, which the native simulator hides because it describes the host`,
   ],
+  loop(detail, caller) {
+    const [count, ...calls] = detail.split(' ');
+    return [
+      `${caller} made ${count} system calls in a row without waiting, and keeps calling ${calls.join(', ')}`,
+      'Look for an endless loop, such as one that ignores an error or the end of its input. If the loop waits for something, sleep in it.',
+      'If the program needs that many calls, set TOUCHSTONE_STEP_LIMIT to more seconds.',
+    ];
+  },
+  memory: (mebibytes, caller) => [
+    `its machine ran out of its ${mebibytes} MiB of memory, and ${caller} had most of it`,
+    'Look for a leak, or configure a smaller heap or cache. If the program needs more, set TOUCHSTONE_MEMORY_LIMIT to a number of MiB.',
+  ],
   hang: (what) => [
     `it ${what} without waiting for a message, a timer or a sync`,
     'Look for an endless loop. Threads run one at a time, so a loop that waits for another thread without a system call may never end: sleep or yield in it.',

@@ -18,9 +18,11 @@ export function parseSocketFrame(frame: Frame): SocketOutput | undefined {
   const address = (index: number) => ({ host: words[index]!, port: number(index + 1) });
   switch (kind) {
     case 'listen':
-      return { kind, protocol: words[1] === 'udp' ? 'udp' : 'tcp', at: address(2) };
+      if (words[1] === 'udp') return { kind, protocol: 'udp', at: address(2) };
+      return { kind, protocol: 'tcp', at: address(2), options: { backlog: number(4), reuse: number(5) } };
     case 'connect':
-      return { kind, id: number(1), from: address(2), to: address(4) };
+      return { kind, id: number(1), from: address(2), to: address(4), ...(words.length > 6 && { reuse: number(6) }) };
+    case 'overflow':
     case 'accepted':
     case 'fin':
     case 'reset':
@@ -28,7 +30,7 @@ export function parseSocketFrame(frame: Frame): SocketOutput | undefined {
     case 'data':
       return { kind, id: number(1), bytes };
     case 'credit':
-      return { kind, id: number(1), size: number(2) };
+      return { kind, id: number(1), size: Number(words[2]) };
     case 'timeouts': {
       const timeouts = { idle: number(2) * 1e9, interval: number(3) * 1e9, count: number(4), user: number(5) * 1e6 };
       return { kind, id: number(1), timeouts };
@@ -44,7 +46,10 @@ export function formatSocketFrame(input: SocketInput): SocketFrame {
   const word = input.kind;
   switch (input.kind) {
     case 'connect':
-      return { word: 'incoming', rest: [input.id, ...addressWords(input)] };
+      return {
+        word: 'incoming',
+        rest: [input.id, ...addressWords(input), ...(input.isEstablished ? ['established'] : [])],
+      };
     case 'datagram':
       return { word, rest: addressWords(input), payload: input.bytes };
     case 'data':

@@ -7,7 +7,7 @@ import {
 } from '../../../network/streams/packets.js';
 import type { IncarnationContext } from '../incarnation.js';
 import type { LinkCommand } from '../lockstep/environment.js';
-import { encodeFrame, type Frame, stepWords } from '../lockstep/frames.js';
+import { encodeFrame, type Frame, integerArgument, stepWords } from '../lockstep/frames.js';
 import type { InputWords } from '../lockstep/hosted/link-api.js';
 import { createNodeBroker, type NodeBroker } from './node-broker.js';
 import { refuseNatively } from './refusals.js';
@@ -23,6 +23,8 @@ export interface MachineSockets {
   attach(step: Step): void;
   /** Ignores a frame that is not about the network. Throws NotSimulableError. */
   apply(frame: Frame): void;
+  /** Answers `ask port`. */
+  answer(question: Frame): Uint8Array;
   /** Refuses a node that has connected to a port of localhost on which it has never listened. */
   refuseMissingService(): void;
 }
@@ -70,6 +72,10 @@ export function createMachineSockets(command: LinkCommand, context: IncarnationC
       if (output === undefined || broker?.accept(output) || !context.allowCall()) return;
       if (isIsolated) checkIsolation(output);
       network.send(node, output);
+    },
+    answer(question) {
+      const holders = network.listTimeWait(node, integerArgument(question, 2));
+      return Buffer.from([...new Set(holders.map(({ at, reuse }) => `${at.host} ${reuse}\n`))].join(''));
     },
     refuseMissingService() {
       for (const address of triedPorts.values()) context.fail(refuse(address));
