@@ -10,6 +10,7 @@ Outcome clone_thread(Thread *thread, const long *args) {
   // The link finds a thread's descriptors through its process.
   bool has_own_descriptors = args[0] & CLONE_THREAD && !(args[0] & CLONE_FILES);
   if (args[0] & (CLONE_UNTRACED | NEW_NAMESPACES) || has_own_descriptors) refuse_variant(thread, args[0]);
+  if (args[0] & CLONE_THREAD) shared->has_threads = true;
   return RUN;
 }
 

@@ -17,7 +17,7 @@ bool is_disk_full;
 #define LONGEST_STARTUP (20 * MILLISECOND)
 
 // A machine that nothing has reached yet counts as booting for this long. See pass_reading_time.
-#define LONGEST_BOOT (3 * SECOND)
+#define LONGEST_BOOT SECOND
 
 // The link and the program take turns thousands of times a second.
 static void make_switches_cheap(void) {

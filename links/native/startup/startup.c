@@ -111,6 +111,7 @@ void end_startup(void) {
   // The rest removes what still differs between a process that has run and one that was restored.
   startup_phase = STARTED;
   shared->wall_offset = true_wall_offset;
+  shared->has_threads = threads->next != NULL;
   seed_randomness(settings.seed);
   start_scheduler();
   plant_in_process(threads);
