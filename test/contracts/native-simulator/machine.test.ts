@@ -73,6 +73,11 @@ const CASES: [name: string, members: object, expected: RegExp, scenario?: object
     /"mkdir \(member n0\)" cannot be simulated: touch writes to \/usr\/a/,
   ],
   [
+    'an installation may use sed -i and cp -p',
+    { files: { a: 'x' }, install: 'mkdir logs && sed -i s/x/y/ a && cp -p a b', command: `grep -q y b && ${SERVE}` },
+    /^PASS/,
+  ],
+  [
     'a named pipe survives the installation and a crash, unless it is removed',
     { install: 'mkfifo a b && rm b', command: `test -p a -a ! -e b || exit 1; echo x > a & cat a; ${SERVE}` },
     /^PASS/,

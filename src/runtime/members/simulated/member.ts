@@ -51,7 +51,7 @@ export interface SimulatedMemberPorts {
 
 /** A server that exits after a disk error has done nothing wrong. As under a service manager, it restarts after this many ns. */
 const RESTART_DELAY = 500e6;
-const LIBRARY_PATH = /\.so(\.|$)/;
+const LIBRARY_PATH = /\.so(\.|$)|\.dll$/;
 
 export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMemberPorts): SimulatedMember {
   const { simulator } = ports;
