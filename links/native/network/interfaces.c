@@ -34,14 +34,15 @@ static void request_veth_pair(int netlink) {
   int pid = getpid();
   NetlinkRequest request = {{NLMSG_SPACE(sizeof(struct ifinfomsg)), RTM_NEWLINK, NLM_F_REQUEST | NLM_F_CREATE, 0, 0}, {0}};
   memcpy(request.body, &(struct ifinfomsg){.ifi_flags = IFF_UP, .ifi_change = IFF_UP}, sizeof(struct ifinfomsg));
-  struct rtattr *nested[3];
+  enum { DEPTH = 3 };
+  struct rtattr *nested[DEPTH];
   nested[0] = add_attribute(&request, IFLA_LINKINFO, "", 0);
   add_attribute(&request, IFLA_INFO_KIND, "veth", sizeof "veth");
   nested[1] = add_attribute(&request, IFLA_INFO_DATA, "", 0);
   nested[2] = add_attribute(&request, VETH_INFO_PEER, &(struct ifinfomsg){0}, sizeof(struct ifinfomsg));
   add_attribute(&request, IFLA_IFNAME, "eth0", sizeof "eth0");
   add_attribute(&request, IFLA_NET_NS_PID, &pid, sizeof pid);
-  for (int i = 0; i < COUNT_OF(nested); i++) nested[i]->rta_len = (char *)&request + request.header.nlmsg_len - (char *)nested[i];
+  for (int i = 0; i < DEPTH; i++) nested[i]->rta_len = (char *)&request + request.header.nlmsg_len - (char *)nested[i];
   send(netlink, &request, request.header.nlmsg_len, 0);
 }
 
