@@ -9,11 +9,11 @@ import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime
 import { identifyNativeRun } from '../../runtime/hosts/sim/native/identity.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
-import { epochOfDate } from '../../support/member-date.js';
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { createProgramSimulator } from '../../runtime/program/simulated-program.js';
+import { epochOfDate } from '../../support/member-date.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { System } from '../../systems/api/system.js';
 import { faultModelOf } from '../scenario/conditions.js';

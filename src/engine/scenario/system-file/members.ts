@@ -2,7 +2,6 @@ import { statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
 import type { SystemSpec } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
-import { MEMBER_YEARS, resolveMemberDate } from '../../../support/member-date.js';
 import { assignMemberPorts, requestMemberPorts } from '../../../runtime/members/api/member-ports.js';
 import { expandMemberTemplate, TemplateError } from '../../../runtime/members/api/member-template.js';
 import {
@@ -14,6 +13,7 @@ import {
   nameGroupMembers,
 } from '../../../runtime/members/api/members.js';
 import { addIfAbsent } from '../../../support/collections.js';
+import { MEMBER_YEARS, resolveMemberDate } from '../../../support/member-date.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import type { System } from '../../../systems/api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
