@@ -6,6 +6,8 @@ enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6 };
 // Go's monitor thread is the only one whose first sleep has this length.
 #define FIRST_NAP_OF_MONITOR (20 * MICROSECOND)
 #define MONITOR_REST (250 * MILLISECOND)
+// The runtime itself never sleeps for longer.
+#define LONGEST_RUNTIME_SLEEP (10 * MILLISECOND)
 
 static bool has_slack(void) { return settings.timer_slack > 0 && startup_phase == STARTED; }
 
@@ -43,11 +45,18 @@ void begin_rest(Thread *thread) {
 
 bool is_resting(const Thread *thread) { return thread->rests_until > shared->now; }
 
+// Such a goroutine may hold a core that others need. Only the monitor can take it away.
+static bool is_in_blocking_call(const Thread *thread) {
+  long call = thread->call.number;
+  if (thread->state == READY || thread->state == DEAD || call == SYS_futex || call == SYS_epoll_pwait) return false;
+  return thread->wake_at > shared->now + LONGEST_RUNTIME_SLEEP;
+}
+
 static bool awaits_network(const Process *process) {
   bool is_polling = false;
   FOR_EACH_THREAD(thread) {
     if (thread->process != process) continue;
-    if (thread->state == HELD) return false;
+    if (thread->state == HELD || is_in_blocking_call(thread)) return false;
     is_polling |= thread->state == POLLING && thread->call.number == SYS_epoll_pwait;
   }
   return is_polling;

@@ -16,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), 'timer-slack-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 afterAll(discardPooledProcesses);
 
-/** Returns the virtual ms that the member's two sleeps took. */
+/** Returns the virtual ms that the member's two sleeps and its yield took. */
 function measureSleeps(timerSlack: string): number[] {
   const [system, file] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
   const members = { ports: ['client'], command: `${folder}/sleeper {listen.client}` };
@@ -30,9 +30,10 @@ function measureSleeps(timerSlack: string): number[] {
 testWithGo("slack makes a timer late, but Go's monitor still frees a blocked core in time", async () => {
   execFileSync('go', ['build', '-o', folder, join(TESTDATA, 'sleeper.go')]);
   const [exact] = measureSleeps('0ms');
-  const [late, blocked] = measureSleeps('8ms');
+  const [late, blocked, yielded] = measureSleeps('8ms');
   expect(exact).toBeLessThanOrEqual(21);
   expect(late).toBeGreaterThan(21);
   expect(late).toBeLessThanOrEqual(29);
   expect(blocked).toBeLessThanOrEqual(40);
+  expect(yielded).toBeLessThanOrEqual(40);
 });
