@@ -19,3 +19,15 @@ test('one trace may end early', () => {
   expect(compareTraces(traceOf('n1 a'), traceOf('n1 a', 'n1 b'))).toEqual({ before: ['n1 a'], second: 'n1 b' });
   expect(compareTraces(traceOf('n1 a'), traceOf())).toEqual({ before: [], first: 'n1 a' });
 });
+
+test.each([
+  ['AUTH s3cr3t-value..', 'AUTH ***..'],
+  ['AUTH s3cr3t-va', 'AUTH '],
+  ['password=other', 'password=*****'],
+])('the bytes "%s" are shown as "%s"', (bytes, shown) => {
+  const lineOf = (text: string) => `n1 0.1 2 write = 40 "${text}" hash 0000abcd`;
+  expect(compareTraces(traceOf(lineOf(bytes), lineOf(bytes)), traceOf(lineOf(bytes)), ['s3cr3t-value'])).toEqual({
+    before: [lineOf(shown)],
+    first: lineOf(shown),
+  });
+});

@@ -1,3 +1,5 @@
+import { createStreamRedactor, maskPasswords, redactSecrets, redactUrls } from '../../../../support/redact.js';
+
 /** The trace that links/native/threads/call-trace.c writes. All machines append to one file, in the order in which they run. */
 
 /** Where two traces part. A line is absent if its trace had ended. */
@@ -24,7 +26,18 @@ export function chooseTraceFile(path: string | undefined): void {
   chosenFile = path;
 }
 
-export function compareTraces(first: Buffer, second: Buffer): TraceDifference | undefined {
+/** The link cuts off the bytes of a call, perhaps within a secret. A stream's redactor holds back such a beginning. */
+function maskLine(line: string, secrets: readonly string[]): string {
+  return redactSecrets(line, secrets).replace(/(?<= = \d+ ").*(?=" hash )/, (bytes) =>
+    redactUrls(maskPasswords(createStreamRedactor(...secrets)(Buffer.from(bytes)).toString())),
+  );
+}
+
+export function compareTraces(
+  first: Buffer,
+  second: Buffer,
+  secrets: readonly string[] = [],
+): TraceDifference | undefined {
   if (first.equals(second)) return undefined;
   let at = 0;
   while (first[at] === second[at]) at++;
@@ -33,9 +46,10 @@ export function compareTraces(first: Buffer, second: Buffer): TraceDifference | 
   const [a, b] = [lineOf(first), lineOf(second)];
   const [machine] = (a || b).split(' ');
   const earlier = first.toString('utf8', Math.max(0, start - CONTEXT_BYTES), start).split('\n');
+  const before = earlier.filter((line) => line.startsWith(`${machine} `)).slice(-CONTEXT_LINES);
   return {
-    before: earlier.filter((line) => line.startsWith(`${machine} `)).slice(-CONTEXT_LINES),
-    ...(a !== '' && { first: a }),
-    ...(b !== '' && { second: b }),
+    before: before.map((line) => maskLine(line, secrets)),
+    ...(a !== '' && { first: maskLine(a, secrets) }),
+    ...(b !== '' && { second: maskLine(b, secrets) }),
   };
 }
