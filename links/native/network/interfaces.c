@@ -33,7 +33,9 @@ static struct rtattr *add_attribute(NetlinkRequest *request, int type, const voi
 static void request_veth_pair(int netlink) {
   int pid = getpid();
   NetlinkRequest request = {{NLMSG_SPACE(sizeof(struct ifinfomsg)), RTM_NEWLINK, NLM_F_REQUEST | NLM_F_CREATE, 0, 0}, {0}};
-  memcpy(request.body, &(struct ifinfomsg){.ifi_flags = IFF_UP, .ifi_change = IFF_UP}, sizeof(struct ifinfomsg));
+  // If both ends had the same index, the kernel would take up to a second to notice the carrier. See linkwatch_urgent_event.
+  struct ifinfomsg outer_end = {.ifi_index = 100, .ifi_flags = IFF_UP, .ifi_change = IFF_UP};
+  memcpy(request.body, &outer_end, sizeof outer_end);
   enum { DEPTH = 3 };
   struct rtattr *nested[DEPTH];
   nested[0] = add_attribute(&request, IFLA_LINKINFO, "", 0);
