@@ -54,6 +54,8 @@ bool is_hidden_in_proc(const char *path) {
 }
 
 void report_if_hidden(const char *path) {
+  // A legacy machine hides files that every runtime looks for. They must not excuse a kept failure.
+  if (settings.is_legacy) return;
   const char *rest = path_within(path, "/sys");
   bool is_hidden = rest ? access(path, F_OK) < 0 && faccessat(host_sys_folder, rest + 1, F_OK, 0) == 0
                         : is_hidden_in_proc(path) && access(path, F_OK) == 0;

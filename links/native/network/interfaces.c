@@ -54,21 +54,25 @@ static void enter_network_namespace(void) {
   write_file("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
 }
 
+static void start_loopback(void) {
+  inet_socket = MUST(socket(AF_INET, SOCK_DGRAM, 0));
+  MUST(ioctl(inet_socket, SIOCSIFFLAGS, &(struct ifreq){.ifr_name = "lo", .ifr_flags = IFF_UP}));
+  // The default would drop the eleventh unread datagram.
+  write_file("/proc/sys/net/unix/max_dgram_qlen", "256");
+}
+
 void create_interfaces(void) {
   // The other end of eth0 is in a namespace of its own, which this socket keeps.
   enter_network_namespace();
   int netlink = MUST(socket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE));
   enter_network_namespace();
   request_veth_pair(netlink);
-  inet_socket = MUST(socket(AF_INET, SOCK_DGRAM, 0));
-  MUST(ioctl(inet_socket, SIOCSIFFLAGS, &(struct ifreq){.ifr_name = "lo", .ifr_flags = IFF_UP}));
+  start_loopback();
   struct ifreq ethernet = {.ifr_name = "eth0", .ifr_flags = IFF_UP | IFF_MULTICAST};
   has_ethernet = ioctl(inet_socket, SIOCSIFFLAGS, &ethernet) == 0;
   // The kernel notices the carrier asynchronously.
   while (has_ethernet && MUST(ioctl(inet_socket, SIOCGIFFLAGS, &ethernet)) == 0 && !(ethernet.ifr_flags & IFF_RUNNING))
     usleep(100);
-  // The default would drop the eleventh unread datagram.
-  write_file("/proc/sys/net/unix/max_dgram_qlen", "256");
 }
 
 static struct sockaddr to_socket_address(in_addr_t host) {
@@ -92,7 +96,7 @@ static void configure_ethernet(in_addr_t host) {
   ioctl(inet_socket, SIOCADDRT, &route);
 }
 
-// This is for a kernel without veth. Taking the alias down removes the address of the previous incarnation.
+// This is for a machine without eth0. Taking the alias down removes the address of the previous incarnation.
 static void configure_alias(in_addr_t host) {
   ioctl(inet_socket, SIOCSIFFLAGS, &(struct ifreq){.ifr_name = "lo:0"});
   if (host != INADDR_ANY)
@@ -103,6 +107,13 @@ void start_network(void) {
   MUST(sethostname(settings.hostname, MIN(strlen(settings.hostname), HOST_NAME_MAX)));
   own_address = parse_address(settings.address, "0");
   in_addr_t host = is_loopback(own_address) ? INADDR_ANY : own_address.host.s6_addr32[3];
+  // A program that finds an interface or a route makes other calls, which would change the schedule of an old scenario. Only
+  // this incarnation leaves the shared namespace.
+  if (settings.is_legacy) {
+    enter_network_namespace();
+    start_loopback();
+    has_ethernet = false;
+  }
   if (has_ethernet) configure_ethernet(host);
   else configure_alias(host);
   start_streams();
