@@ -53,9 +53,9 @@ const manyPowerLosses = (tears: boolean) => ({
   limits: { timeout: '100ms' },
   faults: createPowerLosses(16, 2, { tears }),
 });
-const duringFirstStart = (nth: number) => ({
+const duringFirstStart = (disk: string) => ({
   steps: [add(1), READ],
-  faults: [{ when: { disk: 'write', startup: true, nth }, for: '10ms', 'power-loss': 'n0' }],
+  faults: [{ when: { disk, startup: true, nth: 1 }, for: '10ms', 'power-loss': 'n0' }],
 });
 
 const CASES: [name: string, style: string, scenario: object, expected: RegExp][] = [
@@ -101,9 +101,10 @@ const CASES: [name: string, style: string, scenario: object, expected: RegExp][]
   [
     'power can fail during the first start',
     'identity',
-    duringFirstStart(1),
+    duringFirstStart('write'),
     /^FAIL protocol\/died.*the identity is empty/,
   ],
+  ['a correct server then starts again', 'append', duringFirstStart('sync'), /^PASS.* 1 of 1 fault hit/],
   [
     'before revision 4, the first start is durable',
     'unsynced-identity',

@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { testWithLanguages } from '../../support/examples/languages.js';
 import { usePythonPrograms } from '../../support/examples/python-programs.js';
 
 const test = testWithLanguages('python without nats-py');
-const { folder, printed } = usePythonPrograms();
+const { folder, run, printed } = usePythonPrograms();
 
 /** Runs `source` in the data folder, crashes the node, and returns the files that its next incarnation finds. */
 function survivors(source: string, seed = 1): string[] {
@@ -80,7 +81,7 @@ test('always loses unflushed data in a crash, and sometimes unsynced data', asyn
     file.write(' buffered'); os.fsync(os.open(DATA, os.O_RDONLY))`;
   const outcomes = [1, 2, 3, 4].flatMap((seed) => survivors(program, seed));
   expect(new Set(outcomes).size).toBeGreaterThan(1);
-  for (const outcome of outcomes) expect(outcome).toMatch(/^log b'synced( [flushed]*)?'$/);
+  for (const outcome of outcomes) expect(outcome).toMatch(/^log b'synced( flushed|(\\x00){8})?'$/);
 });
 
 test('raises EIO if a sync fails', async () => {
@@ -113,6 +114,22 @@ test('raises ENOSPC for creating and growing while the disk is full', async () =
   const faults = '[{at: 500ms, for: 1s, disk-full: n1}]';
   expect(printed(program, { faults })).toEqual(['0 28 28 28 28 17', '0 0 0 0 0 17']);
 });
+
+for (const [check, verdict] of [
+  ['', 'pass'],
+  ["assert not os.path.exists(path) or open(path).read() == 'n1'", 'fail'],
+])
+  test(`a crash can interrupt the first start: ${verdict}`, async () => {
+    const program = `
+    path = DATA + '/identity'
+    ${check}
+    with open(path, 'wb', 0) as file: os.fsync(file); file.write(b'n1'); os.fsync(file)
+    serve()`;
+    const faults = '[{when: {disk: write, startup: true, nth: 1}, for: 10ms, crash: sender}]';
+    const { checks, broken, log } = run(program, { faults });
+    expect([broken, rowsOfKind(log!, 'run', 'crash').length]).toEqual([undefined, 1]);
+    expect(checks.map((result) => result.verdict)).toEqual([verdict]);
+  });
 
 test('lets `logging` write outside the data folder', async () => {
   const path = join(folder, 'node.log');

@@ -98,6 +98,8 @@ function checkStartupTrigger(document: ScenarioDocument, when: RawMap, path: Fie
   if (path[0] === 'steps') report('the steps begin after the first start', 'this fault under "faults"');
   else if (when.disk === undefined) report('"startup" selects disk calls', 'a call next to it, such as disk: write');
   else if (when.since !== undefined) report('"startup" and "since" cannot be combined', 'one of the two');
+  else if (when.nth === undefined)
+    report('the fault would interrupt every attempt to start', 'the number of one call next to it, such as nth: 1');
 }
 
 /** Resolves a pattern that matches messages or local events, as in an `until` step. */

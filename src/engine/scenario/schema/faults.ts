@@ -21,7 +21,7 @@ const conditionKeys: Record<string, GrammarSchema> = {
   startup: {
     type: 'boolean',
     description:
-      'With "disk": matches the calls of the first start, before the workload begins. Default: only later calls.',
+      'With "disk" and "nth": matches the calls of the first start, before the workload begins. Default: only later calls.',
   },
   after: { ...schemaRef('duration'), description: 'Starts the fault this long after the match. Default: at once.' },
   since: {
