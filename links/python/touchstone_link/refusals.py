@@ -39,7 +39,6 @@ _REFUSED_EVENTS = {
     'os.killpg': 'signals a process group',
     'os.link': 'creates a hard link',
     'os.symlink': 'creates a symbolic link',
-    'os.setxattr': 'sets an extended attribute',
 }
 
 # Native code makes system calls that the link cannot see. These packages are refused if they are installed.
@@ -103,12 +102,19 @@ def _check_mmap(fd: int, _length: int, access: int, _offset: int) -> None:
         steps.refuse('maps a file into memory')
 
 
+def _check_attribute(_path: Any, name: Any, *_: object) -> None:
+    # shutil.copy2 also sets the labels that a host with SELinux gives every file. No program keeps its state in those.
+    if os.fsdecode(name).startswith('user.'):
+        steps.refuse('sets an extended attribute')
+
+
 _CHECKED_EVENTS: dict[str, Callable[..., None]] = {
     'import': _check_import,
     'open': _check_open,
     'os.remove': _check_change,
     'os.rename': _check_change,
     'os.rmdir': _check_change,
+    'os.setxattr': _check_attribute,
     'os.truncate': _check_change,
     'sqlite3.connect': _check_sqlite,
     'mmap.__new__': _check_mmap,

@@ -22,6 +22,7 @@ const REFUSED: Record<string, string> = {
   "import mmap; f = open(DATA + '/map', 'w+b'); f.truncate(9); mmap.mmap(f.fileno(), 0)": 'maps a file into memory',
   "import io; io.FileIO(DATA + '/raw', 'w')": 'changes a file through a low-level interface',
   "os.symlink('a', DATA + '/b')": 'creates a symbolic link',
+  ...(process.platform === 'linux' && { "os.setxattr(DATA, 'user.a', b'1')": 'sets an extended attribute' }),
   [`open(${JSON.stringify(OUTSIDE)}, 'w')`]: `writes to ${OUTSIDE}`,
   "open('/dev/urandom', 'rb')": 'reads /dev/urandom',
   'import uvloop': 'uses the event loop uvloop',
@@ -56,6 +57,8 @@ test('allows the harmless relatives of what it refuses', async () => {
     except ImportError: print('not installed')
     with threading.Lock(), open(os.devnull, 'w') as null, open(__file__) as source:
         print(socket.gethostname(), source.read(), mmap.mmap(-1, 8), file=null)
+    try: os.setxattr(DATA, 'unknown.label', b'')
+    except (AttributeError, OSError): pass
     print(sqlite3.connect(':memory:').execute('select 1').fetchone())
     serve()`);
   expect(lines).toEqual(['not installed', '(1,)']);
