@@ -32,7 +32,10 @@ export function createTimeWaitTable(now: () => number): TimeWaitTable {
   }
 
   return {
-    add: (holder) => void entries.set(holder, { until: now() + TIME_WAIT_LENGTH, program }),
+    add(holder) {
+      dropExpired();
+      entries.set(holder, { until: now() + TIME_WAIT_LENGTH, program });
+    },
     delete: (holder) => void entries.delete(holder),
     onProgramEnd(losesPower) {
       program++;
