@@ -37,8 +37,8 @@ async function touchstone(...args: string[]): Promise<string> {
   return (out + err).replace(/\s+/g, ' ');
 }
 
-function run(habit: string, fields: object = {}): Promise<string> {
-  const system = writeSystem(habit);
+function run(habit: string, fields: object = {}, members: object = {}): Promise<string> {
+  const system = writeSystem(habit, members);
   const timing = 'steps' in fields ? {} : { workload: { clients: 8, think: '10ms', duration: '300ms' } };
   writeFileSync(scenario, JSON.stringify({ system, ...timing, ...fields }));
   return touchstone('run', scenario, '--sim');
@@ -90,8 +90,9 @@ for (const [habit, calls] of [
   testNatively(`a loop without waiting is refused: ${habit}`, async () => {
     // This also limits the start of the adapter.
     process.env.TOUCHSTONE_STEP_LIMIT = '2';
-    const refusal = `member n0.*made 40000 system calls in a row without waiting, and keeps calling ${calls}\\.`;
-    expect(await run(habit)).toMatch(new RegExp(refusal));
+    const command = `if true; then exec ${server} {host} {port.client} ${habit}; fi`;
+    const refusal = `"sh \\(member n0\\)".*habits made 40000 system calls in a row without waiting, and keeps calling ${calls}\\.`;
+    expect(await run(habit, {}, { command })).toMatch(new RegExp(refusal));
   });
 
 for (const [habit, expected] of [

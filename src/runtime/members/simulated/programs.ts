@@ -64,7 +64,7 @@ export function createMemberProgram(
     variables: { ...NO_PROXY, ...EVENT_FILES, PATH },
   };
   return {
-    ...createNativeLinkCommand([firstWordOf(command), `(member ${scope.member.name})`], program),
+    ...createNativeLinkCommand([labelOf(command), `(member ${scope.member.name})`], program),
     server: { ...server, variables: expandMemberVariables(group, scope), outputs: Object.values(EVENT_FILES) },
   };
 }
@@ -115,6 +115,11 @@ export function listMemberPrograms(plan: MembersPlan): string[][] {
     const path = locateExecutable(name!, { PATH });
     return path === undefined ? [] : [[path, ...files]];
   });
+}
+
+/** A script that begins with a keyword has no program to be named after. */
+function labelOf(command: string): string {
+  return firstWordOf(command).replace(/^(?:if|for|while|until|case|[{(].*)$/, 'sh');
 }
 
 function firstWordOf(command: string): string {
