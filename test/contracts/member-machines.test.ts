@@ -64,12 +64,14 @@ const UNLINKED =
   "assert (s.st_size, s.st_nlink, os.listdir('d')) == (3, 0, []); os.rmdir('d'); assert os.listdir() == ['set']";
 const REPLACED = "f = open('a', 'w'); open('b', 'w').close(); os.rename('b', 'a'); os.fstat(f.fileno())";
 const ELSEWHERE = "print(1, file=open('pid', 'w')); fd = os.open('../set', os.O_RDWR | os.O_CREAT)";
+const IDENTITY = "assert not os.path.exists('id') or open('id').read(); print(1, file=open('id', 'w'))";
 
 withDisk.each([
   ['syncfs and an unlinked file', `sync = libc.syncfs; ${UNLINKED}`, /^PASS.*1 of 1 fault hit/],
   ['sync and a replaced file', `sync = libc.sync; ${REPLACED}`, /^PASS.*1 of 1 fault hit/],
   ['syncfs of another file system', 'sync = lambda _: libc.syncfs(os.pipe()[0])', /^FAIL set\/lost/],
   ['data outside the folder', ELSEWHERE, /^PASS.*nothing was written to the disk.*0 of 1 fault hit/],
+  ['a file that the first start never synced', IDENTITY, /^FAIL protocol\/died.*AssertionError/],
 ])('a power loss with %s', async (_name, code, expected) => {
   expect((await run({ command: server(code) }, around({ 'power-loss': 'n0' }))).output).toMatch(expected);
 });
