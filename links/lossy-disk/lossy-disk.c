@@ -7,8 +7,8 @@
 // a random subset of its pages or sectors, and its old or its new length. 's' ends the first start. 'l' does so for a run from
 // before revision 4: it keeps the writes so far, and makes 'd' discard all later ones.
 //
-// One line on stdout confirms the mount, and one each command. It has the number of bytes written since the first start, or if
-// there are none, that of the files with unsynced writes. The program ends with stdin.
+// One line on stdout confirms the mount, and one each command. It has the number of bytes written since the first start.
+// The program ends with stdin.
 #define FUSE_USE_VERSION 31
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -301,16 +301,15 @@ static const struct fuse_operations OPERATIONS = {
     .removexattr = on_removexattr,
 };
 
-static void confirm(unsigned long long count) {
-  if (dprintf(STDOUT_FILENO, "%llu\n", count) < 0) fail("write");
+static void confirm(void) {
+  if (dprintf(STDOUT_FILENO, "%llu\n", written_bytes) < 0) fail("write");
 }
 
 static void run_command(char command) {
-  unsigned long long files = 0;
   is_legacy |= command == 'l';
-  for (; command != 's' && dirty_files; files++) settle(&dirty_files, command == 'd');
+  while (command != 's' && dirty_files) settle(&dirty_files, command == 'd');
   if (command != 'd') written_bytes = 0;
-  confirm(written_bytes > 0 ? written_bytes : files);
+  confirm();
 }
 
 int main(int argc, char **argv) {
@@ -326,7 +325,7 @@ int main(int argc, char **argv) {
   struct fuse_args arguments = FUSE_ARGS_INIT(1, argv);
   struct fuse *fuse = fuse_new(&arguments, &OPERATIONS, sizeof OPERATIONS, NULL);
   if (!fuse || fuse_mount(fuse, argv[1]) != 0) fail("mount");
-  confirm(0);
+  confirm();
 
   // One thread serves both the kernel and the commands, so the list needs no lock.
   struct fuse_session *session = fuse_get_session(fuse);

@@ -11,10 +11,7 @@ import { withDeadline } from '../adapter/adapter.js';
 export interface LossyDisk {
   /** The words that run a command so that its calls of `sync` and `syncfs` reach this disk. */
   wrapper: string[];
-  /**
-   * Undoes some of those writes. The member must be down. Returns the bytes written since `finishStartup`, synced or not, or if
-   * there are none, the number of files that had unsynced writes.
-   */
+  /** Undoes some of those writes. The member must be down. Returns the bytes written since `finishStartup`, synced or not. */
   discardUnsynced(): Promise<number>;
   /** With `isLegacy`, this makes the writes so far durable, and later discards undo all writes. */
   finishStartup(isLegacy: boolean): Promise<void>;
