@@ -56,7 +56,8 @@ type Case = [database: string, scenario: string, verdict: RegExp, findForbidden?
 
 const ETCD_CASES: Case[] = [
   ['etcd', 'correct', /^PASS.* leader change/s, whyNoNamespaces],
-  ['etcd', 'power-loss-no-fsync', /^FAIL +linearizability/, whyNoLossyDisk],
+  // Depending on the pages that survive, etcd has lost writes or cannot open its database.
+  ['etcd', 'power-loss-no-fsync', /^FAIL +(linearizability|protocol\/died)/, whyNoLossyDisk],
   ['etcd', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
   ['etcd', 'power-loss', /^PASS/, whyNoLossyDisk],
 ];

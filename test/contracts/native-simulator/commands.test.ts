@@ -124,7 +124,7 @@ testNatively('a spin loop may count its turns if it pauses', async () => {
 
 for (const [mistake, why] of [
   ['unsupported', 'makes the system call sysfs'],
-  ['absent', 'failed soon after the system call io_uring_setup'],
+  ['absent', 'failed soon after it made the system call io_uring_setup'],
   ['volatile', 'synced /run/tmp/state and was restarted'],
   ['lost', 'looks for /tmp/touchstone-private-state after a restart'],
   ['endless', 'a loop that waits for another thread'],
