@@ -12,8 +12,8 @@ export interface RouteTraffic {
   datagrams?: number;
   /** The data that a partition had held, and that has arrived in this period. Times are in ns. */
   held?: { bytes: number; since: number; until: number };
-  /** How often a fault has split data. The last time was at `time`, after the first `first` of `bytes`. */
-  split?: { count: number; time: number; first: number; bytes: number };
+  /** The last arrivals that a fault has split, each after the first `first` of its `bytes`. */
+  splits?: { time: number; first: number; bytes: number }[];
 }
 
 /** A `traffic` event covers at most this many ns before it. */

@@ -27,6 +27,8 @@ const MAX_TORN_FILES = 2;
 const MAX_CHANGED_KEYS = 3;
 /** A member may report its state only after the step that changed it. */
 const CHANGE_WINDOW_NS = 100e6;
+/** A program that mistakes a part for a message does so at once. */
+const SPLIT_WINDOW_NS = 10e6;
 const MAX_TEXT_LENGTH = 320;
 const MAX_PATH_LENGTH = 28;
 
@@ -58,7 +60,10 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
     ...select(listDiskErrors(history), RELEVANCE.memberLoss),
     ...select(listStateChanges(history, violation), RELEVANCE.memberState),
     ...select(listHeldData(history, end), RELEVANCE.heldData),
-    ...select(listSplitData(history), RELEVANCE.splitData),
+    ...select(
+      listSplitData(history).filter((fact) => distanceOf(fact) <= SPLIT_WINDOW_NS),
+      RELEVANCE.splitData,
+    ),
   ];
 }
 
@@ -149,15 +154,15 @@ function listHeldData(history: History, end: number): MemberFact[] {
     });
 }
 
-/** A history has only the last split of each route and period. */
 function listSplitData(history: History): MemberFact[] {
   return [...rowsOfKind(history, 'run', 'traffic')]
     .flatMap((row) => readTrafficRoutes(history, row))
-    .flatMap(({ from, to, split }) => {
-      if (!split || typeof from !== 'string' || typeof to !== 'string') return [];
-      const { time, first, bytes } = split;
-      if (![time, first, bytes].every(Number.isFinite)) return [];
-      const text = `split: only the first ${first} of ${bytes} bytes arrive, and the rest follows`;
-      return { events: [], time, subject: `${from} → ${to}`, text };
+    .flatMap(({ from, to, splits }) => {
+      if (!Array.isArray(splits) || typeof from !== 'string' || typeof to !== 'string') return [];
+      return splits.map(Object).flatMap(({ time, first, bytes }) => {
+        if (![time, first, bytes].every(Number.isFinite)) return [];
+        const text = `split: only the first ${first} of ${bytes} bytes arrive, and the rest follows`;
+        return { events: [], time, subject: `${from} → ${to}`, text };
+      });
     });
 }

@@ -14,6 +14,9 @@ export interface TrafficMeter {
   flush(): void;
 }
 
+/** For each route and period. */
+const MAX_SPLITS = 32;
+
 export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraffic[]) => void): TrafficMeter {
   const totals = new Map<MachineRoute, RouteTraffic>();
 
@@ -39,7 +42,7 @@ export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraf
     countSplit(route, first, bytes) {
       route.splits++;
       const total = totalOf(route);
-      total.split = { count: (total.split?.count ?? 0) + 1, time: ports.now(), first, bytes };
+      total.splits = [...(total.splits ?? []), { time: ports.now(), first, bytes }].slice(-MAX_SPLITS);
     },
     count(route, packet) {
       const total = totalOf(route);
