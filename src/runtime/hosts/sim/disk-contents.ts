@@ -52,8 +52,8 @@ export interface DiskContents {
   markSyncFailed(position: number, writesWholePages?: boolean): UnsyncedWrite[];
   /** Returns the pages in a range that a failed sync has left only in the cache. The caller must write them again. */
   takeStrandedPages(start: number, end: number): FileExtent[];
-  /** Stores `survivors` in place of the unsynced writes, and empties the cache. */
-  rollBack(survivors: readonly UnsyncedWrite[]): void;
+  /** Stores `survivors` in place of the unsynced writes, and empties the cache. Returns the bytes of failed syncs that it held. */
+  rollBack(survivors: readonly UnsyncedWrite[]): number;
   /** Flips the bit at the given offset from the start of the file. */
   flip(bit: number): void;
 }
@@ -156,8 +156,10 @@ export function createDiskContents(): DiskContents {
     rollBack(survivors) {
       for (const write of survivors) store(write);
       takeBefore(Number.POSITIVE_INFINITY);
+      const strandedBytes = countWrittenBytes([...stranded.values()].flat());
       stranded.clear();
       Object.assign(cached, { length: stored.length, pages: new Map(stored.pages) });
+      return strandedBytes;
     },
     flip(bit) {
       flipImageBit(cached, stored, bit);

@@ -18,12 +18,15 @@ interface DamagedDisk {
   tree: DiskTree;
   faults: Readonly<DiskFaults>;
   isLegacy: boolean;
+  keepsCache: boolean;
   allFiles(): FileInode[];
   randomFor(purpose: string, file?: FileInode): KeyedRandom;
   record(kind: string, fields: Record<string, unknown>, file?: FileInode): void;
 }
 
-export function createDiskDamage({ tree, faults, isLegacy, allFiles, randomFor, record }: DamagedDisk): DiskDamage {
+export function createDiskDamage(disk: DamagedDisk): DiskDamage {
+  const { tree, faults, isLegacy, keepsCache, allFiles, randomFor, record } = disk;
+
   function loseDirectoryChanges(crash: number): void {
     const unsynced = tree.countUnsynced();
     const kept = integerIn(randomFor('journal')(crash), 0, unsynced);
@@ -48,8 +51,10 @@ export function createDiskDamage({ tree, faults, isLegacy, allFiles, randomFor, 
   }
 
   function applyLoss(file: FileInode, { survivors, lost, torn }: WriteLoss): void {
-    file.contents.rollBack(survivors);
-    if (lost.writes + lost.bytes > 0) record('lost', lost, file);
+    const strandedBytes = file.contents.rollBack(survivors);
+    // A node's history counts these bytes as lost at the failed sync.
+    const bytes = lost.bytes + (keepsCache && !isLegacy ? strandedBytes : 0);
+    if (lost.writes + bytes > 0) record('lost', { ...lost, bytes }, file);
     if (torn !== undefined) record('torn', torn, file);
   }
 

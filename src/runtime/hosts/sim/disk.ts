@@ -136,6 +136,7 @@ export function createSimulatedDisk(
     tree,
     faults,
     isLegacy,
+    keepsCache,
     allFiles,
     randomFor,
     record: (kind, fields, file = unnamed) => record(kind, file, fields),
