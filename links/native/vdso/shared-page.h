@@ -13,8 +13,8 @@
 #define SECOND 1000000000L
 // The time that a reading of the clock takes, so that no two are equal.
 #define READING_TIME 50
-// These are for pass_reading_time. The doublings lead to 1.6 µs, 0.1 ms, 13 ms and 210 ms.
-enum { FAST_READINGS = 8, LASTING_DOUBLINGS = 5, SERVING_DOUBLINGS = 11, RUNTIME_DOUBLINGS = 18, BOOT_DOUBLINGS = 22 };
+// These are for pass_reading_time. The doublings lead to 1.6 µs, 0.1 ms, 13 ms and 420 ms.
+enum { FAST_READINGS = 8, LASTING_DOUBLINGS = 5, SERVING_DOUBLINGS = 11, RUNTIME_DOUBLINGS = 18, BOOT_DOUBLINGS = 23 };
 
 typedef struct {
   long now;          // The monotonic clock, in ns.
@@ -33,14 +33,15 @@ typedef struct {
 // Computing takes no virtual time, so a loop that doubles its work until that takes measurable time would never end. In a
 // streak, the time of a reading therefore doubles with every second one, as that work does, and then falls back. Any other loop
 // that reads the clock looks the same, so the peak is high only while no one waits for the machine. Runtimes with threads have
-// such loops in their collectors and compilers, even then.
+// such loops in their collectors and compilers, even then. A booting machine without threads doubles the time with every reading,
+// so that a loop which starts with much work also reaches that peak in time.
 static inline void pass_reading_time(SharedPage *page, long depth) {
   bool is_known = depth == page->streak_depths[0] || depth == page->streak_depths[1];
   if (!is_known || page->now != page->last_reading_at || page->has_steady_readings) page->streak = 0;
   if (depth != page->streak_depths[0]) page->streak_depths[1] = page->streak_depths[0];
   page->streak_depths[0] = depth;
-  long doublings = page->streak < FAST_READINGS ? 0 : (page->streak - FAST_READINGS) / 2;
   long peak = page->now >= page->boots_until ? SERVING_DOUBLINGS : page->has_threads ? RUNTIME_DOUBLINGS : BOOT_DOUBLINGS;
+  long doublings = page->streak < FAST_READINGS ? 0 : (page->streak - FAST_READINGS) / (peak == BOOT_DOUBLINGS ? 1 : 2);
   page->now += (long)READING_TIME << (doublings <= peak ? doublings : LASTING_DOUBLINGS);
   page->streak++;
   page->last_reading_at = page->now;

@@ -188,9 +188,9 @@ PROBE(machine_files) {
   CALL(open, "/sys/missing", O_RDONLY);
 }
 
-// It stops after 30 doublings.
-static int calibrates(long duration) {
-  for (long turns = 1; turns < 1 << 30; turns *= 2) {
+// It stops at a billion turns.
+static int calibrates(long first_turns, long duration) {
+  for (long turns = first_turns; turns < 1 << 30; turns *= 2) {
     long start = read_clock(CLOCK_MONOTONIC);
     for (volatile long turn = 0; turn < turns; turn++) continue;
     if (read_clock(CLOCK_MONOTONIC) - start >= duration) return 1;
@@ -199,7 +199,7 @@ static int calibrates(long duration) {
 }
 
 PROBE(calibrating) {
-  SHOW(calibrates(1000));
-  SHOW(calibrates(1000000));
-  SHOW(calibrates(20000000));
+  SHOW(calibrates(1, 1000));
+  SHOW(calibrates(1, 1000000));
+  SHOW(calibrates(2000, 20000000));
 }

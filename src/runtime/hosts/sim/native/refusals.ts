@@ -65,12 +65,13 @@ const REFUSALS: Readonly<Record<string, (detail: string, caller: string) => [str
     ];
   },
   memory: (mebibytes, caller) => [
-    `its machine ran out of its ${mebibytes} MiB of memory, and ${caller} had most of it`,
+    `${caller} took the largest share of the machine's ${mebibytes} MiB of memory, which ran out`,
     'Look for a leak, or configure a smaller heap or cache. If the program needs more, set TOUCHSTONE_MEMORY_LIMIT to a number of MiB.',
   ],
   hang: (what) => [
     `it ${what} without waiting for a message, a timer or a sync`,
     'Look for an endless loop. Threads run one at a time, so a loop that waits for another thread without a system call may never end: sleep or yield in it.',
+    'Computing takes no virtual time, so a loop that works until some time has passed may not end either.',
     'If the program needs that long, set TOUCHSTONE_STEP_LIMIT to more seconds.',
   ],
 };
