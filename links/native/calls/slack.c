@@ -3,7 +3,7 @@
 
 enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6 };
 
-// Go's monitor thread is the only one whose first sleep has this length.
+// Go's monitor thread is the only one whose first sleep has this length. Go also keeps the length at the top of the stack.
 #define FIRST_NAP_OF_MONITOR (20 * MICROSECOND)
 #define MONITOR_REST (250 * MILLISECOND)
 // The runtime itself never sleeps for longer.
@@ -34,7 +34,8 @@ long choose_slack(Thread *thread) {
 }
 
 void note_sleep(Thread *thread, long length) {
-  if (!thread->has_slept) thread->is_monitor = thread->call.number == SYS_nanosleep && length == FIRST_NAP_OF_MONITOR;
+  bool is_like_go = thread->call.number == SYS_nanosleep && thread->call.args[0] == (long)thread->registers.rsp;
+  if (!thread->has_slept) thread->is_monitor = is_like_go && length == FIRST_NAP_OF_MONITOR;
   thread->has_slept = true;
 }
 
