@@ -217,7 +217,8 @@ const ROWS = {
       ...EVERYWHERE,
       realNodes: { refusal: 'a node uses a real disk, and killing its process loses no writes' },
     },
-    memberMiss: 'tested little, because nothing was written to the disk after the start. A member must keep its data in {dir}',
+    memberMiss:
+      'tested little, because nothing was written to the disk after the start. A member must keep its data in {dir}',
     stops: 'kill',
     isOutage: true,
     losesRequests: true,

@@ -48,7 +48,7 @@ export function formatSearchProgress(exploration: Exploration, isGenerated: bool
   if (names.length > 0) lines.push(['reached', formatNames(names)]);
   if (unreached.length > 0) lines.push(['never', `no run reached these probes: ${formatNames(unreached)}`]);
   const named = Object.values(tally.starved).flatMap(({ seeds }) => seeds);
-  const example = named.length > 0 ? `. Seed ${Math.min(...named)} is undecided for that reason` : '';
+  const example = named.length > 0 ? `. Seed ${Math.min(...named)} is an example` : '';
   if (isGenerated && starved > 0)
     lines.push([
       'starved',

@@ -66,7 +66,7 @@ const CASES: [name: string, style: string, scenario: object, expected: RegExp][]
     'nor does a restart, and the report shows the failed sync',
     'mmap-trusting',
     FAILED_SYNC,
-    /^FAIL set\/lost.*fails to sync log \(EIO\), which leaves 4,096 bytes only in the page cache/,
+    /^FAIL set\/lost.*fails to sync log \(EIO\), which leaves 4,096 bytes only in the page cache.*loses 4,096 unsynced bytes/,
   ],
   ['syncfs covers what an earlier process wrote', 'syncfs-trusting', CRASH_BEFORE_SYNC, /^PASS/],
   ['a failed sync excuses an exit', 'append', FAILED_SYNC, /^PASS/],

@@ -96,7 +96,7 @@ for (const [habit, calls] of [
   });
 
 for (const [habit, expected] of [
-  ['leak', /member n0.*ran out of its 64 MiB of memory/],
+  ['leak', /member n0.*64 MiB of memory, which ran out/],
   ['share-memory', /^PASS/],
 ] as const)
   testNatively(`a machine's memory is limited: ${habit}`, async () => {

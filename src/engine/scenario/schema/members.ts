@@ -47,7 +47,7 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
     install: templateSchema('Runs once for each member, before its first start.', '"initdb -D {dir}/data"'),
     env: {
       description:
-        'Environment variables for `install` and `command`. Their values are templates. A group has only its own.',
+        'Environment variables for `install` and `command`. Their values are templates. A group has only its own. Quote a value such as 007 or 1.10, which YAML reads as a number. For PATH, see `path`.',
       type: 'object',
       additionalProperties: { type: ['string', 'number', 'boolean'] },
       examples: ['{PORT: "{port.client}", LOG_LEVEL: debug}'],

@@ -65,7 +65,7 @@ export function compileMembers(
     });
   validateTemplates(source, members, configSchema);
   validateFixedPorts(source, members);
-  validateVariableNames(source, members);
+  validateVariables(source, members);
   const dated = { ...members, ...(members.date !== undefined && { date: compileDate(source, members.date) }) };
 
   const others = Object.entries(members.groups ?? {}).flatMap(([name, group]) => nameGroupMembers(name, group));
@@ -102,9 +102,9 @@ function compileDate(source: SystemFileSource, date: string): string | undefined
   return resolved;
 }
 
-function validateVariableNames(source: SystemFileSource, members: MembersSection): void {
+function validateVariables(source: SystemFileSource, members: MembersSection): void {
   for (const { group, path } of listMemberGroups(members))
-    for (const name of Object.keys(group.env ?? {})) {
+    for (const [name, value] of Object.entries(group.env ?? {})) {
       const reject = (message: string, expected: string) =>
         source.report({ path: [...path, 'env', name], key: true, message, expected });
       // The command runs in a shell, which may drop other names.
@@ -112,6 +112,7 @@ function validateVariableNames(source: SystemFileSource, members: MembersSection
         reject(`"${name}" is not the name of a variable`, 'letters, digits and underscores');
       else if (name === 'PATH') reject('PATH cannot be set here', 'the folders under members.path');
       else if (MEMBER_EVENT_VARIABLES.includes(name)) reject(`Touchstone sets ${name}`, 'another name');
+      else if (String(value).includes('\0')) reject(`${name} contains a zero byte`, 'a value without one');
     }
 }
 
