@@ -22,8 +22,8 @@ describe('the first screen', () => {
   test('labels each crash with its disk, and points out a second leader in a term', () => {
     const labels = labelsOf(renderPage('bank/mutant-vote-not-persisted'));
     expect(labels.filter((label) => /^n3 (crashes|restarts|loses|disk)/.test(label))).toEqual([
-      'n3 crashes: had synced 0 of 1 write, loses 1 write (12 bytes), keeps 13 bytes of a torn write',
-      'n3 restarts: truncates 13 bytes during recovery',
+      'n3 crashes: had synced 0 of 1 write, loses 1 write (25 bytes), has zeros in place of 25 appended bytes',
+      'n3 restarts: truncates 25 bytes during recovery',
       'n3 crashes: had synced 4 of 4 writes, loses no write',
       'n3 restarts',
     ]);
