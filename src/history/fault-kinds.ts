@@ -218,7 +218,7 @@ const ROWS = {
       realNodes: { refusal: 'a node uses a real disk, and killing its process loses no writes' },
     },
     memberMiss:
-      'tested little, because nothing was written to the disk after the start. A member must keep its data in {dir}',
+      'tested little, because nothing was written to the disk after the start. Check that the members keep their data in {dir}',
     stops: 'kill',
     isOutage: true,
     losesRequests: true,
