@@ -12,7 +12,7 @@ export interface RouteTraffic {
   datagrams?: number;
   /** The data that a partition had held, and that has arrived in this period. Times are in ns. */
   held?: { bytes: number; since: number; until: number };
-  /** The last arrivals that a fault has split, each after the first `first` of its `bytes`. */
+  /** The arrivals that a fault has split, each after the first `first` of its `bytes`. */
   splits?: { time: number; first: number; bytes: number }[];
 }
 

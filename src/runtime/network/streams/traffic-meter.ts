@@ -15,7 +15,7 @@ export interface TrafficMeter {
 }
 
 /** For each route and period. */
-const MAX_SPLITS = 32;
+const MAX_SPLITS = 1000;
 
 export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraffic[]) => void): TrafficMeter {
   const totals = new Map<MachineRoute, RouteTraffic>();
@@ -41,8 +41,8 @@ export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraf
     },
     countSplit(route, first, bytes) {
       route.splits++;
-      const total = totalOf(route);
-      total.splits = [...(total.splits ?? []), { time: ports.now(), first, bytes }].slice(-MAX_SPLITS);
+      const splits = (totalOf(route).splits ??= []);
+      if (splits.length < MAX_SPLITS) splits.push({ time: ports.now(), first, bytes });
     },
     count(route, packet) {
       const total = totalOf(route);
