@@ -106,7 +106,7 @@ test('joins data that is sent together, and in an old run sometimes splits it', 
   const arrivals = listArrivals(world);
   expect(arrivals.filter((text) => text === 'abc').length).toBeGreaterThan(270);
   expect(arrivals).toContain('a|bc');
-  expect(world.traffic.filter(({ split }) => split)).toEqual([]);
+  expect(world.traffic.filter(({ splits }) => splits)).toEqual([]);
 });
 
 test.each(['a', 'b'])('splits data only while a fault of %s is active, and reports it', (machine) => {
@@ -118,7 +118,7 @@ test.each(['a', 'b'])('splits data only while a fault of %s is active, and repor
   expect(new Set(listArrivals(world))).toEqual(new Set(['a|b|c', 'ab|c']));
   network.split(machine, 1, false);
   expect(new Set(listArrivals(world))).toEqual(new Set(['abc']));
-  const reported = traffic.reduce((sum, { split }) => sum + (split?.count ?? 0), 0);
+  const reported = traffic.reduce((sum, { splits = [] }) => sum + splits.length, 0);
   expect([network.countSplits(['a', 'b']), network.countSplits(['c'])]).toEqual([reported, 0]);
   expect(reported).toBeGreaterThan(300);
 });
