@@ -131,7 +131,9 @@ static int rank_receiver(const Socket *socket) {
   return 4 * (socket->state == CONNECTED) + 2 * !is_wildcard(socket->local) + (socket->family == AF_INET);
 }
 
-static uint64_t hash_flow(const Socket *socket, Address from) { return hash_bytes(settings.seed + socket->id, &from, sizeof from); }
+static uint64_t hash_flow(const Socket *socket, Address from) {
+  return hash_bytes(settings.seed + socket->id, &from, sizeof from);
+}
 
 // Of equal sockets, the one that was bound last gets everything, unless they share the senders through SO_REUSEPORT.
 static bool is_better_receiver(const Socket *older, const Socket *newer, Address from) {
