@@ -69,6 +69,7 @@ Outcome park(Thread *thread, Wait wait);
 void watch(Thread *thread, int fd, int events);
 void unwatch_all(Thread *thread);
 void wake_polling_threads(void);
+int poll_events(int fd, int events);
 bool is_ready(int fd, int events);
 bool is_blocking(int fd);
 // Parks until POLLIN or POLLOUT, within the timeout of a socket.

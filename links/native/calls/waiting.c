@@ -72,7 +72,12 @@ void wake_polling_threads(void) {
   }
 }
 
-bool is_ready(int fd, int events) { return poll(&(struct pollfd){.fd = fd, .events = (short)events}, 1, 0) > 0; }
+int poll_events(int fd, int events) {
+  struct pollfd entry = {.fd = fd, .events = (short)events};
+  return poll(&entry, 1, 0) > 0 ? entry.revents : 0;
+}
+
+bool is_ready(int fd, int events) { return poll_events(fd, events) != 0; }
 
 bool is_blocking(int fd) { return !(fcntl(fd, F_GETFL) & O_NONBLOCK); }
 

@@ -14,13 +14,8 @@ static PendingSync *pending_syncs;
 static enum { DISK_UNASKED, DISK_HEALTHY, DISK_FAILED } disk_state;
 
 bool has_failed_sync(void) {
-  if (disk_state == DISK_UNASKED && !settings.is_legacy) {
-    // A question has no effect on the machine, so it does not delay the frames of its step.
-    long previous = last_frame_at;
-    send_frame("ask disk");
-    last_frame_at = previous;
-    disk_state = equals(await_answer()->payload, "failed") ? DISK_FAILED : DISK_HEALTHY;
-  }
+  if (disk_state == DISK_UNASKED && !settings.is_legacy)
+    disk_state = equals(ask_simulator("disk")->payload, "failed") ? DISK_FAILED : DISK_HEALTHY;
   return disk_state == DISK_FAILED;
 }
 

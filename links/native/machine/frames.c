@@ -67,6 +67,13 @@ const Frame *await_answer(void) {
   return &answer;
 }
 
+const Frame *ask_simulator(const char *question) {
+  long previous = last_frame_at;
+  send_frame("ask %s", question);
+  last_frame_at = previous;
+  return await_answer();
+}
+
 const char *name_calling_program(void) {
   static char path[PATH_MAX];
   char link[32];

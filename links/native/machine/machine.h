@@ -50,6 +50,8 @@ extern long last_frame_at;
 void flush_frames(void);
 // Waits for the answer to a question. It stays valid until the next one.
 const Frame *await_answer(void);
+// Sends a question and returns its answer. It has no effect on the machine, so it does not delay the frames of its step.
+const Frame *ask_simulator(const char *question);
 // The process whose call is being served, or 0.
 extern int calling_pid;
 // Returns the name of its executable as one word, or "-". It stays valid until the next call.

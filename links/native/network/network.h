@@ -111,7 +111,6 @@ Socket *create_socket_state(long id, int family, int type);
 Socket *socket_of(int fd);
 // Returns a copy of the program's descriptor for a connection, or -1.
 int borrow_socket(const Socket *socket);
-int poll_events(int fd, int events);
 int take_socket_error(Socket *socket, int fd);
 // Refuses the program if the address is that of a Unix socket of the host.
 void refuse_outside_socket(const Thread *thread, long address, long length);

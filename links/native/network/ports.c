@@ -93,10 +93,9 @@ static bool is_held_by_own_connection(const Socket *socket, Address address) {
 }
 
 static bool is_held_by_earlier_incarnation(const Socket *socket, Address address) {
-  long previous = last_frame_at;
-  send_frame("ask port %d", address.port);
-  last_frame_at = previous;
-  for (char *rest = await_answer()->payload; *rest != '\0';) {
+  char question[32];
+  snprintf(question, sizeof question, "port %d", address.port);
+  for (char *rest = ask_simulator(question)->payload; *rest != '\0';) {
     Address held = parse_address(strsep(&rest, " "), "0");
     held.port = address.port;
     if (is_blocked_by(socket, address, held, (int)parse_number(strsep(&rest, "\n")))) return true;

@@ -39,11 +39,6 @@ int borrow_socket(const Socket *socket) {
   return fd;
 }
 
-int poll_events(int fd, int events) {
-  struct pollfd entry = {.fd = fd, .events = (short)events};
-  return poll(&entry, 1, 0) > 0 ? entry.revents : 0;
-}
-
 static void attach_socket(const Thread *thread, long fd, Socket *socket) {
   socket->descriptor = (int)fd;
   struct stat status;

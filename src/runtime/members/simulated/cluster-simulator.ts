@@ -125,8 +125,8 @@ export function createClusterSimulator(
     changeMachine: ({ node, kind, phase, options }) =>
       MACHINE_EFFECTS[kind][phase]?.(byName.get(node)!, effectContext, options),
     cut: simulator.network.cut,
-    finishStartup(hasLegacyDisks) {
-      for (const member of all) member.finishStartup(hasLegacyDisks);
+    finishStartup() {
+      for (const member of all) member.finishStartup();
     },
     whenApplied: soon,
     measure(fault) {

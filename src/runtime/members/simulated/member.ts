@@ -31,7 +31,7 @@ export interface SimulatedMember
   pause(paused: boolean): void;
   exited(status: ExitStatus): void;
   /** Resets the counts of `diskTrace`. See MemberHost.finishStartup. */
-  finishStartup(hasLegacyDisk: boolean): void;
+  finishStartup(): void;
   diskTrace: DiskTrace;
   listExecutables(): string[];
   /** Returns what its finished incarnations have printed, and its log files. */
@@ -119,9 +119,9 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       ports.onLoss({ member: name, cause: 'disk-error', ...diskTrace.take(), peers: [] });
       restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
     },
-    finishStartup(hasLegacyDisk) {
+    finishStartup() {
       machine().latestCode?.flushMappings?.();
-      if (hasLegacyDisk) machine().disk.writeBack();
+      if (machine().disk.isLegacy) machine().disk.writeBack();
       diskTrace.counts.clear();
     },
     hasProcess: () => isRunning,
