@@ -6,7 +6,11 @@ const isPlausibleSecret = (text: string) => text.length >= 4;
 
 /** Returns what the output of a cluster and of its adapter must not show. */
 export function listMemberSecrets(password: string): string[] {
-  return [password, ...listInheritedSecrets().filter(isPlausibleSecret)];
+  return [password, ...listPlausibleSecrets()];
+}
+
+export function listPlausibleSecrets(): string[] {
+  return listInheritedSecrets().filter(isPlausibleSecret);
 }
 
 export function listInheritedSecrets(): string[] {
