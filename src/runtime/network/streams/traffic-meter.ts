@@ -14,7 +14,7 @@ export interface TrafficMeter {
   flush(): void;
 }
 
-/** For each route and period. */
+/** For each route and period. The latest are kept, because an exit ends the period. */
 const MAX_SPLITS = 1000;
 
 export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraffic[]) => void): TrafficMeter {
@@ -42,7 +42,8 @@ export function createTrafficMeter(ports: RoutePorts, report: (routes: RouteTraf
     countSplit(route, first, bytes) {
       route.splits++;
       const splits = (totalOf(route).splits ??= []);
-      if (splits.length < MAX_SPLITS) splits.push({ time: ports.now(), first, bytes });
+      splits.push({ time: ports.now(), first, bytes });
+      if (splits.length > MAX_SPLITS) splits.shift();
     },
     count(route, packet) {
       const total = totalOf(route);
