@@ -3,7 +3,7 @@
 
 enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6 };
 
-// Go's monitor thread is the only one whose first sleep has this length. Go also keeps the length at the top of the stack.
+// The length of the first sleep of Go's monitor thread.
 #define FIRST_NAP_OF_MONITOR (20 * MICROSECOND)
 #define MONITOR_REST (250 * MILLISECOND)
 // The runtime itself never sleeps for longer.
@@ -34,6 +34,7 @@ long choose_slack(Thread *thread) {
 }
 
 void note_sleep(Thread *thread, long length) {
+  // Go keeps the length at the top of the stack.
   bool is_like_go = thread->call.number == SYS_nanosleep && thread->call.args[0] == (long)thread->registers.rsp;
   if (!thread->has_slept) thread->is_monitor = is_like_go && length == FIRST_NAP_OF_MONITOR;
   thread->has_slept = true;
@@ -46,7 +47,7 @@ void begin_rest(Thread *thread) {
 
 bool is_resting(const Thread *thread) { return thread->rests_until > shared->now; }
 
-// Such a goroutine may hold a core that others need. Only the monitor can take it away.
+// A goroutine in a blocking call may hold a core that others need. Only the monitor can take it away.
 static bool is_in_blocking_call(const Thread *thread) {
   long call = thread->call.number;
   if (thread->state == READY || thread->state == DEAD || call == SYS_futex || call == SYS_epoll_pwait) return false;

@@ -199,7 +199,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   /** Ends an incarnation whose code has exited on its own. After a disk error, a deliberate exit counts as a crash. */
   function exit(node: string, instance: SimulatedNode, status: ExitStatus): void {
     if (!remove(node, instance)) return;
-    // The traffic so far names the last split, which may be the cause.
+    // The cause may be a split that has not been recorded yet.
     if (!options.hasLegacyMachines) network.flushTraffic();
     const machine = machineOf(node);
     if (!instance.hasDiskError || (isSegmentationFault(status) && !options.hasLegacyMachines)) {
