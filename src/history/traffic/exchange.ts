@@ -1,0 +1,43 @@
+/** What the machines of a simulated run said to each other. It explains a violation, but no checker reads it. */
+export interface CapturedTraffic {
+  /** In the order of `start`. */
+  exchanges: TrafficExchange[];
+  /** How many exchanges were left out to bound the size. */
+  omitted: number;
+}
+
+export type TrafficProtocol = 'http' | 'postgresql' | 'redis' | 'nats' | 'tls' | 'tcp' | 'udp';
+
+/**
+ * A request with its reply, or a message that has none. Its texts are bounded and their secrets are masked, but they come
+ * from the wire, so a report must escape them. Times are in ns, on the clock of the history.
+ */
+export interface TrafficExchange {
+  protocol: TrafficProtocol;
+  /** Numbers the run's connections from 1. */
+  connection: number;
+  /** The machine that sent the request. The clients' machine is `ADAPTER_NAME`. */
+  from: string;
+  to: string;
+  /** When the request was sent. */
+  start: number;
+  /** When all of the request had arrived. Absent if it never did. */
+  arrival?: number;
+  /** When the reply was sent. */
+  replied?: number;
+  /** When all of the reply had arrived. Absent if it never did. */
+  end?: number;
+  /** One line, such as `POST /orders {"item":1}`, `UPDATE stock SET n = 2 WHERE id = 1` with its parameters in place, or `312 bytes`. */
+  request: string;
+  /** One line, such as `201 {"id":7}`, `1 row: n=3` or `ERROR 40001 could not serialize access`. */
+  reply?: string;
+  /**
+   * `error` is a reply that reports a failure, `reply-lost` one that was sent but never arrived, and `unanswered` a request
+   * whose connection or run ended without a reply. `sent` is a message that expects none.
+   */
+  outcome: 'ok' | 'error' | 'reply-lost' | 'unanswered' | 'sent';
+  /** `transaction` begins or ends one. `housekeeping` is a handshake, a ping or the like. Absent if the bytes do not tell. */
+  role?: 'read' | 'write' | 'transaction' | 'housekeeping';
+  /** The request and the reply at more length, such as headers and further rows, for the page. */
+  details?: string;
+}
