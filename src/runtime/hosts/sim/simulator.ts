@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import { createStreamNetwork, type NetworkLayout, type StreamNetwork } from '../../network/streams/stream-network.js';
+import type { NetworkTap } from '../../network/streams/tap.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import { keyedRandom } from '../../node-api/random.js';
 import type { LinkStalls } from '../../node-api/stalls.js';
@@ -27,6 +28,7 @@ export interface SimulatorOptions {
   memberMachine?: Pick<NativeServer, 'timerSlack' | 'sharesStartup'>;
   /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
   onTimer?: ((delay: number) => void) | undefined;
+  tap?: NetworkTap | undefined;
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
   /**
@@ -100,6 +102,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     decide: (packet) => (isClosed ? undefined : listener.packetSent?.(packet)),
     isLegacy: options.hasLegacyMachines,
     onTraffic: (routes) => isClosed || listener.traffic?.(routes),
+    tap: options.tap && ((packet) => isClosed || options.tap!(packet)),
   });
 
   function machineOf(node: string): Machine {

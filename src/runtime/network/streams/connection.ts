@@ -2,6 +2,7 @@ import type { ConnectionEnd, MachineKernel } from './kernel.js';
 import type { ConnectSegment, TcpSegment } from './packets.js';
 import type { MachineRoute } from './routes.js';
 import { createSegmentQueue, type SegmentQueuePorts } from './segment-queue.js';
+import type { NetworkTap, TappedEnd } from './tap.js';
 import { createTcpTimers, type TcpTimers } from './tcp-timers.js';
 import type { PortHolder } from './time-wait.js';
 import type { TrafficMeter } from './traffic-meter.js';
@@ -9,6 +10,8 @@ import type { TrafficMeter } from './traffic-meter.js';
 export interface ConnectionPorts extends Pick<SegmentQueuePorts, 'now' | 'schedule' | 'awaitChange'> {
   routeOf(from: string, to: string): MachineRoute;
   meter: TrafficMeter;
+  tap: NetworkTap | undefined;
+  nextConnection(): number;
   /** See StreamNetworkOptions. */
   isLegacy: boolean;
 }
@@ -24,8 +27,9 @@ export function createTcpConnection(
   server: MachineKernel,
   ports: ConnectionPorts,
 ): ConnectionEnd {
-  const near: TcpEnd = createTcpEnd(client, server, () => far, ports);
-  const far = createTcpEnd(server, client, () => near, ports);
+  const connection = ports.nextConnection();
+  const near: TcpEnd = createTcpEnd(client, server, () => far, { connection, isClient: true }, ports);
+  const far = createTcpEnd(server, client, () => near, { connection, isClient: false }, ports);
   near.open(id);
   return near;
 }
@@ -45,6 +49,7 @@ function createTcpEnd(
   kernel: MachineKernel,
   remote: MachineKernel,
   peer: () => TcpEnd,
+  identity: TappedEnd,
   ports: ConnectionPorts,
 ): TcpEnd {
   const { now, schedule, meter, isLegacy } = ports;
@@ -82,9 +87,14 @@ function createTcpEnd(
       if (powerLosses !== kernel.powerLosses) return;
       if (heldSince !== undefined && segment.kind === 'data' && peer().id !== undefined)
         meter.countHeld(route, segment.bytes.length, heldSince);
+      if (peer().id !== undefined || segment.kind === 'connect') tap(segment, true);
       peer().receive(segment);
     },
   });
+
+  function tap(content: TcpSegment, hasArrived: boolean): void {
+    ports.tap?.({ time: now(), hasArrived, from: kernel.name, to: remote.name, ...identity, content });
+  }
 
   function open(id: number): void {
     end.id = id;
@@ -106,6 +116,7 @@ function createTcpEnd(
     }
     if (segment.kind === 'reset') releasePort();
     meter.count(route, segment);
+    tap(segment, false);
     outgoing.push(segment);
     if (!isPeerReachable()) timers.onUnacknowledged();
     advanceState(segment);

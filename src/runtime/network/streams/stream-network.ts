@@ -20,6 +20,7 @@ import {
   type UdpDatagram,
 } from './packets.js';
 import { createMachineRoute, type MachineRoute, type RoutePorts } from './routes.js';
+import type { NetworkTap } from './tap.js';
 import type { PortHolder } from './time-wait.js';
 import { createTrafficMeter } from './traffic-meter.js';
 
@@ -33,6 +34,7 @@ export interface NetworkLayout {
 export interface StreamNetworkOptions extends RoutePorts {
   layout: NetworkLayout;
   onTraffic(routes: RouteTraffic[]): void;
+  tap?: NetworkTap | undefined;
   /** For runs from before revision 4: some data is split without a fault, and a crash may reset any connection. */
   isLegacy?: boolean | undefined;
 }
@@ -71,18 +73,21 @@ export interface StreamNetwork {
 const UNREACHABLE_DELAY = 1e6;
 
 export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwork {
-  const { layout, now, schedule, isLegacy = false } = options;
+  const { layout, now, schedule, tap, isLegacy = false } = options;
   const owners = new Map(Object.entries(layout.addresses).map(([machine, host]) => [host, machine]));
   const kernels = new Map<string, MachineKernel>();
   const routes = new Map<string, MachineRoute>();
   const retries: (() => void)[] = [];
   const meter = createTrafficMeter(options, options.onTraffic);
   const exchanges = createPacketExchanges(now);
+  let connections = 0;
   const ports: ConnectionPorts = {
     now,
     schedule,
     routeOf,
     meter,
+    tap,
+    nextConnection: () => ++connections,
     isLegacy,
     awaitChange: (retry) => retries.push(retry),
   };
@@ -123,11 +128,17 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     const receiver = findReceiver(sender, 'udp', datagram.to);
     if (receiver === undefined) return;
     const route = routeOf(sender.name, receiver.name);
+    const tapDatagram = (hasArrived: boolean) =>
+      tap?.({ time: now(), hasArrived, from: route.from, to: route.to, content: datagram });
     meter.count(route, datagram);
+    tapDatagram(false);
     for (const due of route.planArrivals('udp'))
       schedule(due, () => {
         if (route.isCut) route.hits++;
-        else receiver.receive?.(datagram);
+        else if (receiver.receive !== undefined) {
+          tapDatagram(true);
+          receiver.receive(datagram);
+        }
       });
   }
 

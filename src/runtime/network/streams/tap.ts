@@ -1,0 +1,20 @@
+import type { TcpSegment, UdpDatagram } from './packets.js';
+
+/** Watches a simulated network. It must not change a packet, or call the simulator. */
+export type NetworkTap = (packet: TappedPacket) => void;
+
+/**
+ * A packet as it leaves a machine, or as it reaches a socket. The data that arrives on a connection is a prefix of what was
+ * sent, but may be cut differently. A datagram arrives as the same object, any number of times.
+ */
+export type TappedPacket = { time: number; hasArrived: boolean; from: string; to: string } & (
+  | (TappedEnd & { content: TcpSegment })
+  | { connection?: undefined; content: UdpDatagram }
+);
+
+/** The sender of a segment. */
+export interface TappedEnd {
+  /** Numbers the run's connections from 1. */
+  connection: number;
+  isClient: boolean;
+}
