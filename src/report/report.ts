@@ -29,6 +29,8 @@ export interface Report {
   seconds?: number;
   /** The flags that `touchstone show` needs to find the same violations as this report. */
   showFlags?: readonly string[];
+  /** Set for a simulated cluster: the arguments with which `touchstone replay` repeats this run. */
+  replayArguments?: readonly string[];
   /** Whether a node or client is the user's program, whose output is saved next to the history. */
   hasUserPrograms?: boolean;
   /** Whether the run was of a whole program. It has no operations, and a violation may quote its last lines. */

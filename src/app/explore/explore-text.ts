@@ -10,6 +10,7 @@ import {
   type FailureScreen,
   formatFailureScreen,
   formatOtherFindings,
+  formatStateCommand,
   SCREEN_HEIGHT,
 } from '../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapOnTerminal } from '../../report/terminal/layout.js';
@@ -18,6 +19,7 @@ import { firstViolationPerRule } from '../../report/violations.js';
 import { joinWithAnd } from '../../support/format-text.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { asPathArgument } from '../options/command-line.js';
 import { describeHostChoice } from '../run/host-choice.js';
 import {
   type ExploreReport,
@@ -86,9 +88,12 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   const share = `${formatThousands(finding.runs)} of ${pluralize(exploration.tally.runs, 'seed')}`;
   // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
   const [sentence, ...output] = splitMessageLines((file?.shrunk ?? finding).summary);
-  const { printedException } = report.savedRuns.get(seed) ?? {};
+  const saved = report.savedRuns.get(seed);
+  const { printedException } = saved ?? {};
   const notes = printedException === undefined ? [] : [`Note: ${printedException}.`];
   const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
+  const steps = file ? explainShrunkScenario(file.shrunk).steps : findSteps(saved, rule);
+  const replayArguments = file ? scenario.members && [asPathArgument(file.path)] : saved?.replayArguments;
   return {
     head: [
       ...formatLabeledLine('fail', OUTCOME_LABELS.fail, `${ruleOfFinding(rule)}: ${sentence}`, layout),
@@ -101,7 +106,7 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
       ),
       ...(file === undefined ? [] : formatShrunkParts(file, layout)),
     ],
-    steps: file ? explainShrunkScenario(file.shrunk).steps : findSteps(report.savedRuns.get(seed), rule),
+    steps,
     tail: [
       ...(report.needs?.get(rule) ?? []).flatMap(({ summary }) =>
         wrapOnTerminal('needs    ', 9, `${rule} ${summary}`, layout),
@@ -110,6 +115,7 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
       ...shrunk.filter((one) => 'problem' in one).map((one) => formatShrunkFile(one, flags, program, layout).trimEnd()),
       ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
       ...(file === undefined || exploration.interrupted ? formatSavedFiles(report, seed, exploration.interrupted) : []),
+      ...formatStateCommand(program, replayArguments, steps),
       `rerun    ${rerun}`,
     ],
   };

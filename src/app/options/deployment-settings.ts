@@ -35,7 +35,7 @@ export function flagProblemError(flag: string, problem: ScenarioProblem, value?:
 }
 
 /** Parses `key=value` or a YAML map. */
-function parseSettings(text: string): [string, unknown][] {
+export function parseSettings(text: string): [string, unknown][] {
   return Object.entries(parseMapFlag('--config', text.replace(/^(\w+)=/, '$1: '), 'items=1000'));
 }
 

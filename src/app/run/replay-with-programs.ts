@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { compareEvents, type ReplayResult } from '../../engine/explore/replay/replay.js';
@@ -16,6 +17,7 @@ import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
+import { parseSettings } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
 import { formatOptions } from '../options/run-request.js';
 import { splitCommand } from '../split-command.js';
@@ -35,6 +37,8 @@ export interface RecordedRun {
   /** The user's system, from the file named on the command line. */
   system?: System | undefined;
 }
+
+type ReplayOverrides = RunOverrides & Pick<RunRequest, 'config'>;
 
 export interface ProgramReplay {
   /** The report of the new run. */
@@ -65,7 +69,7 @@ export async function replayWithPrograms(
   const again = [
     'replay',
     asPathArgument(recorded.file),
-    ...formatOptions(request.flags, ['system']),
+    ...formatOptions(request.flags, ['system', 'config']),
     ...hostFlags,
     ...formatOptions(request.flags),
   ];
@@ -94,16 +98,16 @@ export async function replayWithPrograms(
 
 /** Returns what the user must pass to replay a history, or undefined if the flags replace all of its external programs. */
 export function describeMissingPrograms(
-  { history, file, system }: RecordedRun,
-  request: RunOverrides,
+  { history, file, system }: Pick<RecordedRun, 'history' | 'file' | 'system'>,
+  request: ReplayOverrides,
 ): string | undefined {
   const scenario = parseRecordedScenario(history, file, system);
   const { nodes, definition } = scenario;
   if (scenario.program !== undefined)
     return 'replay never runs a command from a history. To repeat a whole program, use the "rerun" command of its report.';
-  const untrusted = whyConfigUntrusted(scenario);
+  const untrusted = whyConfigUntrusted(scenario, withoutConfirmed(scenario.config, request.config));
   if (untrusted !== undefined)
-    return `replay never runs a command from a history: ${untrusted}. Run the scenario file again.`;
+    return `replay never runs a command from a history: ${untrusted}. If you trust its value, repeat it with --config KEY=VALUE.`;
   if (needsRecordedCommands(scenario, history.header.host === 'sim'))
     return 'replay never runs a command from a history. To test the outside system again, run the scenario file.';
   const [command] = nodes.flatMap(({ run }) =>
@@ -122,6 +126,17 @@ export function describeMissingPrograms(
     : `replay never runs a command from a history. Pass ${missing.join(', and ')}.`;
 }
 
+/** Leaves out the recorded settings that the user has repeated on the command line. Throws UsageError for any other. */
+function withoutConfirmed(config: Scenario['config'], flags: readonly string[] = []): Scenario['config'] {
+  const confirmed = new Map(flags.flatMap(parseSettings));
+  for (const [key, value] of confirmed)
+    if (!isDeepStrictEqual(config[key], value))
+      throw new UsageError(
+        `--config only confirms the history's settings, and its ${key} is ${JSON.stringify(config[key]) ?? 'not set'}.`,
+      );
+  return Object.fromEntries(Object.entries(config).filter(([key]) => !confirmed.has(key)));
+}
+
 /** Whether a node runs the command from the system file. The user named that file, so the command may be run. */
 export function runsSystemCommand({ history, file, system }: RecordedRun): boolean {
   if (system === undefined) return false;
@@ -134,7 +149,7 @@ function hasClientProcesses(history: History): boolean {
   return kind.some((eventKind, row) => eventKind === start && processes[process[row]!]?.role === 'client');
 }
 
-function withNamedPrograms(recorded: RecordedRun, request: RunOverrides): Scenario {
+function withNamedPrograms(recorded: RecordedRun, request: ReplayOverrides): Scenario {
   const missing = describeMissingPrograms(recorded, request);
   if (missing !== undefined)
     throw new UsageError(`${recorded.file} was recorded with external programs, and ${missing}`);

@@ -1,11 +1,15 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { quotePrintedException, quoteRepeatedError } from '../../../checkers/core/member-output.js';
+import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
 import { explainCertificateDate } from '../../engine/run/members/certificate-date.js';
+import { findUntrustedSettings } from '../../engine/run/members/foreign-config.js';
 import { systemReference } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { comparedValuesOf } from '../../history/import/warnings.js';
 import { explainChecks } from '../../report/explanation/explain.js';
 import type { Report } from '../../report/report.js';
+import { formatOptions } from '../options/run-request.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
 
 /** Builds the report for a completed run. */
@@ -47,9 +51,19 @@ export function buildRunReport(
     ...(broken !== undefined && { broken }),
     ...(silent !== undefined && { silent, blamesSilence: verdict.because === silent || isExplainedBySilence(result) }),
     ...(needsFile && { showFlags: ['--system', systemReference(definition)] }),
+    ...(scenario.members &&
+      result.host === 'sim' &&
+      history && { replayArguments: [history, ...listReplayFlags(scenario)] }),
     program,
     again,
   };
+}
+
+function listReplayFlags(scenario: Scenario): string[] {
+  const config = Object.entries(findUntrustedSettings(scenario, scenario.config)).map(
+    ([key, value]) => `${key}=${formatFlow(value)}`,
+  );
+  return formatOptions({ system: systemReference(scenario.definition), config }, ['system', 'config']);
 }
 
 /** The reason why a run is broken has this remark already. */

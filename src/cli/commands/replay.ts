@@ -1,18 +1,22 @@
+import { Option } from 'commander';
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { excerptDifference } from '../../app/explore/early-stop.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { formatOptions, type OptionFlags, parseRunRequest, requirementsOf } from '../../app/options/run-request.js';
+import { type InspectionFlags, inspectRun } from '../../app/run/inspect-run.js';
 import {
   describeMissingPrograms,
   type RecordedRun,
   replayWithPrograms,
   runsSystemCommand,
 } from '../../app/run/replay-with-programs.js';
+import { createScenarioOverride } from '../../app/run/scenario-overrides.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { type ReplayResult, replayRecordedRun } from '../../engine/explore/replay/replay.js';
 import type { ReplayDifference } from '../../engine/explore/replay/replay-nodes.js';
+import { openScenario, parseRecordedScenario } from '../../engine/run/open-scenario.js';
 import { tryDetectLogFormat } from '../../history/import/formats.js';
 import { openLogSource } from '../../history/import/source.js';
 import { parseHistory } from '../../history/io/read.js';
@@ -20,13 +24,14 @@ import { escapeTerminal } from '../../report/escape.js';
 import { wrapText } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { withActivity } from '../../support/activity.js';
+import type { System } from '../../systems/api/system.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, declareOption } from '../flags/option-flags.js';
 import { addReportFlags, openReports, type ReportFlags } from '../output/report-files.js';
 import { runScenarioFiles } from './run.js';
 
-type ReplayFlags = ReportFlags & OptionFlags;
+type ReplayFlags = ReportFlags & OptionFlags & InspectionFlags;
 
 /** `touchstone replay`. */
 export const addReplayCommand: AddCommand = (program, console, finish) => {
@@ -44,17 +49,27 @@ export const addReplayCommand: AddCommand = (program, console, finish) => {
       "the file that defines the history's system; a file that a history names is never loaded",
       '--system <file>',
     ),
+    declareOption('config', "confirm a recorded setting that becomes a part of the members' commands (repeatable)"),
     declareOption('client', 'the command that starts your client'),
     declareOption('sim', 'rerun in the simulator (the default, except for a history from a broker)'),
     declareOption('nats', 'rerun on this broker: embedded, server or a URL'),
     declareOption('out', 'the directory in which the new run gets a subdirectory'),
     ...VERDICT_OPTIONS,
   ]);
-  addReportFlags(command)
+  const others = addReportFlags(command).options.map((option) => option.attributeName());
+  const exec = new Option('--exec <command>', 'run this shell command there and print its output, instead of checking');
+  command
+    .option('--at <event>', 'stop a simulated cluster after this event, or at a time such as 1530.25ms')
+    .addOption(exec.conflicts(others.filter((name) => !['system', 'config', 'seed', 'sim'].includes(name))))
+    .option('--on <member>', "give the command this member's address, its variables and a copy of its folder")
     .addHelpText('after', HELP)
-    .action(async (file: string, options: ReplayFlags) =>
-      finish(await (isScenario(file) ? rerunScenario : replayHistory)(file, options, console)),
-    );
+    .action(async (file: string, options: ReplayFlags) => {
+      ensureFlagsApply(file, options);
+      const isInspection = (options.at ?? options.exec ?? options.on) !== undefined;
+      finish(
+        await (isInspection ? inspectFile : isScenario(file) ? rerunScenario : replayHistory)(file, options, console),
+      );
+    });
 };
 
 const HELP = `
@@ -63,6 +78,8 @@ Examples:
   touchstone replay runs/slow-replies-42/history.jsonl --node "python3 fixed_node.py"
   touchstone replay runs/lock-42/history.jsonl --system ./lock.yaml
   touchstone replay scenarios/mutex-ledger/reference-slow-replies.yaml --seed 42
+  touchstone replay runs/shop-7/history.jsonl --system ./system.yaml --at 42 --on db1 --exec 'psql -c "TABLE stock"'
+  touchstone replay failures/oversold.yaml --at 1530ms --exec 'curl -s {first:{address.http}}/stock'
 
 A history from the simulator is simulated again and must match byte for byte. For a history from a broker, each node gets
 its recorded inputs in the recorded order and must produce the recorded outputs.
@@ -76,15 +93,20 @@ function isScenario(file: string): boolean {
   return /\.ya?ml$/i.test(file);
 }
 
+function ensureFlagsApply(file: string, options: ReplayFlags): void {
+  const [flags, expected, actual] = isScenario(file)
+    ? [['system', 'config'], 'history', 'scenario']
+    : [['seed'], 'scenario', 'history'];
+  const flag = flags.find((name) => options[name] !== undefined);
+  if (flag !== undefined) throw new UsageError(`--${flag} applies only to a ${expected}, but ${file} is a ${actual}.`);
+}
+
 function rerunScenario(file: string, options: ReplayFlags, console: CliConsole): Promise<number> {
-  if (options.system !== undefined)
-    throw new UsageError(`--system applies only to a history, but ${file} is a scenario.`);
   if (options.seed === undefined) throw new UsageError('replaying a scenario requires a seed. Add --seed N.');
   return runScenarioFiles([file], { ...options, ...(options.nats === undefined && { sim: true }) }, console);
 }
 
 async function replayHistory(file: string, options: ReplayFlags, console: CliConsole): Promise<number> {
-  if (options.seed !== undefined) throw new UsageError(`--seed applies only to a scenario, but ${file} is a history.`);
   const request = await parseRunRequest(options);
   const system = resolveSystemFlag(request.system);
   const hasNamedPrograms = options.node !== undefined || options.client !== undefined;
@@ -93,14 +115,7 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
       throw new UsageError(`--${flag} applies only to a scenario or with --node, but ${file} is a history.`);
   }
   const reports = openReports(options, console);
-  const bytes = readHistoryBytes(file);
-  const history = parseHistory(bytes, file);
-  if (history.header.scenario === null)
-    throw new UsageError(`${file} cannot be replayed, because its header contains no scenario.`);
-  if (history.header.custom !== undefined && system === undefined)
-    throw new UsageError(
-      `${file} is a history of the user-defined system ${history.header.system}, and replay never loads a file that a history names. Pass --system with the path of the system's file.`,
-    );
+  const { bytes, history } = openRecordedRun(file, system);
   const selection = { ...requirementsOf(request), ...(system && { system }) };
   const checked = buildHistoryReport(history, file, runSelectedChecks(history, selection), selection, console.program);
   const recorded: RecordedRun = { file, bytes, history, checks: checked.checks, system };
@@ -132,6 +147,35 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
   print(renderTerminalReport(report, history, layout));
   reports.add(report, history, result.difference === undefined ? exitCodeOf(report) : EXIT.notAsExpected);
   return reports.finish();
+}
+
+async function inspectFile(file: string, options: ReplayFlags, console: CliConsole): Promise<number> {
+  const request = await parseRunRequest(options);
+  const system = resolveSystemFlag(request.system);
+  const recorded = isScenario(file) ? undefined : openRecordedRun(file, system);
+  const missing = recorded && describeMissingPrograms({ ...recorded, file, system }, request);
+  if (missing !== undefined) throw new UsageError(missing);
+  const scenario = recorded
+    ? parseRecordedScenario(recorded.history, file, system)
+    : createScenarioOverride(request)(openScenario(file));
+  const { stdout, stderr, notes, code } = inspectRun(scenario, recorded, options, contextOf(console));
+  // Members are untrusted, and the command repeats what they say.
+  const escapeLines = (text: string) => text.replace(/[^\t\n]+/g, escapeTerminal);
+  console.out(escapeLines(stdout).replace(/[^\n]$/, '$&\n'));
+  console.err(escapeLines([stderr.trimEnd() || [], ...notes, ''].flat().join('\n')));
+  return code;
+}
+
+function openRecordedRun(file: string, system: System | undefined): Pick<RecordedRun, 'bytes' | 'history'> {
+  const bytes = readHistoryBytes(file);
+  const history = parseHistory(bytes, file);
+  if (history.header.scenario === null)
+    throw new UsageError(`${file} cannot be replayed, because its header contains no scenario.`);
+  if (history.header.custom !== undefined && system === undefined)
+    throw new UsageError(
+      `${file} is a history of the user-defined system ${history.header.system}, and replay never loads a file that a history names. Pass --system with the path of the system's file.`,
+    );
+  return { bytes, history };
 }
 
 function printReplayResult(

@@ -8,7 +8,7 @@ import type { HistorySink } from '../../history/recorder.js';
 import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime/hosts/sim/lockstep/environment.js';
 import { identifyNativeRun } from '../../runtime/hosts/sim/native/identity.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
-import { createSimulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
+import { createSimulator, type Simulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
@@ -81,7 +81,7 @@ export async function checkInterruptibly(
   return run && checkRecording(scenario, run, overrides, budget);
 }
 
-function withAdapterFallback<Result>(scenario: Scenario, run: (scenario: Scenario) => Result): Result {
+export function withAdapterFallback<Result>(scenario: Scenario, run: (scenario: Scenario) => Result): Result {
   try {
     return run(scenario);
   } catch (error) {
@@ -209,6 +209,7 @@ function simulateOnce(scenario: Scenario, sink: HistorySink): SimulationOutcome 
 /** A simulated run that its caller advances. */
 export interface Simulation {
   header: Header;
+  simulator: Pick<Simulator, 'now' | 'schedule' | 'inspect' | 'close'>;
   runner: Pick<Runner, 'phase' | 'progress' | 'abort' | 'flush' | 'broken' | 'silent'>;
   /** Simulates until the run is over, and returns true, or until `shouldPause`, which is asked before each step. */
   advance(shouldPause: () => boolean): boolean;
@@ -274,6 +275,7 @@ export function startSimulation(
   }
   return {
     header,
+    simulator,
     runner,
     advance(shouldPause) {
       let isPaused = false;

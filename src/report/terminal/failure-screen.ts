@@ -1,4 +1,4 @@
-import { escapeTerminal } from '../escape.js';
+import { escapeTerminal, quoteShellWord } from '../escape.js';
 import type { ExplanationStep } from '../explanation/step.js';
 import { formatRelevantSteps } from './explanation-steps.js';
 import { displayWidth, type TextLayout, truncateToWidth } from './layout.js';
@@ -33,6 +33,28 @@ export function joinSections(sections: readonly (readonly string[])[]): string {
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n')}\n`;
+}
+
+/** Offers to look inside a simulated cluster at the last event of the evidence. */
+export function formatStateCommand(
+  program: readonly string[],
+  replayArguments: readonly string[] | undefined,
+  steps: readonly ExplanationStep[],
+): string[] {
+  const event = steps.findLast(({ proves, events }) => proves.length > 0 && events.length > 0)?.events.at(-1);
+  if (replayArguments === undefined || event === undefined) return [];
+  const command = [
+    ...program,
+    'replay',
+    ...replayArguments,
+    '--at',
+    String(event),
+    '--on',
+    'MEMBER',
+    '--exec',
+    'COMMAND',
+  ];
+  return [`state    ${command.map(quoteShellWord).join(' ')}`];
 }
 
 const MAX_OTHER_FINDINGS = 6;

@@ -31,7 +31,13 @@ import { formatCheckTable, formatMissingEvidence } from './check-table.js';
 import { formatEventLine } from './event-line.js';
 import { formatExerciseLine } from './exercise-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
-import { type FailureScreen, formatFailureScreen, formatOtherFindings, joinSections } from './failure-screen.js';
+import {
+  type FailureScreen,
+  formatFailureScreen,
+  formatOtherFindings,
+  formatStateCommand,
+  joinSections,
+} from './failure-screen.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
 import { formatMaelstromSummary } from './maelstrom-summary.js';
 import { formatMigrationSummary } from './migration-summary.js';
@@ -107,7 +113,11 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
       ),
     ],
     steps,
-    tail: [...formatOtherFindings(others, layout), ...formatNextCommand(report)],
+    tail: [
+      ...formatOtherFindings(others, layout),
+      ...formatStateCommand(report.program, report.replayArguments, steps),
+      ...formatNextCommand(report),
+    ],
   };
 }
 

@@ -10,11 +10,13 @@ export function hasConfigTemplates({ cluster }: Scenario['definition']): boolean
  * Returns why a scenario from a history or a queue must not start its members, as a clause. Its text would become a part of
  * their commands or files, and only the user's own system file may decide those.
  */
-export function whyConfigUntrusted(
-  { definition, nodes, ...scenario }: Scenario,
-  config = scenario.config,
-): string | undefined {
-  if (definition.cluster === undefined) return undefined;
+export function whyConfigUntrusted(scenario: Scenario, config = scenario.config): string | undefined {
+  const [key] = Object.keys(findUntrustedSettings(scenario, config));
+  return key && `the scenario changes config.${key}, which becomes a part of the members' commands or files`;
+}
+
+export function findUntrustedSettings({ definition, nodes }: Scenario, config: Scenario['config']): Scenario['config'] {
+  if (definition.cluster === undefined) return {};
   const templates = JSON.stringify(definition.cluster.members);
   const defaults = definition.configure(
     {},
@@ -22,12 +24,12 @@ export function whyConfigUntrusted(
   );
   const isListed = (name: string, value: unknown) =>
     [defaults[name], ...(definition.searchSettings?.[name] ?? [])].some((own) => isDeepStrictEqual(own, value));
-  const [key] =
-    Object.entries(config).find(
+  return Object.fromEntries(
+    Object.entries(config).filter(
       ([name, value]) =>
         templates.includes(`{config.${name}}`) &&
         !['number', 'boolean'].includes(typeof value) &&
         !isListed(name, value),
-    ) ?? [];
-  return key && `the scenario changes config.${key}, which becomes a part of the members' commands or files`;
+    ),
+  );
 }

@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import type { Inspection, InspectionRequest } from '../../members/api/inspection.js';
 import { createStreamNetwork, type NetworkLayout, type StreamNetwork } from '../../network/streams/stream-network.js';
 import type { NetworkTap } from '../../network/streams/tap.js';
 import type { NodeProgram } from '../../node-api/program.js';
@@ -54,6 +55,11 @@ export interface Simulator extends Host {
   kind: 'sim';
   readonly network: StreamNetwork;
   machineOf(node: string): Readonly<Machine>;
+  /** `program` is for a machine that `programs` does not list. */
+  start(node: string, incarnation: number, program?: LinkCommand): void;
+  replaceListener(listener: HostListener): void;
+  /** Present if there are members. It ends the run. */
+  inspect?(request: InspectionRequest): Inspection;
   /** Crashes a member's program, if it has one, without notifying the listener. A power loss drops unsynced writes. */
   halt(node: string, losesPower: boolean): void;
   /** Advances virtual time until `done()` returns true or no actions are left. Throws NotSimulableError. */
@@ -133,7 +139,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     return machine;
   }
 
-  function start(node: string, incarnation: number): void {
+  function start(node: string, incarnation: number, program = options.programs[node]!): void {
     const { disk, clock, bootedAt } = machineOf(node);
     const isAlive = () => running.get(node) === instance;
     const scheduler = createNodeScheduler(queue, {
@@ -175,7 +181,6 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       fail: (error) => void (failure ??= { error }),
       saveOutput: (text) => void output.push({ node, incarnation, text }),
     };
-    const program = options.programs[node]!;
     const instance: SimulatedNode = {
       incarnation,
       code:
@@ -231,6 +236,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     schedule: queue.schedule,
     start,
     machineOf,
+    replaceListener: (next) => void (listener = next),
     halt(node, losesPower) {
       const instance = running.get(node);
       if (instance !== undefined) remove(node, instance, losesPower);

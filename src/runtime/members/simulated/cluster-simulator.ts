@@ -21,6 +21,7 @@ import { listMemberSecrets } from '../secrets.js';
 import { createMemberTerminals } from '../terminal/member-terminals.js';
 import { createAdapterNodes } from './adapter-nodes.js';
 import { MACHINE_EFFECTS, startCountingHits } from './fault-effects.js';
+import { inspectCluster } from './inspection.js';
 import { formatMemberExit } from './install.js';
 import { createSimulatedMember } from './member.js';
 import { createAdapterProgram, type MemberSetup } from './programs.js';
@@ -48,12 +49,15 @@ export function createClusterSimulator(
   const events: MemberLine[] = [];
   let memberListener: MemberListener;
   let unbind: (() => void) | undefined;
+  let isInspected = false;
+  /** For what the scenario and the harness do, which an inspection ends. */
+  const schedule: Simulator['schedule'] = (time, action) => simulator.schedule(time, () => isInspected || action());
   function onEvent(line: MemberLine): void {
     if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
   }
   const terminals = createMemberTerminals(plan, {
     now: () => simulator.now(),
-    schedule: (time, action) => simulator.schedule(time, action),
+    schedule,
     secrets: listMemberSecrets(PASSWORD),
     onEvent,
   });
@@ -105,7 +109,7 @@ export function createClusterSimulator(
       disk: (name, _incarnation, kind, fields) => byName.get(name)?.diskTrace.add(kind, fields),
     },
   );
-  const soon = (action: () => void) => void simulator.schedule(simulator.now(), action);
+  const soon = (action: () => void) => void schedule(simulator.now(), action);
   const effectContext = { simulator, members: [...byName.keys()] };
 
   const members: MemberHost = {
@@ -158,6 +162,11 @@ export function createClusterSimulator(
     ...simulator,
     ...nodes,
     members,
+    schedule,
+    inspect(request) {
+      isInspected = true;
+      return inspectCluster(simulator, all, setups, request);
+    },
     close() {
       unbind?.();
       simulator.close();

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
-import type { ExitStatus } from '../../hosts/host.js';
+import type { ExitStatus, HostListener } from '../../hosts/host.js';
 import { EPOCH_SECONDS } from '../../hosts/sim/clock.js';
 import type { SimulatedDisk } from '../../hosts/sim/disk.js';
 import type { Inode } from '../../hosts/sim/disk-tree.js';
@@ -9,7 +9,7 @@ import { createSimulator } from '../../hosts/sim/simulator.js';
 import { expandMemberTemplate } from '../api/member-template.js';
 import type { MemberGroupSection } from '../api/members.js';
 import { expandMemberVariables } from '../cluster-layout.js';
-import { createMemberProgram, type MemberSetup } from './programs.js';
+import { createCommandProgram, type MemberSetup } from './programs.js';
 
 /** `install` runs in a simulation of its own, with a fixed seed, so that all runs can begin with a copy of one result. */
 
@@ -55,6 +55,17 @@ export function formatMemberExit({ code, stderrTail }: ExitStatus): string {
   return [`code ${code}`, stderrTail || []].flat().join(': ');
 }
 
+/** Returns a listener that ignores everything but the end of one machine's program. */
+export function createExitListener(machine: string, onExit: (status: ExitStatus) => void): HostListener {
+  return {
+    started: ignore,
+    published: ignore,
+    reported: ignore,
+    broken: ignore,
+    exited: (name, _incarnation, status) => name === machine && onExit(status),
+  };
+}
+
 function simulateInstall(
   setup: MemberSetup,
   files: MemberFiles,
@@ -62,17 +73,10 @@ function simulateInstall(
 ): { disk: SimulatedDisk; status: ExitStatus | undefined } {
   const { name, host } = setup.scope.member;
   let status: ExitStatus | undefined;
-  const program = createMemberProgram(setup.group.install!, setup, {});
-  program.native!.program.argv.unshift('/bin/sh', '-c', 'exec "$0" "$@" </dev/null');
+  const program = createCommandProgram(setup.group.install!, setup, {});
   const simulator = createSimulator(
     { ...setup.machine, seed: 0, inbox: 0, programs: { [name]: program }, layout: { addresses: { [name]: host } } },
-    {
-      started: ignore,
-      published: ignore,
-      reported: ignore,
-      broken: ignore,
-      exited: (_name, _incarnation, exit) => void (status = exit),
-    },
+    createExitListener(name, (exit) => (status = exit)),
   );
   const { disk, clock } = simulator.machineOf(name);
   writeFiles(disk, files, clock.epoch);
@@ -104,7 +108,7 @@ function writeFiles(disk: SimulatedDisk, files: MemberFiles, modifiedAt: number)
   disk.end('none', 'exit');
 }
 
-function copyDisk(source: SimulatedDisk, disk: SimulatedDisk, modifiedAt: number): void {
+export function copyDisk(source: SimulatedDisk, disk: SimulatedDisk, modifiedAt: number): void {
   const mounted = mountDirectly(disk);
   const firstNames = new Map<Inode, string>();
   for (const { path, inode } of source.listing()) {

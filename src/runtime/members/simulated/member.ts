@@ -29,6 +29,7 @@ export interface SimulatedMember
   start(): void;
   end(losesPower: boolean): void;
   pause(paused: boolean): void;
+  isPaused(): boolean;
   exited(status: ExitStatus): void;
   /** Resets the counts of `diskTrace`. See MemberHost.finishStartup. */
   finishStartup(): void;
@@ -125,6 +126,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       diskTrace.counts.clear();
     },
     hasProcess: () => isRunning,
+    isPaused: () => isPaused,
     listEventFiles: fileUse.listOpened,
     readPrinted() {
       const ended = simulator().output.flatMap(({ node, text }) => (node === name ? text : []));

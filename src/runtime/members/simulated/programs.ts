@@ -69,6 +69,13 @@ export function createMemberProgram(
   };
 }
 
+/** A command that ends by itself, and has nothing to read from stdin. */
+export function createCommandProgram(template: string, setup: MemberSetup, server: NativeServer): LinkCommand {
+  const program = createMemberProgram(template, setup, server);
+  program.native!.program.argv.unshift('/bin/sh', '-c', 'exec "$0" "$@" </dev/null');
+  return program;
+}
+
 export function createAdapterProgram(
   plan: MembersPlan,
   settings: Omit<AdapterSettings, 'eventFiles'>,

@@ -51,6 +51,9 @@ export interface StreamNetwork {
   detach(machine: string, losesPower: boolean): void;
   /** Cuts exactly these channels, and restores all others. */
   cut(channels: readonly MemberChannel[]): void;
+  listCuts(): MemberChannel[];
+  /** Adds a machine that shares the address of `host`, and whose `localhost` leads there. */
+  addGuest(machine: string, host: string): void;
   /** Resets a machine's connections to those of `peers` that are other machines. The data in flight is lost. */
   resetConnections(machine: string, peers: readonly string[]): void;
   /** Returns how many packets have been stopped on these channels since the start of the run. */
@@ -75,6 +78,7 @@ const UNREACHABLE_DELAY = 1e6;
 export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwork {
   const { layout, now, schedule, tap, isLegacy = false } = options;
   const owners = new Map(Object.entries(layout.addresses).map(([machine, host]) => [host, machine]));
+  const guestHosts = new Map<string, string>();
   const kernels = new Map<string, MachineKernel>();
   const routes = new Map<string, MachineRoute>();
   const retries: (() => void)[] = [];
@@ -105,7 +109,8 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
 
   function findReceiver(sender: MachineKernel, protocol: SocketProtocol, to: SocketAddress): MachineKernel | undefined {
     if (!isLocalhost(to)) return owners.has(to.host) ? kernelOf(owners.get(to.host)!) : undefined;
-    if (!layout.sharesLocalhost) return sender;
+    if (!layout.sharesLocalhost)
+      return sender.listening[protocol].has(to.port) ? sender : kernelOf(guestHosts.get(sender.name) ?? sender.name);
     return [sender, ...kernels.values()].find(({ listening }) => listening[protocol].has(to.port)) ?? sender;
   }
 
@@ -194,6 +199,11 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       for (const route of routes.values()) route.isCut = false;
       for (const [from, to] of channels) routeOf(from, to).isCut = true;
       announceChange();
+    },
+    listCuts: () => [...routes.values()].flatMap(({ from, to, isCut }) => (isCut ? [[from, to] as const] : [])),
+    addGuest(machine, host) {
+      guestHosts.set(machine, host);
+      layout.addresses = { ...layout.addresses, [machine]: layout.addresses[host]! };
     },
     resetConnections(machine, peers) {
       for (const { route, reset } of kernelOf(machine).ends.values())
