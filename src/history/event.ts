@@ -52,6 +52,7 @@ export const EVENT_KINDS = {
     'member-stall',
     'member-loss',
     'member-disk-error',
+    'lost-reply',
     'member-exit',
     'unrecovered',
     'crash',

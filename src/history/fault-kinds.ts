@@ -290,7 +290,13 @@ const ROWS = {
   command: { label: 'command faults', target: 'unknown', hosts: OUTSIDE },
   cut: { label: 'cut proxies', target: 'proxy', hosts: OUTSIDE },
   stall: { label: 'stalled proxies', target: 'proxy', hosts: OUTSIDE },
-  'lose-reply': { label: 'lost replies', target: 'proxy', hosts: OUTSIDE },
+  'lose-reply': {
+    label: 'lost replies',
+    // In real time, it acts on a proxy instead.
+    target: 'machine',
+    hosts: { ...OUTSIDE, simulatedMembers: 'yes' },
+    memberMiss: 'lost no reply, because its members answered no matching request in that time',
+  },
   random: { label: 'random faults', target: 'generator', hosts: EVERYWHERE },
   nemesis: { label: 'nemesis faults', target: 'generator', hosts: EVERYWHERE },
 } satisfies Record<FaultKind, FaultKindRow>;

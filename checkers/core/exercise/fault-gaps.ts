@@ -60,6 +60,8 @@ function findUntouchedFaults(history: History) {
   return [...groupByKey(faultImpactOf(history).faults, ({ fault }) => fault)].flatMap(([fault, kinds]) => {
     if (fault > planned.length || kinds.some(({ touched }) => touched > 0)) return [];
     const [{ kind, fired }] = kinds;
+    const begin = rowsOfKind(history, 'fault', 'begin').find((row) => history.seq[row] === fault);
+    if (begin !== undefined && isOnProxy(history, begin)) return [];
     const target = findFaultKind(kind)?.target;
     return { name: formatFault(history, planned, fault, fired > 0), hasFired: fired > 0, kind, target };
   });
@@ -103,13 +105,20 @@ function warnMisspelledTriggers(history: History): string[] {
   });
 }
 
+/** `row` is an event of the fault. One that can also act on machines has a `name` only if it acts on a proxy. */
+function isOnProxy(history: History, row: number): boolean {
+  const { name, options } = history.body(row);
+  const target = findFaultKind(name)?.target;
+  return target === 'proxy' || (target === 'machine' && Object(options).name !== undefined);
+}
+
 /** Instances with the same options are counted together. */
 function warnProxyMisses(history: History): string[] {
   const labelsOf = (kind: string) =>
     [...rowsOfKind(history, 'fault', kind)].flatMap((row) => {
       const { name, options } = history.body(row) as { name?: string; options?: { name?: unknown; after?: unknown } };
       const after = options?.after === undefined ? '' : `, after: ${options.after}`;
-      return findFaultKind(name)?.target === 'proxy' ? [`${name}: ${options?.name}${after}`] : [];
+      return isOnProxy(history, row) ? [`${name}: ${options?.name}${after}`] : [];
     });
   const missed = labelsOf('missed');
   if (missed.length === 0) return [];

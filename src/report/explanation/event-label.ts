@@ -1,5 +1,6 @@
 import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
 import { ASKED_MEMBER, TIMED_OUT } from '../../history/event.js';
+import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
@@ -105,6 +106,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v === 'fault') return labelFault(history, row);
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';
   if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
+  if (v === 'run' && k === 'lost-reply') return describeLostReply(readLostReply(history, row));
   if (v === 'run' && k === 'output') return 'the program ends its output';
   if (v === 'run' && k === 'member-event') {
     const { member, event } = history.body(row);

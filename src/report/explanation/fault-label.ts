@@ -38,7 +38,7 @@ export function labelFault(history: DescribableHistory, row: number): string {
     ...(field(field(body.options, 'form'), 'oneWay') === true ? ['(one way, cut from left to right)'] : []),
     ...clause('of', [...nodes, ...strings(field(only, 'message'))]),
     ...clause('from', strings(field(only, 'from'))),
-    ...clause('to', strings(field(only, 'to'))),
+    ...clause('to', strings(field(only, 'to') ?? field(body.options, 'to'))),
     ...(typeof field(skew, 'drift') === 'number' && field(skew, 'drift') !== 0
       ? [`(clock drift ${field(skew, 'drift')})`]
       : []),

@@ -1,6 +1,7 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import {
   type MemberDiskCall,
   type MemberLoss,
@@ -58,6 +59,7 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
   return [
     ...select(listLosses(history), RELEVANCE.memberLoss),
     ...select(listDiskErrors(history), RELEVANCE.memberLoss),
+    ...select(listLostReplies(history), RELEVANCE.fault),
     ...select(listStateChanges(history, violation), RELEVANCE.memberState),
     ...select(listHeldData(history, end), RELEVANCE.heldData),
     ...select(
@@ -124,6 +126,15 @@ function listDiskErrors(history: History): MemberFact[] {
       fault === 'disk-full' ? 'finds its disk full (ENOSPC)' : `fails to sync ${shortenPath(file)} (EIO)${effect}`;
     return { events: [row], time: history.time[row]!, subject: member, text, losesData: bytes > 0 };
   });
+}
+
+function listLostReplies(history: History): MemberFact[] {
+  return Array.from(rowsOfKind(history, 'run', 'lost-reply'), (row) => ({
+    events: [row],
+    time: history.time[row]!,
+    subject: 'fault',
+    text: describeLostReply(readLostReply(history, row)),
+  }));
 }
 
 function formatDiskCall({ call, file = '', from, bytes }: MemberDiskCall): string {

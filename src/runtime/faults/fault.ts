@@ -3,6 +3,7 @@ import type { SystemTraits } from '../../history/traits.js';
 import { UserError } from '../../support/user-error.js';
 import type { MachineChange } from '../members/api/members.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
+import type { ReplyChoice } from './reply-choice.js';
 
 /**
  * The interface that every fault implements. Each fault has an entry in registry.ts and a row in FAULT_KINDS. Faults are
@@ -60,7 +61,7 @@ export interface Fault<Options = unknown> {
   /** Returns the actions to apply to nodes when the fault begins and when it ends. */
   actions?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
   /** Returns what the fault does to a system outside the run. */
-  outside?(options: Options): OutsideAction;
+  outside?(options: Options): OutsideAction | undefined;
   /** Returns whether the fault cuts a channel. It is asked for the members of a cluster, whose traffic bypasses the relay. */
   cuts?(options: Options, from: string, to: string): boolean;
   /** Returns the hosts that cannot inject the fault, beyond those that its row in FAULT_KINDS rules out. */
@@ -127,11 +128,9 @@ export type NodeAction =
   | { do: 'cut' };
 
 /** A fault of an outside system. `name` is that of the user's fault for `command`, and otherwise that of a proxy. */
-export interface OutsideAction {
+export interface OutsideAction extends ReplyChoice {
   kind: 'command' | 'cut' | 'stall' | 'lose-reply';
   name: string;
-  after?: string;
-  every?: number;
 }
 
 /** The names that a fault may refer to. */
@@ -143,6 +142,8 @@ export interface FaultTargets {
   roles?: readonly string[];
   /** Names that earlier steps have given to nodes. They are replaced by those nodes before the fault begins. */
   aliases?: readonly string[];
+  /** The members of each entry of `members.groups`. */
+  groups?: Readonly<Record<string, readonly string[]>> | undefined;
   /** The names under `outside.faults` and `outside.proxies`. */
   outside?: { faults: readonly string[]; proxies: readonly string[] } | undefined;
   /** The default is the traits of a system with nodes. */

@@ -20,7 +20,7 @@ export const split = createMachineFault({
 });
 
 /** The fault's value names the members. The values of its `siblings` are passed to its effect as `options`. */
-function createMachineFault(
+export function createMachineFault(
   definition: Pick<Fault, 'says' | 'siblings' | 'breaks'> & { name: FaultKindOn<'machine'> },
 ): Fault<{ nodes: string[] }> {
   const { name } = definition;

@@ -7,9 +7,11 @@ export function findMemberFault<Options>(
   options: Options,
   all: readonly string[],
 ): MemberFault | undefined {
-  const members = all.filter((member) => actions?.(options).begin.some((one) => 'node' in one && one.node === member));
+  const begin = actions?.(options).begin ?? [];
+  const members = all.filter((member) => begin.some((one) => 'node' in one && one.node === member));
   const channels = all.flatMap((from) =>
     all.filter((to) => cuts?.(options, from, to)).map((to) => [from, to] as const),
   );
-  return members.length === 0 && cuts === undefined ? undefined : { kind: name, members, channels };
+  if (members.length === 0 && cuts === undefined) return undefined;
+  return { kind: name, members, channels, ...(begin[0]?.do === 'machine' && { options: begin[0].options }) };
 }

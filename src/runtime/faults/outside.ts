@@ -17,29 +17,7 @@ export const proxyStall = createOutsideFault(
   'holds the data that passes through a proxy under outside.proxies, in both directions, until the fault ends',
 );
 
-export const proxyLoseReply: Fault<OutsideAction> = {
-  ...createOutsideFault(
-    'lose-reply',
-    'makes a proxy under outside.proxies forward a request, discard the reply and reset the connection',
-  ),
-  siblings: {
-    after: {
-      title: 'text',
-      description: 'Loses only the replies to requests that contain this text. Default: any request.',
-      type: 'string',
-      pattern: '^[\\s\\S]{1,200}$',
-      examples: ['COMMIT'],
-    },
-    every: {
-      description: 'Loses the reply to the first such request, and then to every nth.',
-      type: 'integer',
-      minimum: 1,
-      default: 1,
-    },
-  },
-};
-
-function createOutsideFault(kind: OutsideAction['kind'], says: string): Fault<OutsideAction> {
+export function createOutsideFault(kind: OutsideAction['kind'], says: string): Fault<OutsideAction> {
   const section = kind === 'command' ? 'faults' : 'proxies';
 
   function definedNames({ outside }: FaultTargets): readonly string[] {

@@ -5,10 +5,11 @@ import { delay } from './delay.js';
 import { bitFlip, diskFull, failedSync, slowSync, tornWrite } from './disk-fault.js';
 import { duplicate } from './duplicate.js';
 import type { Fault } from './fault.js';
+import { loseReply } from './lose-reply.js';
 import { loss } from './loss.js';
 import { resetConnections, split } from './machine-fault.js';
 import { createNemesisFault } from './nemesis.js';
-import { outsideCommand, proxyCut, proxyLoseReply, proxyStall } from './outside.js';
+import { outsideCommand, proxyCut, proxyStall } from './outside.js';
 import { partition } from './partition.js';
 import { pause } from './pause.js';
 import { powerLoss } from './power-loss.js';
@@ -37,7 +38,7 @@ const BASIC_FAULTS = {
   command: outsideCommand,
   cut: proxyCut,
   stall: proxyStall,
-  'lose-reply': proxyLoseReply,
+  'lose-reply': loseReply,
 } satisfies Record<Exclude<FaultKind, FaultKindOn<'generator'>>, Fault>;
 
 /** All faults, by the name used in scenarios. */

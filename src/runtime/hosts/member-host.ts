@@ -1,3 +1,4 @@
+import type { LostReply } from '../../history/lost-replies.js';
 import type { MemberDiskError, MemberLoss } from '../../history/member-losses.js';
 import type { MemberOutputGaps } from '../../history/member-output.js';
 import type { MachineChange, MemberChannel, MemberFault } from '../members/api/members.js';
@@ -68,6 +69,10 @@ export interface MemberListener {
   wentDown(loss: MemberLoss): void;
   /** A simulated member's disk has reported an error. */
   diskFailed(error: MemberDiskError): void;
+  /** A fault has discarded a simulated member's reply. */
+  lostReply(reply: LostReply): void;
+  /** Returns whether the run waits for the reply to an AdapterCall. */
+  isAdapterCalled(): boolean;
   /** `pollEvents` has new lines. Only the simulator reports that, so that events have their exact times. */
   wroteEvents?(): void;
   /** The adapter's process has written a line. See AdapterOutput. */

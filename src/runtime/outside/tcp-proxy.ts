@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { OutsideAction } from '../faults/fault.js';
+import { isReplyChosen, REQUEST_TAIL_BYTES } from '../faults/reply-choice.js';
 
 /** Forwards TCP connections from a free loopback port, and applies `cut`, `stall` and `lose-reply` to them. */
 export interface TcpProxy {
@@ -35,8 +36,6 @@ interface Connection {
   hasMatched: boolean;
 }
 
-/** At least the length of the longest `after`, in bytes. */
-const REQUEST_TAIL_BYTES = 1024;
 const NO_BYTES = Buffer.alloc(0);
 
 /** `target` is called for each connection, because a restarted server may have another port. */
@@ -99,10 +98,9 @@ export async function startTcpProxy(target: () => { host: string; port: number }
     connection.requestTail = request.subarray(-REQUEST_TAIL_BYTES);
     if (connection.hasMatched) return true;
     for (const fault of activeOfKind('lose-reply')) {
-      const { after = '', every = 1 } = fault.action;
-      if (!request.includes(after)) continue;
+      if (!request.includes(fault.action.after ?? '')) continue;
       connection.hasMatched = true;
-      if (fault.matches++ % every === 0) connection.losing = fault;
+      if (isReplyChosen(fault.action, ++fault.matches)) connection.losing = fault;
     }
     return true;
   }

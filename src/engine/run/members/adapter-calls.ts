@@ -10,6 +10,7 @@ export interface AdapterCalls {
   /** Calls `then` once, with an error if there is no reply within `timeout` ns. */
   call(call: AdapterCall, timeout: number, then: (reply: AdapterReply) => void): void;
   receive(line: string): void;
+  isWaiting(): boolean;
   /** Returns a likely programming error that occurred without a fault, in a type of request that has never worked. */
   findPersistentError(): string | undefined;
 }
@@ -46,6 +47,7 @@ export function createAdapterCalls(ports: AdapterCallPorts): AdapterCalls {
       else if (output?.adapter === 'served') served.add(output.type);
       else if (output?.adapter === 'suspect' && !ports.isDisturbed()) suspects.set(output.type, output.text);
     },
+    isWaiting: () => pending.size > 0,
     findPersistentError() {
       const [type, text] = [...suspects].find(([one]) => !served.has(one)) ?? [];
       return type && `no ${type} has worked: ${text}`;

@@ -232,6 +232,8 @@ export function createMemberSupervisor(
           if (isWatching) for (const leader of leaders) leader.report();
         },
         diskFailed: (error) => run.record({ v: 'run', k: 'member-disk-error', body: JSON.stringify(error) }),
+        lostReply: (reply) => run.record({ v: 'run', k: 'lost-reply', body: JSON.stringify(reply) }),
+        isAdapterCalled: adapter.isWaiting,
         wentDown: (loss) => run.record({ v: 'run', k: 'member-loss', body: JSON.stringify(loss) }),
       });
       if (host.pollAdapters !== undefined) keepPolling();

@@ -157,7 +157,7 @@ function resolveOptions(
   fault: Fault,
   name: string,
   entry: RawMap,
-  { nodes, clients, roles = [], aliases = [], outside, traits, partitionsDrop, areRolesUnknown }: KnownNames,
+  { nodes, clients, roles = [], aliases = [], groups, outside, traits, partitionsDrop, areRolesUnknown }: KnownNames,
   path: FieldPath,
 ): { value: unknown } | undefined {
   if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
@@ -170,6 +170,7 @@ function resolveOptions(
         clients,
         roles,
         aliases,
+        groups,
         outside,
         traits,
         partitionsDrop,

@@ -5,6 +5,7 @@ import { traitsOf } from '../../../history/traits.js';
 import { accountsByCluster } from '../../../runtime/clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
+import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import type { ConfigError, System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
@@ -62,6 +63,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowsUndeclaredNames: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
+    groups: plans.members && nameMembersByGroup(plans.members.members),
     outside: outsideTargetsOf(plans.outside),
     traits,
   };

@@ -99,6 +99,10 @@ export function nameGroupMembers(group: string, { count = 1 }: MemberGroupSectio
   return Array.from({ length: count }, (_, index) => `${group}${index + 1}`);
 }
 
+export function nameMembersByGroup({ groups = {} }: MembersSection): Record<string, string[]> {
+  return Object.fromEntries(Object.entries(groups).map(([name, group]) => [name, nameGroupMembers(name, group)]));
+}
+
 /** Returns the names of each shard's members. Shards that are given as a number are named `g1`, `g2` and so on. */
 export function listShards(nodes: readonly string[], { shards }: MembersSection): Record<string, string[]> | undefined {
   if (typeof shards !== 'number') return shards;
@@ -129,6 +133,8 @@ export interface MemberFault {
   members: readonly string[];
   /** The channels that it cuts. */
   channels: readonly MemberChannel[];
+  /** For a fault on machines: see MachineChange. */
+  options?: MachineChange['options'];
 }
 
 /** The beginning or the end of a fault on the simulated machine of one member. */

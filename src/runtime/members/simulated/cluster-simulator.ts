@@ -23,6 +23,7 @@ import { createAdapterNodes } from './adapter-nodes.js';
 import { MACHINE_EFFECTS, startCountingHits } from './fault-effects.js';
 import { inspectCluster } from './inspection.js';
 import { formatMemberExit } from './install.js';
+import { createReplyLosses } from './lost-replies.js';
 import { createSimulatedMember } from './member.js';
 import { createAdapterProgram, type MemberSetup } from './programs.js';
 
@@ -110,7 +111,12 @@ export function createClusterSimulator(
     },
   );
   const soon = (action: () => void) => void schedule(simulator.now(), action);
-  const effectContext = { simulator, members: [...byName.keys()] };
+  const replyLosses = createReplyLosses(
+    simulator.network,
+    () => memberListener.isAdapterCalled(),
+    (reply) => memberListener.lostReply(reply),
+  );
+  const effectContext = { simulator, members: [...byName.keys()], replyLosses };
 
   const members: MemberHost = {
     open(given) {

@@ -1,5 +1,6 @@
 import type { ConnectionEnd, MachineKernel } from './kernel.js';
 import type { ConnectSegment, TcpSegment } from './packets.js';
+import { createReplyWatch } from './reply-loss.js';
 import type { MachineRoute } from './routes.js';
 import { createSegmentQueue, type SegmentQueuePorts } from './segment-queue.js';
 import type { NetworkTap, TappedEnd } from './tap.js';
@@ -19,6 +20,9 @@ export interface ConnectionPorts extends Pick<SegmentQueuePorts, 'now' | 'schedu
 const LEGACY_SPLIT_PROBABILITY = 1 / 32;
 /** A `connect` is sent again after `firstDelay` ns, which then doubles. See tcp_syn_retries in tcp(7). */
 const SYN_RETRIES = { count: 6, firstDelay: 1e9 };
+
+/** A machine learns this many ns later that its reply was lost, so that it can finish the requests that it has received. */
+const LOST_REPLY_RESET_DELAY = 10e6;
 
 /** Returns the client's end of a new connection, on which `connect` must be sent first. */
 export function createTcpConnection(
@@ -65,6 +69,8 @@ function createTcpEnd(
   let holder: PortHolder | undefined;
   let syn: ConnectSegment;
   let synRetries = 0;
+  const replies = createReplyWatch(kernel, remote.name, identity.isClient, now);
+  let hasLostReply = false;
   const outgoing = createSegmentQueue({
     now,
     schedule,
@@ -117,9 +123,22 @@ function createTcpEnd(
     if (segment.kind === 'reset') releasePort();
     meter.count(route, segment);
     tap(segment, false);
-    outgoing.push(segment);
+    if (segment.kind === 'data' && !hasLostReply && replies.loses(segment.bytes)) loseReply();
+    if (!hasLostReply || segment.kind === 'reset') outgoing.push(segment);
     if (!isPeerReachable()) timers.onUnacknowledged();
     advanceState(segment);
+  }
+
+  /** Earlier replies that are still in flight arrive before the reset. */
+  function loseReply(): void {
+    hasLostReply = true;
+    // The program may write the reply in several parts during this step.
+    schedule(now(), () => {
+      meter.count(route, { kind: 'reset' });
+      tap({ kind: 'reset' }, false);
+      outgoing.push({ kind: 'reset' });
+    });
+    schedule(now() + LOST_REPLY_RESET_DELAY, () => receive({ kind: 'reset' }));
   }
 
   function abandon(): void {
@@ -154,6 +173,7 @@ function createTcpEnd(
     }
     hasReceivedFin ||= segment.kind === 'fin';
     mayHaveUnreadInput ||= segment.kind === 'data';
+    if (segment.kind === 'data') replies.received(segment.bytes);
     timers.onReceived();
     advanceState(segment);
     if (segment.kind === 'connect' && end.isEstablished) kernel.receive?.({ id, ...segment, isEstablished: true });

@@ -1,4 +1,5 @@
 import type { ListenOptions, SocketAddress, SocketInput, SocketProtocol, TcpSegment, TcpTimeouts } from './packets.js';
+import type { ReplyRule } from './reply-loss.js';
 import type { MachineRoute } from './routes.js';
 import { createTimeWaitTable, type TimeWaitTable } from './time-wait.js';
 
@@ -20,6 +21,8 @@ export interface MachineKernel {
   readonly timeWait: TimeWaitTable;
   /** The probability of each active `split` fault. */
   readonly splitProbabilities: number[];
+  /** The active `lose-reply` faults. */
+  readonly replyRules: Set<ReplyRule>;
   /** The open ends of connections, by their ID. */
   readonly ends: Map<number, ConnectionEnd>;
   nextIncomingId: number;
@@ -51,6 +54,7 @@ export function createMachineKernel(name: string, now: () => number): MachineKer
     acceptedInPause: new Map(),
     timeWait: createTimeWaitTable(now),
     splitProbabilities: [],
+    replyRules: new Set(),
     ends: new Map(),
     nextIncomingId: 1,
   };

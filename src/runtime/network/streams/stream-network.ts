@@ -19,6 +19,7 @@ import {
   type SocketProtocol,
   type UdpDatagram,
 } from './packets.js';
+import type { ReplyRule } from './reply-loss.js';
 import { createMachineRoute, type MachineRoute, type RoutePorts } from './routes.js';
 import type { NetworkTap } from './tap.js';
 import type { PortHolder } from './time-wait.js';
@@ -62,6 +63,8 @@ export interface StreamNetwork {
   split(machine: string, probability: number, isActive: boolean): void;
   /** Returns how often data from or to these machines has been split since the start of the run. */
   countSplits(machines: readonly string[]): number;
+  /** Makes a machine lose the replies that the rule chooses. Returns the function that ends that. */
+  loseReplies(machine: string, rule: ReplyRule): () => void;
   /** Returns the connections in TIME_WAIT that the machine's earlier programs have left on a port. */
   listTimeWait(machine: string, port: number): PortHolder[];
   /** Calls `onTraffic` with what it has not been given yet. */
@@ -218,6 +221,11 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       [...routes.values()]
         .filter(({ from, to }) => machines.includes(from) || machines.includes(to))
         .reduce((sum, { splits }) => sum + splits, 0),
+    loseReplies(machine, rule) {
+      const { replyRules } = kernelOf(machine);
+      replyRules.add(rule);
+      return () => void replyRules.delete(rule);
+    },
     listTimeWait: (machine, port) => kernelOf(machine).timeWait.listInherited(port),
     flushTraffic: meter.flush,
     countHits: (channels) => channels.reduce((sum, [from, to]) => sum + routeOf(from, to).hits, 0),

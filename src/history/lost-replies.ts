@@ -1,0 +1,33 @@
+import { ADAPTER_NAME } from './event.js';
+import type { History } from './history.js';
+
+/** The body of a `lost-reply` event: `lose-reply` has discarded what a simulated member sent, and reset the connection. */
+export interface LostReply {
+  member: string;
+  /** The machine that waited for the reply: another member, or that of the adapter. */
+  to: string;
+  /** When the request began to arrive, in ns. */
+  since: number;
+  /** A well-known word of the request, such as `POST` or `COMMIT`. Other text might be a secret. */
+  verb?: string;
+  /** Set if the member had opened the connection, so that what it sent may be a request of its own. */
+  isOutgoing?: true;
+}
+
+/** A history may be malformed, so a field of another type is read as empty. */
+export function readLostReply(history: Pick<History, 'body'>, row: number): LostReply {
+  const { member, to, since, verb, isOutgoing } = history.body(row);
+  return {
+    member: typeof member === 'string' ? member : '',
+    to: typeof to === 'string' ? to : '',
+    since: typeof since === 'number' ? since : 0,
+    ...(typeof verb === 'string' && { verb }),
+    ...(isOutgoing === true && { isOutgoing }),
+  };
+}
+
+export function describeLostReply({ member, to, verb, isOutgoing }: LostReply): string {
+  const requester = to === ADAPTER_NAME ? 'a client' : to;
+  const lost = isOutgoing ? `next message to ${requester}` : `reply to ${requester}${verb ? ` (for its ${verb})` : ''}`;
+  return `${member}'s ${lost} is lost, and the connection is reset`;
+}

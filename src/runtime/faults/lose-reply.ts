@@ -1,0 +1,99 @@
+import { traitsOf } from '../../history/traits.js';
+import { ALL_NODES } from './dynamic-targets.js';
+import { type Fault, FaultError, type FaultTargets, type OutsideAction } from './fault.js';
+import { createMachineFault } from './machine-fault.js';
+import { bindNodes, NODES_SCHEMA, parseNodeList } from './node-list.js';
+import { createOutsideFault } from './outside.js';
+import type { ReplyChoice } from './reply-choice.js';
+
+/** In `to`, this stands for all clients. Their connections belong to the adapter, so they cannot be told apart. */
+export const ALL_CLIENTS = 'clients';
+
+/** The options of `lose-reply` on members, apart from those members. */
+export interface MemberReplyLoss extends ReplyChoice {
+  to?: string[];
+}
+
+type Options = OutsideAction | (MemberReplyLoss & { nodes: string[] });
+
+const name = 'lose-reply';
+const says =
+  'lets a request take effect, but discards its reply and resets the connection. It names members of a simulated cluster (n2, [n1, n2], a group, all or a role), or in real time a proxy under outside.proxies';
+const onProxy = createOutsideFault(name, says);
+const onMembers = createMachineFault({ name, says, breaks: () => ({ loss: true }) });
+
+export const loseReply: Fault<Options> = {
+  name,
+  says,
+  schema: NODES_SCHEMA,
+  siblings: {
+    to: {
+      ...NODES_SCHEMA,
+      description:
+        'Loses only the replies to these requesters: "clients", members or groups. Default: whoever has connected to the member.',
+    },
+    after: {
+      title: 'text',
+      description: 'Loses only the replies to requests that contain this text. Default: any request.',
+      type: 'string',
+      pattern: '^[\\s\\S]{1,200}$',
+      examples: ['COMMIT'],
+    },
+    nth: {
+      description: 'Loses only the reply to the nth such request. With "every", it is the first that is lost.',
+      type: 'integer',
+      minimum: 1,
+    },
+    every: {
+      description: 'Loses the reply to the first such request, and then to every nth.',
+      type: 'integer',
+      minimum: 1,
+      default: 1,
+    },
+  },
+  lasting: true,
+  resolve(value, { to, ...choice }, targets) {
+    if (!hasMembers(targets) || targets.outside?.proxies.includes(value as string)) {
+      if (typeof value !== 'string') throw new FaultError('expected the name of one proxy', [name]);
+      if (to !== undefined) throw new FaultError('"to" applies only to members, and not to a proxy', ['to']);
+      return onProxy.resolve(value, choice, targets);
+    }
+    const nodes = parseMembers(value, name, targets);
+    return { nodes, ...(to !== undefined && { to: parseMembers(to, 'to', targets, [ALL_CLIENTS]) }), ...choice };
+  },
+  bind(options, context) {
+    if (isOnProxy(options)) return options;
+    const bound = bindNodes(options, context);
+    if (bound?.to === undefined) return bound;
+    const resolveNode = (one: string) => (one === ALL_CLIENTS ? one : context.resolveNode(one));
+    const to = bindNodes({ nodes: bound.to }, { ...context, resolveNode })?.nodes;
+    return to && { ...bound, to };
+  },
+  sample: (targets, random) =>
+    (hasMembers(targets) && !targets.outside?.proxies.length ? onMembers : onProxy).sample!(targets, random),
+  decide: () => undefined,
+  actions: (options) => (isOnProxy(options) ? { begin: [], end: [] } : onMembers.actions!(options)),
+  outside: (options) => (isOnProxy(options) ? options : undefined),
+  unsupported: (options) =>
+    isOnProxy(options)
+      ? { sim: 'a proxy exists only in real time, so name a member instead' }
+      : { nats: 'only a simulated member can lose a reply without a proxy under outside.proxies' },
+  breaks: (options) => (isOnProxy(options) ? onProxy.breaks(options) : onMembers.breaks(options)),
+};
+
+function isOnProxy(options: Options): options is OutsideAction {
+  return 'kind' in options;
+}
+
+function hasMembers({ traits = traitsOf(undefined) }: FaultTargets): boolean {
+  return traits.faultHosts.targets === 'members';
+}
+
+/** Like parseNodeList, but a group stands for its members. */
+function parseMembers(value: unknown, key: string, targets: FaultTargets, others: readonly string[] = []): string[] {
+  const { groups = {}, nodes } = targets;
+  const isAll = [value].flat().join() === ALL_NODES;
+  const known = isAll ? nodes : [...nodes, ...Object.keys(groups), ...others];
+  const names = parseNodeList(value, key, { ...targets, nodes: known });
+  return [...new Set(names.flatMap((one) => (Object.hasOwn(groups, one) ? groups[one]! : one)))];
+}
