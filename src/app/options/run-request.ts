@@ -30,6 +30,8 @@ export interface RunRequest extends Omit<ParsedOptions, 'checkers'> {
   checkers: readonly (string | Checker)[];
   /** The options as the user wrote them. Printed commands repeat them, and a worker process parses them again. */
   flags: OptionFlags;
+  /** Set if even a run that passes gets a page, which shows its traffic. */
+  hasPage?: boolean;
 }
 
 /** What a run must show in order to pass, regardless of its scenario. */

@@ -77,6 +77,7 @@ export async function runAndReport(
           context.onJoin(event);
         },
         signal,
+        keepsTraffic: request.hasPage,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
       let result = await runInSuitableSimulator(scenario, options, () => (recorded = hooks.recorded?.()), context);

@@ -120,7 +120,8 @@ export async function runScenarioFiles(
     if (error instanceof ScenarioError) reportInvalidScenarios(error, flags, console);
     throw error;
   }
-  return runScenarios(planned, request, reports, console);
+  const hasPage = flags.html !== undefined && planned.length === 1;
+  return runScenarios(planned, { ...request, hasPage }, reports, console);
 }
 
 /** Lists each scenario file that has errors in the requested tables. There is no history for an HTML report to show. */

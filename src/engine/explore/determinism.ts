@@ -7,7 +7,7 @@ import type { TraceDifference } from '../../runtime/hosts/sim/native/call-trace.
 import { withActivity } from '../../support/activity.js';
 import { chooseAdapterSimulator, hasNativeNodes } from '../run/native-nodes.js';
 import type { RecordedSimulation } from '../run/run.js';
-import { recordInSimulation, simulate } from '../run/simulate.js';
+import { type CaptureOption, recordInSimulation, simulate } from '../run/simulate.js';
 import { withSimulator } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { MAX_SEEDS_PER_FINDING } from './tally.js';
@@ -38,7 +38,7 @@ const MAX_REPEATED_FAILURES = 10;
 /** The share of a passing native run that is repeated, and the least number of its events. */
 const REPEATED_START = { share: 0.25, minEvents: 500 };
 
-export interface RepeatOptions {
+export interface RepeatOptions extends CaptureOption {
   /** Repeats only this many events from the start. */
   events?: number | undefined;
   /** Receives a whole repetition. It is never hosted, so its history and output are those that `run` would give. */
@@ -108,18 +108,18 @@ function repeatInNewProcesses(
 export function repeatRun(
   scenario: Scenario,
   history: Uint8Array,
-  { events, onRepeated }: RepeatOptions = {},
+  { events, ...options }: RepeatOptions = {},
 ): Divergence | undefined {
   const divergence = withActivity('repeating', `seed ${scenario.seed}, to test that it is deterministic`, () =>
-    events === undefined ? repeatWhole(scenario, history, onRepeated) : repeatStart(scenario, history, events),
+    events === undefined ? repeatWhole(scenario, history, options) : repeatStart(scenario, history, events),
   );
   return divergence && { seed: scenario.seed, ...divergence };
 }
 
-function repeatWhole(scenario: Scenario, history: Uint8Array, onRepeated: RepeatOptions['onRepeated']) {
+function repeatWhole(scenario: Scenario, history: Uint8Array, { onRepeated, capturesTraffic }: RepeatOptions) {
   const sink = memorySink();
   const startedAt = performance.now();
-  const outcome = simulate(scenario, sink);
+  const outcome = simulate(scenario, sink, { capturesTraffic });
   const repeated = sink.bytes();
   onRepeated?.({ history: repeated, outcome, seconds: (performance.now() - startedAt) / 1000 });
   return firstDivergence(history, repeated);

@@ -102,7 +102,8 @@ export function trySeeds(
     const run = tallyRun(result, policy);
     const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
     const onRepeated = (again: RecordedSimulation) => void (repeated = again);
-    const divergence = repeatIfDue(seeded, result.serialize, seeded.seed, occurrences, { onRepeated });
+    const capturesTraffic = policy.keepsRuns && Number.isFinite(occurrences);
+    const divergence = repeatIfDue(seeded, result.serialize, seeded.seed, occurrences, { onRepeated, capturesTraffic });
     if (divergence === undefined || isExact) return { result, record, divergence };
     stopUsingSnapshots();
     return runSeed(seeded);
@@ -148,7 +149,15 @@ export function runFirstSeed(
     if (first === undefined || history === undefined) return batch;
     const hasFinding = countEarlierOccurrences(batch.tally, createSeedTally()) === 0;
     const events = hasFinding ? undefined : countEventsToRepeat(scenario, first.result.log!.length);
-    return batchOf(() => ({ ...first!, divergence: repeatThoroughly(scenario, history, { events }) }));
+    const { result, record } = first;
+    let repeated: RecordedSimulation | undefined;
+    const onRepeated = (again: RecordedSimulation) => void (repeated = again);
+    const options = { events, onRepeated, capturesTraffic: keepsRuns && hasFinding };
+    return batchOf(() => ({
+      result,
+      record: () => repeated ?? record(),
+      divergence: repeatThoroughly(scenario, history, options),
+    }));
   }
   return { batch, history, confirm };
 }

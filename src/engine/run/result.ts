@@ -1,6 +1,7 @@
 import type { RunVerdict } from '../../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';
 
@@ -31,6 +32,8 @@ export interface RunResult {
   hung?: true;
   /** What the user's programs printed in a simulation. */
   output?: readonly NodeOutput[];
+  /** What they sent each other, if it was captured and decoded. */
+  traffic?: CapturedTraffic;
 }
 
 /** A failed expectation of a step or of `finally`. Unlike a violation, it comes from the user, not from a checker. */

@@ -10,6 +10,7 @@ import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-s
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
+import type { NetworkTap } from '../../runtime/network/streams/tap.js';
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { openRealProgram } from '../../runtime/program/real-program.js';
 import { withErrorPath } from '../../support/error-path.js';
@@ -26,6 +27,7 @@ import type { RunResult } from './result.js';
 import { formatRunProgress, type RunProgress } from './runner/progress.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
 import { advanceInSlices, type Simulation, type SimulationOutcome, startSimulation } from './simulate.js';
+import { startTrafficCapture, writeTraffic } from './traffic.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
 
 export interface ScenarioRunOptions {
@@ -42,6 +44,8 @@ export interface ScenarioRunOptions {
   signal?: AbortSignal;
   /** This run as another machine has simulated it. It is saved, and not simulated again. */
   recorded?: RecordedSimulation | undefined;
+  /** Decodes and saves the traffic of a simulation even if it passes. */
+  keepsTraffic?: boolean | undefined;
 }
 
 /** A finished simulation. */
@@ -92,10 +96,11 @@ export async function runScenario(
   const path = join(folder, 'history.jsonl');
   const base = { scenario, seed: scenario.seed, host: options.host.kind };
   const cleanups: ((needsEvidence: boolean) => void)[] = [];
+  const capture = sim && options.recorded === undefined ? startTrafficCapture(scenario) : undefined;
   let hasPassed = false;
   try {
     const outcome: SimulationOutcome = sim
-      ? await runSimulated(scenario, path, options, control)
+      ? await runSimulated(scenario, path, options, control, capture?.tap)
       : await withOutsideSystem(
           scenario,
           {
@@ -124,7 +129,10 @@ export async function runScenario(
       ...checkRun(executed, log, outcome.broken ?? outcome.silent, options.checkOverrides, options.onProgress),
     };
     hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
-    return result;
+    const traffic = hasPassed && !options.keepsTraffic ? undefined : (outcome.traffic ?? capture?.decode());
+    if (traffic === undefined) return result;
+    writeTraffic(folder, traffic);
+    return { ...result, traffic };
   } catch (error) {
     // The native simulator repeats such a run under the same name. A live run cannot be repeated.
     if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.live === undefined)
@@ -267,6 +275,7 @@ async function runSimulated(
   path: string,
   { onProgress, signal, recorded }: ScenarioRunOptions,
   { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
+  tap: NetworkTap | undefined,
 ): Promise<SimulationOutcome> {
   if (recorded !== undefined) {
     withErrorPath(path, () => writeFileSync(path, recorded.history));
@@ -274,7 +283,9 @@ async function runSimulated(
   }
   const sink = fileSink(path);
   try {
-    const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver);
+    const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver, {
+      tap,
+    });
     onStart?.({ path, header: simulation.header, runner: simulation.runner });
     await advanceInSlices(simulation, signal, {
       shouldPause: () => whileIdle?.() !== undefined,

@@ -29,10 +29,16 @@ import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
 import { planStalls } from './stall-plan.js';
+import { startTrafficCapture } from './traffic.js';
 import { findUnsupportedFault } from './unsupported-faults.js';
 
 /** What a simulation yields besides its history. */
-export type SimulationOutcome = Pick<RunResult, 'stepRows' | 'broken' | 'silent' | 'hung' | 'output'>;
+export type SimulationOutcome = Pick<RunResult, 'stepRows' | 'broken' | 'silent' | 'hung' | 'output' | 'traffic'>;
+
+export interface CaptureOption {
+  /** Asks for the `traffic`, which a search has no time for. */
+  capturesTraffic?: boolean | undefined;
+}
 
 /** Simulates a scenario and checks it, keeping the serialized history in memory. Throws NotSimulableError. */
 export function runInSimulation(scenario: Scenario, overrides?: CheckOverrides): RunResult {
@@ -65,18 +71,23 @@ export function checkInSimulation(
   scenario: Scenario,
   maxEvents = Infinity,
   overrides?: CheckOverrides,
-  { skipsSettling, budget }: Shortcuts = {},
+  { skipsSettling, budget, capturesTraffic }: Shortcuts & CaptureOption = {},
 ): CheckedRecording {
-  const run = withAdapterFallback(scenario, (chosen) => recordInSimulation(chosen, maxEvents, { skipsSettling }));
+  const run = withAdapterFallback(scenario, (chosen) =>
+    recordInSimulation(chosen, maxEvents, { skipsSettling, capturesTraffic }),
+  );
   return checkRecording(scenario, run, overrides, budget);
 }
 
 /** Like checkInSimulation, but lets the event loop run now and then. Returns undefined soon after `signal` is aborted. */
 export async function checkInterruptibly(
   signal: AbortSignal | undefined,
-  ...[scenario, maxEvents = Infinity, overrides, { skipsSettling, budget } = {}]: Parameters<typeof checkInSimulation>
+  ...[scenario, maxEvents = Infinity, overrides, { skipsSettling, budget, capturesTraffic } = {}]: Parameters<
+    typeof checkInSimulation
+  >
 ): Promise<CheckedRecording | undefined> {
-  const record = (chosen: Scenario) => recordInterruptibly(signal, chosen, maxEvents, { skipsSettling });
+  const record = (chosen: Scenario) =>
+    recordInterruptibly(signal, chosen, maxEvents, { skipsSettling, capturesTraffic });
   const run = await record(scenario).catch((error) => record(fallBackAfter(error, scenario)));
   return run && checkRecording(scenario, run, overrides, budget);
 }
@@ -112,7 +123,10 @@ export function checkRecording(
   return { scenario, seed: scenario.seed, host: 'sim', ...run, ...checked };
 }
 
-export interface RecordingOptions extends Pick<Shortcuts, 'skipsSettling'>, Pick<SimulatorOptions, 'onTimer'> {
+export interface RecordingOptions
+  extends CaptureOption,
+    Pick<Shortcuts, 'skipsSettling'>,
+    Pick<SimulatorOptions, 'onTimer'> {
   /** Aborts the run at this many events, or this many steps of the simulator after start-up. */
   cutAt?: { steps?: number; events?: number };
 }
@@ -136,7 +150,12 @@ export async function recordInterruptibly(
   return signal?.aborted ? undefined : finish();
 }
 
-function startRecording(scenario: Scenario, maxEvents: number, { skipsSettling, onTimer, cutAt }: RecordingOptions) {
+function startRecording(
+  scenario: Scenario,
+  maxEvents: number,
+  { skipsSettling, onTimer, cutAt, capturesTraffic }: RecordingOptions,
+) {
+  const capture = capturesTraffic ? startTrafficCapture(scenario) : undefined;
   const { steps: lastStep = Infinity, events: lastEvent = Infinity } = cutAt ?? {};
   let recorder: MemoryRecorder;
   let steps = 0;
@@ -145,7 +164,7 @@ function startRecording(scenario: Scenario, maxEvents: number, { skipsSettling, 
     scenario,
     (header) => (now) => (recorder = createMemoryRecorder(header, now)),
     undefined,
-    onTimer,
+    { onTimer, tap: capture?.tap },
   );
   function cutIfDue(): void {
     if (runner.phase() !== 'starting') steps++;
@@ -163,7 +182,13 @@ function startRecording(scenario: Scenario, maxEvents: number, { skipsSettling, 
         if (cutAt !== undefined) cutIfDue();
         return false;
       }),
-    finish: (): Recording => ({ ...outcome(), log: recorder.history(), serialize: recorder.serialize, isCut }),
+    finish: (): Recording => ({
+      ...outcome(),
+      ...(capture && { traffic: capture.decode() }),
+      log: recorder.history(),
+      serialize: recorder.serialize,
+      isCut,
+    }),
   };
 }
 
@@ -188,22 +213,25 @@ export async function advanceInSlices(
 }
 
 /** Simulates a scenario and records it to `sink`, which is then sealed and closed. Rethrows the sink's errors. */
-export function simulate(scenario: Scenario, sink: HistorySink): SimulationOutcome {
-  if (chooseAdapterSimulator(scenario) !== 'portable') return simulateOnce(scenario, sink);
+export function simulate(scenario: Scenario, sink: HistorySink, options: CaptureOption = {}): SimulationOutcome {
+  if (chooseAdapterSimulator(scenario) !== 'portable') return simulateOnce(scenario, sink, options);
   // A refused attempt must not reach the sink.
   const { outcome, buffer } = withAdapterFallback(scenario, (chosen) => {
     const buffer = memorySink();
-    return { outcome: simulateOnce(chosen, buffer), buffer };
+    return { outcome: simulateOnce(chosen, buffer, options), buffer };
   });
   sink.write(buffer.bytes());
   sink.close();
   return outcome;
 }
 
-function simulateOnce(scenario: Scenario, sink: HistorySink): SimulationOutcome {
-  const simulation = startSimulation(scenario, (header) => sinkRecorderFactory(sink, header));
+function simulateOnce(scenario: Scenario, sink: HistorySink, { capturesTraffic }: CaptureOption): SimulationOutcome {
+  const capture = capturesTraffic ? startTrafficCapture(scenario) : undefined;
+  const simulation = startSimulation(scenario, (header) => sinkRecorderFactory(sink, header), undefined, {
+    tap: capture?.tap,
+  });
   simulation.advance(() => false);
-  return simulation.outcome();
+  return { ...simulation.outcome(), ...(capture && { traffic: capture.decode() }) };
 }
 
 /** A simulated run that its caller advances. */
@@ -222,7 +250,7 @@ export function startSimulation(
   scenario: Scenario,
   recorderOf: (header: Header) => RunnerOptions['recorder'],
   driver: ScenarioDriver = createScenarioDriver(scenario),
-  onTimer?: SimulatorOptions['onTimer'],
+  observers: Pick<SimulatorOptions, 'onTimer' | 'tap'> = {},
 ): Simulation {
   const system = scenario.definition;
   if (scenario.host === 'nats')
@@ -251,7 +279,7 @@ export function startSimulation(
     inbox: scenario.network.inbox,
     stalls: planStalls(scenario),
     ...(plan && !predatesRevision(scenario, 4) && { memberMachine: { timerSlack, sharesStartup: true } }),
-    onTimer,
+    ...observers,
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
     hasLegacyClocks: predatesRevision(scenario, 3),
     hasLegacyMachines: predatesRevision(scenario, 4),

@@ -14,7 +14,7 @@ export type TrafficProtocol = 'http' | 'postgresql' | 'redis' | 'nats' | 'tls' |
  */
 export interface TrafficExchange {
   protocol: TrafficProtocol;
-  /** Numbers the run's connections from 1. */
+  /** Numbers the run's connections from 1. It is 0 for UDP. */
   connection: number;
   /** The machine that sent the request. The clients' machine is `ADAPTER_NAME`. */
   from: string;

@@ -74,7 +74,9 @@ async function reproduceFailure(
   referenceBudget: TimeBudget | undefined,
   signal: AbortSignal | undefined,
 ): Promise<Reproduction | undefined> {
-  const run = await checkInterruptibly(signal, withCheckerOf(rule, scenario));
+  const run = await checkInterruptibly(signal, withCheckerOf(rule, scenario), Infinity, undefined, {
+    capturesTraffic: true,
+  });
   if (run === undefined) return undefined;
   const violation = findRuleViolation(run.checks, rule);
   if (violation === undefined) return undefined;

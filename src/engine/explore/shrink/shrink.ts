@@ -200,7 +200,8 @@ export async function shrink(
   const shrunk = candidateToScenario(base, best);
   // An interrupt would lose the result without this run, so it only pauses, for a second interrupt to end the process.
   const pauses = signal && new AbortController().signal;
-  const result = (await checkInterruptibly(pauses, isUserProgram ? withCheckerOf(rule, shrunk) : shrunk))!;
+  const checked = isUserProgram ? withCheckerOf(rule, shrunk) : shrunk;
+  const result = (await checkInterruptibly(pauses, checked, Infinity, undefined, { capturesTraffic: true }))!;
   const remaining = findRuleViolation(result.checks, rule);
   if (remaining === undefined && (isHurried || jobs !== undefined) && !signal?.aborted) {
     const timeLeft = Math.max(0, Math.round(startedAt + timeoutMs - now()));

@@ -34,7 +34,7 @@ export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter'
 }
 
 /** Nothing can reach a simulated member, and with one password all seeds share the result of `install`. */
-const PASSWORD = 'c0ffee00'.repeat(4);
+export const SIMULATED_PASSWORD = 'c0ffee00'.repeat(4);
 
 /** Simulates a system with `members`. Each member is a machine under the native link, and the adapter has one more. */
 export function createClusterSimulator(
@@ -59,7 +59,7 @@ export function createClusterSimulator(
   const terminals = createMemberTerminals(plan, {
     now: () => simulator.now(),
     schedule,
-    secrets: listMemberSecrets(PASSWORD),
+    secrets: listMemberSecrets(SIMULATED_PASSWORD),
     onEvent,
   });
   function onAdapterLine(line: string): void {
@@ -208,7 +208,7 @@ function placeMembers(
     ports: ports[i]!,
     dir: NATIVE_DATA_FOLDER,
   }));
-  const cluster = assembleCluster(plan, members, config, PASSWORD);
+  const cluster = assembleCluster(plan, members, config, SIMULATED_PASSWORD);
   const setups = planned.map(({ group }, i) => ({
     plan,
     group,

@@ -1,0 +1,21 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CapturedTraffic } from '../../history/traffic/exchange.js';
+import { serializeTraffic, TRAFFIC_FILE } from '../../history/traffic/traffic-file.js';
+import { listMemberSecrets } from '../../runtime/members/secrets.js';
+import { SIMULATED_PASSWORD } from '../../runtime/members/simulated/cluster-simulator.js';
+import { createTrafficCapture, type TrafficCapture } from '../../runtime/network/capture/traffic-capture.js';
+import { withErrorPath } from '../../support/error-path.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { hasNativeNodes } from './native-nodes.js';
+
+/** Returns undefined if the scenario's programs have no sockets in the simulator. */
+export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefined {
+  return hasNativeNodes(scenario) ? createTrafficCapture(listMemberSecrets(SIMULATED_PASSWORD)) : undefined;
+}
+
+/** Saves the traffic in a run's folder, if there was any. */
+export function writeTraffic(folder: string, traffic: CapturedTraffic): void {
+  const path = join(folder, TRAFFIC_FILE);
+  if (traffic.exchanges.length > 0) withErrorPath(path, () => writeFileSync(path, serializeTraffic(traffic)));
+}

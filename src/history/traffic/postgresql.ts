@@ -1,0 +1,267 @@
+/**
+ * Version 3 of PostgreSQL's frontend/backend protocol. A Query or an Execute is one exchange. The server answers the
+ * client's messages in order, so they wait in one queue.
+ */
+
+import { type Parsing, UndecodableError } from './byte-stream.js';
+import {
+  type ConnectionSide,
+  type DecodedMessage,
+  enqueueRequest,
+  joinPresent,
+  type OpenExchange,
+  type ProtocolDecoder,
+  type TextClipper,
+} from './decoder.js';
+import {
+  formatCommandResult,
+  formatDataRow,
+  formatErrorResponse,
+  MAX_SHOWN_ROWS,
+  type MessageFields,
+  type ResultColumn,
+  readMessageFields,
+  readParameters,
+  readResultColumns,
+} from './postgresql-messages.js';
+import { formatSql, parseSql, type SqlStatement, type SqlValue } from './sql.js';
+
+interface PreparedStatement {
+  sql: SqlStatement;
+  parameterTypes: number[];
+  /** Drivers describe a statement once, and then only execute it. */
+  columns: ResultColumn[];
+}
+
+interface Portal {
+  statement: PreparedStatement;
+  parameters: SqlValue[];
+  /** The formats of the result. Absent for a simple query. */
+  formats?: number[];
+}
+
+/** The messages that make up one exchange, such as Parse, Bind, Describe and Execute. */
+interface Call {
+  exchange?: OpenExchange;
+  portal?: Portal;
+  secrets: string[];
+  results: DecodedMessage[];
+  hasFailed?: boolean;
+}
+
+/** A message that awaits its answer. `type` is its letter, or `start-up` or `encryption`. */
+interface Step {
+  type: string;
+  call: Call;
+  statement?: PreparedStatement | undefined;
+  /** Set if its answer ends a call that only prepares a statement. */
+  endsPreparation?: boolean;
+}
+
+const [CANCEL_REQUEST, SSL_REQUEST, GSS_REQUEST] = [80877102, 80877103, 80877104];
+/** Of statements and of portals, each. The oldest are forgotten. */
+const MAX_NAMES = 2000;
+const MAX_RESULTS = 20;
+
+export const POSTGRESQL_DECODER: ProtocolDecoder = {
+  protocol: 'postgresql',
+  recognizes: (start, isClient) =>
+    isClient && /^0000.{4}(?:000300|04d216(?:2e|2f|30))/.test(Buffer.from(start, 'latin1').toString('hex')),
+  open(client, server, clip) {
+    const steps: Step[] = [];
+    return { client: createFrontendParser(client, steps, clip), server: createBackendParser(server, steps, clip) };
+  },
+};
+
+function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextClipper): () => Parsing {
+  const statements = new Map<string, PreparedStatement>();
+  const portals = new Map<string, Portal>();
+  let hasStarted = false;
+  let call: Call = { secrets: [], results: [] };
+  /** The call that a Sync commits, if no transaction is open. */
+  let executed: Call | undefined;
+
+  const prepare = (sql: string): PreparedStatement => ({ sql: parseSql(sql), parameterTypes: [], columns: [] });
+  // SQL's PREPARE and DECLARE create names too.
+  const statementOf = (name: string) => statements.get(name) ?? prepare(`EXECUTE ${name}`);
+  const portalOf = (name: string) => portals.get(name) ?? { statement: prepare(`FETCH ${name}`), parameters: [] };
+  const expect = (type: string, statement?: PreparedStatement) => enqueueRequest(steps, { type, call, statement });
+
+  function finishCall(message: DecodedMessage): void {
+    call.exchange = client.request(message);
+    call = { secrets: [], results: [] };
+  }
+
+  function execute(type: string, portal: Portal): void {
+    const { line, full, secrets } = formatSql(portal.statement.sql, portal.parameters, clip);
+    executed = Object.assign(call, { portal, secrets });
+    expect(type, portal.statement);
+    finishCall({ text: line || '(empty query)', details: full, role: portal.statement.sql.role });
+  }
+
+  function finishPreparation(): void {
+    const last = steps.at(-1);
+    if (last?.call !== call || call.portal === undefined) return;
+    last.endsPreparation = true;
+    const { line, secrets } = formatSql(call.portal.statement.sql, [], clip);
+    call.secrets = secrets;
+    finishCall({ text: `prepare ${line}`, role: 'housekeeping' });
+  }
+
+  function parseStartup(fields: MessageFields): void {
+    const code = fields.int(4);
+    if (code === CANCEL_REQUEST) return void client.announce({ text: 'cancel the running statement' });
+    hasStarted = code !== SSL_REQUEST && code !== GSS_REQUEST;
+    if (hasStarted && code >> 16 !== 3) throw new UndecodableError();
+    expect(hasStarted ? 'start-up' : 'encryption');
+    const text = hasStarted ? 'start-up' : `${code === SSL_REQUEST ? 'SSL' : 'GSS'} request`;
+    finishCall({ text, role: 'housekeeping' });
+  }
+
+  function parseMessage(type: string, fields: MessageFields): void {
+    switch (type) {
+      case 'Q':
+        return execute(type, { statement: prepare(fields.string()), parameters: [] });
+      case 'P': {
+        const [name, statement] = [fields.string(), prepare(fields.string())];
+        statement.parameterTypes = fields.list(() => fields.int(4));
+        remember(statements, name, statement);
+        call.portal = { statement, parameters: [] };
+        return expect(type);
+      }
+      case 'B': {
+        const [name, statement] = [fields.string(), statementOf(fields.string())];
+        const parameters = readParameters(fields, statement.parameterTypes);
+        remember(portals, name, { statement, parameters, formats: fields.list(() => fields.int(2)) });
+        return expect(type);
+      }
+      case 'D':
+        return expect(type, isStatement(fields) ? statementOf(fields.string()) : portalOf(fields.string()).statement);
+      case 'E':
+        return execute(type, portalOf(fields.string()));
+      case 'C':
+        (isStatement(fields) ? statements : portals).delete(fields.string());
+        return expect(type);
+      case 'F':
+        expect('Q');
+        return finishCall({ text: `call function ${fields.int(4)}` });
+      case 'H':
+        return finishPreparation();
+      case 'S':
+        finishPreparation();
+        enqueueRequest(steps, { type, call: executed ?? call });
+        [call, executed] = [{ secrets: [], results: [] }, undefined];
+    }
+  }
+
+  return function* () {
+    if (!hasStarted) return parseStartup(yield* readMessageFields(client));
+    const type = (yield* client.take(1)).toString('latin1');
+    // The others are authentication, the data of COPY, and Terminate.
+    if (!'QPBDECFHSpdcfX'.includes(type)) throw new UndecodableError();
+    parseMessage(type, yield* readMessageFields(client));
+    if (type === 'Q') executed = undefined;
+  };
+}
+
+function isStatement(fields: MessageFields): boolean {
+  return String.fromCharCode(fields.int(1)) === 'S';
+}
+
+function remember<Value>(map: Map<string, Value>, name: string, value: Value): void {
+  map.delete(name);
+  if (map.set(name, value).size > MAX_NAMES) map.delete(map.keys().next().value!);
+}
+
+/** The client's message that each of these answers completes. */
+const COMPLETED_STEPS: Readonly<Record<string, string>> = { 1: 'P', 2: 'B', 3: 'C', n: 'D', T: 'D' };
+
+function createBackendParser(server: ConnectionSide, steps: Step[], clip: TextClipper): () => Parsing {
+  let rows: string[] = [];
+  let rowCount = 0;
+
+  function answer({ exchange, results, hasFailed, portal }: Call): void {
+    // An error comes last, and must not be cut off.
+    const shown = hasFailed && results.length > 2 ? [{ text: '…' }, ...results.slice(-2)] : results;
+    exchange?.answer(
+      {
+        text:
+          joinPresent(
+            shown.map(({ text }) => text),
+            '; ',
+          ) || 'ok',
+        details: joinPresent(
+          results.map(({ details }) => details),
+          '\n',
+        ),
+        // A preparation that fails is all that is seen of its statement.
+        role: hasFailed ? portal?.statement.sql.role : undefined,
+      },
+      hasFailed ? 'error' : 'ok',
+    );
+  }
+
+  function addResult(call: Call, result: DecodedMessage, hasFailed = false): void {
+    if (call.results.length < MAX_RESULTS || (hasFailed && !call.hasFailed)) call.results.push(result);
+    call.hasFailed ||= hasFailed;
+    [rows, rowCount] = [[], 0];
+  }
+
+  function completeCommand({ type, call, statement }: Step, tag: string): void {
+    if (type !== 'E' && type !== 'Q') throw new UndecodableError();
+    if (tag === 'ROLLBACK' && statement?.sql.commits)
+      addResult(call, { text: `${tag} (the transaction had failed)` }, true);
+    else addResult(call, formatCommandResult(tag, rows, rowCount));
+    if (type === 'E') answer(steps.shift()!.call);
+  }
+
+  /** After an error, the server skips the messages of the extended protocol up to the next Sync. */
+  function becomeReady(): void {
+    for (let step = steps.shift(); step !== undefined; step = steps.shift()) {
+      const { type, call } = step;
+      if (type === 'S') return;
+      if (type === 'Q' || type === 'start-up') return answer(call);
+      if (!call.hasFailed) addResult(call, { text: 'skipped after an earlier error' }, true);
+      if (type === 'E' || step.endsPreparation) answer(call);
+    }
+  }
+
+  function parseAnswer(type: string, fields: MessageFields, step: Step): void {
+    const { call, statement } = step;
+    if (type === 't' && statement) statement.parameterTypes = fields.list(() => fields.int(4));
+    else if (type === 'T' && statement) statement.columns = readResultColumns(fields);
+    else if (type === 'D' && rowCount++ < MAX_SHOWN_ROWS)
+      rows.push(formatDataRow(fields, statement?.columns ?? [], call.portal?.formats, clip));
+    else if (type === 'C' || type === 'I') completeCommand(step, fields.string());
+    // The Execute has reached its limit of rows.
+    else if (type === 's') completeCommand(step, `SELECT ${rowCount}`);
+    // The server ignores a Sync while it awaits the data of COPY.
+    else if (type === 'G' && step.type === 'E' && steps[1]?.type === 'S') steps.splice(1, 1);
+    else if (type === 'Z') becomeReady();
+    if (COMPLETED_STEPS[type] === step.type && steps.shift()!.endsPreparation) answer(call);
+  }
+
+  function parseError(fields: MessageFields, call: Call | undefined): void {
+    const error = formatErrorResponse(fields, call?.secrets ?? []);
+    if (call === undefined) return void server.announce(error);
+    addResult(call, error, true);
+    answer(call);
+  }
+
+  return function* () {
+    const type = (yield* server.take(1)).toString('latin1');
+    if (steps[0]?.type === 'encryption' && 'NSG'.includes(type)) {
+      steps.shift()!.call.exchange!.answer({ text: type === 'N' ? 'refused' : 'accepted' });
+      if (type !== 'N') server.handOver(type === 'S' ? 'tls' : 'tcp');
+      return;
+    }
+    // W, which starts replication, is left out.
+    if (!'123nTtDCIsGZEARSKNHVvdc'.includes(type)) throw new UndecodableError();
+    const fields = yield* readMessageFields(server);
+    if (type === 'A') {
+      const [, channel, payload] = [fields.int(4), fields.string(), fields.string()];
+      server.announce({ text: joinPresent(['notification', channel, payload]), role: 'read' });
+    } else if (type === 'E') parseError(fields, steps[0]?.call);
+    else if (steps[0] !== undefined) parseAnswer(type, fields, steps[0]);
+  };
+}

@@ -1,0 +1,204 @@
+/** Reads just enough of PostgreSQL's SQL to show a statement with its parameters, to mask it, and to tell its role. */
+
+import type { TextClipper } from './decoder.js';
+import type { TrafficExchange } from './exchange.js';
+import { isSecretField, WIRE_MASK } from './masking.js';
+
+export interface SqlStatement {
+  tokens: SqlToken[];
+  role: TrafficExchange['role'];
+  /** Whether it asks for a commit, which the server may answer with a rollback. */
+  commits: boolean;
+}
+
+interface SqlToken {
+  kind: 'name' | 'literal' | 'parameter' | 'symbol';
+  text: string;
+  /** The text in upper case. */
+  word: string;
+  followsSpace: boolean;
+  /** The number of open parentheses and brackets around it. */
+  depth: number;
+  /** For a value, the secret name that it is assigned to or compared with. */
+  secretName?: string | undefined;
+}
+
+/** The groups are blanks or a comment, a literal, the tag of a dollar quote, a parameter and a name. */
+const TOKEN =
+  /(\s+|--[^\n]*|\/\*.*?(?:\*\/|$))|(E'(?:\\.|''|[^'])*'?|'(?:''|[^'])*'?|(\$(?:[a-z_]\w*)?\$).*?(?:\3|$)|\d[\w.]*)|(\$\d+)|("(?:""|[^"])*"?|[a-z_\x80-\uffff][\w$\x80-\uffff]*)|./gis;
+
+const wordSet = (words: string) => new Set(words.split(' '));
+const ENDS_EXPRESSION = wordSet(', ; AND OR FROM WHERE SET VALUES RETURNING ORDER GROUP LIMIT ON JOIN VALID');
+const TRANSACTION_WORDS = wordSet('BEGIN START COMMIT END ROLLBACK ABORT SAVEPOINT RELEASE');
+const HOUSEKEEPING_WORDS = wordSet('SET RESET SHOW DISCARD DEALLOCATE LISTEN UNLISTEN CLOSE PREPARE');
+const READ_WORDS = wordSet('SELECT WITH VALUES TABLE FETCH DECLARE EXPLAIN (');
+const CHANGE_WORDS = wordSet('INSERT UPDATE DELETE MERGE');
+const DRIVER_NAMES = /^(?:PG_CATALOG|PG_TYPE|INFORMATION_SCHEMA|VERSION|CURRENT_SCHEMA|CURRENT_SETTING|SET_CONFIG)$/;
+/** Of several statements in one query, the role that comes first here applies. */
+const ROLE_ORDER = ['write', undefined, 'transaction', 'read', 'housekeeping'] as const;
+
+export function parseSql(sql: string): SqlStatement {
+  const tokens = tokenize(sql);
+  markComparedSecrets(tokens);
+  markInsertedSecrets(tokens);
+  const statements: string[][] = [[]];
+  for (const { word } of tokens)
+    if (word === ';') statements.push([]);
+    else statements.at(-1)!.push(word);
+  const roles = statements.map(roleOfStatement);
+  return {
+    tokens,
+    role: ROLE_ORDER.find((role) => roles.includes(role)),
+    commits: statements.some(([first]) => first === 'COMMIT' || first === 'END'),
+  };
+}
+
+function tokenize(sql: string): SqlToken[] {
+  const tokens: SqlToken[] = [];
+  let depth = 0;
+  let followsSpace = false;
+  for (const [text, blank, literal, , parameter, name] of sql.matchAll(TOKEN)) {
+    if (blank === undefined) {
+      if (text === ')' || text === ']') depth--;
+      const kind = literal ? 'literal' : parameter ? 'parameter' : name ? 'name' : 'symbol';
+      tokens.push({ kind, text, word: text.toUpperCase(), followsSpace, depth });
+      if (text === '(' || text === '[') depth++;
+    }
+    followsSpace = blank !== undefined;
+  }
+  return tokens;
+}
+
+function secretNameOf(token: SqlToken | undefined): string | undefined {
+  if (token?.kind !== 'name') return undefined;
+  if (/^(?:CRYPT|PGP_SYM_\w+)$/.test(token.word)) return 'password';
+  return isSecretField(token.text) ? token.text : undefined;
+}
+
+/** Finds `PASSWORD 'x'`, `password = crypt($1, salt)` and `$1 = password`. */
+function markComparedSecrets(tokens: readonly SqlToken[]): void {
+  let secret: { name: string; depth: number } | undefined;
+  tokens.forEach((token, i) => {
+    const { depth, word } = token;
+    if (secret && (depth < secret.depth || (depth === secret.depth && ENDS_EXPRESSION.has(word)))) secret = undefined;
+    const name = secretNameOf(token);
+    // In `lower(password) = $1`, the comparison continues outside the parentheses.
+    const isWrapped = tokens[i + 1]?.word === ')' && tokens[i + 2]?.word === '=';
+    if (name !== undefined) secret ??= { name, depth: isWrapped ? depth - 1 : depth };
+    const compared = tokens[i + 1]?.word === '=' ? tokens[i + (tokens[i + 3]?.word === '.' ? 4 : 2)] : undefined;
+    token.secretName = secret?.name ?? secretNameOf(compared);
+  });
+}
+
+/** Matches the columns of an INSERT with its VALUES. If a query supplies the rows, all its values count as secret. */
+function markInsertedSecrets(tokens: readonly SqlToken[]): void {
+  let phase: 'none' | 'columns' | 'values' | 'query' = 'none';
+  let columns: (string | undefined)[] = [];
+  let [base, position] = [0, 0];
+  let anySecret: string | undefined;
+  for (const token of tokens) {
+    const { word } = token;
+    const level = token.depth - base;
+    if (word === 'INSERT') [phase, columns, base, anySecret] = ['columns', [], token.depth, undefined];
+    else if (level < 0 || (level === 0 && [';', 'ON', 'RETURNING'].includes(word))) phase = 'none';
+    else if (phase === 'columns') {
+      if (word === 'VALUES') phase = 'values';
+      else if (word === 'SELECT') phase = 'query';
+      else if (level === 1 && token.kind === 'name') columns.push(secretNameOf(token));
+      anySecret ??= columns.at(-1);
+    } else if (phase === 'query') token.secretName ??= anySecret;
+    else if (phase === 'values') {
+      if (level === 0) position = 0;
+      else if (level === 1 && word === ',') position++;
+      else token.secretName ??= columns[position];
+    }
+  }
+}
+
+function roleOfStatement(words: readonly string[]): TrafficExchange['role'] {
+  const [first, second] = words;
+  if (first === undefined) return 'housekeeping';
+  if (TRANSACTION_WORDS.has(first) || second === 'TRANSACTION') return 'transaction';
+  if (HOUSEKEEPING_WORDS.has(first)) return 'housekeeping';
+  if (first === 'COPY') return words.includes('STDOUT') ? 'read' : 'write';
+  if (first === 'EXECUTE') return undefined;
+  if (!READ_WORDS.has(first)) return 'write';
+  // FOR UPDATE and FOR NO KEY UPDATE only lock.
+  if (words.some((word, i) => CHANGE_WORDS.has(word) && words[i - 1] !== 'FOR' && words[i - 1] !== 'KEY'))
+    return 'write';
+  const readsTable = first !== 'SELECT' || words.includes('FROM');
+  const driverWord = words.findIndex((word) => DRIVER_NAMES.test(word));
+  if (
+    driverWord >= 0 &&
+    (!readsTable || words.some((word, i) => words[i - 1] === 'FROM' && /^PG_|^INFORMATION_SCHEMA$/.test(word)))
+  )
+    return 'housekeeping';
+  if (readsTable) return 'read';
+  // A function may do anything, and `SELECT 1` is a ping.
+  return words.includes('(') ? undefined : 'housekeeping';
+}
+
+/** A value of a parameter or column. It is not masked yet. */
+export interface SqlValue {
+  text: string;
+  /** Set for a number, a boolean and NULL, which need no quotes. */
+  isBare: boolean;
+}
+
+const MAX_VALUE_LENGTH = 120;
+/** More is never shown, and the bound keeps each execution of a long statement cheap. */
+const MAX_SHOWN_LENGTH = 2400;
+const MAX_COLUMN_LIST_LENGTH = 60;
+
+export function formatSqlValue({ text, isBare }: SqlValue, name: string | undefined, clip: TextClipper): string {
+  if (isBare && text === 'NULL') return text;
+  if (name !== undefined && isSecretField(name, text)) return `'${WIRE_MASK}'`;
+  const shown = clip(text, MAX_VALUE_LENGTH);
+  return isBare ? shown : `'${shown.replaceAll("'", "''")}'`;
+}
+
+/**
+ * Puts the parameters in place. `line` lacks most of a long list of selected columns, which would hide the condition.
+ * `secrets` are the masked values, which an error message may quote.
+ */
+export function formatSql(
+  { tokens }: SqlStatement,
+  parameters: readonly SqlValue[],
+  clip: TextClipper,
+): { line: string; full: string; secrets: string[] } {
+  const secretNames = new Map(
+    tokens.flatMap(({ kind, text, secretName }) => (kind === 'parameter' && secretName ? [[text, secretName]] : [])),
+  );
+  const secrets = new Set<string>();
+  const shownParameters = new Map<string, string>();
+  function formatToken({ kind, text, secretName }: SqlToken): string {
+    if (kind === 'literal' && secretName !== undefined && isSecretField(secretName, text)) {
+      secrets.add(text.replace(/^'|'$/g, ''));
+      return `'${WIRE_MASK}'`;
+    }
+    // The body of a DO block or of a function is SQL too.
+    if (kind === 'literal' && text.startsWith('$'))
+      return text.replace(/(?<=\bPASSWORD )'(?:''|[^'])*'?/gi, `'${WIRE_MASK}'`);
+    const value = kind === 'parameter' ? parameters[Number(text.slice(1)) - 1] : undefined;
+    if (value === undefined) return text;
+    if (secretNames.has(text)) secrets.add(value.text);
+    if (!shownParameters.has(text)) shownParameters.set(text, formatSqlValue(value, secretNames.get(text), clip));
+    return shownParameters.get(text)!;
+  }
+  let full = '';
+  let secondColumn: number | undefined;
+  let line: string | undefined;
+  for (const token of tokens) {
+    if ((line ?? '').length > MAX_SHOWN_LENGTH) break;
+    const isTopLevel = token.depth === 0 && tokens[0]!.word === 'SELECT' && line === undefined;
+    if (isTopLevel && token.word === ',') secondColumn ??= full.length;
+    if (isTopLevel && token.word === 'FROM')
+      line =
+        full.length > MAX_COLUMN_LIST_LENGTH && secondColumn !== undefined ? `${full.slice(0, secondColumn)}, …` : full;
+    const text = (token.followsSpace && full !== '' ? ' ' : '') + formatToken(token);
+    if (line === undefined && tokens[0]!.word !== 'SELECT') line = full;
+    full += text;
+    if (line !== undefined) line += text;
+  }
+  return { line: line ?? full, full, secrets: [...secrets].filter((secret) => secret.length >= 4) };
+}

@@ -1,0 +1,167 @@
+import { type Conversation, createConversation } from '../../../history/traffic/conversation.js';
+import { formatByteCount } from '../../../history/traffic/decoder.js';
+import type { CapturedTraffic, TrafficExchange } from '../../../history/traffic/exchange.js';
+import { createTextClipper } from '../../../history/traffic/masking.js';
+import type { NetworkTap, TappedPacket } from '../streams/tap.js';
+
+export interface TrafficCapture {
+  tap: NetworkTap;
+  /** Call once, when the run is over. */
+  decode(): CapturedTraffic;
+}
+
+export interface CaptureLimits {
+  /** Packets are only stored, until they take this many bytes. A stream cannot be decoded without its start. */
+  storedBytes: number;
+  /** The latest exchanges are kept, up to this number and this size in JSON. */
+  exchanges: number;
+  jsonBytes: number;
+}
+
+export const CAPTURE_LIMITS: CaptureLimits = { storedBytes: 64 * 2 ** 20, exchanges: 50_000, jsonBytes: 16 * 2 ** 20 };
+/** About what a stored packet takes besides its data. */
+const PACKET_OVERHEAD = 300;
+
+/** Collects the packets of a run, and decodes them only when it must. */
+export function createTrafficCapture(secrets: readonly string[], limits = CAPTURE_LIMITS): TrafficCapture {
+  let stored: TappedPacket[] = [];
+  let storedBytes = 0;
+  let exchanges: TrafficExchange[] = [];
+  let omitted = 0;
+  const copies = new WeakMap<object, TappedPacket['content']>();
+  const tracker = createConnectionTracker(secrets, (exchange) => {
+    if (exchanges.push(exchange) >= 1.5 * limits.exchanges) keepLatest(limits.exchanges);
+  });
+
+  function keepLatest(count: number): void {
+    const excess = Math.max(0, exchanges.length - count);
+    // A message is reported when it is complete, which may be long after its start.
+    exchanges = exchanges.sort((a, b) => a.start - b.start).slice(excess);
+    omitted += excess;
+  }
+
+  /** The bytes are a view that keeps a much larger buffer in memory. A datagram must remain one object. */
+  function copyOf(content: Extract<TappedPacket['content'], { bytes: unknown }>): TappedPacket['content'] {
+    const copy = copies.get(content) ?? { ...content, bytes: Buffer.from(content.bytes) };
+    if (content.kind === 'datagram') copies.set(content, copy);
+    return copy;
+  }
+
+  function decodeStored(): void {
+    for (const packet of stored) tracker.add(packet);
+    [stored, storedBytes] = [[], 0];
+  }
+
+  return {
+    tap(packet) {
+      const { content } = packet;
+      if (content.kind === 'credit') return;
+      stored.push('bytes' in content ? ({ ...packet, content: copyOf(content) } as TappedPacket) : packet);
+      storedBytes += PACKET_OVERHEAD + ('bytes' in content ? content.bytes.length : 0);
+      if (storedBytes > limits.storedBytes) decodeStored();
+    },
+    decode() {
+      decodeStored();
+      tracker.finish();
+      keepLatest(limits.exchanges);
+      let bytes = 0;
+      const lastOmitted = exchanges.findLastIndex(
+        (exchange) => (bytes += Buffer.byteLength(JSON.stringify(exchange)) + 1) > limits.jsonBytes,
+      );
+      keepLatest(exchanges.length - lastOmitted - 1);
+      return { exchanges, omitted };
+    },
+  };
+}
+
+interface TrackedConnection {
+  conversation: Conversation;
+  /** The request that a refusal answers. Absent once the server has accepted. */
+  attempt?: TrafficExchange | undefined;
+  /** The server's state and the client's. */
+  ends: [TrackedEnd, TrackedEnd];
+}
+
+interface TrackedEnd {
+  hasClosed: boolean;
+  hasFinArrived: boolean;
+  /** What has arrived after its FIN. If it answers with a reset, its program had closed the socket and read none of it. */
+  lateArrivals: { size: number; time: number }[];
+}
+
+function createConnectionTracker(secrets: readonly string[], onExchange: (exchange: TrafficExchange) => void) {
+  const clip = createTextClipper(secrets);
+  const connections = new Map<number, TrackedConnection>();
+  const datagrams = new WeakMap<object, TrafficExchange>();
+
+  function open({ from, to, time }: TappedPacket, connection: number, port: number): void {
+    const createEnd = (): TrackedEnd => ({ hasClosed: false, hasFinArrived: false, lateArrivals: [] });
+    const request = `connect to port ${port}`;
+    connections.set(connection, {
+      conversation: createConversation({ connection, client: from, server: to, clip, onExchange }),
+      attempt: { protocol: 'tcp', connection, from, to, start: time, request, outcome: 'error', role: 'housekeeping' },
+      ends: [createEnd(), createEnd()],
+    });
+  }
+
+  function close(connection: number): void {
+    const { conversation, ends } = connections.get(connection)!;
+    connections.delete(connection);
+    for (const isClient of [true, false]) {
+      conversation.end(isClient);
+      for (const { size, time } of ends[Number(!isClient)]!.lateArrivals) conversation.arrive(isClient, size, time);
+    }
+  }
+
+  function addSegment(packet: TappedPacket & { connection: number }, tracked: TrackedConnection): void {
+    const { content, time, isClient, hasArrived, connection } = packet;
+    const { conversation, attempt, ends } = tracked;
+    const [sender, receiver] = [ends[Number(isClient)]!, ends[Number(!isClient)]!];
+    if (content.kind === 'accepted') tracked.attempt = undefined;
+    else if (content.kind === 'connect' && hasArrived && attempt) attempt.arrival = time;
+    else if (content.kind === 'data') {
+      const { buffer, byteOffset, length: size } = content.bytes;
+      if (!hasArrived) conversation.send(isClient, Buffer.from(buffer, byteOffset, size), time);
+      else if (receiver.hasClosed) receiver.lateArrivals.push({ size, time });
+      else conversation.arrive(isClient, size, time);
+    } else if (content.kind === 'fin') {
+      sender.hasClosed = true;
+      sender.hasFinArrived ||= hasArrived;
+      if (sender.hasFinArrived && receiver.hasFinArrived) close(connection);
+    } else if (content.kind === 'reset') {
+      sender.lateArrivals = [];
+      if (attempt && !isClient && !hasArrived) attempt.replied = time;
+      if (attempt && !isClient && hasArrived) onExchange({ ...attempt, end: time, reply: 'refused' });
+      if (hasArrived) close(connection);
+    }
+  }
+
+  return {
+    add(packet: TappedPacket): void {
+      const { from, to, time, hasArrived } = packet;
+      if (packet.connection !== undefined) {
+        const tracked = connections.get(packet.connection);
+        if (tracked !== undefined) addSegment(packet, tracked);
+        else if (packet.content.kind === 'connect' && !hasArrived)
+          open(packet, packet.connection, packet.content.to.port);
+      } else if (hasArrived) datagrams.get(packet.content)!.arrival ??= time;
+      else {
+        const request = formatByteCount(packet.content.bytes.length);
+        const exchange: TrafficExchange = {
+          protocol: 'udp',
+          connection: 0,
+          from,
+          to,
+          start: time,
+          request,
+          outcome: 'sent',
+        };
+        datagrams.set(packet.content, exchange);
+        onExchange(exchange);
+      }
+    },
+    finish(): void {
+      for (const connection of connections.keys()) close(connection);
+    },
+  };
+}
