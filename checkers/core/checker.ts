@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { UserError } from '../../src/support/user-error.js';
+import type { RecordedOperation } from './rules/operations.js';
 import type { Coverage, CoverageFacts, UncheckedRule, Violation } from './verdict.js';
 
 /** Checks one property of a history. `check` must be deterministic and must not modify its arguments. */
@@ -33,6 +34,8 @@ export interface Checker {
   /** JSON Schema of the checker's options. Absent if it takes none. */
   options?: { type: 'object'; additionalProperties: false; properties: Readonly<Record<string, CheckerOption>> };
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): Findings;
+  /** Present for a user's rules. The harness repeats its final reads until this returns true, or patience ends. */
+  acceptsFinalReads?(round: readonly RecordedOperation[], operations: readonly RecordedOperation[]): boolean;
 }
 
 /** A checker option: one of the strings in `enum`, or a boolean if `enum` is absent. */

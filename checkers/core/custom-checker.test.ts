@@ -72,7 +72,7 @@ test.each<[string, () => unknown, string]>([
 
 test('lists all missing and invalid fields in one error', () => {
   expect(() => adaptCustomChecker(undefined, 'mine.js')).toThrow(
-    /^mine\.js is not a checker\. A checker is an object with these fields:\n {2}name: /,
+    /^mine\.js has no rules under "always" or "eventually", and is not a checker\. A checker is an object with these fields:\n {2}name: /,
   );
   const half = { ...valid, rules: { 'too-much': { says: 'at most 5', kind: 'safe' } }, check: undefined };
   expect(() => adaptCustomChecker(half, 'mine.js')).toThrow(

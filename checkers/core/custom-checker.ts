@@ -1,7 +1,12 @@
+import { parse } from 'node:path';
 import type { History } from '../../src/history/history.js';
 import { runUserCheck } from '../../src/support/user-code-guards.js';
+import { CHECKERS } from '../registry.js';
 import { type Checker, CheckerError, type Findings, type Rule, type TimeBudget } from './checker.js';
 import { createFindings, uncheckedFindings } from './findings.js';
+import { looksLikeRules, parseRules, toRuleId } from './rules/parse-rules.js';
+import { createRulesChecker } from './rules/rules-checker.js';
+import type { AnyRules } from './rules/types.js';
 import { UNKNOWN_REASONS, type Violation, type ViolationStep } from './verdict.js';
 
 /** A checker written by a user. Unlike a built-in checker, it may omit the `steps` and `vantage` of a violation. */
@@ -13,22 +18,38 @@ export interface CustomFindings extends Omit<Findings, 'violations' | 'misplaced
   violations: readonly (Pick<Violation, 'rule' | 'summary' | 'events'> & Partial<Violation>)[];
 }
 
+/** Returns a user's rules as a checker, which is named after their file. Anything else is returned unchanged. */
+export function convertRules<Other>(
+  candidate: Other,
+  label: string,
+  file?: string,
+): Exclude<Other, AnyRules> | CustomChecker {
+  if (!looksLikeRules(candidate)) return candidate as Exclude<Other, AnyRules>;
+  const name = file === undefined ? 'rules' : toRuleId(parse(file).name);
+  const rules = parseRules(candidate as object, label);
+  return createRulesChecker(Object.hasOwn(CHECKERS, name) ? `${name}-rules` : name, rules);
+}
+
 /**
- * Validates a user's checker and wraps it as a `Checker`. `label` identifies it in messages. If the checker throws or
+ * Validates a user's checker or rules and wraps them as a `Checker`. `label` identifies them in messages. If the checker throws or
  * returns invalid findings, the verdict is unknown with the reason `broken-checker`. Throws a CheckerError that lists
  * all missing or invalid fields.
  */
-export function adaptCustomChecker(candidate: unknown, label: string): Checker {
+export function adaptCustomChecker(given: unknown, label: string, file?: string): Checker {
+  const candidate = convertRules(given, label, file);
   const checker = (typeof candidate === 'object' && candidate !== null ? candidate : {}) as Partial<CustomChecker>;
   const missing = Object.entries(REQUIRED_FIELDS).flatMap(([field, [isValid, description]]) =>
     isValid(checker[field as keyof CustomChecker]) ? [] : [`${field}: ${description}`],
   );
   if (missing.length === Object.keys(REQUIRED_FIELDS).length)
-    throw new CheckerError(`${label} is not a checker. A checker is an object with these fields`, missing);
+    throw new CheckerError(
+      `${label} has no rules under "always" or "eventually", and is not a checker. A checker is an object with these fields`,
+      missing,
+    );
   if (missing.length > 0) throw new CheckerError(`${label} has missing or invalid fields`, missing);
 
   const custom = checker as CustomChecker;
-  const { name, says, rules, needs, evidence, mayAssumeEvents = true } = custom;
+  const { name, says, rules, needs, evidence, acceptsFinalReads, mayAssumeEvents = true } = custom;
   const broken = (why: string) => uncheckedFindings(custom, 'broken-checker', `${label} ${why}`);
   return {
     name,
@@ -38,6 +59,9 @@ export function adaptCustomChecker(candidate: unknown, label: string): Checker {
     mayAssumeEvents,
     isCustom: true,
     ...(evidence !== undefined && { evidence }),
+    ...(acceptsFinalReads && {
+      acceptsFinalReads: (...reads) => runUserCheck(`the checker "${name}"`, () => acceptsFinalReads(...reads)),
+    }),
     check(history, options, budget) {
       try {
         const findings = runUserCheck(`the checker "${name}"`, () => custom.check(history, options, budget));

@@ -1,5 +1,7 @@
 import type { Checker } from '../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker } from '../../checkers/core/custom-checker.js';
+import { looksLikeRules } from '../../checkers/core/rules/parse-rules.js';
+import type { AnyRules } from '../../checkers/core/rules/types.js';
 import { CHECKERS } from '../../checkers/registry.js';
 import { LEVEL_ALIASES, type SelectableLevel } from '../../checkers/serializability/levels.js';
 import { type CheckSelection, validateCheckerNames, validateCheckSelection } from '../app/check-selection.js';
@@ -32,15 +34,15 @@ export interface CheckOptions extends ReadOptions, VerdictOptions {
   /** The user's system that the history is of. Without it, the verdict of the system's own checkers is unknown. */
   system?: SystemOption;
   /** Run only these checkers: built-in ones by name (see `touchstone list checkers`) and custom ones as objects. */
-  checkers?: readonly (string | CustomChecker)[];
+  checkers?: readonly (string | CustomChecker | AnyRules)[];
   /** Check transactions at this isolation level. */
   level?: SelectableLevel | 'strict';
   /** Check single-object operations for linearizability against this model: a built-in one by name, or your own. */
   model?: 'bank' | 'register' | 'map' | 'multi-register' | 'mutex' | 'queue' | (string & {}) | CustomModel;
 }
 
-/** What to check: full options, the name of a checker or isolation level, or a custom checker. */
-export type Property = CheckOptions | string | CustomChecker;
+/** What to check: full options, the name of a checker or isolation level, a custom checker, or rules. */
+export type Property = CheckOptions | string | CustomChecker | AnyRules;
 
 /** The input of `check`: the path of a log, a history, a list of operations, or the result of a run. */
 export type Log = string | History | Iterable<Operation> | Result;
@@ -99,7 +101,7 @@ export const DEFAULT_INVOCATION = ['npx', 'touchstone'];
 
 function toCheckOptions(property: Property, system: System | undefined): CheckOptions {
   if (typeof property !== 'string') {
-    if (typeof (property as Partial<CustomChecker> | null)?.check === 'function')
+    if (typeof (property as Partial<CustomChecker> | null)?.check === 'function' || looksLikeRules(property))
       return { checkers: [property as CustomChecker] };
     validateOptions(property, 'check', OPTIONS);
     return property as CheckOptions;
@@ -132,11 +134,12 @@ function toCheckSelection(options: CheckOptions): CheckSelection & Requirements 
 
 /** Validates built-in checker names and adapts custom checkers. Throws UsageError or CheckerError. */
 export function resolveCheckerOption(
-  given: readonly (string | CustomChecker)[],
+  given: readonly (string | CustomChecker | AnyRules)[],
   system?: System,
 ): (string | Checker)[] {
   const checkers = given.map((checker, i) => {
-    if (typeof checker !== 'string') return adaptCustomChecker(checker, `checker ${checker?.name ?? i + 1}`);
+    if (typeof checker !== 'string')
+      return adaptCustomChecker(checker, `checker ${(checker as CustomChecker)?.name ?? i + 1}`);
     if (Object.hasOwn(CHECKERS, checker) || isOwnChecker(checker, system)) return checker;
     throw unknownValueError(
       'checker',

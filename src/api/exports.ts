@@ -2,6 +2,7 @@
 export type { Findings, Rule } from '../../checkers/core/checker.js';
 export type { CustomChecker as Checker } from '../../checkers/core/custom-checker.js';
 export { step } from '../../checkers/core/findings.js';
+export type { RuleOperation, Rules } from '../../checkers/core/rules/types.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';
 export type { CustomModel as Model, ModelInput } from '../app/guard-model.js';
 export { bank } from '../engine/catalog/bank.js';

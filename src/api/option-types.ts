@@ -1,4 +1,5 @@
 import type { CustomChecker } from '../../checkers/core/custom-checker.js';
+import type { AnyRules } from '../../checkers/core/rules/types.js';
 import type { OptionsAffecting } from '../app/options/option-table.js';
 import type { SystemOption } from './system-option.js';
 
@@ -72,7 +73,7 @@ export interface RunOptions extends CommonOptions, WholeProgramOptions {
   /** Run in the deterministic simulator, where the same seed always gives the same history. Works with `node`. */
   sim?: boolean;
   /** Checkers to run in addition to the scenario's checks. */
-  checkers?: readonly (string | CustomChecker)[];
+  checkers?: readonly (string | CustomChecker | AnyRules)[];
 }
 
 /** The options of `explore`. They correspond to the flags of `touchstone explore`. Without `nats`, it simulates. */

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Checker, CheckerError } from '../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker } from '../../checkers/core/custom-checker.js';
+import type { AnyRules } from '../../checkers/core/rules/types.js';
 import { runChecker } from '../../checkers/core/run-checker.js';
 import { UNKNOWN_REASONS, type Verdict } from '../../checkers/core/verdict.js';
 import { UsageError } from '../app/usage-error.js';
@@ -14,22 +15,20 @@ import { withTrimmedStack } from './trim-stack.js';
 /**
  * Tests a custom checker against the contract that all checkers must meet.
  *
- * @param checker The checker to test.
+ * @param checker The checker or the rules to test.
  * @param histories A directory of small logs. Each file name gives the expected verdict: `pass-NAME`, `fail-RULE-NAME`
  *   or `unknown-REASON-NAME`.
  * @throws An error that lists every way in which the checker breaks the contract.
  * @example
  * test('meets the checker contract', () => testChecker(smallTransfers, 'testdata'));
  */
-export function testChecker(checker: CustomChecker, histories: string): void {
+export function testChecker(checker: CustomChecker | AnyRules, histories: string): void {
   withTrimmedStack(testChecker, () => {
-    const problems = findCheckerContractProblems(
-      adaptCustomChecker(checker, checker?.name ?? 'the checker'),
-      loadCheckerFixtures(histories),
-    );
+    const adapted = adaptCustomChecker(checker, (checker as CustomChecker)?.name ?? 'the checker');
+    const problems = findCheckerContractProblems(adapted, loadCheckerFixtures(histories));
     if (problems.length > 0)
       throw new CheckerError(
-        `${checker.name} does not meet the checker contract:\n${problems.map((problem) => `  ${problem}\n`).join('')}`,
+        `${adapted.name} does not meet the checker contract:\n${problems.map((problem) => `  ${problem}\n`).join('')}`,
       );
   });
 }

@@ -40,7 +40,11 @@ test.each([
   ['./transpiled.cjs', 1, 'last-ok/last: the last event is not ok'],
   ['./throws.mjs', 3, 'the verdict of last-ok is unknown (broken-checker): ./throws.mjs threw TypeError: '],
   ['./incomplete.mjs', 2, './incomplete.mjs has missing or invalid fields:\n  check: '],
-  ['./none.mjs', 2, './none.mjs is not a checker. A checker is an object with these fields:\n  name: '],
+  [
+    './none.mjs',
+    2,
+    './none.mjs has no rules under "always" or "eventually", and is not a checker. A checker is an object with these fields:\n  name: ',
+  ],
   ['./broken.mjs', 2, '--checker cannot load ./broken.mjs: '],
   ['./missing.mjs', 2, './missing.mjs does not exist'],
   ['./duplicate.mjs', 2, 'the custom checker "protocol" has the same name as a built-in checker'],

@@ -20,7 +20,8 @@ export async function loadCheckers(
   const checkers: (string | Checker)[] = [];
   for (const name of names) {
     if (Object.hasOwn(CHECKERS, name) || system?.checkers?.some((own) => own.name === name)) checkers.push(name);
-    else if (isModulePath(name)) checkers.push(adaptCustomChecker(await importUserModule('--checker', name), name));
+    else if (isModulePath(name))
+      checkers.push(adaptCustomChecker(await importUserModule('--checker', name), name, name));
     else
       throw unknownValueError(
         'checker',

@@ -170,5 +170,8 @@ export const ADAPTER_NAME = 'adapter';
 
 /** The field of an adapter's reply that names the member it asked, if that is not its own. */
 export const ASKED_MEMBER = 'asked_member';
+
+/** The field of a reply with what an adapter returned, if the reply's own fields cannot express it, as for a list. */
+export const WHOLE_RESULT = '$result';
 /** The field of an adapter's error which says that the request used up its time. */
 export const TIMED_OUT = 'timed_out';

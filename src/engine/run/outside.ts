@@ -1,3 +1,4 @@
+import { WHOLE_RESULT } from '../../history/event.js';
 import { isUpdate } from '../../history/updates.js';
 import { createEmptyOutsidePlan, type OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/members/requirements.js';
@@ -71,6 +72,8 @@ export function findAdapterNeeds({
   limits,
   definition,
 }: Scenario): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'requestTimeoutMs' | 'replyFields'> {
+  // Rules get a result as it was returned, but other checkers need named fields.
+  const whole = definition.checkers?.some(({ acceptsFinalReads }) => acceptsFinalReads) ? [WHOLE_RESULT] : [];
   return {
     ownCodes: Object.values(definition.spec.errorResults ?? {}).flatMap((byCode) => Object.keys(byCode).map(Number)),
     readOnly: declareReadOnlyRequests(definition),
@@ -78,7 +81,7 @@ export function findAdapterNeeds({
     replyFields: Object.fromEntries(
       Object.entries(definition.spec.messages).map(([type, { body }]) => [
         type,
-        (body as { required?: string[] }).required ?? [],
+        [...((body as { required?: string[] }).required ?? []), ...whole],
       ]),
     ),
   };

@@ -1,5 +1,5 @@
 import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
-import { ASKED_MEMBER, TIMED_OUT } from '../../history/event.js';
+import { ASKED_MEMBER, TIMED_OUT, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
@@ -48,7 +48,7 @@ const DETAIL_FIELDS = new Set([
 /** Fields that hold the actual message. */
 const WRAPPER_FIELDS = new Set(['payload', 'body', 'args', 'params', 'msg']);
 /** Fields whose values explain themselves. */
-const UNNAMED_FIELDS = new Set(['tx', 'result', 'outcome', 'phase', 'text']);
+const UNNAMED_FIELDS = new Set(['tx', 'result', 'outcome', 'phase', 'text', WHOLE_RESULT]);
 /** Fields that identify what an event is about. They come first. */
 const LEADING_FIELDS = ['type', 'slot', 'number', 'phase', 'tx', 'result', 'snapshot', 'term', 'ballot', 'key'];
 

@@ -143,16 +143,18 @@ function writeAndConfirm(shrunk: ShrunkScenario, source: Scenario, folder: strin
   return { path, isConfirmed };
 }
 
-/** The names of two invariants may have the same slug. */
+const MAX_SLUG_LENGTH = 60;
+
+/** The names of two invariants, or two long rules, may have the same slug. */
 export function slugOfFinding(id: string): string {
-  return id === ruleOfFinding(id)
+  return id === ruleOfFinding(id) && id.length <= MAX_SLUG_LENGTH
     ? slug(id)
     : `${slug(id)}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
 }
 
 function slug(text: string): string {
   const words = text.toLowerCase().replace(/[^a-z0-9]+/g, '-');
-  return words.replace(/^-|-$/g, '').slice(0, 60) || 'scenario';
+  return words.replace(/^-|-$/g, '').slice(0, MAX_SLUG_LENGTH) || 'scenario';
 }
 
 /** Wraps text into lines of at most 110 characters. */

@@ -2,6 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { FinalRead } from '../../../systems/api/system.js';
+import { ownCheckersOf } from '../open-system.js';
+import { readUntilAccepted } from './accepted-reads.js';
 import { readUntilCaughtUp } from './catch-up-reads.js';
 import type { RunComponents } from './dispatch.js';
 import { readEveryKey } from './key-reads.js';
@@ -40,11 +42,31 @@ export function createRoundReader(
   finalRead: FinalRead,
   isSettled: boolean,
 ): RoundReader {
+  const { limits, checks } = run.scenario;
+  const { ended, finalReads } = components.clients;
+  const maxStandstill = isSettled ? (limits.patience ?? MAX_STANDSTILL * limits.quiet) : 0;
+  const createReader = () => createSystemReader(run, components, finalRead, maxStandstill);
+  const tests = checks.flatMap(({ name }) => ownCheckersOf(run.system).get(name)?.acceptsFinalReads ?? []);
+  if (tests.length === 0) return createReader();
+  return readUntilAccepted(createReader, {
+    listReads: () => finalReads,
+    accepts: (round) => tests.every((accepts) => accepts(round, ended)),
+    maxStandstill,
+    timeout: MAX_PATIENT_WAITS * maxStandstill,
+    pause: limits.quiet,
+  });
+}
+
+function createSystemReader(
+  run: RunContext,
+  components: RunComponents,
+  finalRead: FinalRead,
+  maxStandstill: number,
+): RoundReader {
   const { createCatchUpReader, requestsFor } = finalRead;
   const { nodes, workloadRevision } = run.header;
   const { limits } = run.scenario;
   const { ended } = components.clients;
-  const maxStandstill = isSettled ? (limits.patience ?? MAX_STANDSTILL * limits.quiet) : 0;
   if (requestsFor !== undefined)
     return readEveryKey(workloadRevision === 1 ? [] : requestsFor(ended), nodes, limits, maxStandstill);
   if (createCatchUpReader === undefined) return readUntilAgreed(run, components, finalRead, maxStandstill);

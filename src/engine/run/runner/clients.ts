@@ -1,10 +1,10 @@
+import type { RecordedOperation } from '../../../../checkers/core/rules/operations.js';
 import { ADMIN_CLIENT, harnessOf } from '../../../history/event.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { ClientProcess } from '../../../runtime/clients/client-process.js';
 import { accountEntriesOf, accountsInArguments } from '../../../runtime/clients/operation.js';
 import { type ClientSession, createSession, type OperationRequest } from '../../../runtime/clients/session.js';
 import type { Relay } from '../../../runtime/network/relay.js';
-import type { EndedOperation } from '../../../systems/api/system.js';
 import { hasAdminClient } from '../header.js';
 import type { UnresolvedTransaction } from './final-reads.js';
 import { createMigrationTracker, type MigrationTracker } from './migration-tracker.js';
@@ -22,7 +22,9 @@ export interface RunClients {
   /** For each account of an applied transfer: the newest acknowledged version, or Infinity if a result had none. */
   readonly acknowledged: ReadonlyMap<string, number>;
   /** The operations that the scenario's clients have ended. They are kept only if the `FinalRead` uses them. */
-  readonly ended: readonly EndedOperation[];
+  readonly ended: readonly RecordedOperation[];
+  /** The same for the harness. */
+  readonly finalReads: readonly RecordedOperation[];
   readonly migrations: Pick<MigrationTracker, 'transfers' | 'accounts'>;
   /** Returns the number of operations in progress, including the harness's. */
   openCount(): number;
@@ -50,9 +52,11 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const unresolved: UnresolvedTransaction[] = [];
   const acknowledged = new Map<string, number>();
   const migrations = createMigrationTracker(run);
-  const ended: EndedOperation[] = [];
+  const ended: RecordedOperation[] = [];
+  const finalReads: RecordedOperation[] = [];
   const { isComplete, mayLag, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
-  const keepsEnded = (isComplete ?? mayLag ?? createCatchUpReader ?? requestsFor) !== undefined;
+  const keepsEnded =
+    (isComplete ?? mayLag ?? createCatchUpReader ?? requestsFor ?? run.system.checkers?.[0]) !== undefined;
   let openCount = 0;
   let completedCount = 0;
   let harnessTarget: string | undefined;
@@ -80,6 +84,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         // A silent node is not worth the full timeout.
         const timed = isSilent(request.at) ? { ...request, timeout: run.scenario.limits.quiet } : request;
         migrations.onInvoke(request);
+        const start = run.host.now();
         session.perform(timed, (completion) => {
           openCount--;
           if (!isHarness && !isAdmin) completedCount++;
@@ -87,11 +92,14 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
           if (completion?.kind === 'info' && completion.tx !== undefined && (!isHarness || completion.timedOut)) {
             unresolved.push({ tx: completion.tx, nodes: () => migrations.nodesInvolved(request) });
           }
-          if (completion !== undefined && !isHarness && keepsEnded)
-            ended.push({
+          if (completion !== undefined && keepsEnded)
+            (isHarness ? finalReads : ended).push({
+              client,
+              start,
+              end: run.host.now(),
               at: request.at,
               name: request.name,
-              arguments: request.arguments,
+              arguments: completion.tx === undefined ? request.arguments : { ...request.arguments, tx: completion.tx },
               kind: completion.kind,
               result: completion.result,
             });
@@ -110,6 +118,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
     unresolved,
     acknowledged,
     ended,
+    finalReads,
     migrations,
     openCount: () => openCount,
     completedCount: () => completedCount,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { SECTION_READERS } from '../../../../checkers/analysis/mapping.js';
 import { type Checker, CheckerError } from '../../../../checkers/core/checker.js';
-import { adaptCustomChecker, type CustomChecker } from '../../../../checkers/core/custom-checker.js';
+import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../../checkers/core/custom-checker.js';
 import { CHECKERS, isReservedCheckerName } from '../../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../../history/header.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
@@ -11,6 +11,7 @@ import { listPatternFields, listPrintPatterns } from '../../../runtime/members/a
 import type { System } from '../../../systems/api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
+import { isInlineChecker } from './functions.js';
 import { findUnmetRequirement } from './requirements.js';
 import { requireKnownName } from './sections.js';
 import type { SystemFileSource } from './source.js';
@@ -36,7 +37,7 @@ export function compileChecks(
   for (const [i, check] of checks.entries()) {
     if (check === 'default') continue;
     const path = ['checks', i];
-    const isOwn = typeof check === 'string' ? /[/\\]|\.[cm]?[jt]s$/.test(check) : 'check' in check || 'rules' in check;
+    const isOwn = typeof check === 'string' ? /[/\\]|\.[cm]?[jt]s$/.test(check) : isInlineChecker(check);
     const checker = isOwn
       ? loadOwnChecker(source, check, path)
       : findBuiltIn(check as string | Record<string, Options>, path);
@@ -132,9 +133,11 @@ function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPat
     source.report({ path, message: `${check} does not exist`, expected: 'a path relative to the system file' });
     return undefined;
   }
-  const candidate = file === undefined ? check : requireUserModule(file);
+  const exported = file === undefined ? check : requireUserModule(file);
+  const label = file === undefined ? 'the checker' : String(check);
   try {
-    const { name } = adaptCustomChecker(candidate, file === undefined ? 'the checker' : String(check));
+    const candidate = convertRules(exported, label, file);
+    const { name } = adaptCustomChecker(candidate, label);
     if (!isReservedCheckerName(name)) return candidate as CustomChecker;
     source.report({ path, message: `"${name}" is the name of a built-in checker`, expected: 'another name' });
   } catch (error) {

@@ -57,7 +57,9 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
       expected: 'a path relative to the system file',
     });
   validateLimits(source, document.limits);
-  const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks });
+  // Rules say themselves when the final reads may end.
+  const silent = checks.checks.filter((name) => !checkers.some((own) => own.name === name && own.acceptsFinalReads));
+  const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks, checks: silent });
   const setup = compileSetup(source, document, operations, checks);
   const configuration = compileConfiguration(source, document, base);
   const cluster = compileMembers(source, document, spec, configuration.configSchema, base);

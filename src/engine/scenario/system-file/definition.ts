@@ -1,4 +1,5 @@
 import type { CustomChecker } from '../../../../checkers/core/custom-checker.js';
+import type { AnyRules } from '../../../../checkers/core/rules/types.js';
 import type { FaultModel, SystemSpec } from '../../../history/header.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';
@@ -40,7 +41,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   events?: string[] | Record<string, { description?: string; fields?: object } | null>;
   tolerates?: Partial<FaultModel>;
   limits?: System['limits'];
-  checks?: (string | Record<string, Fields> | CustomChecker)[];
+  checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
   scenarios?: string;
   outside?: System['outside'];
   members?: MembersSection;

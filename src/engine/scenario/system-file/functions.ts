@@ -1,3 +1,4 @@
+import { looksLikeRules } from '../../../../checkers/core/rules/parse-rules.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { isPlainMap, type SystemFileSource } from './source.js';
 
@@ -17,8 +18,7 @@ export function withoutFunctions(source: SystemFileSource): Record<string, unkno
   function copy(value: unknown, path: FieldPath): unknown {
     const joined = path.join('/');
     if (GENERATOR_PATH.test(joined) || (typeof value === 'function' && FUNCTION_PATHS.test(joined))) return undefined;
-    if (path.length === 2 && path[0] === 'checks' && isPlainMap(value) && ('check' in value || 'rules' in value))
-      return 'default';
+    if (path.length === 2 && path[0] === 'checks' && isPlainMap(value) && isInlineChecker(value)) return 'default';
     if (['function', 'symbol', 'bigint'].includes(typeof value))
       return source.report({ path, message: `a ${typeof value} is not allowed here`, expected: 'a JSON value' });
     if (typeof value !== 'object' || value === null) return value;
@@ -32,4 +32,9 @@ export function withoutFunctions(source: SystemFileSource): Record<string, unkno
   }
 
   return copy(source.value, []) as Record<string, unknown>;
+}
+
+/** Whether an object under `checks` is the user's own checker or rules, and not a built-in checker with its options. */
+export function isInlineChecker(check: object): boolean {
+  return 'check' in check || 'rules' in check || looksLikeRules(check);
 }

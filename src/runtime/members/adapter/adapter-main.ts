@@ -3,6 +3,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
+import { locateFailedAssertion } from '../../../support/assertion-errors.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
 import type { Message } from '../../node-api/message.js';
@@ -19,7 +20,6 @@ import {
   isAdapterMistake,
 } from './adapter.js';
 import { callAdapterHook } from './adapter-hooks.js';
-import { locateFailedAssertion } from './assertion-errors.js';
 import { createPortNameWatch } from './port-names.js';
 
 /**

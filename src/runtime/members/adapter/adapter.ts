@@ -2,13 +2,13 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
-import { ASKED_MEMBER, TIMED_OUT } from '../../../history/event.js';
+import { ASKED_MEMBER, TIMED_OUT, WHOLE_RESULT } from '../../../history/event.js';
 import { isUpdate } from '../../../history/updates.js';
+import { isUsersFile, listStackFrames } from '../../../support/assertion-errors.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { redactSecrets } from '../../../support/redact.js';
 import type { AdapterNotice } from '../api/adapter-protocol.js';
 import type { Cluster, Member } from '../api/members.js';
-import { isUsersFile, listStackFrames } from './assertion-errors.js';
 
 type Awaitable<Value> = Value | Promise<Value>;
 type Fields = Record<string, unknown>;
@@ -46,7 +46,7 @@ export interface Adapter<Connection = unknown> {
   /**
    * Performs one request and returns the fields of the reply, `{error: 'failed'}` if it has had no effect and never will,
    * `{error: 'unknown'}`, or a code of the workload. An exception leaves the outcome unknown, and closes the connection.
-   * An assertion error also fails the run.
+   * An assertion error also fails the run. For a system with rules, the result may be any JSON value.
    */
   invoke(
     connection: Connection,
@@ -114,7 +114,7 @@ export interface RequestHandlerOptions {
   member: AdapterMember;
   cluster: AdapterCluster;
   timeoutMs: number;
-  /** The fields that a reply must have, by its type. */
+  /** The fields that a reply must have, by its type. With WHOLE_RESULT among them, `invoke` may return any JSON value. */
   replyFields: Record<string, string[]>;
   /** Whether requests change nothing, by their type. For those not listed, the type decides. */
   readOnly: Record<string, boolean>;
@@ -198,6 +198,8 @@ function nameMember(given: AdapterMember | string, { members, groups }: AdapterC
   throw new AdapterMistakeError(`"asks" needs a member or its name, but got ${inspect(given, { depth: 0 })}`);
 }
 
+const ENVELOPE_FIELDS = ['type', 'msg_id', 'in_reply_to'];
+
 function toReply(
   type: string,
   result: unknown,
@@ -209,9 +211,11 @@ function toReply(
     const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: null, depth: 1 });
     return new AdapterMistakeError(`for a ${type}, "invoke" must return ${expected}, but it returned ${shown}`);
   };
-  if (typeof (result ?? {}) !== 'object' || Array.isArray(result))
+  const required = replyFields[`${type}_ok`] ?? [];
+  const isObject = typeof (result ?? {}) === 'object' && !Array.isArray(result);
+  if (!isObject && !required.includes(WHOLE_RESULT))
     throw invalid('nothing, or an object with the fields of the reply, such as {value: 1}');
-  const { error, text, ...fields } = (result ?? {}) as Fields;
+  const { error, text, ...fields } = ((isObject && result) || {}) as Fields;
   if (error !== undefined) {
     if (AMBIGUOUS_CODES.includes(error) && !ownCodes.includes(error))
       return { type: 'error', code: ERROR_CODES.crash.code, text: String(text ?? `the driver's code ${error}`) };
@@ -219,7 +223,11 @@ function toReply(
     if (!Number.isInteger(code)) throw invalid("an error as 'failed', as 'unknown' or as a code, such as {error: 30}");
     return { type: 'error', code, ...(text !== undefined && { text: String(text) }) };
   }
-  const missing = replyFields[`${type}_ok`]?.find((name) => (name === 'text' ? text : fields[name]) === undefined);
+  const isLossy = !isObject || result === null || ENVELOPE_FIELDS.some((name) => name in fields);
+  if (isLossy && required.includes(WHOLE_RESULT)) fields[WHOLE_RESULT] = result;
+  const missing = required.find(
+    (name) => name !== WHOLE_RESULT && (name === 'text' ? text : fields[name]) === undefined,
+  );
   if (missing !== undefined) throw invalid(`an object with the field "${missing}"`);
   try {
     return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));

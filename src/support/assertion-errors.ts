@@ -12,10 +12,15 @@ export function listStackFrames(error: unknown): { file: string; line: string }[
 
 export const isUsersFile = (file: string) => /^(file:|\/)/.test(file) && !file.includes('/node_modules/');
 
+/** An error may come from another realm, so its class says nothing. */
+export function isAssertionError(error: unknown): boolean {
+  const { name, code, matcherResult } = Object(error);
+  return name === 'AssertionError' || code === 'ERR_ASSERTION' || matcherResult !== undefined;
+}
+
 /** Returns where the user's code made an assertion that failed with this error. A driver's own assertions do not count. */
 export function locateFailedAssertion(error: unknown): string | undefined {
-  const { name, code, matcherResult } = Object(error);
-  if (name !== 'AssertionError' && code !== 'ERR_ASSERTION' && matcherResult === undefined) return undefined;
+  if (!isAssertionError(error)) return undefined;
   const frame = listStackFrames(error).find(({ file }) => !ASSERTION_LIBRARY.test(file));
   return frame !== undefined && isUsersFile(frame.file) ? `${basename(frame.file)}:${frame.line}` : undefined;
 }

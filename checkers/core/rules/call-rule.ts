@@ -1,0 +1,75 @@
+import { isAssertionError } from '../../../src/support/assertion-errors.js';
+import { copyFrozenList, createGrowingList, type Realm } from './operations.js';
+import type { RuleOperation } from './types.js';
+
+/** One of the user's functions. */
+export interface UserRule {
+  /** The name as a rule of the checker, such as `stock-is-never-negative`. */
+  id: string;
+  name: string;
+  section: 'always' | 'eventually';
+  realm: Realm;
+  run(...parameters: unknown[]): unknown;
+}
+
+/** The arguments of one call, in the same form for both sections. */
+export interface RuleInput {
+  /** The one operation of `always`, or the final reads. */
+  subjects: readonly RuleOperation[];
+  /** `earlier`, or the operations of `eventually`. */
+  others: readonly RuleOperation[];
+  pending: readonly RuleOperation[];
+}
+
+/** A call that did not hold. A rule is `broken` if it threw another error than an assertion's, or returned a verdict. */
+export type RuleFailure = { kind: 'violated' | 'broken'; error: unknown } | { kind: 'returned'; value: unknown };
+
+/** Returns undefined if the rule holds. The lists are copied, so this takes linear time. */
+export function callRule(rule: UserRule, { subjects, others, pending }: RuleInput): RuleFailure | undefined {
+  const copy = (list: readonly RuleOperation[]) => copyFrozenList(list, rule.realm);
+  return rule.section === 'always'
+    ? attempt(rule, subjects[0], copy(others), copy(pending))
+    : attempt(rule, copy(subjects), copy(others));
+}
+
+function attempt({ run }: UserRule, ...parameters: unknown[]): RuleFailure | undefined {
+  try {
+    const value = run(...parameters) as PromiseLike<unknown> | false | undefined;
+    if (value === false) return { kind: 'returned', value };
+    if (typeof value?.then !== 'function') return undefined;
+    // An unhandled rejection would end the process before this is reported.
+    value.then(undefined, () => {});
+    return { kind: 'returned', value };
+  } catch (error) {
+    return { kind: isAssertionError(error) ? 'violated' : 'broken', error };
+  }
+}
+
+/** The operations in the order of their completions. Those that never completed come last. */
+export interface Timeline {
+  operations: readonly RuleOperation[];
+  /** Returns the operations that were in progress when the one at this index completed. */
+  pendingAt(index: number): readonly RuleOperation[];
+}
+
+export function inputAt({ operations, pendingAt }: Timeline, index: number): RuleInput {
+  return { subjects: [operations[index]], others: operations.slice(0, index), pending: pendingAt(index) };
+}
+
+/** Calls an `always` rule for each operation, up to its first failure. The rule sees the operations through `view`. */
+export function findFirstFailure(
+  rule: UserRule,
+  { operations, pendingAt }: Timeline,
+  view = (operation: RuleOperation) => operation,
+): { index: number; failure: RuleFailure } | undefined {
+  const earlier = createGrowingList<RuleOperation>(rule.realm);
+  for (const [index, operation] of operations.entries()) {
+    const seen = view(operation);
+    const failure = attempt(rule, seen, earlier, copyFrozenList(pendingAt(index).map(view), rule.realm));
+    if (failure !== undefined) return { index, failure };
+    earlier[index] = seen;
+  }
+  const index = operations.findIndex((operation, i) => earlier[i] !== view(operation));
+  const error = { name: 'TypeError', message: 'Cannot assign to the read only list "earlier"' };
+  return index < 0 ? undefined : { index, failure: { kind: 'broken', error } };
+}

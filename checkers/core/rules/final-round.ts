@@ -1,0 +1,54 @@
+import type { History } from '../../../src/history/history.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { finalReadsOf } from '../../analysis/final-reads.js';
+import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
+import { whyNoFinalState } from '../preconditions.js';
+import type { UncheckedCode, UnknownReason } from '../verdict.js';
+import type { RecordedOperation } from './operations.js';
+
+export type WhyUnchecked = [reason: UnknownReason, why: string, code?: UncheckedCode];
+
+/** Returns the last attempt at each read of a round. */
+export function listLastAttempts(round: readonly RecordedOperation[]): RecordedOperation[] {
+  return [...new Map(round.map((read) => [JSON.stringify([read.name, read.arguments, read.at]), read])).values()];
+}
+
+/** Returns a read that no node has served. */
+export function findUnservedRead(reads: readonly RecordedOperation[]): RecordedOperation | undefined {
+  const requests = groupByKey(reads, (read) => JSON.stringify([read.name, read.arguments]));
+  return [...requests.values()].find((attempts) => attempts.every(({ kind }) => kind !== 'ok'))?.[0];
+}
+
+/** The latest round of final reads. With `gap` no rule can be checked on it, and with `doubt` none can be violated. */
+export function readFinalRound(history: History, operations: readonly RecordedOperation[]) {
+  const attempts = listLastAttempts(finalReadsOf(history).operations.map((i) => operations[i]));
+  const explainFailed = (read: RecordedOperation | undefined): WhyUnchecked | undefined =>
+    read && ['ambiguous', `the final "${read.name}" at ${read.at} did not succeed`];
+  return {
+    reads: attempts.filter(({ kind }) => kind === 'ok'),
+    gap: whyNoRound(history, attempts.length) ?? explainFailed(findUnservedRead(attempts)),
+    // What a rule misses may be at the node that did not reply.
+    doubt: explainFailed(attempts.find(({ kind }) => kind !== 'ok')),
+  };
+}
+
+function whyNoRound(history: History, reads: number): WhyUnchecked | undefined {
+  const unsettled = whyNoFinalState(history);
+  if (unsettled !== undefined) return unsettled;
+  if (history.header.host !== 'import' && runMilestonesOf(history).done < 0)
+    return ['incomplete-history', 'the history ends before the final reads did'];
+  const advice = 'Name the operations that read the state under "finalRead" in the system file';
+  return reads > 0 ? undefined : ['unsupported', `the run has no final reads. ${advice}`];
+}
+
+/** The harness repeats its reads only for the system's own rules, so for others the system may have had too little time. */
+export function whyNotAwaited(history: History, checker: string, rule: string): WhyUnchecked | undefined {
+  const { host, custom, checks, patience = Infinity } = history.header;
+  const isOwn = custom?.checkers.some(({ name, rules }) => name === checker && Object.hasOwn(rules, rule));
+  if (host === 'import' || (isOwn && checks.some(({ name }) => name === checker))) return undefined;
+  const { invoke, isHarness } = clientOperationsOf(history);
+  const first = invoke.find((_, i) => isHarness(i))!;
+  if (history.time[runMilestonesOf(history).done] - history.time[first] >= patience) return undefined;
+  return ['ambiguous', 'the run did not wait for it. List the rules under "checks" in the system file, and run again'];
+}

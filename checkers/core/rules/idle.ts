@@ -1,0 +1,91 @@
+/**
+ * Decides whether a rule that held had anything to examine. Nothing shows whether it reached an assertion, so it is called
+ * again on watched operations. It has examined something if it reads a value other than a `type` or an `outcome`. A rule that
+ * reads none may only count operations, so it gets the benefit of the doubt if altered operations make it fail.
+ */
+
+import { getOrCreate } from '../../../src/support/collections.js';
+import { callRule, findFirstFailure, inputAt, type RuleInput, type Timeline, type UserRule } from './call-rule.js';
+import type { RuleOperation } from './types.js';
+
+/** Returns the index of an operation for which an `always` rule examined something, or -1. */
+export function findExaminedOperation(rule: UserRule, timeline: Timeline): number {
+  const reading = findFirstFailure(rule, timeline, createView({ onValue: stop }));
+  if (reading !== undefined) return reading.index;
+  const lastOfType = new Map<string, number>();
+  for (const [index, { type, outcome }] of timeline.operations.entries())
+    if (outcome === 'ok') lastOfType.set(type, index);
+  return [...lastOfType.values()].find((index) => failsIfAltered(rule, inputAt(timeline, index))) ?? -1;
+}
+
+/** A rule that searches the operations by type must also find one. Otherwise it had nothing to compare the final reads with. */
+export function examinesFinalState(rule: UserRule, input: RuleInput): boolean {
+  let [readsState, searches] = [false, false];
+  const subjects = input.subjects.map(createView({ onValue: () => (readsState = true) }));
+  const others = input.others.map(createView({ onValue: stop, onType: () => (searches = true) }));
+  const readsOperations = callRule(rule, { subjects, others, pending: [] }) !== undefined;
+  return readsOperations || (readsState && !searches) || failsIfAltered(rule, input);
+}
+
+/** Ends a watched call early, because proxies are slow. */
+function stop(): never {
+  throw new Error('the rule has read a value');
+}
+
+function failsIfAltered(rule: UserRule, input: RuleInput): boolean {
+  const { subjects, others } = input;
+  const unsuccessful = (['fail', 'info'] as const).flatMap((outcome) => {
+    const alter = (operation: RuleOperation) => ({ ...operation, outcome, result: undefined });
+    return [{ others: others.map(alter) }, ...(rule.section === 'always' ? [{ subjects: subjects.map(alter) }] : [])];
+  });
+  const alterations: Partial<RuleInput>[] = [
+    ...unsuccessful,
+    { others: [] },
+    { others: [...others, ...others, ...(rule.section === 'always' ? subjects : [])] },
+    // A rule may assert that a field is absent.
+    { subjects: subjects.map(createView({ missing: true })) },
+  ];
+  return alterations.some((alteration) => callRule(rule, { ...input, ...alteration })?.kind === 'violated');
+}
+
+interface Watcher {
+  /** Called when a rule reads a number, a string, a boolean or null, with the object or array that has it. */
+  onValue?(key: string, container: object): void;
+  onType?(): void;
+  /** Called when a rule lists the keys of an object. */
+  onKeys?(container: object): void;
+  /** What a rule gets for a field that does not exist. */
+  missing?: unknown;
+}
+
+/** Returns a function that wraps operations, so that `watcher` learns what a rule reads of them. */
+export function createView({ onValue, onType, onKeys, missing }: Watcher): (operation: RuleOperation) => RuleOperation {
+  const proxies = new Map<object, object>();
+  function wrap(value: object, isOperation: boolean): object {
+    return getOrCreate(proxies, value, () => {
+      // A proxy would have to return the very fields of a frozen target.
+      const copy = Array.isArray(value) ? value.slice() : { __proto__: Object.getPrototypeOf(value), ...value };
+      return new Proxy(copy, {
+        get: (_, key) => read(value, key, isOperation),
+        ownKeys() {
+          onKeys?.(value);
+          return Reflect.ownKeys(copy);
+        },
+      });
+    });
+  }
+  function read(container: object, key: string | symbol, isOperation: boolean): unknown {
+    const field = Reflect.get(container, key);
+    // A loop over an empty list reads its length, but examines nothing.
+    if (typeof field === 'function')
+      return Array.isArray(container) && container.length === 0 && key !== 'constructor'
+        ? field.bind(container)
+        : field;
+    if (typeof field === 'object' && field !== null) return wrap(field, false);
+    if (field === undefined) return isOperation || typeof key === 'symbol' ? undefined : missing;
+    if (isOperation && key === 'type') onType?.();
+    else if (!isOperation || key !== 'outcome') onValue?.(String(key), container);
+    return field;
+  }
+  return (operation) => wrap(operation, true) as RuleOperation;
+}

@@ -1,0 +1,54 @@
+import { createHash } from 'node:crypto';
+import { didYouMean } from '../../../src/support/did-you-mean.js';
+import { CheckerError } from '../checker.js';
+import type { UserRule } from './call-rule.js';
+import { findRealm } from './operations.js';
+
+const SECTIONS = ['always', 'eventually'] as const;
+const PARAMETERS = { always: '(operation, earlier)', eventually: '(finalReads, operations)' };
+
+/** Whether a value is meant to be rules rather than a checker, even if its keys are misspelled. */
+export function looksLikeRules(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || 'check' in value) return false;
+  return Object.keys(value).some((key) => didYouMean(key, SECTIONS) !== undefined || isSection(key));
+}
+
+const isSection = (key: string): key is UserRule['section'] => SECTIONS.some((section) => section === key);
+
+/** Validates a user's rules. Throws a CheckerError that lists all problems. */
+export function parseRules(module: object, label: string): UserRule[] {
+  const rules = new Map<string, UserRule>();
+  const problems: string[] = [];
+  for (const [section, functions] of Object.entries(module)) {
+    if (!isSection(section)) {
+      const nearest = didYouMean(section, SECTIONS);
+      const hint =
+        nearest === undefined ? 'put each rule under "always" or "eventually"' : `did you mean "${nearest}"?`;
+      problems.push(`${section}: unknown key; ${hint}`);
+    } else if (typeof (functions ?? {}) !== 'object' || Array.isArray(functions))
+      problems.push(
+        `${section}: an object of named functions, such as {'a sentence': ${PARAMETERS[section]} => {...}}`,
+      );
+    else
+      for (const [name, run] of Object.entries<UserRule['run']>(functions ?? {})) {
+        const id = toRuleId(name);
+        if (typeof run !== 'function')
+          problems.push(`${section}, "${name}": a function ${PARAMETERS[section]} => {...}`);
+        else if (name.trim() === '') problems.push(`${section}: a name for each rule`);
+        else if (rules.has(id))
+          problems.push(`${section}, "${name}": a name that differs from "${rules.get(id)!.name}"`);
+        else rules.set(id, { id, name, section, run, realm: findRealm(run) });
+      }
+  }
+  if (problems.length + rules.size === 0) problems.push('always, eventually: at least one rule');
+  if (problems.length > 0) throw new CheckerError(`${label} has invalid rules`, problems);
+  return [...rules.values()];
+}
+
+/** Turns a sentence into a name that flags, scenarios and file names can have. A hash stands for letters outside ASCII. */
+export function toRuleId(name: string): string {
+  const words: string[] = name.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  if (words.length === 0 || /(?![a-z])\p{L}/iu.test(name))
+    words.push(createHash('sha256').update(name).digest('hex').slice(0, 6));
+  return [...(/^[a-z]/.test(words[0]!) ? [] : ['rule']), ...words].join('-');
+}

@@ -1,0 +1,166 @@
+import assert from 'node:assert';
+import { runInNewContext } from 'node:vm';
+import { type Call, checkWithRules } from '../../../test/support/checkers/rule-histories.js';
+import { adaptCustomChecker } from '../custom-checker.js';
+import type { Rules } from './types.js';
+
+type Always = NonNullable<Rules['always']>[string];
+type Eventually = NonNullable<Rules['eventually']>[string];
+
+const order = (id: number, outcome?: Call['outcome']): Call => ({
+  type: 'order',
+  args: { id },
+  ...(outcome && { outcome }),
+});
+const read = (result: unknown, at = 'n1'): Call => ({ type: 'read', result, at });
+const CALLS = [order(1), order(2), read({ ids: [1, 2], lost: [] })];
+const checkAlways = (rule: Always, calls = CALLS) => checkWithRules({ always: { 'It holds!': rule } }, calls);
+
+const shipped: Eventually = (reads, operations) => {
+  for (const { type, outcome, args } of operations)
+    if (type === 'order' && outcome === 'ok')
+      assert(
+        reads.some(({ result }) => result.includes(args.id)),
+        'lost',
+      );
+};
+const checkShipped = (...run: [Call[], Call[][], object?]) => checkWithRules({ eventually: { shipped } }, ...run);
+
+describe('a violation', () => {
+  test('has the name, the message, the line and the events', () => {
+    const [violation] = checkAlways(({ args }) => assert(args.id !== 2, 'two is\nforbidden')).violations;
+    expect(violation).toMatchObject({ rule: 'it-holds', events: [2, 3] });
+    expect(violation.summary).toMatch(/^"It holds!" failed at rules-checker\.test\.ts:\d+: two is forbidden\.$/);
+    expect(violation.steps[0].why).toBe('c1 calls order { id: 2 } at n1, which succeeds');
+  });
+
+  const long = (last: number) => [...Array(60).keys(), last];
+  const chai = { name: 'AssertionError', message: 'expected [ Array(2) ] to equal []', showDiff: true };
+  test.each<[() => void, string]>([
+    [() => assert.deepStrictEqual({ a: [1] }, { a: [2] }), 'expected { a: [ 2 ] }, but got { a: [ 1 ] }'],
+    [() => assert.deepStrictEqual(long(7), long(8)), '59, 8 ], but got …'],
+    [() => assert.equal(1, 2, 'miscounted'), 'miscounted (expected 2, but got 1)'],
+    [() => assert.notEqual(1, 1), '1 != 1'],
+    [() => expect(1).toBeGreaterThan(2), 'expect(received).toBeGreaterThan(expected) Expected: > 2 Received: 1'],
+    [() => expect({ a: 1 }).toEqual({ a: 2 }), 'expected { a: 2 }, but got { a: 1 }'],
+    [() => assert.fail(Object.assign(new Error(), chai, { actual: [1, 2], expected: [] })), 'but got [ 1, 2 ]'],
+  ])('shortens assertion %# to one line', (rule, text) =>
+    expect(checkAlways(rule).violations[0].summary).toContain(text),
+  );
+});
+
+test('shows operations that never completed, and times in milliseconds', () => {
+  const seen = new Set<string>();
+  checkAlways(
+    ({ args, outcome, start, end }, earlier, pending) =>
+      void seen.add([args.id, outcome, start, end, earlier.length, pending.length].join()),
+    [order(1, 'open'), order(2, 'info'), order(3)],
+  );
+  expect([...seen]).toEqual(['2,info,2,2,0,1', '3,ok,3,3,1,1', '1,info,1,Infinity,2,0']);
+});
+
+test('gives a rule from another realm values that equal its literals', () => {
+  const source = `({ type, result }) => { if (type === 'read') same(result, { ids: [1, 2], lost: [] }); }`;
+  expect(checkAlways(runInNewContext(source, { same: assert.deepStrictEqual })).verdict).toBe('pass');
+});
+
+test('passes one list to all calls, so that calling is not quadratic', () => {
+  const lists = new Set<unknown>();
+  checkAlways(
+    ({ args }, earlier) => void lists.add(args.id && earlier),
+    [...Array(50).keys()].map((id) => order(id + 1)),
+  );
+  expect(lists.size).toBeLessThan(4);
+});
+
+const known = new Set<unknown>();
+test.each<[string, Always, RegExp]>([
+  [
+    'throws',
+    ({ result }) => result.ids.length,
+    /threw TypeError: .* at rules-checker\.test\.ts:\d+, for "order".*Check/,
+  ],
+  ['is async', async () => assert.fail(), /returned a promise/],
+  ['returns false', ({ args }) => args.id === 1, /returned false for "order" \(outcome ok, event 2\)/],
+  ['sorts its list', (_, earlier) => (earlier as unknown[]).sort(), /test\.ts:\d+.*read-only: change a copy/],
+  ['assigns to its list', (_, earlier) => Object.assign(earlier, earlier.length > 1 ? [0] : []), /read-only/],
+  ['sorts a result', ({ result }) => result.ids?.sort(), /read-only/],
+  ['keeps state', ({ args }) => assert(known.size < known.add(args.id).size), /must keep no state/],
+])('a rule that %s is broken', (_, rule, why) =>
+  expect(checkAlways(rule)).toMatchObject({ reason: 'broken-checker', why: expect.stringMatching(why) }),
+);
+
+test.each<[string, string, Always]>([
+  ['tests for a misspelled type', 'unknown', ({ type, result }) => assert(type !== 'raed' || result.ids.length > 0)],
+  ['loops over an empty list', 'unknown', ({ result }) => [...(result.lost ?? [])].map(() => assert.fail())],
+  ['reads a misspelled field', 'unknown', ({ result }) => assert(!(result.stok < 0))],
+  ['fails only on a bad value', 'pass', ({ args }) => (args.id === 9 ? assert.fail() : undefined)],
+  ['asserts that a list is empty', 'pass', ({ type, result }) => assert(type !== 'read' || result.lost.length === 0)],
+  ['asserts that a field is absent', 'pass', ({ result }) => assert.equal(result.warning, undefined)],
+  ['asserts an outcome', 'pass', ({ type, outcome }) => assert(type !== 'order' || outcome !== 'fail')],
+  ['counts operations', 'pass', (_, earlier) => assert(earlier.filter(({ type }) => type === 'order').length < 3)],
+])('a rule that %s has the verdict %s', (_, verdict, rule) =>
+  expect(checkAlways(rule)).toMatchObject({ verdict, ...(verdict === 'unknown' && { reason: 'vacuous' }) }),
+);
+
+test('an idle rule beside another is a warning only in a scenario of steps', () => {
+  const rules: Rules = { always: { busy: ({ start }) => assert(start > 0), idle: () => {} } };
+  expect(checkWithRules(rules, CALLS).why).toMatch(/^the rule "idle" had nothing to examine.* are order, read$/);
+  expect(checkWithRules(rules, CALLS, [], { scenario: { steps: [] } })).toMatchObject({
+    verdict: 'pass',
+    coverage: { warnings: ['the rule "idle" had nothing to examine'] },
+  });
+});
+
+test.each<[string, string, Call[], Call[][], object?]>([
+  ['the last round is complete', 'pass', [order(1)], [[read([])], [read([1])]]],
+  ['only an earlier round is complete', 'fail', [order(1)], [[read([1])], [read([])]]],
+  ['there is no operation', 'vacuous', [], [[read([])]]],
+  ['all orders failed', 'vacuous', [order(1, 'fail'), read([7])], [[read([7])]]],
+  ['there is no final read', 'unsupported', [order(1)], [[]]],
+  ['the system never settled', 'incomplete-history', [order(1)], []],
+  ['the final read failed', 'ambiguous', [order(1)], [[{ type: 'read', outcome: 'fail' }]]],
+  ['one of two final reads failed', 'ambiguous', [order(1)], [[read([], 'n2'), { type: 'read', outcome: 'fail' }]]],
+  ['the run did not wait for the rule', 'ambiguous', [order(1)], [[read([])]], { host: 'sim' }],
+])('an eventually rule, if %s, gives %s', (_, expected, calls, rounds, header = {}) => {
+  const { verdict, reason = verdict } = checkShipped(calls, rounds, header);
+  expect(reason).toBe(expected);
+});
+
+test.each([
+  [{ alway: { a() {} } }, 'alway: unknown key; did you mean "always"?'],
+  [{ always() {} }, 'always: an object of named functions'],
+  [{ always: { a: true } }, 'always, "a": a function (operation, earlier)'],
+  [{ always: { 'a b'() {} }, eventually: { 'A, b'() {} } }, 'a name that differs from "a b"'],
+  [{ always: {} }, 'at least one rule'],
+])('refuses the rules %j', (rules, problem) => expect(() => adaptCustomChecker(rules, 'rules.ts')).toThrow(problem));
+
+test('derives valid names from any file and sentence', () => {
+  const always = { '2 is "enough"'() {}, 库存() {}, 订单() {} };
+  const { name, rules } = adaptCustomChecker({ always }, 'the rules', 'checks/counter.ts');
+  expect([name, ...Object.keys(rules)].join()).toMatch(/^counter-rules,rule-2-is-enough(,[a-z][\w-]+){2}$/);
+});
+
+test('types follow from a table or from functions', () => {
+  const client = {
+    order: async (_api: string, { item }: { item: string }) => (item ? { id: 1 } : { error: 'failed' }),
+    stock: async (_api: string) => [1],
+  };
+  type Table = { order: { args: { item: string }; result: { id: number } }; stock: { result: number[] } };
+  const byFunctions = {
+    always: {
+      typed(operation) {
+        // @ts-expect-error There is no such type.
+        if (operation.type === 'ordr') return;
+        if (operation.type !== 'order') return;
+        // @ts-expect-error Only a successful operation has a result.
+        void (() => operation.result.id);
+        if (operation.outcome === 'ok') assert((operation.result.id satisfies number) < operation.args.item.length);
+      },
+    },
+    eventually: { typed2: ([read]) => void (read.type === 'stock' && (read.result satisfies number[])) },
+  } satisfies Rules<typeof client>;
+  const { always }: Rules<Table> = byFunctions;
+  const calls = [{ type: 'order', args: { item: 'hat' }, result: { id: 1 } }];
+  expect(checkWithRules({ always } as Rules, calls).verdict).toBe('pass');
+});

@@ -1,0 +1,189 @@
+import type { History } from '../../../src/history/history.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { askedNodeOf } from '../../analysis/asked-members.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
+import type { Checker, Findings } from '../checker.js';
+import { createFindings, type Diagnosis, endSentence, failingStep, step } from '../findings.js';
+import {
+  callRule,
+  findFirstFailure,
+  inputAt,
+  type RuleFailure,
+  type RuleInput,
+  type Timeline,
+  type UserRule,
+} from './call-rule.js';
+import { findRuleEvidence } from './evidence.js';
+import { describeAssertion, describeBrokenRule, formatPlace, formatRuleValue } from './failure-text.js';
+import { findUnservedRead, listLastAttempts, readFinalRound, type WhyUnchecked, whyNotAwaited } from './final-round.js';
+import { examinesFinalState, findExaminedOperation } from './idle.js';
+import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOperation } from './operations.js';
+import type { RuleOperation } from './types.js';
+
+/** Turns a user's rules into a checker. All are safety rules, because none may go unchecked in a pass. */
+export function createRulesChecker(name: string, rules: readonly UserRule[]): Checker {
+  return {
+    name,
+    says: rules.length === 1 ? rules[0].name : `all ${rules.length} rules of "${name}" hold`,
+    rules: Object.fromEntries(rules.map(({ id, name: says }) => [id, { says, kind: 'safety' }])),
+    needs: { operations: 'a successful operation' },
+    evidence: 'every rule has something to examine',
+    check: (history) => checkRules(history, name, rules),
+    acceptsFinalReads(round, operations) {
+      const attempts = listLastAttempts(round);
+      const reads = attempts.filter(({ kind }) => kind === 'ok');
+      const eventually = rules.filter(({ section }) => section === 'eventually');
+      if (eventually.length > 0 && findUnservedRead(attempts) !== undefined) return false;
+      return eventually.every((rule) => {
+        const convert = (list: readonly RecordedOperation[]) => list.map((one) => toRuleOperation(one, rule.realm));
+        // Waiting would not fix a broken rule.
+        return (
+          callRule(rule, { subjects: convert(reads), others: convert(operations), pending: [] })?.kind !== 'violated'
+        );
+      });
+    },
+  };
+}
+
+/** What became of one rule in one history. */
+type RuleResult = 'held' | 'idle' | { unchecked: WhyUnchecked } | { violation: Diagnosis };
+
+function checkRules(history: History, checker: string, rules: readonly UserRule[]): Findings {
+  const findings = createFindings(history);
+  const recorded = readRecordedOperations(history);
+  const { isHarness } = clientOperationsOf(history);
+  const succeeded = recorded.filter(({ kind }, i) => kind === 'ok' && !isHarness(i)).length;
+  const byRealm = new Map<unknown, CheckedRun>();
+  const idle: UserRule[] = [];
+  let held = 0;
+  for (const rule of rules) {
+    const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
+    const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run, checker);
+    if (result === 'held') held++;
+    else if (result === 'idle') idle.push(rule);
+    else if ('violation' in result) findings.violation(rule.id, ...result.violation);
+    else {
+      const [reason, why, code] = result.unchecked;
+      findings.unjudged(rule.id, reason, `the rule "${rule.name}" ${why}`, code);
+    }
+  }
+  const types = [...new Set(recorded.flatMap(({ name, kind }) => (kind === 'ok' ? name : [])))].sort();
+  const available = types.length === 0 ? 'No operation succeeded' : `The successful operations are ${types.join(', ')}`;
+  for (const { id, name } of idle) {
+    const why = `the rule "${name}" had nothing to examine`;
+    if (held > 0 && isScripted(history)) findings.warn(why);
+    else findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`);
+  }
+  return findings.done({ operations: succeeded, rules: held });
+}
+
+/** A scenario of steps, such as a kept failure, is about one rule. It could never pass if it had to exercise all. */
+function isScripted({ header: { scenario } }: History): boolean {
+  const { steps, workload } = Object(scenario);
+  return steps !== undefined && workload === undefined;
+}
+
+type CheckedRun = ReturnType<typeof readRun>;
+
+function readRun(history: History, recorded: readonly RecordedOperation[], realm: Realm) {
+  const { invoke, end, byEnd } = clientOperationsOf(history);
+  const operations = recorded.map((one) => toRuleOperation(one, realm));
+  const order = [...byEnd, ...[...end.keys()].filter((i) => end[i] < 0)];
+  const open = new Set<RuleOperation>();
+  let invoked = 0;
+  const pending = order.map((i) => {
+    while (invoked < invoke.length && (end[i] < 0 || invoke[invoked] < end[i])) open.add(operations[invoked++]);
+    open.delete(operations[i]);
+    return [...open];
+  });
+  const timeline: Timeline = { operations: order.map((i) => operations[i]), pendingAt: (index) => pending[index] };
+  return { history, recorded, operations, order, timeline };
+}
+
+/** A rule that was found to keep state stays broken, because that state would make it fail in the next run. */
+const statefulRules = new WeakSet<object>();
+
+function checkAlways(rule: UserRule, run: CheckedRun): RuleResult {
+  const { timeline } = run;
+  const first = findFirstFailure(rule, timeline);
+  const examined = first === undefined ? findExaminedOperation(rule, timeline) : -1;
+  const isRepeatable =
+    first === undefined
+      ? examined < 0 || callRule(rule, inputAt(timeline, examined))?.kind !== 'violated'
+      : first.failure.kind !== 'violated' || findFirstFailure(rule, timeline)?.index === first.index;
+  if (!isRepeatable) statefulRules.add(rule.run);
+  if (statefulRules.has(rule.run)) {
+    const why = 'gave two results for the same operations. It must keep no state between calls: use "earlier" instead';
+    return { unchecked: ['broken-checker', why] };
+  }
+  if (first === undefined) return examined < 0 ? 'idle' : 'held';
+  return explainFailure(rule, run, inputAt(timeline, first.index), first.failure);
+}
+
+function checkEventually(rule: UserRule, run: CheckedRun, checker: string): RuleResult {
+  const { history, recorded, operations, order } = run;
+  const { reads, gap, doubt } = readFinalRound(history, recorded);
+  if (gap !== undefined) return { unchecked: [gap[0], `was not checked, because ${gap[1]}`, gap[2]] };
+  const { isHarness } = clientOperationsOf(history);
+  const isRead = new Set(reads);
+  const input = {
+    subjects: operations.filter((_, i) => isRead.has(recorded[i])),
+    others: order.flatMap((i) => (isHarness(i) ? [] : operations[i])),
+    pending: [],
+  };
+  const failure = callRule(rule, input);
+  if (failure === undefined) return examinesFinalState(rule, input) ? 'held' : 'idle';
+  const excuse = doubt ?? whyNotAwaited(history, checker, rule.id);
+  if (failure.kind !== 'violated' || excuse === undefined) return explainFailure(rule, run, input, failure);
+  const failed = `failed${formatPlace(failure.error)} (${describeAssertion(failure.error)})`;
+  return { unchecked: [excuse[0], `${failed}, but ${excuse[1]}`] };
+}
+
+/** With more, a report would not fit one screen. */
+const MAX_CITED = 6;
+
+function explainFailure(rule: UserRule, run: CheckedRun, input: RuleInput, failure: RuleFailure): RuleResult {
+  const { history, operations } = run;
+  const { invoke, end } = clientOperationsOf(history);
+  if (failure.kind !== 'violated') {
+    const [{ type, outcome }] = input.subjects;
+    const event = invoke[operations.indexOf(input.subjects[0])];
+    const when =
+      rule.section === 'always' ? `for "${type}" (outcome ${outcome}, event ${event})` : 'for the final reads';
+    return { unchecked: ['broken-checker', describeBrokenRule(failure, when)] };
+  }
+  const isUpdate = ({ type, args }: RuleOperation) => isUpdateIn(history.header.spec, { ...args, do: type });
+  const { subjects, related } = findRuleEvidence(rule, input, failure.error, isUpdate);
+  const cite = (list: readonly RuleOperation[], createStep: typeof step) =>
+    list
+      .map((operation) => operations.indexOf(operation))
+      .sort((a, b) => a - b)
+      .map((i) => createStep(describeOperation(history, operations[i], invoke[i]), invoke[i], end[i]));
+  const omitted = related.length > MAX_CITED ? ` ${MAX_CITED} of ${related.length} related operations are cited.` : '';
+  const summary = `"${rule.name}" failed${formatPlace(failure.error)}: ${describeAssertion(failure.error)}`;
+  return {
+    violation: [
+      `${endSentence(summary)}${omitted}`,
+      ...cite(listLikeliestCauses(related), step),
+      ...cite(subjects.slice(-MAX_CITED), failingStep),
+    ],
+  };
+}
+
+/** Prefers operations that overlap or have an unknown outcome, because races and retries cause most bugs. */
+function listLikeliestCauses(operations: readonly RuleOperation[]): RuleOperation[] {
+  const sorted = operations.toSorted((a, b) => a.start - b.start);
+  const overlapsNext = (i: number) => sorted[i]?.end > sorted[i + 1]?.start;
+  const isSuspect = ({ outcome }: RuleOperation, i: number) =>
+    outcome === 'info' || overlapsNext(i - 1) || overlapsNext(i);
+  return [...sorted.filter((one, i) => !isSuspect(one, i)), ...sorted.filter(isSuspect)].slice(-MAX_CITED);
+}
+
+function describeOperation(history: History, { client, type, args, outcome, result }: RuleOperation, invoke: number) {
+  const [shownArgs, shownResult] = [args, result].map((value) => formatRuleValue(value));
+  const node = askedNodeOf(history, invoke);
+  const request = `${client} calls ${type}${shownArgs === '{}' ? '' : ` ${shownArgs}`}${node ? ` at ${node}` : ''}`;
+  if (outcome !== 'ok') return `${request}, which ${outcome === 'fail' ? 'fails' : 'may have taken effect'}`;
+  return `${request}, which ${shownResult === '{}' ? 'succeeds' : `returns ${shownResult}`}`;
+}
