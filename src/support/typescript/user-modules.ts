@@ -25,5 +25,12 @@ export async function importModuleFile(path: string): Promise<Exports> {
 function createLoader(path: string): Jiti {
   const { createJiti } = load('jiti') as typeof import('jiti');
   // The cache would fall back to a folder that all users of the machine can write to.
-  return createJiti(path, { fsCache: false, interopDefault: false, tsconfigPaths: true });
+  const options = { fsCache: false, interopDefault: false, tsconfigPaths: true };
+  const compiler = createJiti(path, options);
+  // `require` gives a CommonJS module no default export, as in `import assert from 'node:assert'`, so the compiled code must.
+  // jiti's own option would also wrap every module in a proxy that caches its exports.
+  return createJiti(path, {
+    ...options,
+    transform: (source) => ({ code: compiler.transform({ ...source, interopDefault: !source.async }) }),
+  });
 }
