@@ -10,7 +10,9 @@ import {
 } from './decoder.js';
 import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 import { HTTP_DECODER } from './http.js';
+import { NATS_DECODER } from './nats.js';
 import { POSTGRESQL_DECODER } from './postgresql.js';
+import { REDIS_DECODER } from './redis.js';
 
 /** Turns the bytes of one connection into exchanges. `isClient` always names the sender of the bytes. */
 export interface Conversation {
@@ -29,14 +31,20 @@ export interface ConversationOptions {
   onExchange(exchange: TrafficExchange): void;
 }
 
-const DECODERS: readonly ProtocolDecoder[] = [HTTP_DECODER, POSTGRESQL_DECODER];
+const DECODERS: readonly ProtocolDecoder[] = [HTTP_DECODER, POSTGRESQL_DECODER, NATS_DECODER, REDIS_DECODER];
 /** The protocol is chosen by this many bytes, or by fewer if the other side answers them. */
 const RECOGNIZED_BYTES = 24;
 const MAX_LINE_LENGTH = 400;
 /** Of the request and of the reply, each. */
-export const MAX_DETAILS_LENGTH = 2000;
+const MAX_DETAILS_LENGTH = 2000;
 /** In a stream that is not decoded, a pause of this many ns ends a turn. */
 const TURN_PAUSE = 50e6;
+
+/** `start` holds the first bytes of the side that speaks first, as Latin-1. */
+export function recognizeProtocol(start: string, isClient: boolean): TrafficProtocol {
+  if (start.startsWith('\x16\x03')) return 'tls';
+  return DECODERS.find(({ recognizes }) => recognizes(start, isClient))?.protocol ?? 'tcp';
+}
 
 export function createConversation(options: ConversationOptions): Conversation {
   let conversation: Conversation | undefined;
@@ -77,8 +85,8 @@ interface Direction {
 
 function decodeConversation(start: string, beginsAtClient: boolean, options: ConversationOptions): Conversation {
   const { connection, clip } = options;
-  const decoder = DECODERS.find(({ recognizes }) => recognizes(start, beginsAtClient));
-  let protocol: TrafficProtocol = decoder?.protocol ?? (start.startsWith('\x16\x03') ? 'tls' : 'tcp');
+  let protocol = recognizeProtocol(start, beginsAtClient);
+  const decoder = DECODERS.find((one) => one.protocol === protocol);
   const [client, server] = [options.client, options.server].map(
     (machine): Direction => ({
       machine,

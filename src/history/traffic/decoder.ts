@@ -5,7 +5,7 @@ import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 /** Decodes one protocol. It sees the bytes when they are sent, so a request always precedes its reply. */
 export interface ProtocolDecoder {
   protocol: TrafficProtocol;
-  /** `start` holds the first bytes of the side that speaks first, as Latin-1. */
+  /** See `recognizeProtocol`. */
   recognizes(start: string, isClient: boolean): boolean;
   /** Returns for each side the parser of one message, which is called whenever another one begins. */
   open(client: ConnectionSide, server: ConnectionSide, clip: TextClipper): Record<'client' | 'server', () => Parsing>;
