@@ -65,6 +65,11 @@ export const RUN_OPTIONS = {
     value: VALUES.text,
     default: 'runs',
   },
+  pcap: {
+    flag: '--pcap <file>',
+    help: "write a simulated run's packets for Wireshark; passwords in them are not masked",
+    value: VALUES.text,
+  },
 
   node: {
     flag: '--node <command>',

@@ -10,6 +10,7 @@ import { createOutputDirectory, ensureDirectoryWritable } from '../reports/outpu
 import { UsageError } from '../usage-error.js';
 import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
 import { ensureProgramsRunnable } from './node-programs.js';
+import { ensurePcapPossible } from './pcap-option.js';
 import { createScenarioOverride, type RunOverrides } from './scenario-overrides.js';
 import { createProgramPreparer } from './simulated-programs.js';
 
@@ -35,7 +36,7 @@ interface PlanOptions {
  */
 export function planRuns(
   scenarios: readonly Scenario[],
-  request: RunOverrides & HostFlags & Pick<RunRequest, 'out'>,
+  request: RunOverrides & HostFlags & Pick<RunRequest, 'out' | 'pcap'>,
   { env, onNotice }: Pick<AppContext, 'env' | 'onNotice'>,
   { onSkipped, mayWriteNothing = false }: PlanOptions = {},
 ): [PlannedRun, ...PlannedRun[]] {
@@ -49,6 +50,7 @@ export function planRuns(
     }
   });
   if (first === undefined) throw new UsageError('none of these scenarios can run on the requested host.');
+  ensurePcapPossible(request.pcap, [first, ...others]);
   ensureProgramsRunnable(
     [first, ...others].map(({ scenario }) => scenario),
     externalNodesOf(first.hostChoice),

@@ -61,9 +61,9 @@ export async function replayWithPrograms(
   context: AppContext,
 ): Promise<ProgramReplay> {
   const wasSimulated = recorded.history.header.host === 'sim';
-  const { out, nats, simulator, sim = wasSimulated && nats === undefined } = request;
+  const { out, pcap, nats, simulator, sim = wasSimulated && nats === undefined } = request;
   // The programs replace only the recorded ones, so the plan gets no overrides.
-  const [planned] = planRuns([withNamedPrograms(recorded, request)], { out, nats, sim, simulator }, context);
+  const [planned] = planRuns([withNamedPrograms(recorded, request)], { out, pcap, nats, sim, simulator }, context);
   const { hostChoice } = planned;
   const hostFlags = wasSimulated && hostChoice.kind === 'sim' ? [] : hostChoiceFlags(hostChoice);
   const again = [

@@ -78,6 +78,7 @@ export async function runAndReport(
         },
         signal,
         keepsTraffic: request.hasPage,
+        pcap: request.pcap,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
       let result = await runInSuitableSimulator(scenario, options, () => (recorded = hooks.recorded?.()), context);

@@ -5,6 +5,7 @@ import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.
 import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { formatOptions, type OptionFlags, parseRunRequest, requirementsOf } from '../../app/options/run-request.js';
 import { type InspectionFlags, inspectRun } from '../../app/run/inspect-run.js';
+import { noSocketsError } from '../../app/run/pcap-option.js';
 import {
   describeMissingPrograms,
   type RecordedRun,
@@ -54,6 +55,7 @@ export const addReplayCommand: AddCommand = (program, console, finish) => {
     declareOption('sim', 'rerun in the simulator (the default, except for a history from a broker)'),
     declareOption('nats', 'rerun on this broker: embedded, server or a URL'),
     declareOption('out', 'the directory in which the new run gets a subdirectory'),
+    'pcap',
     ...VERDICT_OPTIONS,
   ]);
   const others = addReportFlags(command).options.map((option) => option.attributeName());
@@ -135,6 +137,7 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
     reports.add(replay.report, replay.history, replay.code);
     return reports.finish();
   }
+  if (request.pcap !== undefined) throw noSocketsError(history.header.system);
   const result = withActivity('replaying', file, () => replayRecordedRun(history, bytes, file, system));
   printReplayResult(result, print);
   printSentences(missing === undefined ? [] : [missing]);

@@ -39,6 +39,7 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
     declareOption('jobs', 'run this many scenarios in parallel, each with its own broker').default('1'),
     ...PROGRAM_OPTIONS,
     'out',
+    'pcap',
     new Option(...HTML_OPTION),
     'system',
     new Option(
@@ -52,9 +53,13 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
   ]);
   addReportFlags(addRequirementFlags(command))
     .addHelpText('after', HELP)
-    .action(async (files: string[], options: ReportFlags & AssignmentFlags) => {
+    .action(async (files: string[], options: ReportFlags & AssignmentFlags & { pcap?: string }) => {
       if (wantsWholeProgram(options)) return finish(await runProgram(files, options, console));
       const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
+      if (isInput && options.pcap !== undefined)
+        throw new UsageError(
+          '--pcap cannot be combined with --input, except for a whole program. Run a scenario instead.',
+        );
       if (!isInput && options.config !== undefined)
         throw new UsageError('--config requires --system and --input. A scenario has its own "config".');
       if (!isInput && options.sets !== undefined)
@@ -71,6 +76,7 @@ Examples:
   touchstone run my-scenario.yaml --node ./my_node --black-box --min-ok 90%
   touchstone run shard-bank/reference-payments --client "python3 my_client.py"
   touchstone run my-scenario.yaml --sim --seed 42 --json
+  touchstone run failures/oversold.yaml --sim --pcap oversold.pcapng
   touchstone run tests shard-bank --nats server
   touchstone run my-scenario.yaml --external n2,n3 --listen 0.0.0.0
   touchstone run bank/reference-crashes --system ./my-bank.yaml

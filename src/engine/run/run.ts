@@ -10,7 +10,8 @@ import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-s
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
-import type { NetworkTap } from '../../runtime/network/streams/tap.js';
+import { openPcapFile } from '../../runtime/network/capture/pcap-file.js';
+import { joinTaps, type NetworkTap } from '../../runtime/network/streams/tap.js';
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { openRealProgram } from '../../runtime/program/real-program.js';
 import { withErrorPath } from '../../support/error-path.js';
@@ -46,6 +47,8 @@ export interface ScenarioRunOptions {
   recorded?: RecordedSimulation | undefined;
   /** Decodes and saves the traffic of a simulation even if it passes. */
   keepsTraffic?: boolean | undefined;
+  /** The file for the packets of a simulation. */
+  pcap?: string | undefined;
 }
 
 /** A finished simulation. */
@@ -273,14 +276,16 @@ async function runProcesses(
 async function runSimulated(
   scenario: Scenario,
   path: string,
-  { onProgress, signal, recorded }: ScenarioRunOptions,
+  { onProgress, signal, recorded, pcap }: ScenarioRunOptions,
   { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
-  tap: NetworkTap | undefined,
+  trafficTap: NetworkTap | undefined,
 ): Promise<SimulationOutcome> {
   if (recorded !== undefined) {
     withErrorPath(path, () => writeFileSync(path, recorded.history));
     return recorded.outcome;
   }
+  const pcapFile = pcap === undefined ? undefined : openPcapFile(pcap);
+  const tap = joinTaps(trafficTap, pcapFile?.tap);
   const sink = fileSink(path);
   try {
     const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver, {
@@ -302,6 +307,8 @@ async function runSimulated(
     // The history stays unsealed, so that it can never pass a later check.
     if (error instanceof NotSimulableError) sink.close();
     throw error;
+  } finally {
+    pcapFile?.close();
   }
 }
 

@@ -3,6 +3,7 @@ import { formatByteCount } from '../../../history/traffic/decoder.js';
 import type { CapturedTraffic, TrafficExchange } from '../../../history/traffic/exchange.js';
 import { createTextClipper } from '../../../history/traffic/masking.js';
 import type { NetworkTap, TappedPacket } from '../streams/tap.js';
+import { createPacketStore } from './packet-store.js';
 
 export interface TrafficCapture {
   tap: NetworkTap;
@@ -19,16 +20,12 @@ export interface CaptureLimits {
 }
 
 export const CAPTURE_LIMITS: CaptureLimits = { storedBytes: 64 * 2 ** 20, exchanges: 50_000, jsonBytes: 16 * 2 ** 20 };
-/** About what a stored packet takes besides its data. */
-const PACKET_OVERHEAD = 300;
 
 /** Collects the packets of a run, and decodes them only when it must. */
 export function createTrafficCapture(secrets: readonly string[], limits = CAPTURE_LIMITS): TrafficCapture {
-  let stored: TappedPacket[] = [];
-  let storedBytes = 0;
+  const store = createPacketStore();
   let exchanges: TrafficExchange[] = [];
   let omitted = 0;
-  const copies = new WeakMap<object, TappedPacket['content']>();
   const tracker = createConnectionTracker(secrets, (exchange) => {
     if (exchanges.push(exchange) >= 1.5 * limits.exchanges) keepLatest(limits.exchanges);
   });
@@ -40,25 +37,14 @@ export function createTrafficCapture(secrets: readonly string[], limits = CAPTUR
     omitted += excess;
   }
 
-  /** The bytes are a view that keeps a much larger buffer in memory. A datagram must remain one object. */
-  function copyOf(content: Extract<TappedPacket['content'], { bytes: unknown }>): TappedPacket['content'] {
-    const copy = copies.get(content) ?? { ...content, bytes: Buffer.from(content.bytes) };
-    if (content.kind === 'datagram') copies.set(content, copy);
-    return copy;
-  }
-
   function decodeStored(): void {
-    for (const packet of stored) tracker.add(packet);
-    [stored, storedBytes] = [[], 0];
+    for (const packet of store.takeAll()) tracker.add(packet);
   }
 
   return {
     tap(packet) {
-      const { content } = packet;
-      if (content.kind === 'credit') return;
-      stored.push('bytes' in content ? ({ ...packet, content: copyOf(content) } as TappedPacket) : packet);
-      storedBytes += PACKET_OVERHEAD + ('bytes' in content ? content.bytes.length : 0);
-      if (storedBytes > limits.storedBytes) decodeStored();
+      store.add(packet);
+      if (store.size() > limits.storedBytes) decodeStored();
     },
     decode() {
       decodeStored();
@@ -73,6 +59,9 @@ export function createTrafficCapture(secrets: readonly string[], limits = CAPTUR
     },
   };
 }
+
+/** A server whose reply was lost goes on for a moment after the reset, so its connection is kept for this many ns. */
+const RESET_LINGER = 100e6;
 
 interface TrackedConnection {
   conversation: Conversation;
@@ -93,6 +82,8 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
   const clip = createTextClipper(secrets);
   const connections = new Map<number, TrackedConnection>();
   const datagrams = new WeakMap<object, TrafficExchange>();
+  /** When each connection was reset. */
+  const resets = new Map<number, number>();
 
   function open({ from, to, time }: TappedPacket, connection: number, port: number): void {
     const createEnd = (): TrackedEnd => ({ hasClosed: false, hasFinArrived: false, lateArrivals: [] });
@@ -107,6 +98,7 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
   function close(connection: number): void {
     const { conversation, ends } = connections.get(connection)!;
     connections.delete(connection);
+    resets.delete(connection);
     for (const isClient of [true, false]) {
       conversation.end(isClient);
       for (const { size, time } of ends[Number(!isClient)]!.lateArrivals) conversation.arrive(isClient, size, time);
@@ -132,13 +124,17 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
       sender.lateArrivals = [];
       if (attempt && !isClient && !hasArrived) attempt.replied = time;
       if (attempt && !isClient && hasArrived) onExchange({ ...attempt, end: time, reply: 'refused' });
-      if (hasArrived) close(connection);
+      if (hasArrived && !resets.has(connection)) resets.set(connection, time);
     }
   }
 
   return {
     add(packet: TappedPacket): void {
       const { from, to, time, hasArrived } = packet;
+      for (const [connection, resetAt] of resets) {
+        if (time - resetAt < RESET_LINGER) break;
+        close(connection);
+      }
       if (packet.connection !== undefined) {
         const tracked = connections.get(packet.connection);
         if (tracked !== undefined) addSegment(packet, tracked);

@@ -18,3 +18,11 @@ export interface TappedEnd {
   connection: number;
   isClient: boolean;
 }
+
+export function joinTaps(first: NetworkTap | undefined, second: NetworkTap | undefined): NetworkTap | undefined {
+  if (first === undefined || second === undefined) return first ?? second;
+  return (packet) => {
+    first(packet);
+    second(packet);
+  };
+}

@@ -1,0 +1,31 @@
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { ensureFileWritable } from '../reports/output-paths.js';
+import { UsageError } from '../usage-error.js';
+import type { HostChoice } from './host-choice.js';
+
+/** Throws UsageError unless the runs are one simulation with sockets, and the file can be written. */
+export function ensurePcapPossible(
+  file: string | undefined,
+  runs: readonly { scenario: Scenario; hostChoice: HostChoice }[],
+): void {
+  if (file === undefined) return;
+  const { scenario, hostChoice } = runs[0]!;
+  if (runs.length > 1)
+    throw new UsageError(
+      (nameOf) => `${nameOf('--pcap')} writes the packets of one run, but there are ${runs.length}. Name one scenario.`,
+    );
+  if (hostChoice.kind !== 'sim')
+    throw new UsageError(
+      (nameOf) => `${nameOf('--pcap')} captures the simulator's network, so it requires ${nameOf('--sim')}.`,
+    );
+  if (scenario.program === undefined && !hasNativeNodes(scenario)) throw noSocketsError(scenario.system);
+  ensureFileWritable('--pcap', file);
+}
+
+export function noSocketsError(system: string): UsageError {
+  return new UsageError(
+    (nameOf) =>
+      `${nameOf('--pcap')} has nothing to capture, because the nodes of ${system} use no sockets in this run. The history has their messages. Only members and programs in the native simulator send packets.`,
+  );
+}

@@ -1,0 +1,48 @@
+import { closeSync, fchmodSync, fstatSync, openSync, writeFileSync } from 'node:fs';
+import { withErrorPath } from '../../../support/error-path.js';
+import type { NetworkTap } from '../streams/tap.js';
+import { createPacketCapture } from './packet-capture.js';
+
+export interface PcapFile {
+  tap: NetworkTap;
+  /** Throws the first error of a write, which must not disturb the run. */
+  close(): void;
+}
+
+const BUFFER_BYTES = 2 ** 20;
+/** Nothing in the file is masked. */
+const OWNER_ONLY = 0o600;
+
+export function openPcapFile(path: string): PcapFile {
+  const fd = openSync(path, 'w', OWNER_ONLY);
+  // A file that existed keeps its mode. A pipe or a device is not ours to change.
+  if (fstatSync(fd).isFile()) withErrorPath(path, () => fchmodSync(fd, OWNER_ONLY));
+  const blocks: Buffer[] = [];
+  let size = 0;
+  let failure: unknown;
+
+  function flush(): void {
+    const bytes = Buffer.concat(blocks.splice(0));
+    size = 0;
+    try {
+      if (failure === undefined) withErrorPath(path, () => writeFileSync(fd, bytes));
+    } catch (error) {
+      failure = error;
+    }
+  }
+
+  const capture = createPacketCapture((block) => {
+    blocks.push(block);
+    size += block.length;
+    if (size >= BUFFER_BYTES) flush();
+  });
+  return {
+    tap: capture.tap,
+    close() {
+      capture.finish();
+      flush();
+      closeSync(fd);
+      if (failure !== undefined) throw failure;
+    },
+  };
+}
