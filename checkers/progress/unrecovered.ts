@@ -35,7 +35,7 @@ function report({ history, violation }: FindingsBuilder, outage: LastingOutage):
   const isServed = ending.some((one, i) => one === ENDED_OK && args(i).do === name);
   const mayBeFollower = silentNode !== undefined && lastSuccess === undefined && isServed;
   const advice = mayBeFollower
-    ? 'It has never replied to one, but another node has. If followers may ignore requests, add "progress: {everyNode: false}" to the checks'
+    ? 'It has never replied to one, but another node has. If a node may ignore requests, add "progress: {everyNode: false}" to the checks'
     : 'If recovery may take longer, raise limits.patience';
   violation(
     'unrecovered',

@@ -296,6 +296,7 @@ const ROWS = {
     target: 'machine',
     hosts: { ...OUTSIDE, simulatedMembers: 'yes' },
     memberMiss: 'lost no reply, because its members answered no matching request in that time',
+    search: { hosts: ['simulatedMembers'], isDefault: ({ isOn }) => isOn('loss'), tolerates: 'loss' },
   },
   random: { label: 'random faults', target: 'generator', hosts: EVERYWHERE },
   nemesis: { label: 'nemesis faults', target: 'generator', hosts: EVERYWHERE },

@@ -119,7 +119,6 @@ function createLedger(): MemberBank {
   return {
     ...accounts,
     ...LEVELS,
-    isLeaderless: true,
     operations: { transfer: ownTransferOperation('transfer'), balance: OWN_BALANCE_OPERATION, read: read! },
     defaultMix: { transfer: 3, balance: 1 },
     finalRead: { ...accounts.finalRead, operations: ['read'] },
@@ -149,7 +148,6 @@ function createSnapshotBank(): MemberBank {
   const message = (type: string, body: object) => ({ says: type, from: 'node' as const, to: 'node' as const, body });
   return {
     ...ownAccounts(100, 'eventual'),
-    isLeaderless: true,
     operations: {
       send: ownTransferOperation('send'),
       balance: OWN_BALANCE_OPERATION,
@@ -194,7 +192,6 @@ function createBranchBank(nodes: string[]): MemberBank {
       withdraw: branchOperation('withdraw'),
     },
     finalRead: { operations: ['query'], isComplete: reflectsAllChanges },
-    isLeaderless: true,
     // A balance shows whose writes it reflects only if one client has made them all.
     searchSetups: [
       { ...setup, anyNode: true, clients: 1, weight: 2 },

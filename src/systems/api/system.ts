@@ -67,8 +67,6 @@ export interface System<Config = Record<string, unknown>> {
   defaultClients?: number | ((nodeCount: number) => number);
   /** What generated scenarios choose from. The default is three or five nodes, with the default configuration and mix. */
   searchSetups?: readonly SearchSetup[];
-  /** Whether the nodes elect no leader, so that a search need not point out that it saw none. */
-  isLeaderless?: boolean;
   /** The values from which each generated scenario draws one for a key of the configuration, unless its setup has that key. */
   searchSettings?: Readonly<Record<string, readonly unknown[]>>;
   /** Returns default options of checkers that depend on the configuration. They override `spec.checkOptions`. */

@@ -174,7 +174,7 @@ testNatively('the pilot notes that a search may test no failover', async () => {
     measureMemberProfile(pilot, assumeMemberProfile(false, ['partition'], true), (note) => notes.push(note));
     return notes;
   };
-  expect(notesAfter('true')).toEqual([expect.stringContaining('saw no leader')]);
+  expect(notesAfter('true')).toEqual([]);
   const lead = `test {name} = n0 && echo '{"kind":"lead"}' >> $TOUCHSTONE_EVENTS`;
   expect(notesAfter(lead)).toEqual([expect.stringContaining('no isolated leader was replaced')]);
 });

@@ -1,5 +1,5 @@
 import { toDuration } from './draws.js';
-import { clockStep, wholeStorm } from './fault-entries.js';
+import { clockStep, listBackendDependencies, wholeStorm } from './fault-entries.js';
 import {
   type FaultContext,
   type FaultEntry,
@@ -35,8 +35,11 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   {
     name: 'a slow link',
     applies: ({ nodes }) => nodes.length > 1,
-    create: throughout(({ draw, scale, nodes }) => {
-      const [from, to] = draw.sample(nodes, 2);
+    create: throughout((context) => {
+      const { draw, scale, nodes } = context;
+      // Most members of a service never talk to each other.
+      const used = listBackendDependencies(context);
+      const [from, to] = draw.sample(used.length > 0 ? draw.pick(used) : nodes, 2);
       return { delay: { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 2]))] }, only: { from, to } };
     }),
   },

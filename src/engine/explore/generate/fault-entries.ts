@@ -8,6 +8,20 @@ export function hasPeers({ nodes }: Pick<FaultContext, 'nodes'>): boolean {
   return nodes.length > 1;
 }
 
+/** Returns the pairs of members of which the first has connected to the second. */
+export function listDependencies({ profile: { connections = [] }, nodes }: FaultContext): [string, string][] {
+  return connections.filter((pair) => pair.every((machine) => nodes.includes(machine)));
+}
+
+export function listCallers(context: FaultContext, server: string): string[] {
+  return listDependencies(context).flatMap(([from, to]) => (to === server ? from : []));
+}
+
+/** Returns the dependencies of a service without a leader on the members of its groups, such as a database. */
+export function listBackendDependencies(context: FaultContext): [string, string][] {
+  return context.hasLeader ? [] : listDependencies(context).filter(([, to]) => context.backends.includes(to));
+}
+
 /** Returns the times at which an ingredient acts. `spacing` stretches the gaps between them. */
 export function drawTimes({ draw, scale, start, end, sparseness }: FaultContext, spacing: number): number[] {
   const gap = scale * spacing * draw.between(2, 3.5) * sparseness;

@@ -60,6 +60,7 @@ export function permissionsOf(system: System, setup: SearchSetup, inputs: ModelI
   const { crashKeepsWrites, noticesClientCrashes } = traitsOf(system.spec);
   return {
     allows: selectFaultKinds(system, setup, inputs),
+    isRequested: (kind) => inputs.faults?.[kind] === true,
     crashKeepsWrites,
     canCrashClients:
       noticesClientCrashes && Object.values(system.operations).some((operation) => 'program' in operation),

@@ -19,6 +19,7 @@ import {
   restrictSerialOperations,
   thinkTimeFor,
 } from './load.js';
+import { LOST_REPLIES, shareOfLostReplies } from './lost-replies.js';
 import { OUTAGES } from './outages.js';
 import { drawPrelude } from './preludes.js';
 import { isFragile, type SystemProfile } from './profile.js';
@@ -162,7 +163,10 @@ function drawStorm(context: FaultContext, drawsFor: (purpose: string) => Draws):
   const chosen = [...choose(BACKGROUNDS, outages.length > 0 ? BACKGROUND_COUNTS : [1, 2]), ...outages];
   const sparseness =
     Math.sqrt(outages.length) * (isFragile(profile) ? FRAGILE_SPARSENESS : (profile.shape.faultGap ?? 1));
-  const parts = chosen.map((ingredient) => prepare(ingredient, sparseness));
+  const lostReplies = LOST_REPLIES.filter(
+    (ingredient) => isUsable(ingredient) && drawsFor(`share of ${ingredient.name}`).chance(shareOfLostReplies(context)),
+  );
+  const parts = [...chosen, ...lostReplies].map((ingredient) => prepare(ingredient, sparseness));
   const faults = parts.flatMap((part) => part.faults);
   const periods = drawBursts({ ...context, draw: drawsFor('bursts') }, faults);
   const names = [...parts.flatMap((part) => part.names), ...(periods.length > 0 ? ['bursts'] : [])];
@@ -235,8 +239,10 @@ function describeParticipants(
   clients: number,
 ) {
   const { nodes, config } = configureSetup(definition, setup);
+  const backends = definition.spec.members?.others ?? [];
   return {
-    nodes: [...nodes, ...(definition.spec.members?.others ?? [])],
+    nodes: [...nodes, ...backends],
+    backends,
     clients: Array.from({ length: clients }, (_, i) => `c${i + 1}`),
     ...findLeadership({ definition, config, nodes: nodes.map((id) => ({ id })) }, profile),
     ...permissionsOf(definition, setup, { profile, faults }),
@@ -287,7 +293,11 @@ export function findLeadership(
   const reported = roles.filter(([, { gained }]) => Object.hasOwn(events, gained));
   // Nodes that send each other nothing have no busiest one.
   if (reported.length === 0 && !isNonEmpty(messages))
-    return { hasLeader: false, leaders: nodes.map(({ id }) => id), elections: [] };
+    return {
+      hasLeader: false,
+      leaders: [...nodes.map(({ id }) => id), ...(definition.spec.members?.others ?? [])],
+      elections: [],
+    };
   if (reported.length === 0)
     return {
       hasLeader: true,

@@ -9,6 +9,8 @@ export type FaultEntry = Readonly<Record<string, unknown>>;
 export interface FaultPermissions {
   /** Returns whether a correct system must keep all its guarantees under this kind of fault. */
   allows(kind: FaultKind): boolean;
+  /** Returns whether `--with-faults` names this kind. */
+  isRequested(kind: FaultKind): boolean;
   /** Whether it takes `power-loss` to lose unsynced writes. For simulated nodes, that is a part of `crash`. */
   crashKeepsWrites: boolean;
   /** Whether a client's crash would interrupt an operation of several requests. */
@@ -33,6 +35,8 @@ export interface FaultContext extends FaultPermissions {
   /** How much rarer than usual each outage must be, for the nodes to get something done. */
   sparseness: number;
   nodes: readonly string[];
+  /** Those of `nodes` that serve no clients. */
+  backends: readonly string[];
   clients: readonly string[];
   /** If false, `leaders` has all nodes. */
   hasLeader: boolean;

@@ -1,5 +1,7 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import type { History } from '../../../history/history.js';
+import { readTrafficRoutes } from '../../../history/traffic-events.js';
 import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { createPilotRuns, type PilotObservation, type PilotRuns } from '../pilot-runs.js';
@@ -16,8 +18,6 @@ const SCALES_MS = [250, 500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000];
 const MAX_STEPS = 40_000;
 
 const MANY_MEMBERS = 15;
-const NO_LEADER =
-  'Note: the pilot run saw no leader, so faults last only seconds and none targets a leader. If the members elect one, they must do so within seconds, and a "lead" event or the adapter must name it.';
 const NO_FAILOVER = `Note: no isolated leader was replaced in the pilot run, so the search may test no failover. If the members should fail over, they must do so within ${LONGEST_FAILOVER_SECONDS} s.`;
 const CUT_FAILOVER =
   'Note: the members are so busy that the pilot run was cut before an isolated leader was replaced, so the search may test no failover. Shorten their election timeout, or use fewer members.';
@@ -42,16 +42,22 @@ export function measureMemberProfile(
   const isolation =
     hasLeader && canFailOver ? observeMembers(createFailoverScenario(pilot, shard, members.length), runs) : undefined;
   const failoverMs = isolation && measureFailover(isolation);
-  const mayHaveLeader = hasLeader || pilot.definition.isLeaderless !== true;
-  if (mayHaveLeader && canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
-    onNotice(!hasLeader ? NO_LEADER : isolation?.isCut ? CUT_FAILOVER : NO_FAILOVER);
+  if (hasLeader && canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
+    onNotice(isolation?.isCut ? CUT_FAILOVER : NO_FAILOVER);
   const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.25 * ms >= failoverMs) ?? SCALES_MS.at(-1));
   return {
     ...assumed,
     events: hasLeader ? { lead: 1 } : {},
+    connections: listConnections(calm),
     answeredShare: 1 / Math.round(1 / measureOperations(calm).answeredShare),
     ...(scaleMs && { scaleMs }),
   };
+}
+
+function listConnections(history: History): [string, string][] {
+  const routes = [...rowsOfKind(history, 'run', 'traffic')].flatMap((row) => readTrafficRoutes(history, row));
+  const pairs = routes.flatMap(({ from, to, connects }) => (connects && from !== to ? `${from} ${to}` : []));
+  return [...new Set(pairs)].sort().map((pair) => pair.split(' ') as [string, string]);
 }
 
 function createFailoverScenario(pilot: Scenario, shard: string | undefined, size: number): Scenario {

@@ -7,6 +7,8 @@ import {
   drawShape,
   drawTimes,
   hasPeers,
+  listBackendDependencies,
+  listCallers,
   resetConnectionsOf,
   restart,
   wholeStorm,
@@ -19,6 +21,19 @@ export const OUTAGES: readonly Ingredient[] = [
     name: 'partitions',
     applies: hasPeers,
     create: repeat((context) => [cut(context, drawShape(context))]),
+  },
+  {
+    // The callers still serve clients, and can reach their other backends.
+    name: 'unreachable backends',
+    weight: 4,
+    applies: (context) => listBackendDependencies(context).length > 0,
+    create: repeat((context) => {
+      const { draw } = context;
+      const [caller, backend] = draw.pick(listBackendDependencies(context));
+      const callers = draw.pick([[caller], listCallers(context, backend)]);
+      // With a cut in one direction, the backend acts on requests that seem to time out.
+      return [cut(context, draw.pick([[callers, [backend]], { oneWay: [[backend], callers] }]))];
+    }),
   },
   {
     name: 'a lagging node',

@@ -42,6 +42,8 @@ export interface SystemProfile {
   serviceRequests: Record<string, number>;
   events: Record<string, number>;
   diskCalls: Partial<Record<DiskCall, number>>;
+  /** Which simulated machine has connected to which other one. */
+  connections?: [from: string, to: string][];
   shape: RunShape;
   /** The only kinds of fault that the host can inject. The default is those of simulated nodes. */
   faultKinds?: string[];

@@ -15,6 +15,7 @@ import type { PlannedOperation, ScenarioFields, ShrinkCandidate } from './candid
 import type { FailingRun } from './candidate-tester.js';
 import { readEpisodes } from './episodes.js';
 import { freezeBegunFaults } from './freeze.js';
+import { guessSingleLosses, type SingleLoss } from './lost-replies.js';
 import { pinFaults, timeFault } from './pinned-faults.js';
 import { guessRaces } from './races.js';
 import { renumberClients } from './simplify.js';
@@ -40,6 +41,8 @@ export interface FailureEvidence {
   /** The result of `cutAfterEvidence`. */
   prefix: ShrinkCandidate;
   leaders: readonly { node: string; since: number }[];
+  /** The lost replies that may each have been enough. */
+  losses: readonly SingleLoss[];
   /** When each episode up to the violation began. Only the original run has episodes. */
   episodeStarts: readonly number[];
 }
@@ -68,6 +71,7 @@ export function readFailureEvidence(candidate: ShrinkCandidate, run: FailingRun)
     endedBy,
     prefix: cutAfterEvidence(candidate, run),
     leaders: readLeaders(run.log),
+    losses: guessSingleLosses({ operations, end }, run.log),
     episodeStarts: readEpisodes(run.log).flatMap(({ start }) => (start <= end ? start : [])),
   };
 }
@@ -117,6 +121,7 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
   const nearest = rankFaults(faults, moments);
 
   for (const count of [0, 1]) yield cutRun(evidence, cited.length > 0 ? cited : nearby, nearest.slice(0, count));
+  yield* listLossCuts(evidence);
   yield cutRun(evidence, nearby, []);
   const updates = earlier
     .filter(({ operation }) => isUpdateIn(evidence.spec, { do: operation }))
@@ -146,6 +151,11 @@ function* listEpisodeCuts(evidence: FailureEvidence): Generator<ShrinkCandidate>
     const beginsEarlier = ({ at, when }: ScenarioFields) => (parseDuration(at ?? Object(when).since) ?? 0) < end;
     yield { ...prefix, operations: earlier, faults: prefix.faults.filter(beginsEarlier), tailNs: 0 };
   }
+}
+
+/** Keeps one lost reply, and the operations around it. */
+export function listLossCuts(evidence: FailureEvidence): ShrinkCandidate[] {
+  return evidence.losses.map(({ operations, faults }) => cutRun(evidence, operations, faults.slice(0, 1)));
 }
 
 /** Returns the guesses of races.ts as candidates without faults, the likeliest first. */

@@ -10,6 +10,7 @@ import {
   cutAfterEvidence,
   cutRun,
   listEvidenceCuts,
+  listLossCuts,
   listRaceCuts,
   readFailureEvidence,
   tailUntil,
@@ -28,7 +29,9 @@ const ROUND: readonly ShrinkPass[] = [
   (candidate, tester) => reduceStalls(candidate, tester, 0),
   minimizeFaults,
   splitAlways,
+  loseOneReply,
   (candidate, tester) => minimizeOperations(candidate, tester, withOperations),
+  loseOneReply,
   simplifyTimes,
 ];
 
@@ -53,7 +56,9 @@ async function cutToEvidence(
   if (candidate.operations.length === 0) return undefined;
   const evidence = readFailureEvidence(candidate, run);
   // Without a cited moment, the end of the run is no likelier to matter than any other part.
-  const blindCuts = citesOnlyFinalState(run) ? [...listRaceCuts(evidence).likely, ...cutInHalves(evidence, run)] : [];
+  const blindCuts = citesOnlyFinalState(run)
+    ? [...listRaceCuts(evidence).likely, ...listLossCuts(evidence), ...cutInHalves(evidence, run)]
+    : [];
   return findSmaller(candidate, [...blindCuts, ...listEvidenceCuts(evidence)], tester);
 }
 
@@ -77,6 +82,19 @@ function splitAlways(candidate: ShrinkCandidate, tester: CandidateTester): Promi
   const withoutChance = ({ probability: _, ...fault }: ScenarioFields) => fault;
   const faults = candidate.faults.map((fault) => (isChance(fault) ? withoutChance(fault) : fault));
   return findFailing(candidate.faults.some(isChance) ? [{ ...candidate, faults }] : [], tester);
+}
+
+/** With `every`, a failure needs all the requests that precede the one whose reply matters. */
+async function loseOneReply(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate | undefined> {
+  const losesMany = (fault: ScenarioFields) => 'lose-reply' in fault && (!('nth' in fault) || 'every' in fault);
+  const run = candidate.faults.some(losesMany) ? await tester.fails(candidate) : undefined;
+  if (run === undefined) return undefined;
+  const others = candidate.faults.filter((fault) => !losesMany(fault));
+  const singles = readFailureEvidence(candidate, run).losses.flatMap(({ faults }) => faults);
+  return findFailing(
+    singles.map(({ entry }) => ({ ...candidate, faults: [...others, entry] })),
+    tester,
+  );
 }
 
 async function simplifyTimes(

@@ -3,7 +3,7 @@ import { isUpdate } from '../../../history/updates.js';
 import { startCoroutine } from '../../../runtime/clients/session.js';
 import { FOLLOWER, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
 import type { MembersPlan } from '../../../runtime/members/api/members.js';
-import { nameGroupMembers } from '../../../runtime/members/api/members.js';
+import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { planMembers } from '../../../runtime/members/cluster-layout.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -11,11 +11,11 @@ import type { RunContext } from '../runner/run-context.js';
 /** What a scenario needs from the startup of its members. */
 
 /** Returns the members by the entries of `startOrder`. Those that it omits come last. */
-export function listStartStages({ members: { groups = {}, startOrder = [] }, nodes }: MembersPlan): string[][] {
-  const byGroup = new Map(Object.entries(groups).map(([name, group]) => [name, nameGroupMembers(name, group)]));
+export function listStartStages({ members, nodes }: MembersPlan): string[][] {
+  const byGroup = new Map(Object.entries(nameMembersByGroup(members)));
   const remaining = new Set([...nodes, ...[...byGroup.values()].flat()]);
   const membersOf = (name: string) => byGroup.get(name) ?? (name === 'members' ? nodes : [name]);
-  const stages = startOrder.map((name) => membersOf(name).filter((member) => remaining.delete(member)));
+  const stages = (members.startOrder ?? []).map((name) => membersOf(name).filter((member) => remaining.delete(member)));
   return [...stages, [...remaining]];
 }
 
