@@ -19,6 +19,7 @@ const evidence: FailureEvidence = {
   endedBy: 'settling',
   prefix: { seed: 7 } as ShrinkCandidate,
   episodeStarts: [],
+  losses: [],
   leaders: [
     { node: 'n0', since: 0 },
     { node: 'n2', since: 4e9 },

@@ -1,9 +1,12 @@
 import fc from 'fast-check';
+import type { LostReply } from '../../../history/lost-replies.js';
 import type { RouteTraffic } from '../../../history/traffic-events.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
 import { combineDecisions } from '../message-outcome.js';
 import type { SocketInput, TcpTimeouts } from './packets.js';
+import type { ReplyRule } from './reply-loss.js';
 import { createStreamNetwork, type StreamNetworkOptions } from './stream-network.js';
+import type { NetworkTap } from './tap.js';
 
 const addresses = { a: '10.0.0.1', b: '10.0.0.2' };
 const from = { host: addresses.a, port: 40000 };
@@ -281,4 +284,72 @@ test('reports how much data a partition has held, and for how long', () => {
     { bytes: 4, since: expect.closeTo(1e9, -7), until: expect.closeTo(3.2e9, -7) },
   ]);
   expect(network.listPeers('a')).toEqual(['b']);
+});
+
+describe('lost replies', () => {
+  /** Plays lines such as `a:request` and `b:reply`, and returns what the other machine has received from `member`. */
+  function converse(lines: string[], rule: Partial<ReplyRule> = {}, member: 'a' | 'b' = 'b', tap?: NetworkTap) {
+    const { network, wait, take } = setUpConnected({ tap });
+    const losses: LostReply[] = [];
+    network.loseReplies(member, { spares: () => false, onLoss: (loss) => losses.push(loss), matches: 0, ...rule });
+    for (const line of lines) {
+      const [machine, id] = line[0] === 'a' ? ['a', 2] : ['b', 1];
+      if (line.length === 1) network.send(machine, { kind: 'fin', id });
+      else network.send(machine, { kind: 'data', id, bytes: Buffer.from(line.slice(2), 'latin1') });
+      wait(0.002);
+    }
+    return { losses, received: take(member === 'a' ? 'b' : 'a'), own: take(member, 0) };
+  }
+  const THREE = ['a:1', 'b:one', 'a:2', 'b:two', 'a:3', 'b:three'];
+
+  test.each<[string, string[], Partial<ReplyRule>, string[]]>([
+    ['the rest of a reply and its fin are lost too', ['a:1', 'b:head', 'b:body', 'b'], {}, ['reset']],
+    ['a greeting is no reply', ['b:hello', 'b:again'], {}, ['hello', 'again']],
+    ['a reply in parts counts once', ['a:1', 'b:o', 'b:ne', 'a:2', 'b:two'], { nth: 2 }, ['o', 'ne', 'reset']],
+    ['nth chooses one', THREE, { nth: 3 }, ['one', 'two', 'reset']],
+    ['a text may span arrivals', ['a:x', 'b:one', 'a:COM', 'a:MIT', 'b:two'], { after: 'COMMIT' }, ['one', 'reset']],
+    ['other requesters are left alone', THREE, { peers: ['c'] }, ['one', 'two', 'three']],
+    ['a probe is spared', THREE, { spares: () => true }, ['one', 'two', 'three']],
+    [
+      '100 Continue is not the reply',
+      ['a:POST', 'b:HTTP/1.1 100 Continue', 'a:body', 'b:200'],
+      { after: 'POST' },
+      ['HTTP/1.1 100 Continue', 'reset'],
+    ],
+    [
+      'a PostgreSQL login completes',
+      ['a:\0\0\0\x08\x04\xd2\x16\x2f', 'b:N', 'a:p', 'b:R\0\0\0\x08\0\0\0\0', 'a:Q', 'b:C'],
+      {},
+      ['N', 'R\0\0\0\x08\0\0\0\0', 'reset'],
+    ],
+    [
+      'a TLS handshake completes',
+      ['a:\x16\x03\x01', 'b:hello', 'a:\x14\x03\x03 request', 'b:ticket', 'b:reply'],
+      {},
+      ['hello', 'ticket', 'reset'],
+    ],
+    [
+      'a NATS login completes',
+      ['b:INFO {}', 'a:CONNECT {}', 'b:PONG', 'a:PUB', 'b:MSG'],
+      {},
+      ['INFO {}', 'PONG', 'reset'],
+    ],
+  ])('%s', (_, lines, rule, expected) => {
+    expect(converse(lines, rule).received).toEqual(expected);
+  });
+
+  test('the member gets pipelined requests before its reset, and the tap sees the reply leave but not arrive', () => {
+    const seen: string[] = [];
+    const tap: NetworkTap = ({ from, content, hasArrived }) =>
+      void (from === 'b' && seen.push(`${content.kind} ${hasArrived ? 'arrives' : 'leaves'}`));
+    const { own, losses } = converse(['a:POST 1', 'a:POST 2', 'b:one', 'b:two'], {}, 'b', tap);
+    expect(own).toEqual(['POST 1', 'POST 2', 'reset']);
+    expect(losses).toEqual([{ member: 'b', to: 'a', since: expect.any(Number), verb: 'POST' }]);
+    expect(seen.slice(2)).toEqual(['data leaves', 'reset leaves', 'reset arrives', 'data leaves']);
+  });
+
+  test('a worker loses its acknowledgement on the connection that it has opened', () => {
+    const { received, losses } = converse(['a:SUB', 'b:MSG', 'a:ack'], {}, 'a');
+    expect([received, losses[0]?.isOutgoing]).toEqual([['SUB', 'reset'], true]);
+  });
 });
