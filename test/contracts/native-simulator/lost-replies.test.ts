@@ -63,7 +63,7 @@ test.each([
   expect(await touchstone(['run', ...flags], 'none', fault)).toMatch(expected);
 });
 
-testNatively('the search of a service aims at its database, and never mentions a leader', () => {
+testNatively('the search of a service aims at its database, and never mentions a leader', async () => {
   const definition = openSystemFile(system);
   const setups = searchSetupsOf(definition);
   const pilot = createPilotScenario(definition, setups[0]!, {}, true);
