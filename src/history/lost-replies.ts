@@ -28,6 +28,6 @@ export function readLostReply(history: Pick<History, 'body'>, row: number): Lost
 
 export function describeLostReply({ member, to, verb, isOutgoing }: LostReply): string {
   const requester = to === ADAPTER_NAME ? 'a client' : to;
-  const lost = isOutgoing ? `next message to ${requester}` : `reply to ${requester}${verb ? ` (for its ${verb})` : ''}`;
-  return `${member}'s ${lost} is lost, and the connection is reset`;
+  const text = `${member}'s ${isOutgoing ? 'next message' : 'reply'} to ${requester} is lost, and the connection is reset`;
+  return verb === undefined ? text : `${text} (after ${verb})`;
 }

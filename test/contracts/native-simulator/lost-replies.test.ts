@@ -53,7 +53,7 @@ for (const [bug, member, to, requester] of sample(
     const output = await touchstone(search, bug!, { 'lose-reply': member, nth: 4, every: 3 });
     expect(output).toMatch(/^FAIL set\/duplicate.* to 1 operation and 1 fault/);
     expect(output).toMatch(new RegExp(`lose-reply: \\[?${member}]?, to: ${to}, after: POST, nth: 1}`));
-    expect(output).toContain(`${member}'s reply to ${requester} (for its POST) is lost, and the connection is reset`);
+    expect(output).toContain(`${member}'s reply to ${requester} is lost, and the connection is reset (after POST)`);
   });
 
 test.each([

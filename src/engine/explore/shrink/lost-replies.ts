@@ -17,7 +17,7 @@ export interface SingleLoss {
 
 /** Each guess costs a run. */
 const MAX_GUESSES = 4;
-/** A background job may make its request this many ns later in another run. */
+/** In another run, a background job may make its request later. */
 const SLACK = 1e9;
 const RECENT_OPERATIONS = 3;
 /** A request with one of these words has no lasting effect yet, so it is harmless to repeat. */
@@ -50,7 +50,7 @@ export function guessSingleLosses(
       const nearby = open.length > 0 ? open : recent;
       const from = Math.min(since, nearby.at(-1)!.planned.after);
       return {
-        faults: [from, since].map((begin) => timeFault(formatSingleLoss(reply), begin, begin + roundUp(time - begin))),
+        faults: [from, since].map((begin) => coverRequest(formatSingleLoss(reply), begin, time)),
         operations: operations.flatMap((one) => (one.isWitness || nearby.includes(one) ? one.planned : [])),
       };
     });
@@ -60,6 +60,8 @@ function formatSingleLoss({ member, to, verb }: LostReply): ScenarioFields {
   return { 'lose-reply': member, to: to === ADAPTER_NAME ? ALL_CLIENTS : to, ...(verb && { after: verb }), nth: 1 };
 }
 
-function roundUp(length: number): number {
-  return Math.ceil(length / SLACK + 0.5) * SLACK;
+/** The fault lasts whole seconds, and at least half a second beyond `end`. */
+function coverRequest(entry: ScenarioFields, begin: number, end: number): TimedFault {
+  const from = Math.floor(begin / 1e6) * 1e6;
+  return timeFault(entry, from, from + Math.ceil((end - from) / SLACK + 0.5) * SLACK);
 }

@@ -44,7 +44,7 @@ const HANDSHAKES = [
   '\\0\\0..(\\0\\x03\\0[\\0-\\x02]|\\x04\\xd2\\x16)|R\\0\\0..\\0\\0\\0', // PostgreSQL
   '.\\0\\0\\0\\x0a\\d|..\\0\\x01.{9}\\0{19}', // MySQL
   '\\*\\d+\\r\\n\\$\\d+\\r\\n(hello|auth|client|select|info|HELLO|AUTH|CLIENT|SELECT|INFO)\\r\\n', // Redis
-  '(INFO|CONNECT) \\{|PING\\r\\n$', // NATS
+  '(INFO|CONNECT) \\{|PING\\r\\n$|PONG\\r\\nINFO', // NATS
   'AMQP\\0|\\x01.{6}\\0[\\x0a\\x14]\\0', // AMQP
   'HTTP/1\\.1 101', // WebSocket
 ];
