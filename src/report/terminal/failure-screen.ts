@@ -41,7 +41,7 @@ export function formatStateCommand(
   replayArguments: readonly string[] | undefined,
   steps: readonly ExplanationStep[],
 ): string[] {
-  const event = steps.findLast(({ proves, events }) => proves.length > 0 && events.length > 0)?.events.at(-1);
+  const event = steps.findLast(({ proves, events }) => proves.length > 0 && events.length > 0)?.events[0];
   if (replayArguments === undefined || event === undefined) return [];
   const command = [
     ...program,
