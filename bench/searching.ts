@@ -12,7 +12,7 @@ const PROGRAMS: Record<string, ProgramChoice> = {
     system: 'examples/libraries/pysyncobj/system.yaml',
     release: { registry: 'pypi', name: 'pysyncobj', version: '0.3.17' },
   },
-  shop: { system: 'examples/shop/system.yaml' },
+  shop: { system: 'bench/searching/shop.yaml' },
   h2: {
     system: 'bench/searching/h2.yaml',
     release: { registry: 'maven', group: 'com.h2database', name: 'h2', version: '2.3.232' },

@@ -1,4 +1,4 @@
-# Builds the service, runs its test, and searches for failures.
+# Runs the kept failures, and searches for new ones. Commit those that it uploads.
 name: touchstone
 on: [push, pull_request]
 jobs:
@@ -9,12 +9,12 @@ jobs:
       - uses: actions/setup-node@v7
         with: {node-version: 24}
       - run: sudo apt-get update && sudo apt-get install -y nats-server
-      # Partitions need user namespaces.
+      # The simulator needs user namespaces.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci
       - run: npx tsc --noEmit
-      - run: npm test
-      - run: npx touchstone explore system.yaml --for 2m --junit reports/search.xml
+      - run: npx touchstone run failures --sim --junit reports/failures.xml
+      - run: npx touchstone explore system.yaml --sim --for 5m --save-failures failures --junit reports/search.xml
       - uses: actions/upload-artifact@v7
         if: always()
-        with: {name: touchstone, path: "reports\nruns"}
+        with: {name: touchstone, path: "reports\nfailures\nruns"}

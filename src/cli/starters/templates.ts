@@ -13,9 +13,15 @@ interface Template {
   guide: string;
 }
 
+const SERVICE: Template = {
+  steps: ['npx touchstone explore system.yaml --sim --save-failures failures'],
+  guide: 'docs/services.md',
+};
+
 export const TEMPLATES: Readonly<Record<string, Template>> = {
   'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/tutorial.md' },
-  'nats-service': { steps: ['npx touchstone explore system.yaml --for 2m'], guide: 'docs/clusters.md' },
+  'http-service': SERVICE,
+  'nats-service': SERVICE,
 };
 
 /** The package has no hidden files, so a template keeps them under other names. */

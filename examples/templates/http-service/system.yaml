@@ -1,33 +1,37 @@
+# yaml-language-server: $schema=node_modules/touchstone/specs/system.schema.json
 name: shop
 description: two instances of an HTTP API on PostgreSQL, with an outbox and a worker on NATS
-adapter: ./adapter.mjs
-config: {bug: none} # or race, no-idempotency, lost-event
+adapter: ./test/adapter.ts
 operations:
-  add: {description: place an order, args: {element: unique, item: {int: [1, 3]}}, weight: 4}
-  read: {description: list the orders that were shipped}
-  audit: {description: list the sales and the orders of each item, weight: 0}
-finalRead: [read, audit]
-checks:
-  - set # Every accepted order is shipped exactly once.
-  - ./sales.cjs
+  order: {args: {reference: unique, item: {oneOf: [hat, mug, pen]}}}
+  audit: {readOnly: true, weight: 0}
+finalRead: audit
+checks: [./test/rules.ts]
 limits: {patience: 10s} # how long shipping may lag
 tolerates: {crashes: true, loss: true}
 members:
   count: 2
   ports: [http]
-  command: >
-    DATABASE_URL=postgres://shop:{password}@{first db:{address.sql}}/postgres NATS_URL={first broker:{address.client}}
-    BUG={config.bug} HOST={host} PORT={port.http} exec node {folder}/src/api.mjs
+  env:
+    DATABASE_URL: &database "postgres://shop:{password}@{first db:{address.sql}}/postgres"
+    NATS_URL: &broker "{first broker:{address.client}}"
+    HOST: "{host}"
+    PORT: "{port.http}"
+  # Each search then tests the current sources, and a bundle starts fastest.
+  install: esbuild {folder}/src/api.ts --bundle --platform=node --outfile=main.cjs
+  command: node main.cjs
   groups:
     worker:
-      command: >
-        DATABASE_URL=postgres://shop:{password}@{first db:{address.sql}}/postgres NATS_URL={first broker:{address.client}}
-        BUG={config.bug} exec node {folder}/src/worker.mjs
+      env: {DATABASE_URL: *database, NATS_URL: *broker}
+      install: esbuild {folder}/src/worker.ts --bundle --platform=node --outfile=main.cjs
+      command: node main.cjs
     broker:
       ports: [client]
       command: nats-server --addr {host} --port {port.client}
     db:
       ports: [sql]
+      # These are for psql, under "replay --on db1 --exec".
+      env: {PGHOST: "{host}", PGPORT: "{port.sql}", PGUSER: shop, PGPASSWORD: "{password}", PGDATABASE: postgres}
       files:
         password: "{password}"
         hba.conf: host all all all scram-sha-256
@@ -40,8 +44,9 @@ members:
         exec postgres -D data -h {host} -p {port.sql} -k '' -c hba_file=hba.conf -c shared_buffers=16MB
       stopSignal: SIGQUIT # lets the server remove its shared memory
   requires:
-    nats-server: apt-get install nats-server, or brew install nats-server
+    esbuild: npm install
+    nats-server: apt-get install nats-server, or conda install -c conda-forge nats-server
     initdb: &postgresql apt-get install postgresql, or conda install -c conda-forge postgresql
     postgres: *postgresql
-  path: [/usr/lib/postgresql/*/bin]
+  path: [node_modules/.bin, /usr/lib/postgresql/*/bin]
   nonRoot: true

@@ -1,7 +1,7 @@
-import { connect } from 'nats';
-import pg from 'pg';
+import { connect, type NatsConnection } from 'nats';
+import { Pool, type PoolClient } from 'pg';
 
-export const pool = new pg.Pool({
+export const pool = new Pool({
   connectionString: process.env.DATABASE_URL,
   connectionTimeoutMillis: 1000,
   query_timeout: 1000,
@@ -11,20 +11,21 @@ export const pool = new pg.Pool({
 // A broken connection also fails its query, and the pool replaces it.
 pool.on('error', () => {}).on('connect', (db) => db.on('error', () => {}));
 
-export async function inTransaction(work) {
+export async function inTransaction<Result>(work: (db: PoolClient) => Promise<Result>): Promise<Result> {
   const db = await pool.connect();
   try {
     await db.query('BEGIN');
-    await work(db);
+    const result = await work(db);
     await db.query('COMMIT');
     db.release();
+    return result;
   } catch (error) {
-    db.release(error); // Closing the connection rolls back.
+    db.release(true); // Closing the connection rolls back.
     throw error;
   }
 }
 
-export function connectToBroker() {
+export function connectToBroker(): Promise<NatsConnection> {
   return connect({
     servers: process.env.NATS_URL,
     waitOnFirstConnect: true,
