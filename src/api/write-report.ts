@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import { makeDirectories } from '../app/reports/make-directories.js';
 import { readNodeLogs } from '../app/reports/node-logs.js';
+import { readTraffic } from '../app/reports/run-traffic.js';
 import { UsageError } from '../app/usage-error.js';
 import { describeWriteFailure } from '../app/write-errors.js';
 import { renderJunit } from '../report/ci/junit.js';
@@ -22,6 +23,8 @@ const RENDERERS: Readonly<Record<string, (report: Report, result: Result) => str
       readFileSync(compiledEntry('timeline.ts'), 'utf8'),
       undefined,
       readNodeLogs(report.history, history),
+      '',
+      readTraffic(report.history, history),
     ),
   '.json': (report) => renderJsonReport(VERSION, [report]),
   '.xml': (report, result) => renderJunit([report], [], () => result.explain()),

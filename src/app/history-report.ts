@@ -18,6 +18,7 @@ import { pluralize } from '../support/pluralize.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
 import { recoverScenario } from './recorded-scenario.js';
 import { readNodeLogs } from './reports/node-logs.js';
+import { readTraffic } from './reports/run-traffic.js';
 
 /** Runs the selected checks on a history, or by default the checks that its header lists. */
 export function runSelectedChecks(
@@ -89,7 +90,9 @@ export function buildHistoryReport(
     verdict,
     because: ruledOut.length === 0 ? because : [endSentence(because), ...ruledOut].join(' '),
     checks,
-    ...(verdict === 'fail' && { explanations: explainChecks(history, checks, readNodeLogs(file, history)) }),
+    ...(verdict === 'fail' && {
+      explanations: explainChecks(history, checks, readNodeLogs(file, history), readTraffic(file, history)),
+    }),
     notExercised,
     remarks: [...remarks, ...(warning === undefined ? [] : [warning]), ...advice],
     onTrust,

@@ -23,6 +23,11 @@ export function formatTimestamp(ns: number): string {
   return `${(ns / 1e6).toFixed(3)} ms`;
 }
 
+/** Formats nanoseconds as whole milliseconds, the unit in which simulated packets travel. */
+export function formatMilliseconds(ns: number): string {
+  return `${Math.floor(ns / 1e6)} ms`;
+}
+
 /** Turns `criticalSections` or `critical-sections` into `critical sections`. */
 export function splitIdentifier(name: string): string {
   return name

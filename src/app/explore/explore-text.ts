@@ -3,7 +3,7 @@ import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js
 import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { escapeTerminal } from '../../report/escape.js';
-import type { ExplanationStep } from '../../report/explanation/step.js';
+import { type ExplanationStep, isExplainedByTraffic } from '../../report/explanation/step.js';
 import { OUTCOME_LABELS } from '../../report/outcome.js';
 import { formatExpectedVerdict, type Report } from '../../report/report.js';
 import {
@@ -11,6 +11,7 @@ import {
   formatFailureScreen,
   formatOtherFindings,
   formatStateCommand,
+  formatTrafficCommand,
   SCREEN_HEIGHT,
 } from '../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapOnTerminal } from '../../report/terminal/layout.js';
@@ -104,7 +105,7 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
         `${scenario.name}: ${share} ${describeHostChoice(hostChoice, scenario)}, first on seed ${seed}`,
         layout,
       ),
-      ...(file === undefined ? [] : formatShrunkParts(file, layout)),
+      ...(file === undefined ? [] : formatShrunkParts(file, layout, steps)),
     ],
     steps,
     tail: [
@@ -115,10 +116,18 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
       ...shrunk.filter((one) => 'problem' in one).map((one) => formatShrunkFile(one, flags, program, layout).trimEnd()),
       ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
       ...(file === undefined || exploration.interrupted ? formatSavedFiles(report, seed, exploration.interrupted) : []),
+      ...(isExplainedByTraffic(steps) ? [formatTrafficPointer(report, file ? undefined : saved?.history)] : []),
       ...formatStateCommand(program, replayArguments, steps),
       `rerun    ${rerun}`,
     ],
   };
+}
+
+/** The run of a shrunk scenario is not saved. */
+function formatTrafficPointer({ program }: ExploreReport, history: string | undefined): string {
+  return history === undefined
+    ? 'traffic  the rerun saves all exchanges and logs, for "show HISTORY --traffic --logs"'
+    : formatTrafficCommand(program, history);
 }
 
 function listCaveats({ exploration, hostChoice, scenario: { expect } }: ExploreReport): string[] {

@@ -3,6 +3,7 @@ import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { type ExplanationStep, isExplainedByTraffic } from '../../report/explanation/step.js';
 import { formatFailureScreen } from '../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -24,7 +25,7 @@ export function formatShrunkFile(
 ): string {
   if ('problem' in file) return `${escapeTerminal(`${file.rule} was not shrunk: ${file.problem}`)}\n`;
   const cause = explainShrunkScenario(file.shrunk);
-  const head = [...formatShrunkParts(file, layout), ...wrapText('  ', 2, file.shrunk.summary, layout)];
+  const head = [...formatShrunkParts(file, layout, cause.steps), ...wrapText('  ', 2, file.shrunk.summary, layout)];
   const rerun = `rerun    ${formatRerun(file.path, flags, program)}`;
   if (layout.isVerbose !== true) return formatFailureScreen({ head, steps: cause.steps, tail: [rerun] }, layout);
   return [
@@ -37,7 +38,11 @@ export function formatShrunkFile(
 }
 
 /** Formats the size of a shrunk scenario, and its steps, faults and stalls. */
-export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, layout: TextLayout): string[] {
+export function formatShrunkParts(
+  file: Extract<ShrunkFile, { path: string }>,
+  layout: TextLayout,
+  explanation: readonly ExplanationStep[],
+): string[] {
   const { isVerbose } = layout;
   const { originalOperations, operations, faults, runs, timedOut, document, input } = file.shrunk;
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
@@ -61,7 +66,10 @@ export function formatShrunkParts(file: Extract<ShrunkFile, { path: string }>, l
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
     ...(input === undefined ? [] : wrapText('  input    ', 11, input.trimEnd().split('\n').join('; '), layout)),
-    ...(yaml ?? []).map((line) => `    ${escapeTerminal(line)}`),
+    // Exchanges need the room, and they show the same operations and faults.
+    ...(isVerbose || !isExplainedByTraffic(explanation) ? (yaml ?? []) : []).map(
+      (line) => `    ${escapeTerminal(line)}`,
+    ),
     ...(Array.isArray(document.stalls) ? document.stalls.map((stall) => formatListedStall(stall, hasThreads)) : []),
   ];
 }

@@ -15,6 +15,7 @@ import { firstViolationPerRule } from '../../report/violations.js';
 import { joinWithAnd, truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
+import { trafficOfRun } from '../reports/run-traffic.js';
 
 /** Why a shrunk scenario fails. specs/report.schema.json describes the fields. */
 export interface ShrunkCause {
@@ -35,7 +36,13 @@ export function explainShrunkScenario({ rule, evidence }: ShrunkScenario): Shrun
   const entry = firstViolationPerRule(run.checks).find((one) =>
     selectsFinding(rule, findingIdOf(one.checker, one.violation)),
   )!;
-  const { explanation, story } = explainViolation(history, entry, [], nodeLogsOfRun(run, history));
+  const { explanation, story } = explainViolation(
+    history,
+    entry,
+    [],
+    nodeLogsOfRun(run, history),
+    trafficOfRun(run, history),
+  );
   const without = trials.map((trial) => {
     const { kind, number, result, because } = trial;
     const unfired = findUnfiredFaults(history, trial, trials).map((fault) => namePart(history, fault));

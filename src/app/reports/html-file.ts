@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { History } from '../../history/history.js';
+import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import {
   createOverviewEntry,
   type OverviewEntry,
@@ -17,6 +18,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { readNodeLogs } from './node-logs.js';
 import { ensureFileWritable, writeOutputFile } from './output-paths.js';
 import { openPageFolder } from './page-folder.js';
+import { readTraffic } from './run-traffic.js';
 
 /** The bundled browser script of the timeline. */
 const TIMELINE_SCRIPT = join(PACKAGE_ROOT, 'dist', 'timeline.js');
@@ -47,7 +49,12 @@ export interface HtmlWriteOptions {
 }
 
 /** Writes the page of a run that was not saved. Returns its URL, or undefined if the overview can have no pages. */
-export type PageAdder = (report: Report, history: History, logs: readonly NodeLog[]) => string | undefined;
+export type PageAdder = (
+  report: Report,
+  history: History,
+  logs: readonly NodeLog[],
+  traffic?: CapturedTraffic,
+) => string | undefined;
 
 /** Beyond these sizes in characters, only the first runs of each group get details in the overview, or a page. */
 const MAX_DETAILS_SIZE = 4e6;
@@ -116,8 +123,10 @@ function createOverviewBuilder(file: string) {
 
   function render({ summary, subject, noun = 'run', next, arrange }: HtmlWriteOptions): string {
     pages?.removeOldPages();
-    const addPage: PageAdder = (report, history, logs) =>
-      pages?.add(renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'), undefined, logs));
+    const addPage: PageAdder = (report, history, logs, traffic) =>
+      pages?.add(
+        renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'), undefined, logs, '', traffic),
+      );
     const overview = arrange?.(entries, addPage) ?? groupOverviewEntries(entries, noun);
     const omitted = `To save space, no page was written for ${pluralize(omittedPages, noun)}. Add --html to the command in a row to get its page.`;
     const notes = [subject ?? [], ...overview.notes, pages?.problem() ?? [], omittedPages === 0 ? [] : omitted].flat();
@@ -132,7 +141,15 @@ function createOverviewBuilder(file: string) {
 function renderPage(report: Report, history: History, violationNumber?: number, summary?: string): string {
   // The page of one violation is an excerpt for sharing, so it leaves the logs out.
   const logs = violationNumber === undefined ? readNodeLogs(report.history, history) : [];
-  return renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'), violationNumber, logs, summary);
+  return renderHtmlReport(
+    report,
+    history,
+    readFileSync(TIMELINE_SCRIPT, 'utf8'),
+    violationNumber,
+    logs,
+    summary,
+    readTraffic(report.history, history),
+  );
 }
 
 /** Writes the HTML report of a history, or of one violation. `flag` names the option in error messages. */

@@ -11,6 +11,7 @@ import { explainChecks } from '../../report/explanation/explain.js';
 import type { Report } from '../../report/report.js';
 import { formatOptions } from '../options/run-request.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
+import { trafficOfRun } from '../reports/run-traffic.js';
 
 /** Builds the report for a completed run. */
 export function buildRunReport(
@@ -37,7 +38,9 @@ export function buildRunReport(
     because: isExplainedBySilence(result) ? `${silent}; ${verdict.because}` : verdict.because,
     checks: result.checks,
     ...(verdict.verdict === 'fail' &&
-      log && { explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log)) }),
+      log && {
+        explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
+      }),
     notExercised: verdict.notExercised,
     remarks: [...verdict.remarks, ...listDateRemarks(result)],
     ...(verdict.verdict === 'fail' &&

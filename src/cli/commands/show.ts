@@ -2,11 +2,14 @@ import type { CheckSelection } from '../../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { parseEventRange, parseIntegerFlag } from '../../app/options/numbers.js';
 import { readNodeLogs } from '../../app/reports/node-logs.js';
+import { readTraffic } from '../../app/reports/run-traffic.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { computeNodeCounters } from '../../history/counters/node-counters.js';
 import { formatNodeCounters } from '../../history/counters/table.js';
 import type { History } from '../../history/history.js';
+import { listServers } from '../../history/member-lists.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
+import { CLIENTS_LANE } from '../../report/exchange-text.js';
 import { explainAmong } from '../../report/explanation/explain.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import {
@@ -17,6 +20,7 @@ import {
 } from '../../report/terminal/event-list.js';
 import { formatHistoryOverview } from '../../report/terminal/history-overview.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
+import { formatRunListing } from '../../report/terminal/run-listing.js';
 import { countViolations, numberViolations } from '../../report/violations.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
@@ -39,18 +43,24 @@ interface ShowFlags extends CheckFlags {
   violation?: string;
   counters?: boolean;
   json?: boolean;
+  traffic?: boolean;
+  logs?: boolean;
+  verbose?: boolean;
 }
 
 /** `touchstone show`. */
 export const addShowCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('show')
-    .description("print a history's summary, a selection of its events, a violation, or counters per node")
+    .description("print a history's summary, a selection of its events, a violation, its traffic, logs or counters")
     .argument('<history>', "a run's history.jsonl, a handwritten history, or another tool's log")
     .option('--events <A..B>', 'print the events with these indexes; a single index prints 10 events on each side')
     .option('--node <name>', 'print the events of this node or client, including deliveries to it')
     .option('--txn <id>', 'print the events of this transaction: its operation, messages and replies')
     .option('--violation <K>', 'print violation number K with its steps and what led to it')
+    .option('--traffic', 'print the requests and replies that the machines of a simulated run sent each other')
+    .option('--logs', 'print the logs of all nodes and members, merged in the order of time')
+    .option('--verbose', 'with --traffic or --logs, print handshakes and idle polls too, and cut no line')
     .option('--counters', 'print the performance counters of every node, or of the one given with --node')
     .option('--json', 'with --counters, print JSON instead of a table')
     .option(...CHECK_OPTIONS.checker)
@@ -64,6 +74,10 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
         throw new UsageError('--violation cannot be combined with --events, --node or --txn.');
       if (options.counters && (options.events ?? options.txn ?? options.violation) !== undefined)
         throw new UsageError('--counters cannot be combined with --events, --txn or --violation.');
+      const isListing = options.traffic || options.logs;
+      if (isListing && (options.txn ?? options.violation ?? options.counters) !== undefined)
+        throw new UsageError('--traffic and --logs cannot be combined with --txn, --violation or --counters.');
+      if (options.verbose && !isListing) throw new UsageError('--verbose requires --traffic or --logs.');
       if (options.json && !options.counters)
         throw new UsageError('--json requires --counters. For the verdicts as JSON, use "check --json".');
       const events = options.events === undefined ? undefined : parseEventRange('--events', options.events);
@@ -71,13 +85,15 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
       const checkSelection = await parseCheckFlags(options);
       const history = readLogWithFlags(file, options);
       printImportWarnings(history, file, console, options);
-      const lines = options.counters
-        ? showCounters(history, options, console)
-        : number !== undefined
-          ? showViolation(history, file, number, checkSelection, console)
-          : events === undefined && options.node === undefined && options.txn === undefined
-            ? showOverview(history, file, checkSelection, options, console)
-            : showEvents(history, { ...(events && { events }), ...eventFilterOf(options) }, console);
+      const lines = isListing
+        ? showListing(history, file, options, events, console)
+        : options.counters
+          ? showCounters(history, options, console)
+          : number !== undefined
+            ? showViolation(history, file, number, checkSelection, console)
+            : events === undefined && options.node === undefined && options.txn === undefined
+              ? showOverview(history, file, checkSelection, options, console)
+              : showEvents(history, { ...(events && { events }), ...eventFilterOf(options) }, console);
       for (const line of lines) console.out(`${line}\n`);
       if (history.ending === 'torn') console.err('This history is truncated: it ends before its seal.\n');
       finish(0);
@@ -90,6 +106,7 @@ Examples:
   touchstone show runs/contention-42/history.jsonl --violation 1
   touchstone show runs/contention-42/history.jsonl --events 120..140 --node n2
   touchstone show runs/contention-42/history.jsonl --txn c1-4
+  touchstone show runs/shop-7/history.jsonl --traffic --logs --node db1 --events 120..140
   touchstone show runs/contention-42/history.jsonl --counters --json
 
 Violations have the same numbers as in the report of "run" or "check". The first violation of each rule comes first, and
@@ -127,20 +144,48 @@ function showViolation(
         : `--violation ${number} is out of range: this history has ${pluralize(total, 'violation')}${total > all.length ? ` (${all.length} listed)` : ''}. Use a number from 1 to ${all.length}.`,
     );
   }
-  const { steps } = explainAmong(history, checks, chosen, readNodeLogs(file, history));
+  const { steps } = explainAmong(history, checks, chosen, readNodeLogs(file, history), readTraffic(file, history));
   return formatViolationDetails(history, { ...chosen, of: total }, steps, showLayout(console));
 }
 
-function showEvents(history: History, filter: EventFilter, console: CliConsole): Iterable<string> {
-  const { node, txn, events } = filter;
-  if (node !== undefined && !history.participants.includes(node))
-    throw unknownValueError('node or client', node, history.participants);
+function showListing(
+  history: History,
+  file: string,
+  options: ShowFlags,
+  events: EventFilter['events'],
+  console: CliConsole,
+): Iterable<string> {
+  const { node, verbose } = options;
+  const names = [...listServers(history.header), ...(options.traffic ? [CLIENTS_LANE] : history.header.clients)];
+  if (node !== undefined && !names.includes(node)) throw unknownValueError('node or member', node, names);
+  ensureEventsExist(history, events);
+  const logs = options.logs ? readNodeLogs(file, history) : [];
+  const traffic = options.traffic ? readTraffic(file, history) : undefined;
+  const place = `beside ${escapeTerminal(file)}`;
+  if (options.traffic && traffic === undefined)
+    throw new UsageError(
+      `there is no traffic ${place}. A simulated run of members saves it if it fails or has --html.`,
+    );
+  if (!options.traffic && logs.length === 0)
+    throw new UsageError(`there are no logs ${place}. They are in the run's folder, if a program printed anything.`);
+  const listing = { logs, traffic, ...eventFilterOf(options), ...(events && { events }) };
+  return formatRunListing(history, listing, { ...showLayout(console), isVerbose: verbose });
+}
+
+function ensureEventsExist(history: History, events: EventFilter['events']): void {
   if (events !== undefined && events[0] >= history.length)
     throw new UsageError(
       history.length === 0
         ? 'this history has no events.'
         : `--events begins at ${events[0]}, but the last event is ${history.length - 1}.`,
     );
+}
+
+function showEvents(history: History, filter: EventFilter, console: CliConsole): Iterable<string> {
+  const { node, txn, events } = filter;
+  if (node !== undefined && !history.participants.includes(node))
+    throw unknownValueError('node or client', node, history.participants);
+  ensureEventsExist(history, events);
   const rows = filterEvents(history, filter);
   if (rows.length === 0) {
     const ofTransaction = txn === undefined ? '' : ` for transaction "${escapeTerminal(txn)}" (IDs look like c1-4)`;

@@ -68,7 +68,10 @@ function buildShrunkRow(
     shrunkRunArguments(path, flags),
     program,
   );
-  const entry = { ...createOverviewEntry(report), link: addPage(report, run.log!, nodeLogsOfRun(run, run.log!)) };
+  const entry = {
+    ...createOverviewEntry(report),
+    link: addPage(report, run.log!, nodeLogsOfRun(run, run.log!), run.traffic),
+  };
   return {
     title: entry.title,
     origin: 'shrunk',

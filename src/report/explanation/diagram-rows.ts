@@ -27,7 +27,7 @@ export interface DiagramRow {
   /** All events that the line stands for. */
   events: number[];
   /** An `arrival` repeats a message at the point where its receiver gets it. */
-  kind: 'send' | 'arrival' | 'duplicate' | 'event' | 'faults';
+  kind: 'send' | 'arrival' | 'duplicate' | 'event' | 'faults' | 'exchange';
   arrows: DiagramArrow[];
 }
 

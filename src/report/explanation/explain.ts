@@ -1,6 +1,7 @@
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
+import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
@@ -17,6 +18,7 @@ import { findNemesisFaults, type NemesisFault } from './nemesis-faults.js';
 import { findInput } from './required-events.js';
 import { type Story, selectStory } from './select-events.js';
 import { type ExplanationStep, RELEVANCE, type ViolationExplanation } from './step.js';
+import { addTraffic, placeExchange } from './traffic/traffic-story.js';
 
 /** How many causes of a run are explained in its report. `show` explains any violation. */
 const MAX_EXPLANATIONS = 3;
@@ -28,10 +30,11 @@ export function explainChecks(
   history: History,
   checks: readonly Verdict[],
   logs: readonly NodeLog[] = [],
+  traffic?: CapturedTraffic,
 ): ViolationExplanation[] {
   return groupByCause(history, firstViolationPerRule(checks))
     .slice(0, MAX_EXPLANATIONS)
-    .map(([first, ...related]) => explainViolation(history, first!, related, logs).explanation);
+    .map(([first, ...related]) => explainViolation(history, first!, related, logs, traffic).explanation);
 }
 
 /** Explains one of the violations of `checks`, with the same steps as in a report. */
@@ -40,9 +43,10 @@ export function explainAmong(
   checks: readonly Verdict[],
   entry: NumberedViolation,
   logs: readonly NodeLog[] = [],
+  traffic?: CapturedTraffic,
 ): ViolationExplanation {
   const group = groupByCause(history, firstViolationPerRule(checks)).find(([first]) => first!.number === entry.number);
-  return explainViolation(history, entry, group?.slice(1) ?? [], logs).explanation;
+  return explainViolation(history, entry, group?.slice(1) ?? [], logs, traffic).explanation;
 }
 
 /** Returns a violation's explanation, and the selection of events behind it, from which a page draws its diagram. */
@@ -51,18 +55,19 @@ export function explainViolation(
   entry: NumberedViolation,
   related: readonly NumberedViolation[] = [],
   logs: readonly NodeLog[] = [],
+  traffic?: CapturedTraffic,
 ): { explanation: ViolationExplanation; story: Story } {
   const { violation, number } = entry;
-  const story = selectStory(
+  const selected = selectStory(
     history,
     entry,
     related.map((one) => one.violation),
   );
-  const recorded = withNemesis(history, toSteps(history, story, violation));
-  const steps = [...selectMemberSteps(history, violation), ...selectLogSteps(history, violation, logs)].reduce(
-    (all, line) => insertByTime(history, all, line),
-    recorded,
-  );
+  const { story, exchanges, rate } = addTraffic(history, violation, selected, traffic);
+  const recorded = withExchanges(history, withNemesis(history, toSteps(history, story, violation)), exchanges);
+  const steps = [...selectMemberSteps(history, violation), ...selectLogSteps(history, violation, logs)]
+    .reduce((all, line) => insertByTime(history, all, line), recorded)
+    .map((step) => ({ ...step, relevance: rate(step) }));
   return { explanation: { violation: number, related: related.map((one) => one.number), steps }, story };
 }
 
@@ -130,7 +135,9 @@ function describeOvertaking(
 
 function classifyLine(history: History, { kind, row }: DiagramRow): ExplanationStep['kind'] {
   if (kind !== 'event')
-    return ({ faults: 'fault', send: 'message', arrival: 'arrival', duplicate: 'arrival' } as const)[kind];
+    return (
+      { faults: 'fault', send: 'message', arrival: 'arrival', duplicate: 'arrival', exchange: 'exchange' } as const
+    )[kind];
   const name = kindNameAt(history, row);
   if (['run crash', 'run start', 'run stall'].includes(name)) return 'fault';
   return name.startsWith('client ') ? 'operation' : 'event';
@@ -169,6 +176,20 @@ function withNemesis(history: History, steps: ExplanationStep[]): ExplanationSte
     });
   }
   return merged;
+}
+
+function withExchanges(
+  history: History,
+  steps: ExplanationStep[],
+  exchanges: readonly ExplanationStep[],
+): ExplanationStep[] {
+  return exchanges.reduce((all, exchange) => {
+    const place = placeExchange(history, exchange.time!);
+    const next = all.findIndex(
+      ({ kind, events, time }) => kind !== 'exchange' && time! >= exchange.time! && events.at(-1)! > place,
+    );
+    return all.toSpliced(next < 0 ? all.length : next, 0, exchange);
+  }, steps);
 }
 
 /** A line goes before the first step that is later, or before the evidence that its node produced at that instant. */

@@ -1,3 +1,5 @@
+import type { TrafficProtocol } from '../../history/traffic/exchange.js';
+
 /** What one line of an explanation says, as plain text. */
 export interface LineText {
   /** The actor, the route of a message such as `n1 → n2`, or `fault`. It is empty for an event of the run. */
@@ -11,7 +13,7 @@ export interface LineText {
 
 /** One step of what led to a violation. specs/report.schema.json describes the fields. */
 export interface ExplanationStep extends LineText {
-  kind: 'fault' | 'message' | 'arrival' | 'operation' | 'event' | 'log';
+  kind: 'fault' | 'message' | 'arrival' | 'operation' | 'event' | 'log' | 'exchange';
   events: number[];
   /** In ns. Absent if the history has no clock. */
   time?: number;
@@ -21,6 +23,8 @@ export interface ExplanationStep extends LineText {
   outcome?: 'lost' | 'late';
   /** For the last message that a node handled before an event of the witness: that event. */
   handledBefore?: number;
+  /** For an `exchange`: its index in the captured traffic, and its route. `from` names a client in place of its machine. */
+  exchange?: { index: number; protocol: TrafficProtocol; from: string; to: string };
   /** Decides which steps fit on one screen. Steps with 0 never do, and those with one value belong together. */
   relevance: number;
 }
@@ -30,14 +34,21 @@ export const RELEVANCE = {
   evidence: 100,
   fault: 46,
   input: 40,
+  traffic: 29,
   splitData: 28,
   memberState: 21,
   memberLoss: 17.5,
   log: 14,
   heldData: 10.5,
   bystanderLog: 6,
+  minorTraffic: 5,
   none: 0,
 } as const;
+
+/** Whether exchanges stand for the operations, as they do in the explanation of a service's failure. */
+export function isExplainedByTraffic(steps: readonly ExplanationStep[]): boolean {
+  return steps.some(({ kind, events }) => kind === 'exchange' && events.length > 0);
+}
 
 /** What led to a violation. Every output renders these steps. */
 export interface ViolationExplanation {

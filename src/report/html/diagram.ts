@@ -1,17 +1,21 @@
 import type { ViolationStep } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { listServers } from '../../history/member-lists.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
+import type { CapturedTraffic, TrafficExchange } from '../../history/traffic/exchange.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
+import { listExchangeDetails } from '../exchange-text.js';
 import { buildDiagramRows, type DiagramRow } from '../explanation/diagram-rows.js';
 import { NO_FOCUS } from '../explanation/event-label.js';
 import { faultSpansOf } from '../explanation/faults.js';
 import { describeLines, numberLines } from '../explanation/line-text.js';
 import { participantAt } from '../explanation/messages.js';
 import type { Story } from '../explanation/select-events.js';
-import type { LineText } from '../explanation/step.js';
+import { type ExplanationStep, isExplainedByTraffic, type LineText } from '../explanation/step.js';
+import { placeExchange } from '../explanation/traffic/traffic-story.js';
 import { formatTimestamp } from '../format.js';
 import { eventActor } from '../terminal/event-line.js';
 import { clientsFirst, untangleLanes } from './lane-order.js';
@@ -25,7 +29,12 @@ const MAX_BODY_LENGTH = 20_000;
 const NEMESIS_NOTE =
   "<small>Nemesis operations are not shown here, so event numbers may differ from the log's :index. Click a line for its log entry.</small>";
 
-type DiagramOptions = Partial<Omit<Story, 'rows'>> & { steps?: readonly ViolationStep[] };
+type DiagramOptions = Partial<Omit<Story, 'rows'>> & {
+  steps?: readonly ViolationStep[];
+  /** Steps of the kind `exchange`, and the traffic to which they refer. */
+  exchanges?: readonly ExplanationStep[];
+  traffic?: CapturedTraffic | undefined;
+};
 
 /**
  * Renders events as a sequence diagram: one lane per participant, time from top to bottom, messages as arrows and
@@ -36,42 +45,60 @@ export function renderSequenceDiagram(
   history: History,
   rows: readonly number[],
   witness: ReadonlySet<number>,
-  { focus = NO_FOCUS, repeats = new Map(), steps = [] }: DiagramOptions = {},
+  { focus = NO_FOCUS, repeats = new Map(), steps = [], exchanges = [], traffic }: DiagramOptions = {},
 ): string {
-  const lines = buildDiagramRows(history, rows, focus);
+  const recorded = buildDiagramRows(history, rows, focus);
+  const described = describeLines(history, recorded, numberLines(recorded, steps), { focus, repeats });
+  const exchangeOf = new Map(exchanges.map((step) => [toDiagramRow(history, step), step]));
+  const lines = [...recorded, ...exchangeOf.keys()].sort((a, b) => a.at - b.at);
   const lanes = selectLanes(history, lines);
   const isShown = new Set(lines.flatMap(({ events }) => events));
   const spans = faultSpansOf(history).filter(({ begin }) => isShown.has(begin));
   const witnessLines = new Set(lines.flatMap(({ events }, i) => (events.some((row) => witness.has(row)) ? [i] : [])));
   const stepsOfLines = numberLines(lines, steps);
-  const texts = describeLines(history, lines, stepsOfLines, { focus, repeats });
+  const texts = lines.map((line) => exchangeOf.get(line) ?? described[recorded.indexOf(line)]!);
   const omissions = findOmissions(history, lines);
-  const timestamps = lines.map(({ at }) =>
-    hasRealTimes(history) ? formatTimestamp(history.time[Math.floor(at)]!) : '',
+  const timestamps = lines.map((line) =>
+    hasRealTimes(history) ? formatTimestamp(exchangeOf.get(line)?.time ?? history.time[Math.floor(line.at)]!) : '',
   );
   const rendered = lines.map((line, i) => {
     const isFault = line.kind === 'faults' || spans.some(({ begin, end }) => begin === line.row || end === line.row);
-    const omitted = omissions[i]!.events;
+    const index = exchangeOf.get(line)?.exchange?.index;
+    const exchange = traffic?.exchanges[index ?? -1];
+    // Among exchanges, the events that are omitted are mostly those that the exchanges stand for.
+    const omitted = isExplainedByTraffic(exchanges) ? 0 : omissions[i]!.events;
     const classes = [witnessLines.has(i) && 'witness', isFault && 'fault', omitted > 0 && 'after-gap'];
     return [
       renderOmittedCrashes(omissions[i]!),
-      `<details class="${classes.filter(Boolean).join(' ')}" data-events="${line.events.join(' ')}"><summary>`,
+      `<details class="${classes.filter(Boolean).join(' ')}" data-events="${line.events.join(' ')}"${index === undefined ? '' : ` data-exchange="${index}"`}><summary>`,
       `<span class="omitted">${omitted === 0 ? '' : `+${formatOmitted(omitted)}`}</span>`,
       `<span class="marks">${renderLineMarks(history, { lines, lanes, spans, witnessLines }, i, stepsOfLines[i]!)}</span>`,
       `<span class="label">${renderLabel(texts[i]!)}</span>`,
       `<span class="time">${timestamps[i] === timestamps[i - 1] ? '' : timestamps[i]}</span>`,
-      `</summary>${renderBodies(history, line)}</details>`,
+      `</summary>${exchange === undefined ? renderBodies(history, line) : renderExchange(exchange)}</details>`,
     ].join('');
   });
   const isCrowded = lanes.length > 12 || lanes.some((lane) => lane.length > (lanes.length > 6 ? 4 : 8));
   return [
     `<div class="diagram" style="--lanes:${lanes.length}">`,
     `${renderNodeLabels(history, lanes)}<div class="heads"><span></span><span class="lanes${isCrowded ? ' crowded' : ''}">${lanes.map((lane) => `<b${lane.length > 5 ? ' class="long"' : ''}>${escapeXml(lane)}</b>`).join('')}</span>`,
-    `<small>Time runs down. ${describeOmissionCount(history)} Click a line for its body.</small></div>`,
+    `<small>Time runs down. ${isExplainedByTraffic(exchanges) ? '⇒ marks a reply.' : describeOmissionCount(history)} Click a line for its body.</small></div>`,
     ...rendered,
     nemesisLogOf(history).length > 0 ? NEMESIS_NOTE : '',
     '</div>',
   ].join('\n');
+}
+
+/** An exchange has no event, so its line gets a place between two. */
+function toDiagramRow(history: History, { time, events, exchange, outcome }: ExplanationStep): DiagramRow {
+  const arrow = { from: exchange!.from, to: exchange!.to, outcome: outcome ?? 'delivered' } as const;
+  return { row: -1, at: placeExchange(history, time!), events, kind: 'exchange', arrows: [arrow] };
+}
+
+function renderExchange(exchange: TrafficExchange): string {
+  return listExchangeDetails(exchange)
+    .map(([heading, text]) => `<pre>${escapeXml(`${heading}: ${text}`)}</pre>`)
+    .join('');
 }
 
 /** Names the numbers by which the nodes know each other, unless each is the number in the lane's name. */
@@ -96,12 +123,13 @@ function renderOmittedCrashes({ crashes, restarts }: Omission): string {
 }
 
 function selectLanes(history: History, lines: readonly DiagramRow[]): string[] {
-  const { nodes } = history.header;
+  const nodes = listServers(history.header);
   const involved = lines.flatMap(({ row, arrows }) => [
     ...arrows.flatMap(({ from, to }) => [from, to]),
     participantAt(history, row) ?? [],
   ]);
-  const idle = nodes.length <= MAX_IDLE_LANES && lines.some(({ arrows }) => arrows.length > 0) ? nodes : [];
+  const maxIdle = MAX_IDLE_LANES + Math.min(nodes.length - history.header.nodes.length, MAX_IDLE_LANES);
+  const idle = nodes.length <= maxIdle && lines.some(({ arrows }) => arrows.length > 0) ? nodes : [];
   const lanes = [...new Set([...involved.flat(), ...idle])].sort(clientsFirst(nodes));
   return untangleLanes(
     lanes,

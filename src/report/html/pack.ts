@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { computeConsumption } from '../../history/consumption.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { listServers } from '../../history/member-lists.js';
 import { hasRealTimes } from '../event-times.js';
 import type { NodeLog } from '../node-log.js';
 import { findFaultBands } from './fault-bands.js';
@@ -11,6 +12,7 @@ import {
   EVENTS_PER_BLOCK,
   PACKED_COLUMNS,
   type PackedMetadata,
+  type PackedTraffic,
   REASON_SEPARATOR,
 } from './packed-format.js';
 import { placeLogs } from './place-logs.js';
@@ -23,10 +25,11 @@ export interface TimelineContent {
   /** The events on which the timeline opens. It selects the last one in this list. */
   focus: readonly number[];
   logs: readonly NodeLog[];
+  traffic?: PackedTraffic | undefined;
 }
 
 /** Encodes the events as data blocks for the timeline script. */
-export function packHistory(history: History, { rows, witness, focus, logs }: TimelineContent): string {
+export function packHistory(history: History, { rows, witness, focus, logs, traffic }: TimelineContent): string {
   const { length } = rows;
   const positions = new Int32Array(history.length).fill(-1);
   for (let i = 0; i < length; i++) positions[rows[i]!] = i;
@@ -56,13 +59,14 @@ export function packHistory(history: History, { rows, witness, focus, logs }: Ti
     processes: history.processes,
     types: history.types,
     participants: history.participants,
-    nodes: history.header.nodes,
+    nodes: listServers(history.header),
     witness: toPositions([...witness]),
     focus: focusPositions,
     hasTimes: hasRealTimes(history),
     isSimulated: history.header.host === 'sim',
     faults: findFaultBands(history, rows),
     logs: placeLogs(history, logs, rows[focusPositions.at(-1) ?? length - 1] ?? 0),
+    traffic,
   };
   const times = Float64Array.from(rows, (row, i) => history.time[row]! - (i === 0 ? 0 : history.time[rows[i - 1]!]!));
   const parts = [dataBlock('contents', Buffer.from(JSON.stringify(contents))), dataBlock('time', bytesOf(times))];

@@ -1,4 +1,5 @@
 import type { Kind, Process } from '../../history/history.js';
+import type { TrafficExchange } from '../../history/traffic/exchange.js';
 
 /**
  * The timeline script reads a history as this metadata, numeric columns, and blocks of event bodies that it decodes on
@@ -11,7 +12,7 @@ export interface PackedMetadata {
   readonly processes: readonly Process[];
   readonly types: readonly string[];
   readonly participants: readonly string[];
-  /** Names of the nodes, whose lanes are drawn below those of the clients. */
+  /** Names of the nodes and of all members, whose lanes are drawn below those of the clients. */
   readonly nodes: readonly string[];
   /** Positions of the witness events, starting with those of the first violation. */
   readonly witness: readonly number[];
@@ -22,6 +23,22 @@ export interface PackedMetadata {
   readonly isSimulated: boolean;
   readonly faults: readonly FaultBand[];
   readonly logs: readonly PlacedLog[];
+  readonly traffic?: PackedTraffic | undefined;
+}
+
+/** The exchanges that fit on a page, and the number of the others. */
+export interface PackedTraffic {
+  exchanges: readonly PackedExchange[];
+  omitted: number;
+}
+
+export interface PackedExchange extends TrafficExchange {
+  /** Its index in the captured traffic. */
+  index: number;
+  /** Whether it is a handshake or an idle poll. */
+  isRoutine: boolean;
+  /** Whether the explanation of a violation has it. */
+  isExplained: boolean;
 }
 
 /** A fault, between the positions of two events. */
@@ -36,9 +53,11 @@ export interface FaultBand {
 /** A log of one incarnation. */
 export interface PlacedLog {
   file: string;
+  /** The node or member that wrote it. */
+  author: string;
   /** The index of the incarnation in `processes`. */
   process: number;
-  /** `at` is the index of the incarnation's last event up to `time`. A line has both or neither. */
+  /** `at` is the index of the incarnation's last event up to `time`. A member without an adapter has no events. */
   lines: readonly { text: string; time?: number; at?: number }[];
   /** The number of the first of these lines in the file, counted from 1. */
   firstLine: number;

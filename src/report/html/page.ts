@@ -1,8 +1,10 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
+import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { escapeXml } from '../escape.js';
 import { groupByCause } from '../explanation/cause-groups.js';
+import { explainViolation } from '../explanation/explain.js';
 import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
@@ -21,6 +23,7 @@ import { KEY_HINTS, PANES_CSS } from './panes.js';
 import { type RunLandmark, renderRunChart } from './run-chart.js';
 import { describeOutcome, renderChecksSection, renderSummary, renderViolationSection, ruleNameOf } from './sections.js';
 import { renderTimelineSection } from './timeline-section.js';
+import { packTraffic, TRAFFIC_SECTION } from './traffic-section.js';
 
 /** How many events a report without violations shows, starting at the first client operation. */
 const FIRST_EVENTS_SHOWN = 30;
@@ -42,6 +45,7 @@ export function renderHtmlReport(
   violationNumber?: number,
   logs: readonly NodeLog[] = [],
   summary = '',
+  traffic?: CapturedTraffic,
 ): string {
   const title = reportTitle(report);
   const all = numberViolations(report.checks).filter(
@@ -66,10 +70,18 @@ export function renderHtmlReport(
   const caveats = caveatsOf(report).map((caveat) => `<p>${escapeXml(caveat)}</p>`);
   const hasNotesSection = headline !== undefined && caveats.length > 0;
   const leading = groups.map(([first]) => first!);
+  const explained = groups.map(([first, ...related]) => explainViolation(history, first!, related, logs, traffic));
+  const cited = explained.flatMap(({ explanation }) =>
+    explanation.steps.flatMap(({ exchange }) => exchange?.index ?? []),
+  );
+  const focusTime = history.time[focus.at(-1) ?? 0] ?? 0;
+  // The page of one violation is an excerpt for sharing.
+  const packed = traffic && violationNumber === undefined ? packTraffic(traffic, new Set(cited), focusTime) : undefined;
   const views = [
     ...(summary === '' ? [] : [['summary', 'Summary']]),
     ['diagram', featured.length === 0 ? 'First events' : 'Diagram'],
     ['timeline', 'Timeline'],
+    ...(packed === undefined ? [] : [['traffic', 'Traffic']]),
     ...(featured.length === 0 ? [] : [['results', hasNotesSection ? 'Checks and notes' : 'Checks']]),
   ];
   const results = [
@@ -107,12 +119,19 @@ export function renderHtmlReport(
     // Without a violation, the checks are the explanation.
     ...(featured.length === 0 ? results : []),
     '<div id="diagram">',
-    ...groups.map(([first, ...related]) =>
-      renderViolationSection(history, first!, { isInHeadline: first === headline, hasTimeline: true, related, logs }),
+    ...groups.map(([first, ...related], i) =>
+      renderViolationSection(history, first!, {
+        isInHeadline: first === headline,
+        hasTimeline: true,
+        related,
+        explained: explained[i],
+        traffic,
+      }),
     ),
     featured.length === 0 ? renderFirstEvents(history) : '',
     '</div>',
-    renderTimelineSection(history, { rows, witness, focus, logs }),
+    renderTimelineSection(history, { rows, witness, focus, logs, traffic: packed }),
+    packed === undefined ? '' : TRAFFIC_SECTION,
     ...(featured.length === 0 ? [] : results),
     `</main>${KEY_HINTS}`,
   ];

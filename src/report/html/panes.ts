@@ -15,15 +15,15 @@ body[data-view] { --panes: fixed; display: flex; flex-direction: column; height:
 [data-view] #views { grid-area: views; margin: 0; } [data-view] #views [aria-current] { color: var(--text); box-shadow: inset 0 -2px var(--past); } [data-view] #explanation-title { grid-area: title; display: flex; }
 [data-view] #violations { grid-area: violations; display: block; max-height: 6.6rem; overflow-y: auto; border-bottom: 1px solid var(--line); font-size: 13px; }
 #violations a { display: block; padding: .1rem .8rem; color: inherit; text-decoration: none; } #violations a:hover { background: var(--panel); } #violations a[aria-current] { background: var(--bad-tint); box-shadow: inset 3px 0 var(--bad); font-weight: 600; }
-[data-view] :is(#diagram, .violation.current, .story, .first-events) { display: contents; } [data-view] :is(.violation:not(.current), #timeline > h2, .first-events > h2) { display: none; }
-[data-view] :is(.diagram, #timeline, #results, #summary) { grid-area: view; min-height: 0; margin: 0; padding: .6rem .8rem; border: 0; overflow: auto; visibility: hidden; }
-[data-view=diagram] #diagram .diagram, [data-view=timeline] #timeline, [data-view=results] #results, [data-view=summary] #summary { visibility: visible; }
+[data-view] :is(#diagram, .violation.current, .story, .first-events) { display: contents; } [data-view] :is(.violation:not(.current), #timeline > h2, #traffic > h2, .first-events > h2) { display: none; }
+[data-view] :is(.diagram, #timeline, #traffic, #results, #summary) { grid-area: view; min-height: 0; margin: 0; padding: .6rem .8rem; border: 0; overflow: auto; visibility: hidden; }
+[data-view=diagram] #diagram .diagram, [data-view=timeline] #timeline, [data-view=traffic] #traffic, [data-view=results] #results, [data-view=summary] #summary { visibility: visible; }
 [data-view] .explanation, [data-view] .no-violation #results { grid-area: explanation; padding: .6rem .8rem; overflow: auto; visibility: visible; } [data-view] .explanation h2 { font-size: 14px; }
 [data-view] :is(#explanation-title, #violations, .explanation), [data-view] .no-violation #results { border-right: 1px solid var(--line); }
 [data-view] :is(#results, #summary) { font-size: 13px; } [data-view] :is(#results, #summary) > section:first-child { margin: 0; padding: 0; border: 0; } [data-view] #results :is(pre, code) { font-size: 12px; }
 [data-view] .no-violation #checks tr { display: grid; grid-template-columns: auto 1fr; padding: .2rem 0; } [data-view] .no-violation #checks :is(td, th) { padding: 0 .5rem 0 0; } [data-view] .no-violation #checks td:last-child { grid-column: span 2; color: var(--faint); }
 [data-view] #diagram .diagram { padding-top: 0; } [data-view] .diagram .heads { position: sticky; top: 0; z-index: 3; margin-bottom: 8px; padding-top: .4rem; background: var(--page); } [data-view] .diagram details { scroll-margin-top: 3rem; }
-[data-view] #timeline { display: flex; flex-direction: column; padding-bottom: 0; } [data-view] #lane-window { flex: 0 1 auto; min-height: 8rem; max-height: none; } [data-view] #events { flex: 1 0 5rem; }
+[data-view] :is(#timeline, #traffic) { display: flex; flex-direction: column; padding-bottom: 0; } [data-view] #lane-window { flex: 0 1 auto; min-height: 8rem; max-height: none; } [data-view] #events { flex: 1 0 5rem; }
 [data-view] #details { grid-area: details; display: flex; flex-direction: column; min-height: 0; margin: 0; border-left: 1px solid var(--line); } [data-view] #details .pane-bar { flex: none; } [data-view] #event { flex: 1; }
 [data-view=summary] .panes #summary { grid-column-end: details; } [data-view=summary] .panes #details { display: none; } [data-view=summary] .panes #views { grid-column-end: details; }
 [data-view] #log-pane:not([hidden]) { flex: 1; display: flex; flex-direction: column; min-height: 0; border-top: 1px solid var(--line); }

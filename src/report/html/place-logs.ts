@@ -1,4 +1,5 @@
 import type { History } from '../../history/history.js';
+import { escapeTerminal } from '../escape.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import type { PlacedLog } from './packed-format.js';
 
@@ -19,7 +20,7 @@ export function placeLogs(history: History, logs: readonly NodeLog[], focusRow: 
   }
   const maxLines = Math.min(MAX_LINES_PER_LOG, Math.ceil(MAX_LINES_PER_PAGE / logs.length));
   const focusTime = (history.time[focusRow] ?? 0) + LOG_ROUNDING_NS;
-  return logs.map(({ file, process, read }) => {
+  return logs.map(({ file, process, member, read }) => {
     const { lines, times } = read();
     const rows = rowsByProcess.get(process)!;
     const firstLater = times.findIndex((time) => time !== undefined && time > focusTime);
@@ -28,10 +29,12 @@ export function placeLogs(history: History, logs: readonly NodeLog[], focusRow: 
     let current = 0;
     const placed = lines.slice(start, start + maxLines).map((line, i) => {
       const [text, time] = [cleanLogLine(line), times[start + i]];
-      if (time === undefined || rows.length === 0) return { text };
+      if (time === undefined) return { text };
+      if (process < 0 || rows.length === 0) return { text, time };
       while (current + 1 < rows.length && history.time[rows[current + 1]!]! <= time + LOG_ROUNDING_NS) current++;
       return { text, time, at: rows[current]! };
     });
-    return { file, process, lines: placed, firstLine: start + 1, lineCount: lines.length };
+    const author = escapeTerminal(member ?? history.processes[process]?.participant ?? file);
+    return { file, author, process, lines: placed, firstLine: start + 1, lineCount: lines.length };
   });
 }

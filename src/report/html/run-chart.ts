@@ -1,5 +1,6 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { listServers } from '../../history/member-lists.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatElapsed } from '../format.js';
@@ -173,7 +174,7 @@ function assignRows({ header }: History, operations: readonly PlottedOperation[]
   const others = [...new Set(operations.map(({ place }) => place))].sort(
     new Intl.Collator('en', { numeric: true }).compare,
   );
-  const places = [...new Set([...header.nodes, ...others])];
+  const places = [...new Set([...listServers(header), ...others])];
   const perRow = Math.ceil(places.length / MAX_ROWS) || 1;
   const names = Array.from({ length: Math.ceil(places.length / perRow) || 1 }, (_, row) => {
     const [first = '', ...rest] = places.slice(row * perRow, (row + 1) * perRow);

@@ -1,11 +1,11 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
 import { explainViolation } from '../explanation/explain.js';
 import { formatCounter } from '../format.js';
-import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome } from '../outcome.js';
 import type { Report } from '../report.js';
 import { explainUnknown, formatCheckName, formatUncheckedRules } from '../terminal/check-table.js';
@@ -25,14 +25,17 @@ const MAX_REPEAT_LINKS = 2;
  */
 export function renderViolationSection(history: History, entry: FeaturedViolation, options: SectionOptions): string {
   const { violation, number } = entry;
-  const { isInHeadline, hasTimeline, related = [] } = options;
-  const explained = explainViolation(history, entry, related, options.logs);
+  const { isInHeadline, hasTimeline, related = [], traffic } = options;
+  const explained = options.explained ?? explainViolation(history, entry, related);
   const { rows, ...story } = explained.story;
   const pictures = [entry, ...related].map((one) => renderViolationPicture(history, one.violation, one.checker));
   const picture = pictures.find((one) => one !== undefined);
   const steps = stepsInTimeOrder(violation);
+  const exchanges = explained.explanation.steps.filter(({ kind }) => kind === 'exchange');
   const diagram =
-    rows.length === 0 ? '' : renderSequenceDiagram(history, rows, witnessRowsOf(violation), { ...story, steps });
+    rows.length + exchanges.length === 0
+      ? ''
+      : renderSequenceDiagram(history, rows, witnessRowsOf(violation), { ...story, steps, exchanges, traffic });
   const relatedItems = related.map((one, i) => {
     const ownPicture = pictures[i + 1] === picture ? '' : (pictures[i + 1] ?? '');
     const evidence = `${renderEvidence(one, hasTimeline)}${ownPicture}`;
@@ -64,7 +67,9 @@ interface SectionOptions {
   isInHeadline: boolean;
   hasTimeline: boolean;
   related?: readonly FeaturedViolation[];
-  logs?: readonly NodeLog[];
+  /** By default it is explained from the history alone. */
+  explained?: ReturnType<typeof explainViolation> | undefined;
+  traffic?: CapturedTraffic | undefined;
 }
 
 /** Renders a violation's rule, its steps and the count of its repeats. */

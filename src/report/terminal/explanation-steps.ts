@@ -1,8 +1,8 @@
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import { type ExplanationStep, RELEVANCE } from '../explanation/step.js';
-import { formatTimestamp } from '../format.js';
+import { type ExplanationStep, isExplainedByTraffic, RELEVANCE } from '../explanation/step.js';
+import { formatMilliseconds, formatTimestamp } from '../format.js';
 import { displayWidth, padToWidth, type TextLayout, wrapText } from './layout.js';
 
 /** A longer route pushes its own text to the right, but not that of the other lines. */
@@ -60,10 +60,12 @@ function formatStepTable(
   layout: TextLayout & { maxWidth?: number },
 ): string[] {
   const { bold, warning } = layout.palette;
+  // Statements need the room.
+  const formatTime = isExplainedByTraffic(steps) ? formatMilliseconds : formatTimestamp;
   const columns = steps.map(({ events, time, subject, proves }) => ({
     mark: proves.length === 0 ? '' : `▶${proves[0]}`,
     index: events.length === 0 ? '' : `#${events[0]}`,
-    time: time === undefined ? '' : formatTimestamp(time),
+    time: time === undefined ? '' : formatTime(time),
     subject: escapeTerminal(subject),
   }));
   const widthOf = (name: keyof (typeof columns)[number]) => Math.max(...columns.map((one) => displayWidth(one[name])));

@@ -1,5 +1,5 @@
 import { escapeTerminal, quoteShellWord } from '../escape.js';
-import type { ExplanationStep } from '../explanation/step.js';
+import { type ExplanationStep, isExplainedByTraffic } from '../explanation/step.js';
 import { formatRelevantSteps } from './explanation-steps.js';
 import { displayWidth, type TextLayout, truncateToWidth } from './layout.js';
 
@@ -14,6 +14,8 @@ export interface FailureScreen {
 }
 
 export const SCREEN_HEIGHT = 30;
+/** A service's failure passes through several members, and each statement takes a line. */
+const EXTRA_HEIGHT_FOR_TRAFFIC = 5;
 /** Fewer lines explain nothing, so a long head makes the report longer than a screen. */
 const MIN_STEPS_HEIGHT = 9;
 
@@ -23,7 +25,8 @@ export function formatFailureScreen(
   height = SCREEN_HEIGHT,
 ): string {
   const blankLines = 2;
-  const room = Math.max(height - head.length - tail.length - blankLines, MIN_STEPS_HEIGHT);
+  const extra = isExplainedByTraffic(steps) ? EXTRA_HEIGHT_FOR_TRAFFIC : 0;
+  const room = Math.max(height + extra - head.length - tail.length - blankLines, MIN_STEPS_HEIGHT);
   return joinSections([head, formatRelevantSteps(steps, room, layout), tail]);
 }
 
@@ -55,6 +58,11 @@ export function formatStateCommand(
     'COMMAND',
   ];
   return [`state    ${command.map(quoteShellWord).join(' ')}`];
+}
+
+/** Points to all of a run's traffic and logs. */
+export function formatTrafficCommand(program: readonly string[], history: string): string {
+  return `traffic  ${[...program, 'show', history, '--traffic', '--logs'].map(quoteShellWord).join(' ')}`;
 }
 
 const MAX_OTHER_FINDINGS = 6;

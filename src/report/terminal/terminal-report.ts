@@ -13,6 +13,7 @@ import { formatThroughput } from '../benchmark/render.js';
 import { measurePacedThroughput } from '../benchmark/throughput.js';
 import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
+import { isExplainedByTraffic } from '../explanation/step.js';
 import { formatElapsed } from '../format.js';
 import { deriveReportOutcome, OUTCOME_LABELS, type ReportOutcome } from '../outcome.js';
 import {
@@ -36,6 +37,7 @@ import {
   formatFailureScreen,
   formatOtherFindings,
   formatStateCommand,
+  formatTrafficCommand,
   joinSections,
 } from './failure-screen.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
@@ -116,21 +118,22 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
     tail: [
       ...formatOtherFindings(others, layout),
       ...formatStateCommand(report.program, report.replayArguments, steps),
-      ...formatNextCommand(report),
+      ...formatNextCommand(report, isExplainedByTraffic(steps)),
     ],
   };
 }
 
 /** `show` says more about a history than a second check, and the library's scenario objects have no command to rerun. */
-function formatNextCommand(report: Report): string[] {
+function formatNextCommand(report: Report, hasTraffic: boolean): string[] {
   const { history, again } = report;
   const isAssignmentOutput = report.valuesCompared !== undefined;
   const canRerun = again.length > 0 && (again[0] !== 'check' || isAssignmentOutput);
   const inspect = formatInspectCommand(report);
-  if (!canRerun && inspect.length > 0) return inspect;
+  const traffic = hasTraffic && history !== undefined ? [formatTrafficCommand(report.program, history)] : [];
+  if (!canRerun && inspect.length > 0) return [...traffic, ...inspect];
   const logs = report.hasUserPrograms === true ? " (the nodes' output is beside it)" : '';
   return [
-    ...(history === undefined ? [] : [`history  ${escapeTerminal(history)}${logs}`]),
+    ...(history === undefined || hasTraffic ? traffic : [`history  ${escapeTerminal(history)}${logs}`]),
     ...(canRerun ? [`rerun    ${rerunCommandOf(report)}`] : []),
   ];
 }

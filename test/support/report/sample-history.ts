@@ -82,10 +82,15 @@ export const SAMPLE_EVENTS: readonly EventLine[] = [
   { v: 'run', k: 'settled' },
 ];
 
-export function sampleHistory(events: readonly EventLine[] = SAMPLE_EVENTS): History {
+/** The events are 1 ms apart, unless `times` has their times in ns. */
+export function sampleHistory(
+  events: readonly EventLine[] = SAMPLE_EVENTS,
+  header = SAMPLE_HEADER,
+  times?: readonly number[],
+): History {
   const sink = memorySink();
   let clock = 0;
-  const recorder = createRecorder(HEADER, sink, () => clock++ * 1e6);
+  const recorder = createRecorder(header, sink, () => (times ? (times[clock++] ?? times.at(-1)!) : clock++ * 1e6));
   for (const event of events) recorder.record(event);
   recorder.seal({ settled: true });
   return parseHistory(sink.bytes(), 'sample');
@@ -93,7 +98,7 @@ export function sampleHistory(events: readonly EventLine[] = SAMPLE_EVENTS): His
 
 const NO_FAULTS = { loss: false, duplication: false, reordering: false, crashes: false };
 
-const HEADER: Header = {
+export const SAMPLE_HEADER: Header = {
   touchstone: 'history',
   format: 1,
   tool: '0.1.0',

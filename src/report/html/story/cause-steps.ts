@@ -1,5 +1,5 @@
 import { escapeXml } from '../../escape.js';
-import type { ExplanationStep } from '../../explanation/step.js';
+import { type ExplanationStep, RELEVANCE } from '../../explanation/step.js';
 import { formatTimestamp } from '../../format.js';
 import { formatStepText } from '../../terminal/explanation-steps.js';
 
@@ -8,9 +8,12 @@ const MAX_LOST_MESSAGES = 3;
 
 /** Lists the faults, the first lost or late messages, the last inputs and the log lines of an explanation. */
 export function renderCauseSteps(steps: readonly ExplanationStep[], hasTimeline: boolean): string {
-  const lost = steps.filter(({ outcome }) => outcome !== undefined).slice(0, MAX_LOST_MESSAGES);
+  const lost = steps
+    .filter(({ outcome, kind }) => outcome !== undefined && kind !== 'exchange')
+    .slice(0, MAX_LOST_MESSAGES);
   const items = steps
     .filter((step) => ['fault', 'log'].includes(step.kind) || step.handledBefore !== undefined || lost.includes(step))
+    .filter(({ kind, relevance }) => kind !== 'log' || relevance > RELEVANCE.none)
     .map((step) => {
       const [row] = step.events;
       const link = row === undefined ? '' : hasTimeline ? `<a href="#e${row}">#${row}</a>` : `#${row}`;

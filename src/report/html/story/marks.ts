@@ -1,3 +1,4 @@
+import { findFaultKind } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import type { DiagramArrow, DiagramRow } from '../../explanation/diagram-rows.js';
 import type { FaultSpan } from '../../explanation/faults.js';
@@ -68,7 +69,9 @@ function formatStepNumbers(steps: readonly number[]): string {
 /** A band starts in the middle of the line that announces its fault, and stops in the middle of the line that ends it. */
 function renderBands({ lines, lanes, spans }: DiagramLayout, index: number): string[] {
   const { at, events } = lines[index]!;
-  const stripes = spans.filter(({ name }) => name !== 'down' && name !== 'pause');
+  const stripes = spans.filter(
+    ({ name }) => name !== 'down' && name !== 'pause' && findFaultKind(name)?.stops !== 'kill',
+  );
   return spans.flatMap((span) => {
     const [begins, ends] = [events.includes(span.begin), events.includes(span.end)];
     if (!begins && !ends && !(span.begin < at && at < span.end)) return [];
@@ -76,7 +79,7 @@ function renderBands({ lines, lanes, spans }: DiagramLayout, index: number): str
     if (stripes.includes(span)) return [draw('active', (stripes.indexOf(span) % MAX_STRIPES) * 4 + 1.5)];
     return span.nodes
       .filter((node) => lanes.includes(node))
-      .map((node) => draw(span.name, x(lanes, lanes.indexOf(node))));
+      .map((node) => draw(span.name === 'pause' ? 'pause' : 'down', x(lanes, lanes.indexOf(node))));
   });
 }
 

@@ -22,6 +22,7 @@ export function drawTimeline(canvas: HTMLCanvasElement, state: TimelineState, co
 
   const isCrowded = last - first > MAX_DRAWN_EVENTS;
   drawIntervals(context, isCrowded ? { ...state, intervals: [] } : state, colors, x, width);
+  if (!isCrowded) drawExchanges(context, state, colors, x, first, last);
   if (isCrowded) drawDensity(context, state, colors, width);
   else drawEvents(context, state, colors, x, first, last);
   if (hasMoney) drawMoney(context, state, colors, x, width);
@@ -110,6 +111,30 @@ function drawEvents(
     ...positions.subarray(lowerBoundOnAxis(positions, first), lowerBoundOnAxis(positions, last)),
   ]);
   drawEventLabels(context, state, colors, x, labeled);
+}
+
+/** Draws the exchanges between members. Each lies between the two events that are nearest to it in time. */
+function drawExchanges(
+  context: CanvasRenderingContext2D,
+  { history: { time, traffic, length }, lanes }: TimelineState,
+  colors: TimelineColors,
+  x: (i: number) => number,
+  first: number,
+  last: number,
+) {
+  const xAt = (moment: number) => {
+    const next = Math.max(1, Math.min(lowerBoundOnAxis(time, moment), length - 1));
+    return x(next - 1) + ((x(next) - x(next - 1)) * (moment - time[next - 1]!)) / (time[next]! - time[next - 1]! || 1);
+  };
+  const laneOf = new Map(lanes.map(({ name }, lane) => [name, lane]));
+  const [begin, end] = [time[first - 1] ?? -Infinity, time[last] ?? Infinity];
+  const visible = traffic?.exchanges.filter(({ start, isRoutine }) => !isRoutine && start >= begin && start <= end);
+  context.lineWidth = 1;
+  for (const { from, to, start, arrival = start, isExplained } of visible?.slice(0, MAX_DRAWN_EVENTS) ?? []) {
+    if (!laneOf.has(from) || !laneOf.has(to)) continue;
+    context.strokeStyle = isExplained ? colors.faint : colors.line;
+    drawArrow(context, xAt(start), laneCenter(laneOf.get(from)!), xAt(arrival), laneCenter(laneOf.get(to)!));
+  }
 }
 
 function drawArrow(context: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number): void {

@@ -40,9 +40,12 @@ export function buildLanes(history: UnpackedHistory): TimelineLanes {
   const participants = findParticipants(history);
   const isNode = new Set(nodes);
   const clients = participants.filter(({ name }) => !isNode.has(name));
+  // A member such as a database has no events, but it has faults and traffic.
+  const others = nodes.filter((name) => !processes.some(({ participant }) => participant === name));
   const groups = [
     ...(clients.length > MAX_UNSHARED_CLIENTS ? shareLanes(clients) : clients.map((client) => [client])),
     ...participants.filter(({ name }) => isNode.has(name)).map((node) => [node]),
+    ...others.map((name) => [{ name }]),
   ];
   const laneOfName = new Map(groups.flatMap((group, lane) => group.map(({ name }) => [name, lane] as const)));
   const indexOfName = new Map(participants.map(({ name }, index) => [name, index]));
@@ -67,7 +70,7 @@ export function buildLanes(history: UnpackedHistory): TimelineLanes {
       name: group.length > 1 ? pluralize(group.length, 'client') : escapeTerminal(group[0]!.name),
       isShared: group.length > 1,
       positions: Int32Array.from(positions[lane]!),
-      incarnations: [],
+      incarnations: others.includes(group[0]!.name) ? [[0, length - 1]] : [],
     }),
   );
   for (const [p, incarnation] of incarnations) lanes[laneOfProcess[p]!]!.incarnations.push(incarnation);

@@ -13,6 +13,7 @@ import { createLogPane } from './log-pane.js';
 import { drawRuler, drawWholeRun } from './ruler.js';
 import { connectRunChart } from './run-chart-clicks.js';
 import type { TimelineColors, TimelineState } from './state.js';
+import { createTrafficList } from './traffic-list.js';
 import { unpackHistory } from './unpack.js';
 import { createViews } from './views.js';
 
@@ -82,6 +83,11 @@ else {
 }
 // The section was still hidden when the browser looked for the fragment.
 if (linked !== undefined || location.hash === '#timeline') views.show('timeline');
+if (history.traffic !== undefined)
+  createTrafficList(history, history.traffic, ({ index, start }) => {
+    views.revealExchange(index);
+    showLog(Math.min(lowerBoundOnAxis(history.time, start), history.length - 1), start);
+  });
 document.body.dataset.ready = 'yes';
 
 /** Selects the last step of the first violation, and shows as many of its other events as fit. */

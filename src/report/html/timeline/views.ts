@@ -7,6 +7,8 @@ export interface ReportViews {
   reveal(row: number): void;
   /** Highlights the diagram's line for an event, and returns it. */
   markLine(row: number): HTMLElement | undefined;
+  /** Highlights the diagram's line for an exchange. Shows the traffic, unless that line is visible. */
+  revealExchange(index: number): void;
   /** What each key does. */
   keys: Record<string, () => void>;
 }
@@ -53,7 +55,16 @@ export function createViews(): ReportViews {
   }
 
   function selectLine(line: HTMLElement | undefined): void {
-    if (line !== undefined) location.hash = `e${eventsOf(line)[0]}`;
+    if (line === undefined) return;
+    const { exchange } = line.dataset;
+    location.hash = exchange === undefined ? `e${eventsOf(line)[0]}` : `x${exchange}`;
+  }
+
+  function highlight(line: HTMLElement | undefined): HTMLElement | undefined {
+    for (const other of queryAll('.diagram .selected')) other.classList.remove('selected');
+    line?.classList.add('selected');
+    if (hasPanes()) line?.scrollIntoView({ block: 'nearest' });
+    return line;
   }
 
   function stepThroughLines(step: 1 | -1): void {
@@ -90,12 +101,11 @@ export function createViews(): ReportViews {
     reveal(row) {
       if (!hasPanes() || body.dataset.view !== 'diagram' || findLine(row) === undefined) show('timeline');
     },
-    markLine(row) {
-      const line = findLine(row);
-      for (const other of queryAll('.diagram .selected')) other.classList.remove('selected');
-      line?.classList.add('selected');
-      if (hasPanes()) line?.scrollIntoView({ block: 'nearest' });
-      return line;
+    markLine: (row) => highlight(findLine(row)),
+    revealExchange(index) {
+      const line = highlight(listLines().find(({ dataset }) => dataset.exchange === String(index)));
+      if (!hasPanes()) byId('details').scrollIntoView();
+      else if (line === undefined || body.dataset.view !== 'diagram') setView('traffic');
     },
     keys: {
       ...Object.fromEntries(tabs.map((tab, i) => [i + 1, () => show(viewOf(tab))])),

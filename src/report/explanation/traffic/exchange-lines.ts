@@ -1,0 +1,221 @@
+import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { addIfAbsent, getOrCreate } from '../../../support/collections.js';
+import { escapeTerminal } from '../../escape.js';
+import { describeExchangeOutcome } from '../../exchange-text.js';
+import { formatMilliseconds } from '../../format.js';
+import type { LineText } from '../step.js';
+import type { WireActivity } from './rank-tasks.js';
+import type { WireCall } from './tasks.js';
+import { abbreviateWireText, beginsTransaction, endsTransaction, isEmptyReply, readNatsContent } from './wire-text.js';
+
+/** An exchange as one line of an explanation, together with the BEGIN, COMMIT, deliveries and repeats that it stands for. */
+export interface ExchangeLine extends LineText {
+  call: WireCall;
+  activity: WireActivity;
+  /** The client in place of its machine. */
+  from: string;
+  time: number;
+  /** Relative to the other lines. */
+  score: number;
+}
+
+interface Draft {
+  call: WireCall;
+  activity: WireActivity;
+  time: number;
+  score: number;
+  begin?: WireCall;
+  commit?: WireCall;
+  deliveries: WireCall[];
+  repeats: WireCall[];
+}
+
+const WEIGHTS = { suspect: 1, write: 0.8, read: 0.55, boundary: 0.85 };
+/** Lines have their times in whole milliseconds. */
+const TICK_NS = 1e6;
+/** A longer wait is worth a note. */
+const DELAY_NS = 25e6;
+/** The lengths of a text that fits on one line of a report and on two, and the least room for a reply. */
+const LENGTHS = { short: 76, long: 150, reply: 40 };
+/** The second occurrence may be the bug, and the third adds nothing. */
+const MAX_OCCURRENCES = 2;
+const MAX_LINES = 60;
+
+/** Describes the calls of activities, in the order of time. */
+export function describeActivities(activities: readonly WireActivity[]): ExchangeLine[] {
+  const drafts = activities.flatMap(draftLines).sort((a, b) => a.time - b.time || a.call.index - b.call.index);
+  const folded = foldTransactions(foldRepeats(foldDeliveries(drafts)));
+  const best = new Set(folded.toSorted((a, b) => b.score - a.score).slice(0, MAX_LINES));
+  const kept = folded.filter((draft) => best.has(draft));
+  const shapes = new Set<string>();
+  return kept.map((draft) => {
+    const { call, activity, time, score } = draft;
+    const { from: machine, to } = call.exchange;
+    const isFamiliar = !addIfAbsent(shapes, call.shape);
+    const from = machine === ADAPTER_NAME ? (activity.operation?.client ?? machine) : machine;
+    const text = escapeTerminal(formatDraft(draft, isFamiliar));
+    const notes = { context: describeContext(draft, kept), warnings: describeProblems(draft, kept) };
+    return { call, activity, from, time, score, subject: `${from} → ${to}`, text, ...notes };
+  });
+}
+
+function draftLines(activity: WireActivity): Draft[] {
+  const { calls, suspects, score } = activity;
+  const weigh = (call: WireCall) =>
+    suspects.has(call) ? WEIGHTS.suspect : call.exchange.role === 'read' ? WEIGHTS.read : WEIGHTS.write;
+  // A statement misleads without the request that it serves, and without the bounds of its transaction.
+  const best = calls.reduce((max, call) => Math.max(max, weigh(call)), 0);
+  return calls.map((call, i) => {
+    const { from, role, start, replied = start } = call.exchange;
+    const isBoundary = role === 'transaction' && !suspects.has(call);
+    const weight = from === ADAPTER_NAME ? best * 1.01 : isBoundary ? best * WEIGHTS.boundary : weigh(call);
+    // A blocking read of a queue matters when it returns.
+    const isWait = i === 0 && activity.operation === undefined && call.exchange.protocol === 'redis';
+    return { call, activity, time: isWait ? replied : start, score: score * weight, deliveries: [], repeats: [] };
+  });
+}
+
+/** A message that the broker passes on at once needs no second line. */
+function foldDeliveries(drafts: readonly Draft[]): Draft[] {
+  const folded = new Set<WireCall>();
+  for (const draft of drafts) {
+    const { start } = draft.call.exchange;
+    draft.deliveries = (draft.call.deliveries ?? []).filter(
+      ({ exchange }) => (exchange.arrival ?? Infinity) - start <= DELAY_NS,
+    );
+    for (const delivery of draft.deliveries) folded.add(delivery);
+  }
+  return drafts.filter(({ call }) => !folded.has(call));
+}
+
+function foldRepeats(drafts: readonly Draft[]): Draft[] {
+  const groups = new Map<string, Draft[]>();
+  return drafts.filter((draft) => {
+    const { call, activity, deliveries } = draft;
+    const { from, to, request, reply, outcome, role } = call.exchange;
+    const { client, start } = activity.operation ?? {};
+    // The harness asks each member the same.
+    const owner = client === HARNESS ? [client] : [client, start, from, to];
+    const text =
+      role === 'transaction'
+        ? call.transaction?.map(({ exchange }) => exchange.request)
+        : (readNatsContent(call.exchange) ?? request);
+    const group = getOrCreate(
+      groups,
+      JSON.stringify([owner, request.slice(0, 4), text, reply, outcome, deliveries.length]),
+      () => [],
+    );
+    if (
+      group.length < (client === HARNESS || (client !== undefined && isEmptyReply(call.exchange)) ? 1 : MAX_OCCURRENCES)
+    )
+      return group.push(draft) > 0;
+    const last = group.at(-1)!;
+    last.score = Math.max(last.score, draft.score);
+    if (client !== HARNESS) last.repeats.push(call);
+    return false;
+  });
+}
+
+/** BEGIN joins the next statement. COMMIT joins the previous one, unless it failed or another line comes between them. */
+function foldTransactions(drafts: readonly Draft[]): Draft[] {
+  const begins = new Map<WireCall[] | undefined, Draft>();
+  const kept: Draft[] = [];
+  for (const draft of drafts) {
+    const { exchange, transaction } = draft.call;
+    const isPlain = exchange.role === 'transaction' && exchange.outcome === 'ok' && transaction !== undefined;
+    const [begin, previous] = [begins.get(transaction), kept.at(-1)];
+    begins.delete(transaction);
+    if (begin !== undefined) Object.assign(draft, { begin: begin.call, score: Math.max(draft.score, begin.score) });
+    if (isPlain && beginsTransaction(exchange)) begins.set(transaction, draft);
+    else if (
+      isPlain &&
+      isAsRequested(exchange) &&
+      previous?.call.transaction === transaction &&
+      previous.call.exchange.outcome === 'ok' &&
+      exchange.start - previous.time <= DELAY_NS
+    )
+      Object.assign(previous, { commit: draft.call, score: Math.max(previous.score, draft.score) });
+    else kept.push(draft);
+  }
+  return kept;
+}
+
+/** PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK. */
+function isAsRequested({ request, reply }: TrafficExchange): boolean {
+  return reply === undefined || request.toUpperCase().replace(/;$/, '') === reply.toUpperCase();
+}
+
+/** A statement of a form that the reader has seen needs less room, unless it is suspect. */
+function formatDraft({ call, activity, begin, commit }: Draft, isFamiliar: boolean): string {
+  const { exchange } = call;
+  const goal = isFamiliar && !activity.suspects.has(call) ? LENGTHS.short : LENGTHS.long;
+  const fullReply = isAsRequested(exchange) ? '' : exchange.reply!;
+  const replyRoom = Math.max(LENGTHS.reply, goal - exchange.request.length);
+  // The reply to a final read has the rows again.
+  const isRepeated = activity.operation?.client === HARNESS && exchange.from !== ADAPTER_NAME;
+  const reply = abbreviateWireText(
+    fullReply,
+    isRepeated ? LENGTHS.reply : replyRoom,
+    Math.max(replyRoom, LENGTHS.short),
+  );
+  const { type = '' } = (call === activity.calls[0] && activity.operation) || {};
+  return [
+    exchange.request.includes(type) ? '' : `${type}: `,
+    begin === undefined ? '' : `${abbreviateWireText(begin.exchange.request.replace(/;$/, ''), LENGTHS.short)}; `,
+    abbreviateWireText(exchange.request, goal - reply.length, LENGTHS.long - Math.min(reply.length, LENGTHS.reply)),
+    reply === '' ? '' : ` ⇒ ${reply}`,
+    commit === undefined ? '' : `; ${commit.exchange.request}`,
+  ].join('');
+}
+
+function describeContext({ call, activity, time, deliveries, repeats }: Draft, all: readonly Draft[]): string[] {
+  const { from, protocol, request, start, arrival = start, replied = arrival, end } = call.exchange;
+  const isRival = ({ call: other, activity: theirs }: Draft) =>
+    theirs !== activity && other.exchange.from === from && theirs.start < activity.end && activity.start < theirs.end;
+  const client = from !== ADAPTER_NAME && all.some(isRival) ? activity.operation?.client : undefined;
+  const task = activity.tasks.find(({ calls }) => calls.includes(call));
+  const statements = (task?.calls ?? []).filter(({ exchange }) => exchange.protocol === 'postgresql');
+  const isAlone =
+    statements.length > 1 && call === statements.find((one) => one.exchange.role === 'write' && !one.transaction);
+  // The line has the time of the request, so it says if the reply came after what others did.
+  const isOvertaken = all.some(
+    (other) =>
+      other.activity !== activity &&
+      other.time > arrival &&
+      other.time < replied &&
+      (protocol === 'http' || endsTransaction(other.call.exchange) || other.commit),
+  );
+  const isLate =
+    time === start &&
+    end !== undefined &&
+    (isOvertaken ||
+      end - arrival > DELAY_NS ||
+      activity.calls.some(
+        ({ exchange }) => from === ADAPTER_NAME && exchange.from !== from && exchange.start >= replied,
+      ));
+  return [
+    client !== undefined && `for ${client}`,
+    isAlone && 'no transaction',
+    request.startsWith('PUB _INBOX.') && 'replies to a message',
+    deliveries.length > 0 && `delivered to ${deliveries.map(({ exchange }) => exchange.to).join(', ')}`,
+    isLate && `answered at ${formatMilliseconds(end)}`,
+    repeats.length > 0 && `${repeats.length + 1} times until ${formatMilliseconds(repeats.at(-1)!.exchange.start)}`,
+  ].filter((note) => typeof note === 'string');
+}
+
+function describeProblems({ call, time }: Draft, all: readonly Draft[]): string[] {
+  const { exchange, transaction, deliveries } = call;
+  const { to, arrival } = exchange;
+  const isOvertaken = all.some(
+    ({ call: { exchange: other }, time: sent }) =>
+      other.to === to && sent > time && other.arrival! <= arrival! - TICK_NS,
+  );
+  const isOpen = transaction?.at(-1) === call && !endsTransaction(exchange);
+  return [
+    describeExchangeOutcome(exchange),
+    arrival !== undefined && (isOvertaken || arrival - time > DELAY_NS) && `arrives at ${formatMilliseconds(arrival)}`,
+    arrival !== undefined && deliveries?.length === 0 && 'never delivered',
+    isOpen && 'never committed',
+  ].filter((note) => typeof note === 'string');
+}

@@ -1,0 +1,24 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { groupIntoTasks, type WireCall, type WireTask } from './tasks.js';
+import { isEmptyReply } from './wire-text.js';
+
+/** Returns the tasks that nobody asked for and that found nothing to do. Such a poll may also have failed. */
+export function findIdlePolls(tasks: readonly WireTask[]): Set<WireTask> {
+  const statementsOf = ({ calls }: WireTask) => calls.filter(({ exchange }) => exchange.role !== 'transaction');
+  const isEmpty = ({ exchange }: WireCall) => isEmptyReply(exchange);
+  const background = tasks.filter(({ trigger, machine }) => trigger === undefined && machine !== ADAPTER_NAME);
+  const empty = background.map(statementsOf).filter((calls) => calls.every(isEmpty));
+  const polls = new Set(empty.flat().map(({ shape }) => shape));
+  const isFailedPoll = ({ exchange, shape }: WireCall) =>
+    ['error', 'unanswered'].includes(exchange.outcome) && polls.has(shape);
+  return new Set(background.filter((task) => statementsOf(task).every((call) => isEmpty(call) || isFailedPoll(call))));
+}
+
+/** Returns the indexes of the handshakes, pings and idle polls, which lists of traffic hide at first. */
+export function findRoutineExchanges(exchanges: readonly TrafficExchange[]): Set<number> {
+  const polls = [...findIdlePolls(groupIntoTasks(exchanges, []))].flatMap(({ calls }) =>
+    calls.map(({ index }) => index),
+  );
+  return new Set([...polls, ...exchanges.flatMap(({ role }, index) => (role === 'housekeeping' ? index : []))]);
+}

@@ -1,0 +1,208 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { getOrCreate } from '../../../support/collections.js';
+import {
+  beginsTransaction,
+  endsTransaction,
+  isDelivery,
+  isEmptyReply,
+  isFirstFromStream,
+  listWireValues,
+  maskLiterals,
+  readNatsContent,
+} from './wire-text.js';
+
+/** A client's operation, as far as it helps to find its traffic. */
+export interface WireOperation {
+  client: string;
+  type: string;
+  /** The member that it was meant for. */
+  at: string | undefined;
+  start: number;
+  /** Infinity if it never completed. */
+  end: number;
+  /** Its arguments as JSON. */
+  args: string;
+}
+
+/** An exchange, with its place among the others. */
+export interface WireCall {
+  exchange: TrafficExchange;
+  /** Its index in the captured traffic. */
+  index: number;
+  /** The values in its request and its reply. */
+  values: readonly string[];
+  /** Its request without literals. */
+  shape: string;
+  /** The calls of its transaction, from BEGIN on. */
+  transaction?: WireCall[];
+  /** For a published message, its deliveries. */
+  deliveries?: WireCall[];
+  /** For a delivery, the call that published the message. */
+  publication?: WireCall | undefined;
+}
+
+/** What one machine did for one reason: an operation of a client, a request or message that it handled, or a timer. */
+export interface WireTask {
+  machine: string;
+  /** The request or message that it handles. */
+  trigger?: WireCall;
+  /** The task that sent the trigger, or that published it. */
+  parent?: WireTask | undefined;
+  /** The operation that waits for it. */
+  operation?: WireOperation | undefined;
+  /** What it sent, in order. */
+  calls: WireCall[];
+  values: Set<string>;
+  start: number;
+  /** When its last call ended. */
+  end: number;
+  /** When it replied. Undefined if nobody waits for it. */
+  deadline?: number;
+}
+
+/** A program that does not sleep sends its next request within this time after an input. */
+const REACTION_NS = 3e6;
+/** How long a task may sleep between two calls if it has no reply to send, and they share a value. */
+const MAX_SLEEP_NS = 2e9;
+/** Bounds the work for each call. */
+const MAX_OPEN_TASKS = 64;
+
+/**
+ * Groups exchanges into tasks. The wire does not say why a member sent something, so this is a guess from transactions,
+ * timing and shared values. Returns the tasks in the order of their start, without those that did nothing.
+ */
+export function groupIntoTasks(
+  exchanges: readonly TrafficExchange[],
+  operations: readonly WireOperation[],
+): WireTask[] {
+  const calls = listCalls(exchanges);
+  const ofOperations = operations.map((operation): WireTask => {
+    const { start, end, args } = operation;
+    const values = new Set(listWireValues(args));
+    return { machine: ADAPTER_NAME, operation, calls: [], values, start, end: start, deadline: end };
+  });
+  const handlers = calls.flatMap((call) => createHandler(call) ?? []);
+  const tasks = [...ofOperations, ...handlers].sort((a, b) => a.start - b.start);
+  const waiting = tasks.toReversed();
+  const open = new Map<string, WireTask[]>();
+  const openTask = (task: WireTask): WireTask => {
+    const ofMachine = getOrCreate(open, task.machine, () => []);
+    if (ofMachine.push(task) > MAX_OPEN_TASKS) ofMachine.splice(findLeastActive(ofMachine, task.start), 1);
+    return task;
+  };
+  const polls = new Set<string>();
+  const senders = new Map<WireCall | undefined, WireTask>();
+  for (const call of calls) {
+    const { from, start, end, replied } = call.exchange;
+    while (waiting.length > 0 && waiting.at(-1)!.start <= start) openTask(waiting.pop()!);
+    if (isDelivery(call.exchange)) continue;
+    const statement = `${from} ${statementOf(call).shape}`;
+    let task = senders.get(call.transaction?.[0]);
+    // A timer that fires while a request is being handled would otherwise be taken for a part of it.
+    task ??= findSender(
+      call,
+      (open.get(from) ?? []).filter(({ trigger }) => trigger === undefined || !polls.has(statement)),
+    );
+    if (task === undefined) {
+      if (isEmptyReply(statementOf(call).exchange)) polls.add(statement);
+      task = openTask({ machine: from, calls: [], values: new Set(), start, end: start });
+      tasks.push(task);
+    }
+    senders.set(call, task);
+    task.calls.push(call);
+    task.end = Math.max(task.end, end ?? replied ?? start);
+    for (const value of call.values) task.values.add(value);
+  }
+  for (const task of tasks.sort((a, b) => a.start - b.start)) {
+    if (task.trigger === undefined) continue;
+    task.parent = senders.get(task.trigger.publication ?? task.trigger);
+    if (task.deadline !== undefined) task.operation = task.parent?.operation;
+  }
+  return tasks.filter(({ calls, trigger }) => calls.length > 0 || (trigger && !senders.has(trigger)));
+}
+
+function listCalls(exchanges: readonly TrafficExchange[]): WireCall[] {
+  const transactions = new Map<number, WireCall[]>();
+  const publications = new Map<string, WireCall[]>();
+  return exchanges.flatMap((exchange, index) => {
+    const { protocol, role, connection, request, reply = '' } = exchange;
+    if (role === 'housekeeping' || ['tcp', 'tls', 'udp'].includes(protocol)) return [];
+    const values = [...listWireValues(request), ...listWireValues(reply)];
+    const call: WireCall = { exchange, index, values, shape: maskLiterals(request) };
+    if (beginsTransaction(exchange)) transactions.set(connection, []);
+    const transaction = transactions.get(connection);
+    if (transaction?.push(call)) call.transaction = transaction;
+    if (endsTransaction(exchange)) transactions.delete(connection);
+    const content = readNatsContent(exchange);
+    if (content === undefined) return call;
+    const published = getOrCreate(publications, content, () => []);
+    if (isDelivery(exchange)) {
+      call.publication = findPublication(exchange, published.slice(-MAX_OPEN_TASKS));
+      call.publication?.deliveries?.push(call);
+    } else published.push(Object.assign(call, { deliveries: [] }));
+    return call;
+  });
+}
+
+/** Of equal messages, one that was published long before the latest is taken to be lost, unless a stream has kept it. */
+function findPublication(delivery: TrafficExchange, equal: readonly WireCall[]): WireCall | undefined {
+  const since = isFirstFromStream(delivery) ? 0 : delivery.start - REACTION_NS;
+  return (
+    equal.find(({ exchange, deliveries }) => deliveries!.length === 0 && exchange.arrival! >= since) ?? equal.at(-1)
+  );
+}
+
+function createHandler(trigger: WireCall): WireTask | undefined {
+  const { protocol, to, arrival, replied } = trigger.exchange;
+  const isRequest = protocol === 'http';
+  if (arrival === undefined || !(isRequest || isDelivery(trigger.exchange))) return undefined;
+  const task = { machine: to, trigger, calls: [], values: new Set(trigger.values), start: arrival, end: arrival };
+  return isRequest ? { ...task, deadline: replied ?? Infinity } : task;
+}
+
+function findLeastActive(tasks: readonly WireTask[], now: number): number {
+  const finished = tasks.findIndex(({ deadline, end }) => (deadline ?? end + REACTION_NS) < now);
+  return Math.max(finished, 0);
+}
+
+/** Of equally likely tasks, returns the oldest, because programs mostly serve in the order of arrival. */
+function findSender(call: WireCall, tasks: readonly WireTask[]): WireTask | undefined {
+  const values = [...new Set((call.transaction ?? [call]).flatMap((one) => one.values))];
+  let [best, bestScore]: [WireTask | undefined, number] = [undefined, 0];
+  for (const task of tasks) {
+    const score = rateSender(task, call, values);
+    if (score > bestScore) [best, bestScore] = [task, score];
+  }
+  return best;
+}
+
+/** Returns the call itself, or the first statement of its transaction. */
+function statementOf(call: WireCall): WireCall {
+  return call.transaction?.[1] ?? call;
+}
+
+/** Returns 0 or less if the task has probably not sent the call. */
+function rateSender(task: WireTask, call: WireCall, values: readonly string[]): number {
+  const { to, start } = call.exchange;
+  const { deadline, machine, operation } = task;
+  const pause = start - task.end;
+  const isAwaited = deadline !== undefined && start <= deadline;
+  if (!isAwaited && (pause > MAX_SLEEP_NS || machine === ADAPTER_NAME)) return 0;
+  const shared = values.reduce((sum, value) => sum + (task.values.has(value) ? Math.min(value.length, 3) : 0), 0);
+  const isPrompt = pause >= 0 && pause <= REACTION_NS;
+  const end = (call.transaction?.at(-1) ?? call).exchange.end ?? start;
+  if (machine === ADAPTER_NAME) {
+    const fits = [isPrompt, to === operation?.at, Math.abs(deadline! - end) < REACTION_NS / 3, end <= deadline!];
+    return (pause < 0 ? 1 : 4) + shared + 2 * fits.filter(Boolean).length;
+  }
+  // A loop that polls without a pause would otherwise be one endless task.
+  if (task.trigger === undefined && statementOf(task.calls[0]!).shape === statementOf(call).shape) return 0;
+  // A handler that never replied has died or hangs, so later work is rarely its own.
+  const isAlive = isAwaited && deadline !== Infinity && end <= deadline;
+  // A task that waits for a reply may still send something, but only a shared value suggests that.
+  if (pause < 0) return shared + (isAlive ? 0.5 : 0) - (start - task.start <= REACTION_NS ? 0 : 1);
+  if (isAlive) return 4 + shared + (isPrompt ? 2 : 0);
+  if (isPrompt) return deadline === undefined || isAwaited ? 3 + shared : shared;
+  return task.trigger === undefined ? 0 : shared - 2;
+}

@@ -1,0 +1,205 @@
+import { join } from 'node:path';
+import { expectGolden } from '../../../../test/support/golden.js';
+import { HOSTILE_STRINGS } from '../../../../test/support/report/hostile-strings.js';
+import {
+  playLostUpdate,
+  type ServiceScript,
+  sampleServiceRun,
+} from '../../../../test/support/report/sample-service.js';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { renderJunit } from '../../ci/junit.js';
+import { renderMarkdown } from '../../ci/tables.js';
+import { renderHtmlReport } from '../../html/page.js';
+import { renderJsonReport } from '../../json.js';
+import { PLAIN_LAYOUT } from '../../terminal/layout.js';
+import { formatRunListing } from '../../terminal/run-listing.js';
+import { renderTerminalReport } from '../../terminal/terminal-report.js';
+import { explainChecks } from '../explain.js';
+import { abbreviateWireText } from './wire-text.js';
+
+/** Returns the steps on the screen of a failure. */
+function explain(summary: string, play: (script: ServiceScript) => void): string {
+  const { report, history } = sampleServiceRun(summary, play);
+  const screen = renderTerminalReport(report, history);
+  expect(screen.trimEnd().split('\n').length).toBeLessThanOrEqual(35);
+  return `${screen.split('\n\n')[1]}\n`;
+}
+
+function expectText(name: string, text: string): void {
+  expectGolden(join(PACKAGE_ROOT, 'src/report/explanation/traffic/testdata', `${name}.txt`), text);
+}
+
+const LOST = { outcome: 'reply-lost', end: undefined } as never;
+
+test('a lost update reads as two SELECTs before two UPDATEs, without the idle polls around them', () => {
+  expectText('lost-update', explain('item 7 has 2 orders, but its counter shows 1', playLostUpdate));
+});
+
+test('a retry after a lost COMMIT reply', () => {
+  const steps = explain('the balance is 20, not 10', ({ operate, cite, send, sendAll }) => {
+    operate(10, 40, 'c1 n1', 'POST /deposit {"amount":10} => 200');
+    const deposit = ['BEGIN => BEGIN', 'UPDATE accounts SET balance = balance + 10 => UPDATE 1'];
+    sendAll(11, 'n1 db', deposit);
+    send(15, 'n1 db', 'COMMIT => COMMIT', LOST);
+    sendAll(30, 'n1 db 2', [...deposit, 'COMMIT => COMMIT']);
+    cite(50, 54, 'c1 n1', 'GET /balance => 200 20');
+  });
+  expectText('lost-commit', steps);
+});
+
+test('a POST that is retried after a lost reply and runs twice', () => {
+  const steps = explain('2 payments for 1 request', ({ operate, cite, send }) => {
+    operate(10, 34, 'c1 n1', 'POST /pay {"amount":5} => 201 {"id":1}', { ...(LOST as object), replied: 13e6 });
+    send(11, 'n1 db', 'INSERT INTO payments (amount) VALUES (5) RETURNING id => INSERT 1: id=1');
+    send(30, 'adapter n2', 'POST /pay {"amount":5} => 201 {"id":2}', { replied: 33e6, end: 34e6 });
+    send(31, 'n2 db', 'INSERT INTO payments (amount) VALUES (5) RETURNING id => INSERT 1: id=2');
+    cite(50, 54, 'c1 n1', 'GET /payments => 200 [1,2]');
+  });
+  expectText('retried-post', steps);
+});
+
+test('a cache that is filled after its invalidation', () => {
+  const steps = explain('read price 3 after 4 was written', ({ operate, cite, send, fault }) => {
+    operate(10, 304, 'c1 n1', 'GET /price/hat => 200 3');
+    send(11, 'n1 cache', 'GET price:hat => nil');
+    send(13, 'n1 db', "SELECT price FROM items WHERE name = 'hat' => 1 row: price=3");
+    fault(14, 300, 'pause', 'n1');
+    cite(100, 106, 'c2 n2', 'PUT /price/hat 4 => 204');
+    send(101, 'n2 db', "UPDATE items SET price = 4 WHERE name = 'hat' => UPDATE 1");
+    send(103, 'n2 cache', 'DEL price:hat => 0');
+    send(300, 'n1 cache', 'SET price:hat 3 => OK');
+    cite(400, 404, 'c2 n2', 'GET /price/hat => 200 3');
+    send(401, 'n2 cache', 'GET price:hat => 3');
+  });
+  expectText('stale-cache', steps);
+});
+
+/** Places an order whose ID the database generates, and relays it to the broker 200 ms later. */
+function placeOrder({ operate, send }: ServiceScript, at: number, name: string, id: number): void {
+  operate(at, at + 4, 'c1 n1', `POST /orders {"name":"${name}"} => 202`);
+  send(at + 1, 'n1 db', `INSERT INTO outbox (name) VALUES ('${name}') RETURNING id => INSERT 1: id=${id}`);
+  send(at + 200, 'n2 db', `DELETE FROM outbox RETURNING id => DELETE 1: id=${id}`);
+  send(at + 202, 'n2 broker', `PUB orders {"id":${id}}`);
+}
+
+function deliverOrder({ send }: ServiceScript, at: number, id: number): void {
+  send(at, 'broker worker', `MSG orders {"id":${id}}`);
+  send(at + 1, 'worker db', `INSERT INTO shipments VALUES (${id}) => INSERT 1`);
+}
+
+describe('among 100 orders, the one that a violation names is followed through its generated ID', () => {
+  function explainOrder(summary: string, mishandle: (script: ServiceScript, at: number, id: number) => void): string {
+    return explain(summary, (script) => {
+      for (let i = 0; i < 100; i++) {
+        placeOrder(script, 1000 * i, `name${i}`, 5000 + i);
+        if (i === 20) mishandle(script, 1000 * i + 203, 5000 + i);
+        else deliverOrder(script, 1000 * i + 203, 5000 + i);
+        script.fault(1000 * i + 600, 1000 * i + 700, 'pause', 'n1');
+      }
+      script.cite(400_000, 400_004, 'c2 n1', 'GET /shipments => 200 […]');
+    });
+  }
+
+  test('to a message that nobody got', () => {
+    const steps = explainOrder('name20 was never shipped', ({ fault }, at) =>
+      fault(at - 100, at + 100, 'crash', 'worker'),
+    );
+    expectText('lost-message', steps);
+  });
+
+  test('to a redelivery long after the operation', () => {
+    const steps = explainOrder('name20 was shipped twice', (script, at, id) => {
+      deliverOrder(script, at, id);
+      script.fault(at + 2, at + 100, 'crash', 'worker');
+      deliverOrder(script, at + 30_300, id);
+    });
+    expectText('redelivery', steps);
+  });
+});
+
+test('writes outside a transaction, an error that was swallowed, and a transaction that a crash cut short', () => {
+  const steps = explain('the total is 90, not 100', ({ operate, cite, sendAll, fault }) => {
+    operate(10, 16, 'c1 n1', 'POST /transfer {"amount":10} => 200');
+    sendAll(11, 'n1 db', [
+      'UPDATE accounts SET n = n - 10 WHERE id = 1 => UPDATE 1',
+      'UPDATE accounts SET n = n + 10 WHERE id = 2 => ERROR 23514 check violated',
+    ]);
+    sendAll(20, 'worker db', ['BEGIN => BEGIN', "UPDATE jobs SET state = 'done' => UPDATE 1"]);
+    fault(24, 30, 'crash', 'worker');
+    cite(50, 54, 'c1 n1', 'GET /total => 200 90');
+  });
+  expectText('no-transaction', steps);
+});
+
+test('opaque traffic, and HTTP that a member does not pass on, leave an explanation as it is', () => {
+  const { report, history, traffic } = sampleServiceRun('a stale read', ({ operate, cite, send }) => {
+    operate(10, 20, 'c1 n1', 'POST /put {"key":"YQ=="} => 200');
+    send(11, 'n1 n2', '312 bytes => 40 bytes', { protocol: 'tcp' });
+    cite(30, 40, 'c2 n2', 'POST /range {"key":"YQ=="} => 200');
+  });
+  expect(traffic.exchanges).toHaveLength(3);
+  expect(report.explanations).toEqual(explainChecks(history, report.checks));
+});
+
+test('a long statement keeps its verb, its table, its condition and its lock', () => {
+  const columns = Array.from({ length: 20 }, (_, i) => `"public"."Seat"."column${i}"`).join(', ');
+  const condition = `"public"."Seat"."id" = '0190c1f2-7b3a-7c4d-8e5f-123456789abc'`;
+  expect(abbreviateWireText(`SELECT ${columns} FROM "public"."Seat" WHERE ${condition} FOR UPDATE`, 100)).toBe(
+    `SELECT column0, … FROM Seat WHERE id = '0190…9abc' FOR UPDATE`,
+  );
+});
+
+test('bytes from the wire stay text in every format', () => {
+  const texts = [...Object.values(HOSTILE_STRINGS), '</script><img src=x>'];
+  const { report, history, traffic } = sampleServiceRun('wrong', ({ cite, send }) => {
+    cite(10, 200, 'c1 n1', 'POST /orders => 200', { reply: texts.join(' ') });
+    for (const [i, text] of texts.entries())
+      send(11 + 2 * i, 'n1 db', 'INSERT => INSERT 1', {
+        request: text,
+        reply: text,
+        details: text,
+        to: text.slice(0, 50),
+      });
+  });
+  const verbose = renderTerminalReport(report, history, { ...PLAIN_LAYOUT, isVerbose: true });
+  const listing = [...formatRunListing(history, { logs: [], traffic }, PLAIN_LAYOUT)].join('\n');
+  const [json, page] = [
+    renderJsonReport('0', [report]),
+    renderHtmlReport(report, history, '', undefined, [], '', traffic),
+  ];
+  const junit = renderJunit([report], [], () => verbose);
+  for (const output of [verbose, listing, json, page, junit]) expect(output).toMatch(/x1b\[2J.*u202etxt/s);
+  for (const output of [
+    renderTerminalReport(report, history),
+    verbose,
+    listing,
+    renderMarkdown([report]),
+    json,
+    page,
+    junit,
+  ])
+    expect(output).not.toMatch(/(?!\n)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]|^PASS|^\s*::/mu);
+  for (const output of [page, junit])
+    expect(output).not.toMatch(/<img|<script>alert|<testcase name="forged"|" onload=/);
+});
+
+test('a listing merges logs, exchanges and faults in the order of time', () => {
+  const logOf = (member: string, at: number) => ({
+    file: member,
+    process: -1,
+    member,
+    read: () => ({ lines: [`I am ${member}`, '  and more'], times: [at * 1e6] }),
+  });
+  const { history, traffic } = sampleServiceRun('wrong', ({ cite, send, fault }) => {
+    cite(10, 20, 'c1 n1', 'GET /a => 200');
+    send(11, 'n1 db', 'SELECT a FROM b => 0 rows', LOST);
+    send(12, 'worker db', 'SELECT job FROM jobs => 0 rows');
+    fault(14, 30, 'crash', 'db');
+  });
+  const list = (filter = {}) =>
+    [...formatRunListing(history, { logs: [logOf('db', 25), logOf('n1', 13)], traffic, ...filter }, PLAIN_LAYOUT)].join(
+      '\n',
+    );
+  expectText('listing', `${list()}\n`);
+  expect(list({ node: 'db', events: [0, 1] })).toMatch(/^.* SELECT a .*\n.* crash of db\n--verbose .*$/);
+});

@@ -1,0 +1,242 @@
+import { askedNodeOf } from '../../../../checkers/analysis/asked-members.js';
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import type { Violation } from '../../../../checkers/core/verdict.js';
+import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
+import type { History } from '../../../history/history.js';
+import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
+import { stepsInTimeOrder, witnessRowsOf } from '../../violations.js';
+import { type FaultSpan, faultSpansOf } from '../faults.js';
+import { findCarrier, findCompletion, kindNameAt, participantAt } from '../messages.js';
+import { MAX_SCRIPTED_OPERATIONS } from '../relevance.js';
+import type { Story } from '../select-events.js';
+import { type ExplanationStep, RELEVANCE } from '../step.js';
+import { describeActivities, type ExchangeLine } from './exchange-lines.js';
+import { CUT_SHORT_NS, rankActivities, type WireActivity } from './rank-tasks.js';
+import { groupIntoTasks, type WireOperation, type WireTask } from './tasks.js';
+import { listWireValues } from './wire-text.js';
+
+/** An operation with its events: the invocation, the request, and if it completed, the reply and the completion. */
+interface RecordedOperation extends WireOperation {
+  requestRows: number[];
+  replyRows: number[];
+}
+
+/** The story of a violation, revised in the light of the traffic. */
+export interface TrafficStory {
+  story: Story;
+  exchanges: ExplanationStep[];
+  /** Returns the relevance of one of the other steps, which now competes with the exchanges. */
+  rate(step: ExplanationStep): number;
+}
+
+const MAX_ADDED_FAULTS = 4;
+/** If a violation cites more operations, they compete for room like any others. */
+const MAX_PINNED_OPERATIONS = 4;
+
+/**
+ * Adds the exchanges behind a violation to its story. If the members pass requests on to a database, a broker or another
+ * service, the exchanges replace the operations. Otherwise they only get the room that is left.
+ */
+export function addTraffic(
+  history: History,
+  violation: Violation,
+  story: Story,
+  traffic?: CapturedTraffic,
+): TrafficStory {
+  const unchanged = { story, exchanges: [], rate: ({ relevance }: ExplanationStep) => relevance };
+  const witness = witnessRowsOf(violation);
+  if (traffic === undefined || witness.size === 0) return unchanged;
+  const operations = listOperations(history);
+  const cited = operations
+    .filter((one) => rowsOf(one).some((row) => witness.has(row)))
+    .sort((a, b) => rowsOf(a).at(-1)! - rowsOf(b).at(-1)!);
+  const isScripted = operations.filter(({ client }) => client !== HARNESS).length <= MAX_SCRIPTED_OPERATIONS;
+  const spans = faultSpansOf(history);
+  const tasks = groupIntoTasks(traffic.exchanges, operations);
+  const evidenceEnd = [...witness].reduce((max, row) => Math.max(max, history.time[row]!), 0);
+  const activities = rankActivities(tasks, {
+    summary: violation.summary,
+    cited,
+    isScripted,
+    workloadStart: operations[0]?.start ?? 0,
+    evidenceEnd,
+    faults: spans.map(({ begin, nodes }) => ({ time: history.time[begin]!, members: nodes })),
+  });
+  if (!tasks.some((task) => isPassedOn(history, task)))
+    return { ...unchanged, exchanges: selectMinorSteps(activities) };
+
+  const lines = describeActivities(activities);
+  const { exchanges, replaced } = replaceOperations(history, violation, lines, cited);
+  // An operation that has traffic, but none that was selected, has nothing to do with the violation.
+  const unrelated = new Set(
+    tasks.flatMap(({ operation }) => (operation ? rowsOf(operation as RecordedOperation) : [])),
+  );
+  // Each reply that `lose-reply` discards has a step of its own.
+  const hits = spans.filter(
+    (span) =>
+      span.name !== 'lose-reply' &&
+      history.time[span.begin]! <= evidenceEnd &&
+      (isScripted || hasHit(history, span, lines)),
+  );
+  const faultRows = hits
+    .slice(isScripted ? 0 : -MAX_ADDED_FAULTS)
+    .flatMap(({ begin, end }) => [begin, end].filter((row) => history.time[row]! <= evidenceEnd));
+  const lastReply = new Set(cited.at(-1)?.replyRows);
+  const rows = story.rows.filter(
+    (row) => !replaced.has(row) && (witness.has(row) || lastReply.has(row) || !unrelated.has(row)),
+  );
+  const senders = new Set(lines.map(({ call }) => call.publication ?? call).map(({ exchange }) => exchange.from));
+  function rate({ kind, events, subject, relevance }: ExplanationStep): number {
+    if (kind === 'fault')
+      return events.some((row) => faultRows.includes(row))
+        ? RELEVANCE.fault
+        : spans.some(({ begin, end }) => events.includes(begin) || events.includes(end))
+          ? RELEVANCE.none
+          : relevance;
+    // The replies of a database say more than its log.
+    if (kind === 'log') return senders.has(subject) ? relevance : RELEVANCE.none;
+    const isOneOfMany =
+      cited.length > MAX_PINNED_OPERATIONS && events.some((row) => unrelated.has(row) && !lastReply.has(row));
+    return isOneOfMany ? RELEVANCE.minorTraffic : relevance;
+  }
+  return { story: { ...story, rows: [...new Set([...rows, ...faultRows])] }, exchanges, rate };
+}
+
+/**
+ * Returns the place of an exchange among the events, as a fraction. It follows the events of its instant, but precedes a
+ * fault that begins then, because a member that has crashed sends nothing.
+ */
+export function placeExchange(history: History, time: number): number {
+  const later = history.time.findIndex(
+    (one, row) => one > time || (one === time && kindNameAt(history, row) === 'fault begin' && row > 0),
+  );
+  return (later < 0 ? history.length : later) - 0.5;
+}
+
+function listOperations(history: History): RecordedOperation[] {
+  return Array.from(rowsOfKind(history, 'client', 'invoke'), (invoke) => {
+    const completion = findCompletion(history, invoke);
+    const { do: type, at: _, ...args } = history.body(invoke);
+    const at = askedNodeOf(history, invoke);
+    return {
+      client: participantAt(history, invoke)!,
+      type: String(type),
+      at: typeof at === 'string' ? at : undefined,
+      start: history.time[invoke]!,
+      end: completion === undefined ? Infinity : history.time[completion]!,
+      args: JSON.stringify(args),
+      requestRows: [invoke, findCarrier(history, invoke)],
+      replyRows: completion === undefined ? [] : [findCarrier(history, completion), completion],
+    };
+  });
+}
+
+function rowsOf({ requestRows, replyRows }: RecordedOperation): number[] {
+  return [...requestRows, ...replyRows];
+}
+
+/** Whether a member handles a client's request or message by calling a member of another kind. Replicas call each other. */
+function isPassedOn({ header: { nodes } }: History, { machine, parent, calls }: WireTask): boolean {
+  return (
+    parent?.machine === ADAPTER_NAME &&
+    machine !== ADAPTER_NAME &&
+    calls.some(({ exchange: { to } }) => !nodes.includes(to) || !nodes.includes(machine))
+  );
+}
+
+/** Keeps what an operation does not say itself: its failed attempts, and what its member asked the others. */
+function selectMinorSteps(activities: readonly WireActivity[]): ExplanationStep[] {
+  const lines = describeActivities(activities.filter(({ operation }) => operation !== undefined));
+  const isRetried = ({ call, activity }: ExchangeLine) =>
+    call.exchange.outcome === 'reply-lost' && call !== activity.tasks[0]!.calls.at(-1);
+  const added = lines.filter((line) => line.call.exchange.from !== ADAPTER_NAME || isRetried(line));
+  return toSteps(added, RELEVANCE.none, RELEVANCE.minorTraffic).map((step, i) =>
+    isRetried(added[i]!) ? { ...step, relevance: RELEVANCE.input } : step,
+  );
+}
+
+/** Spreads the relevance between two bounds. No two steps get the same, so each is fitted on its own. */
+function toSteps(lines: readonly ExchangeLine[], low: number, high: number): ExplanationStep[] {
+  const ranked = lines.toSorted((a, b) => b.score - a.score);
+  return lines.map((line) => {
+    const { call, from, time, subject, text, context, warnings } = line;
+    const { protocol, to, arrival } = call.exchange;
+    return {
+      kind: 'exchange',
+      events: [],
+      time,
+      subject,
+      text,
+      context,
+      warnings,
+      proves: [],
+      relevance: high - ((high - low) * ranked.indexOf(line)) / ranked.length,
+      ...(arrival === undefined && { outcome: 'lost' }),
+      exchange: { index: call.index, protocol, from, to },
+    };
+  });
+}
+
+/** Gives the events of each operation to its exchanges: the request to the first, and the reply to the last if that says the same. */
+function replaceOperations(
+  history: History,
+  violation: Violation,
+  lines: readonly ExchangeLine[],
+  cited: readonly RecordedOperation[],
+) {
+  const exchanges = toSteps(lines, RELEVANCE.traffic, RELEVANCE.input);
+  const proofs = stepsInTimeOrder(violation).map(({ events }) => new Set(events));
+  const replaced = new Set<number>();
+  const own = lines.filter(({ call }) => call.exchange.from === ADAPTER_NAME);
+  for (const line of own) {
+    const operation = line.activity.operation as RecordedOperation | undefined;
+    if (operation === undefined) continue;
+    const step = exchanges[lines.indexOf(line)]!;
+    const siblings = own.filter(({ activity }) => activity === line.activity);
+    const hasReply = line === siblings.at(-1) && saysResult(history, operation, siblings);
+    step.events = [
+      ...new Set([...(line === siblings[0] ? operation.requestRows : []), ...(hasReply ? operation.replyRows : [])]),
+    ];
+    step.proves = proofs.flatMap((rows, i) => (step.events.some((row) => rows.has(row)) ? [i + 1] : []));
+    for (const row of step.events) replaced.add(row);
+    if (step.proves.length > 0 && (cited.length <= MAX_PINNED_OPERATIONS || operation === cited.at(-1)))
+      step.relevance += RELEVANCE.evidence;
+  }
+  // The same final read at another member.
+  const textOf = ({ type, replyRows }: RecordedOperation) =>
+    `${type} ${replyRows.map((row) => history.bodyText(row)).at(-1)}`;
+  const finalReads = cited.filter(({ client }) => client === HARNESS);
+  const shown = new Set(finalReads.filter((one) => rowsOf(one).some((row) => replaced.has(row))).map(textOf));
+  for (const read of finalReads)
+    if (shown.has(textOf(read)) && !replaced.has(read.requestRows[0]!))
+      for (const row of rowsOf(read)) replaced.add(row);
+  return { exchanges, replaced };
+}
+
+/** An adapter may compute its result, or report an error although the reply was fine. */
+function saysResult(history: History, { replyRows }: RecordedOperation, lines: readonly ExchangeLine[]): boolean {
+  const completion = replyRows.at(-1);
+  if (completion === undefined) return true;
+  const { outcome } = lines.at(-1)!.call.exchange;
+  if (kindNameAt(history, completion) !== 'client ok') return outcome !== 'ok';
+  const values = new Set(lines.flatMap(({ call }) => call.values));
+  return listWireValues(history.bodyText(completion)).every((value) => values.has(value) || !/\d/.test(value));
+}
+
+/** Whether a fault was active on the route of a suspect exchange, or began right after it. */
+function hasHit(history: History, { begin, end, nodes }: FaultSpan, lines: readonly ExchangeLine[]): boolean {
+  return lines.some(({ call, activity }) => {
+    const { from } = call.exchange;
+    const isOnRoute =
+      nodes.length === 0 ||
+      [call, ...(call.deliveries ?? [])].some(({ exchange }) => nodes.includes(exchange.to)) ||
+      nodes.includes(from) ||
+      call.deliveries?.length === 0;
+    return (
+      isOnRoute &&
+      activity.suspects.has(call) &&
+      history.time[begin]! <= activity.end + CUT_SHORT_NS &&
+      (history.time[end] ?? Infinity) >= activity.start
+    );
+  });
+}

@@ -1,0 +1,120 @@
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { truncateText } from '../../../support/format-text.js';
+
+/** Heuristics on the text of requests and replies. They decide what a report shows, and never affect a verdict. */
+
+const WORD = /[\p{L}\p{N}]+(?:[-_.][\p{L}\p{N}]+)*/gu;
+/** Numbers that say how much was asked for or returned, and so identify nothing. */
+const COUNTS = /\b(?:LIMIT|OFFSET|COUNT|BLOCK|PX|EX) \d+|^\d+ (?:rows?|bytes?)\b|^[A-Z ]+ \d+$|^[1-5]\d\d(?= |$)/gi;
+const TIMESTAMP = /\d{4}-\d\d-\d\d[T ]\d\d:(\d\d:\d\d(?:\.\d{1,3})?)\d*(?:Z|[+-]\d\d(?::?\d\d)?)?/g;
+
+/** Returns the words of a text that may be data: those with a digit, those in quotes, and the later parts of keys and paths. */
+export function listWireValues(text: string): string[] {
+  const data = text.replace(COUNTS, '').replace(TIMESTAMP, '');
+  return [...data.matchAll(WORD)].flatMap(({ 0: word, index }) => {
+    const isName = /^(?:"\s*:|=)/.test(data.slice(index + word.length, index + word.length + 3));
+    if (isName || !(/\d/.test(word) || /['"=:/]/.test(data[index - 1] ?? ''))) return [];
+    // A key such as `order-17` is derived from the ID 17.
+    return [word, ...(/^\p{L}+[-_.](.+)$/u.exec(word)?.slice(1) ?? [])];
+  });
+}
+
+/** Returns the words of a sentence, without those of a place in the source such as `rules.ts:12`. */
+export function listProseWords(text: string): string[] {
+  return text.replace(/\S+\.[cm]?[jt]s:\d+/g, '').match(WORD) ?? [];
+}
+
+/** Returns a text without its literals, so that two executions of one statement are equal. */
+export function maskLiterals(text: string): string {
+  return text.replace(/'[^']*'/g, '?').replace(WORD, (word) => (/\d/.test(word) ? '?' : word));
+}
+
+/** Returns the tables of a statement, or the key of a Redis command. */
+export function listResources({ protocol, to, request, role }: TrafficExchange): string[] {
+  if (role === 'transaction') return [];
+  const names =
+    protocol === 'postgresql'
+      ? Array.from(request.matchAll(/\b(?:FROM|INTO|UPDATE|JOIN) ([\w."]+)/gi), ([, table]) => table!)
+      : protocol === 'redis'
+        ? request.split(' ').slice(1, 2)
+        : [];
+  return names.map((name) => `${to} ${name.replaceAll('"', '').toLowerCase()}`);
+}
+
+export function beginsTransaction({ request }: TrafficExchange): boolean {
+  return /^(?:BEGIN|START TRANSACTION|MULTI)\b/i.test(request) && !/; *COMMIT;?$/i.test(request);
+}
+
+export function endsTransaction({ request }: TrafficExchange): boolean {
+  return /^(?:COMMIT|END|ABORT|ROLLBACK(?! TO)|EXEC|DISCARD)\b/i.test(request);
+}
+
+/** Whether a reply says that there was nothing to return or to change. */
+export function isEmptyReply({ reply = '' }: TrafficExchange): boolean {
+  return /^(?:0 rows\b.*|[A-Z ]+ 0|0|\(?(?:nil|null)\)?|\[\]|204\b.*|200 (?:\[\]|\{\}|null))$/.test(reply);
+}
+
+/** Whether a server pushes the message to a subscriber. */
+export function isDelivery({ outcome, role }: TrafficExchange): boolean {
+  return outcome === 'sent' && role === 'read';
+}
+
+/** JetStream's name for a delivery, which says how often the message has been delivered. */
+const STREAM_POSITION = / \(\S+ #\d+ for [^\s,]+(, delivery \d+)?\)/;
+/** A longer message may be cut at different places when it is published and when it is delivered. */
+const COMPARED_LENGTH = 200;
+
+/** Returns the subject and payload of a NATS message, unless it is a reply or a request to the server itself. */
+export function readNatsContent({ protocol, request }: TrafficExchange): string | undefined {
+  if (protocol !== 'nats' || !/^(?:PUB|MSG) (?!\$|_INBOX\.)/.test(request)) return undefined;
+  return request.replace(STREAM_POSITION, '').slice('PUB '.length, COMPARED_LENGTH);
+}
+
+/** Whether a stream delivers the message for the first time, and so in the order of publication. */
+export function isFirstFromStream({ request }: TrafficExchange): boolean {
+  const position = STREAM_POSITION.exec(request);
+  return position !== null && position[1] === undefined;
+}
+
+/** A few characters tell a random ID from the others in a report. */
+const RANDOM_ID = /\b(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,})\b|(?<=_INBOX\.)[\w.]{20,}/gi;
+
+/** Each removes what a reader misses least among what is left. */
+const ABBREVIATIONS: readonly ((text: string) => string)[] = [
+  (text) => text.replace(/^(SELECT [^(),]{1,24},)[^()]{8,}?( FROM )/i, '$1 …$2'),
+  (text) => text.replace(/( RETURNING [^,]{1,24},).{4,}$/i, '$1 …'),
+  (text) => text.replace(/(['"])([^'"]{24})[^'"]{8,}\1(?=[,)}\]]|$)/g, '$1$2…$1'),
+  (text) => text.replace(/^(INSERT INTO \S+ ?\()[^()]{4,}\)/i, '$1…)'),
+  (text) => text.replace(/^(\d+ rows: \([^()]*\), )\(.*/, '$1…'),
+];
+
+/**
+ * Shortens a request or reply. Lists of columns and long strings go if it exceeds `goal` characters, and its middle if it
+ * still exceeds `limit`. Both ends survive, because a statement's condition and lock come last.
+ */
+export function abbreviateWireText(text: string, goal: number, limit = goal): string {
+  const compact = simplifyNames(text)
+    .replace(/ {2,}/g, ' ')
+    .replace(TIMESTAMP, '…$1')
+    // IDs that begin with the time differ only at the end.
+    .replace(RANDOM_ID, (id) => `${id.slice(0, 4)}…${id.slice(-4)}`);
+  const short = ABBREVIATIONS.reduce((rest, abbreviate) => (rest.length > goal ? abbreviate(rest) : rest), compact);
+  if (short.length <= limit) return short;
+  const tail = Math.floor(limit * 0.45);
+  return `${truncateText(short, limit - tail)}${short.slice(-tail)}`;
+}
+
+/** Object-relational mappers quote, qualify and rename every column. With several tables, the qualifiers matter. */
+function simplifyNames(text: string): string {
+  if (!/^(?:SELECT|INSERT|UPDATE|DELETE|WITH) /i.test(text)) return text;
+  const qualifier = / JOIN |\(SELECT /i.test(text) ? '$1' : '';
+  // The first alternative skips a literal.
+  return text.replace(/'[^']*'|(?:"\w+"\.)*"\w+"(?: AS "\w+")?/g, (name) =>
+    name.startsWith("'")
+      ? name
+      : name
+          .replace(/ AS .*/, '')
+          .replace(/("\w+"\.)+/, qualifier)
+          .replaceAll('"', ''),
+  );
+}
