@@ -6,7 +6,7 @@ import { bindNodes, NODES_SCHEMA, parseNodeList } from './node-list.js';
 import { createOutsideFault } from './outside.js';
 import type { ReplyChoice } from './reply-choice.js';
 
-/** In `to`, this stands for all clients. Their connections belong to the adapter, so they cannot be told apart. */
+/** In `to`, this stands for all clients. Their connections belong to the adapter, so the network cannot distinguish them. */
 export const ALL_CLIENTS = 'clients';
 
 /** The options of `lose-reply` on members, apart from those members. */
@@ -30,7 +30,7 @@ export const loseReply: Fault<Options> = {
     to: {
       ...NODES_SCHEMA,
       description:
-        'Loses only the replies to these requesters: "clients", members or groups. Default: whoever has connected to the member.',
+        'Loses only the replies to these requesters: "clients", members or groups. Default: any machine that has connected to the member.',
     },
     after: {
       title: 'text',
