@@ -60,7 +60,14 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
     isCustom: true,
     ...(evidence !== undefined && { evidence }),
     ...(acceptsFinalReads && {
-      acceptsFinalReads: (...reads) => runUserCheck(`the checker "${name}"`, () => acceptsFinalReads(...reads)),
+      acceptsFinalReads(round, operations) {
+        try {
+          return runUserCheck(`the checker "${name}"`, () => acceptsFinalReads(round, operations));
+        } catch {
+          // Only Ctrl-C gets here, and the run is about to end.
+          return false;
+        }
+      },
     }),
     check(history, options, budget) {
       try {

@@ -37,7 +37,7 @@ export const SLOW_TESTS = [
   'test/contracts/checkers/{contract,resharding,session-guarantees}',
   'test/contracts/cli/{causes,debugging-loop,dropped-input,external-broker,join*,maelstrom*,outside,own-system,shell-terminal}',
   'test/contracts/docs/{distributed-page,pages,scenarios-in-pages,services-page}',
-  'test/contracts/own-system/{recovery,user-code,workload-mistakes}',
+  'test/contracts/own-system/{recovery,rules,user-code,workload-mistakes}',
   'test/contracts/history/log-saboteurs',
   'test/contracts/library-environment',
   'test/contracts/member-lifecycle',

@@ -18,7 +18,7 @@ import type { RuleOperation } from './types.js';
 
 /** Each reduction calls the rule at most this often, and less often in a long history. Counts keep verdicts repeatable. */
 const MAX_CALLS = 600;
-const MIN_CALLS = 40;
+const MIN_CALLS = 100;
 const MAX_VISITED_OPERATIONS = 2e6;
 
 export interface RuleEvidence {
@@ -61,11 +61,13 @@ export function findRuleEvidence(
       others: kept.filter((one) => !isPending.has(one)),
       pending: kept.filter((one) => isPending.has(one)),
     });
-  const needed = minimize(all, failsWith, { calls });
+  const remaining = { calls };
+  const needed = minimize(all, failsWith, remaining);
   if (needed.length > 0 && clues.length === 0) clues.push(...findLastLookup(rule, { ...input, subjects }));
   const candidates = needed.length > 0 ? needed : all.filter(isUpdate);
   const topic = findTopic(candidates, createScorer(message, clues, subjects, all));
-  if (needed.length > 0)
+  // An unfinished reduction may have left any operation.
+  if (needed.length > 0 && remaining.calls > 0)
     return { subjects, related: topic?.isCertain ? needed.filter((one) => !topic.excludes(one)) : needed };
   const related = topic === undefined ? [] : candidates.filter(topic.includes);
   const effective = related.filter(({ outcome }) => outcome !== 'fail');

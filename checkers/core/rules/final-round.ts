@@ -43,10 +43,10 @@ function whyNoRound(history: History, reads: number): WhyUnchecked | undefined {
 }
 
 /** The harness repeats its reads only for the system's own rules, so for others the system may have had too little time. */
-export function whyNotAwaited(history: History, checker: string, rule: string): WhyUnchecked | undefined {
+export function whyNotAwaited(history: History, rule: string): WhyUnchecked | undefined {
   const { host, custom, checks, patience = Infinity } = history.header;
-  const isOwn = custom?.checkers.some(({ name, rules }) => name === checker && Object.hasOwn(rules, rule));
-  if (host === 'import' || (isOwn && checks.some(({ name }) => name === checker))) return undefined;
+  const owners = custom?.checkers.filter(({ rules }) => Object.hasOwn(rules, rule)) ?? [];
+  if (host === 'import' || owners.some(({ name }) => checks.some((check) => check.name === name))) return undefined;
   const { invoke, isHarness } = clientOperationsOf(history);
   const first = invoke.find((_, i) => isHarness(i))!;
   if (history.time[runMilestonesOf(history).done] - history.time[first] >= patience) return undefined;

@@ -47,7 +47,11 @@ export function parseRules(module: object, label: string): UserRule[] {
 
 /** Turns a sentence into a name that flags, scenarios and file names can have. A hash stands for letters outside ASCII. */
 export function toRuleId(name: string): string {
-  const words: string[] = name.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  const words: string[] =
+    name
+      .toLowerCase()
+      .replace(/['’]/g, '')
+      .match(/[a-z0-9]+/g) ?? [];
   if (words.length === 0 || /(?![a-z])\p{L}/iu.test(name))
     words.push(createHash('sha256').update(name).digest('hex').slice(0, 6));
   return [...(/^[a-z]/.test(words[0]!) ? [] : ['rule']), ...words].join('-');

@@ -29,7 +29,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[]): Ch
     rules: Object.fromEntries(rules.map(({ id, name: says }) => [id, { says, kind: 'safety' }])),
     needs: { operations: 'a successful operation' },
     evidence: 'every rule has something to examine',
-    check: (history) => checkRules(history, name, rules),
+    check: (history) => checkRules(history, rules),
     acceptsFinalReads(round, operations) {
       const attempts = listLastAttempts(round);
       const reads = attempts.filter(({ kind }) => kind === 'ok');
@@ -49,7 +49,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[]): Ch
 /** What became of one rule in one history. */
 type RuleResult = 'held' | 'idle' | { unchecked: WhyUnchecked } | { violation: Diagnosis };
 
-function checkRules(history: History, checker: string, rules: readonly UserRule[]): Findings {
+function checkRules(history: History, rules: readonly UserRule[]): Findings {
   const findings = createFindings(history);
   const recorded = readRecordedOperations(history);
   const { isHarness } = clientOperationsOf(history);
@@ -59,7 +59,7 @@ function checkRules(history: History, checker: string, rules: readonly UserRule[
   let held = 0;
   for (const rule of rules) {
     const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
-    const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run, checker);
+    const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
     if (result === 'held') held++;
     else if (result === 'idle') idle.push(rule);
     else if ('violation' in result) findings.violation(rule.id, ...result.violation);
@@ -121,7 +121,7 @@ function checkAlways(rule: UserRule, run: CheckedRun): RuleResult {
   return explainFailure(rule, run, inputAt(timeline, first.index), first.failure);
 }
 
-function checkEventually(rule: UserRule, run: CheckedRun, checker: string): RuleResult {
+function checkEventually(rule: UserRule, run: CheckedRun): RuleResult {
   const { history, recorded, operations, order } = run;
   const { reads, gap, doubt } = readFinalRound(history, recorded);
   if (gap !== undefined) return { unchecked: [gap[0], `was not checked, because ${gap[1]}`, gap[2]] };
@@ -134,7 +134,7 @@ function checkEventually(rule: UserRule, run: CheckedRun, checker: string): Rule
   };
   const failure = callRule(rule, input);
   if (failure === undefined) return examinesFinalState(rule, input) ? 'held' : 'idle';
-  const excuse = doubt ?? whyNotAwaited(history, checker, rule.id);
+  const excuse = doubt ?? whyNotAwaited(history, rule.id);
   if (failure.kind !== 'violated' || excuse === undefined) return explainFailure(rule, run, input, failure);
   const failed = `failed${formatPlace(failure.error)} (${describeAssertion(failure.error)})`;
   return { unchecked: [excuse[0], `${failed}, but ${excuse[1]}`] };

@@ -58,8 +58,8 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     });
   validateLimits(source, document.limits);
   // Rules say themselves when the final reads may end.
-  const silent = checks.checks.filter((name) => !checkers.some((own) => own.name === name && own.acceptsFinalReads));
-  const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks, checks: silent });
+  const others = checks.checks.filter((name) => !checkers.some((own) => own.name === name && own.acceptsFinalReads));
+  const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
   const setup = compileSetup(source, document, operations, checks);
   const configuration = compileConfiguration(source, document, base);
   const cluster = compileMembers(source, document, spec, configuration.configSchema, base);

@@ -74,7 +74,7 @@ function checksSchema({ checkers }: Registries): GrammarSchema {
   const name = { type: 'string', examples: [...Object.keys(checkers), 'default', './my-checker.js'] };
   return {
     description:
-      'The checks that run by default: a checker name, {name: options}, or the path of your own checker. "default" stands for the checks of the system in "extends". protocol and progress always run.',
+      'The checks that run by default: a checker name, {name: options}, or the path of your own rules or checker. "default" stands for the checks of the system in "extends". protocol and progress always run.',
     ...listSchema({ title: 'check', anyOf: [name, ...withOptions] }),
     examples: ['[mutual-exclusion, {linearizability: {model: register}}, ./my-checker.js]'],
   };
@@ -196,7 +196,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     },
     finalRead: {
       description:
-        'The operations that read the state of every node at the end, until all nodes agree. They get no generated arguments. A single operation whose only argument is "key" reads each key that the clients used.',
+        'The operations that read the state of every node at the end, until all nodes agree and all "eventually" rules hold. They get no generated arguments. A single operation whose only argument is "key" reads each key that the clients used.',
       anyOf: [{ type: 'string' }, listSchema({ type: 'string' })],
     },
     messages: {

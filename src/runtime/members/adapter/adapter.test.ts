@@ -1,3 +1,4 @@
+import { WHOLE_RESULT } from '../../../history/event.js';
 import { type Adapter, type AdapterMember, createRequestHandler, describeAdapterError } from './adapter.js';
 
 const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' } as AdapterMember;
@@ -10,7 +11,7 @@ const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000, onMistake = (_
       member,
       cluster,
       timeoutMs,
-      replyFields: { read_ok: ['value'] },
+      replyFields: { read_ok: ['value'], list_ok: [WHOLE_RESULT] },
       readOnly: { lookup: true, poll: false },
       ownCodes: [],
       secrets: [cluster.password],
@@ -51,6 +52,10 @@ test.each<[string, Adapter['invoke'], RegExp | undefined]>([
   await handlerOf({ invoke }, 50, (problem) => mistakes.push(problem))('c1', { type: 'read' });
   expect(mistakes).toEqual(expected === undefined ? [] : [expect.stringMatching(expected)]);
 });
+
+test.each([[[1]], [0], [''], [null], [{ type: 'hat' }]])('keeps the result %j for rules', async (result) =>
+  expect((await handlerOf({ invoke: () => result })('c1', { type: 'list' }))![WHOLE_RESULT]).toEqual(result),
+);
 
 test('a required field may be named "text"', async () => {
   const adapter = { open: () => ({}), invoke: () => ({ text: 'a' }) };
