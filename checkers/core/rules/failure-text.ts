@@ -33,7 +33,9 @@ export function describeAssertion(error: unknown): string {
   if (matcherResult !== undefined) return /^- Expected/m.test(text) && expected !== undefined ? comparison() : line;
   // Chai and Vitest abbreviate long values.
   if (generatedMessage === undefined)
-    return showDiff && /…|Array\(|Object \(/.test(line) ? `${line}: ${comparison()}` : line;
+    return showDiff && /…|Array\(|Object \(/.test(line)
+      ? line.replace(/expected .* to (deeply |strictly )?equal .*/, comparison)
+      : line;
   const isTruthTest = operator === '==' && expected === true;
   const isEquality = !isTruthTest && /^(==|strictEqual|deepEqual|deepStrictEqual)$/.test(operator);
   // Node.js looks for the expression at a column that compiling TypeScript has moved.
@@ -53,6 +55,13 @@ function formatComparison(actual: unknown, expected: unknown): string {
   return `expected ${show(wanted)}, but got ${show(got)}`;
 }
 
+const ADVICE: readonly [error: RegExp, advice: string][] = [
+  [/read only|not extensible|Cannot delete/, 'What a rule gets is read-only: change a copy, as in [...list].sort()'],
+  [/(expect|assert) is not defined/, 'Import assert from "node:assert", or expect from the package "expect" or "chai"'],
+  [/^TypeError.*undefined/, 'Check the names of the fields, and that the outcome is "ok" before you read a result'],
+  [/^/, 'Only an assertion error is a violation: use assert or expect'],
+];
+
 /** Completes a sentence that begins with the rule's name. `when` names the call. */
 export function describeBrokenRule(failure: RuleFailure, when: string): string {
   if (failure.kind === 'returned')
@@ -62,10 +71,6 @@ export function describeBrokenRule(failure: RuleFailure, when: string): string {
   const { error } = failure;
   const { name, message } = Object(error);
   const thrown = message === undefined ? formatRuleValue(error) : `${name}: ${String(message).split('\n')[0]}`;
-  const advice = /read only|not extensible|Cannot delete/.test(thrown)
-    ? 'What a rule gets is read-only: change a copy, as in [...list].sort()'
-    : name === 'TypeError' && /undefined/.test(thrown)
-      ? 'Check the names of the fields, and that the outcome is "ok" before you read a result'
-      : 'Only an assertion error is a violation: use assert or expect';
+  const [, advice] = ADVICE.find(([pattern]) => pattern.test(thrown))!;
   return `threw ${truncateText(thrown, MAX_ASSERTION_LENGTH)}${formatPlace(error)}, ${when}. ${advice}`;
 }

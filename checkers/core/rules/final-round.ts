@@ -44,9 +44,8 @@ function whyNoRound(history: History, reads: number): WhyUnchecked | undefined {
 
 /** The harness repeats its reads only for the system's own rules, so for others the system may have had too little time. */
 export function whyNotAwaited(history: History, rule: string): WhyUnchecked | undefined {
-  const { host, custom, checks, patience = Infinity } = history.header;
-  const owners = custom?.checkers.filter(({ rules }) => Object.hasOwn(rules, rule)) ?? [];
-  if (host === 'import' || owners.some(({ name }) => checks.some((check) => check.name === name))) return undefined;
+  const { host, custom, patience = Infinity } = history.header;
+  if (host === 'import' || custom?.checkers.some(({ rules }) => Object.hasOwn(rules, rule))) return undefined;
   const { invoke, isHarness } = clientOperationsOf(history);
   const first = invoke.find((_, i) => isHarness(i))!;
   if (history.time[runMilestonesOf(history).done] - history.time[first] >= patience) return undefined;

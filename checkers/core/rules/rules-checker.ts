@@ -25,10 +25,10 @@ import type { RuleOperation } from './types.js';
 export function createRulesChecker(name: string, rules: readonly UserRule[]): Checker {
   return {
     name,
-    says: rules.length === 1 ? rules[0].name : `all ${rules.length} rules of "${name}" hold`,
+    says: rules.length === 1 ? rules[0].name : `every rule${name === 'rules' ? '' : ` of ${name}`} holds`,
     rules: Object.fromEntries(rules.map(({ id, name: says }) => [id, { says, kind: 'safety' }])),
     needs: { operations: 'a successful operation' },
-    evidence: 'every rule has something to examine',
+    evidence: 'the run exercises each rule',
     check: (history) => checkRules(history, rules),
     acceptsFinalReads(round, operations) {
       const attempts = listLastAttempts(round);

@@ -17,7 +17,8 @@ export interface ExplorationOutcome {
  * least one seed, and no other rule on any seed. Undecided seeds make an expected `pass` undecided, but do not count
  * against an expected failure. `isPart` means that the tally has only some of the exploration's seeds.
  *
- * The starved runs of generated scenarios do not count as undecided, provided that they are at most half of all runs.
+ * The starved runs of generated scenarios, and runs with an idle rule, do not count as undecided, provided that they are at
+ * most half of all runs.
  */
 export function evaluateExploration(
   expect: ScenarioExpectation,
@@ -50,8 +51,9 @@ export function evaluateExploration(
   if (expectedRules.length > 0) return { kind: 'as expected', because: `violated: ${expectedRules.join(', ')}` };
   const expectedVerdict = 'verdict' in expect ? expect.verdict : 'pass';
   const mayPass = expectedVerdict === 'pass' && tally.unknown === 0;
+  const excusesStarved = isGenerated || Object.keys(tally.starved).length > 0;
   const doubt = mayPass
-    ? ((isGenerated ? whyTooLittleExercise(tally) : undefined) ?? whyFaultsMissed(tally))
+    ? ((excusesStarved ? whyTooLittleExercise(tally) : undefined) ?? whyFaultsMissed(tally))
     : undefined;
   if (doubt !== undefined)
     return isPart

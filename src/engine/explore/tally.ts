@@ -119,7 +119,7 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   }
   tally.starvedRuns = Number(isStarved(run));
   if (verdict.verdict === 'unknown' && broken === undefined) {
-    const isExcused = isGenerated && isStarved(run) && !hasDefect(run);
+    const isExcused = (isGenerated || hasIdleRule(run)) && isStarved(run) && !hasDefect(run);
     tally.unknown = Number(!isExcused);
     setFinding(
       isExcused ? tally.starved : tally.undecided,
@@ -165,6 +165,15 @@ function isStarved({ verdict: { exercise, lacksExercise }, broken }: TalliedRun)
   const hasFewAnswers =
     exercise?.starved === true && exercise.operations.tookEffect + exercise.operations.declined < ENOUGH_ANSWERS;
   return broken === undefined && (hasFewAnswers || lacksExercise === true);
+}
+
+/** Whether a rule of the user's had nothing to examine. Other seeds may exercise it, whoever wrote the scenario. */
+function hasIdleRule({ checks, log }: TalliedRun): boolean {
+  return checks.some(
+    ({ checker, coverage }) =>
+      log?.header.custom?.checkers.some(({ name }) => name === checker) &&
+      coverage.unjudged.some(({ reason }) => reason === 'vacuous'),
+  );
 }
 
 /** The reasons for an undecided check that no fault can explain. */

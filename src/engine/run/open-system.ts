@@ -73,6 +73,11 @@ export function ownCheckersOf(system: System): ReadonlyMap<string, Checker> {
   return checkers;
 }
 
+/** Whether one of the system's own checkers consists of rules that are plain functions. */
+export function hasRules(system: System): boolean {
+  return [...ownCheckersOf(system).values()].some(({ acceptsFinalReads }) => acceptsFinalReads !== undefined);
+}
+
 /** A scenario without functions, which can be sent to a worker. */
 export type PortableScenario = Omit<Scenario, 'definition'> & { definition: string };
 

@@ -7,6 +7,7 @@ import { groupByKey } from '../../support/collections.js';
 import { maskPasswords } from '../../support/redact.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { RunNotStartedError } from './not-started-error.js';
+import { hasRules } from './open-system.js';
 
 interface OutsideRunOptions extends Pick<MemberNeeds, 'afterVerdict'> {
   folder: string;
@@ -73,7 +74,7 @@ export function findAdapterNeeds({
   definition,
 }: Scenario): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'requestTimeoutMs' | 'replyFields'> {
   // Rules get a result as it was returned, but other checkers need named fields.
-  const whole = definition.checkers?.some(({ acceptsFinalReads }) => acceptsFinalReads) ? [WHOLE_RESULT] : [];
+  const whole = hasRules(definition) ? [WHOLE_RESULT] : [];
   return {
     ownCodes: Object.values(definition.spec.errorResults ?? {}).flatMap((byCode) => Object.keys(byCode).map(Number)),
     readOnly: declareReadOnlyRequests(definition),

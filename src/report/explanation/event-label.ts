@@ -48,7 +48,7 @@ const DETAIL_FIELDS = new Set([
 /** Fields that hold the actual message. */
 const WRAPPER_FIELDS = new Set(['payload', 'body', 'args', 'params', 'msg']);
 /** Fields whose values explain themselves. */
-const UNNAMED_FIELDS = new Set(['tx', 'result', 'outcome', 'phase', 'text', WHOLE_RESULT]);
+const UNNAMED_FIELDS = new Set(['tx', 'result', 'outcome', 'phase', 'text']);
 /** Fields that identify what an event is about. They come first. */
 const LEADING_FIELDS = ['type', 'slot', 'number', 'phase', 'tx', 'result', 'snapshot', 'term', 'ballot', 'key'];
 
@@ -224,6 +224,7 @@ function isOnlyField(body: Record<string, unknown>, name: string): boolean {
 
 function formatField(name: string, body: Record<string, unknown>, focus: Focus, depth: number): string[] {
   const value = body[name];
+  if (name === WHOLE_RESULT) return formatField('value', { value }, focus, depth);
   if (name === 'phase' && (value === 'entry' || body.number !== undefined)) return [];
   if (name === 'result' && value === 'read') return [];
   if (name === 'account' && isScalar(value) && focus.nameAccount !== undefined)

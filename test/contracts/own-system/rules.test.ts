@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { check, type Rules, run, testChecker } from '../../../src/api/exports.js';
+import { check, explore, type Rules, run, testChecker } from '../../../src/api/exports.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
@@ -23,6 +23,21 @@ test('the final reads repeat until the rules hold, or patience ends', async () =
   expect((await run(lost, { sim: true })).explain()).toMatch(
     /rules\/every-order-is-shipped: .* at rules\.ts:15: expected/,
   );
+});
+
+test('shrinking leaves IDs unique', async () => {
+  const file = writeScenario('shrunk', { config: { limit: 4 } });
+  const { shrunk } = await explore(file, { sim: true, seeds: 1, firstSeed: 1, jobs: 1, shrink: true, out });
+  expect(shrunk).toMatchObject([{ rule: 'rules/no-item-is-oversold', operations: 4 }]);
+  expect(new Set(readFileSync(shrunk[0].path, 'utf8').match(/id: \d+/g)).size).toBe(4);
+});
+
+test('a search passes although some of its seeds leave a rule idle', async () => {
+  const mix = { order: 1, shipments: 1 };
+  const file = writeScenario('idle', { config: { lag: 1 }, workload: { clients: 1, operations: 2, mix } });
+  const { outcome, passed } = await explore(file, { sim: true, seeds: 12, firstSeed: 1, jobs: 1, out });
+  expect(outcome).toBe('as expected');
+  expect(passed).toBeLessThan(12);
 });
 
 test('a violation can be expected, and is found again in the stored history', async () => {

@@ -3,6 +3,7 @@ import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { mapLazily } from '../../../support/collections.js';
+import { hasRules } from '../../run/open-system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
@@ -39,6 +40,8 @@ export interface CandidateTester {
   spent(): number;
   /** Whether the budget or the time is used up. No new candidate fails from then on. */
   isExhausted(): boolean;
+  /** True if arguments must not be changed. A user's rules may rely on them, for example on IDs being unique. */
+  keepsArguments?: boolean;
 }
 
 export interface FailingRun {
@@ -191,6 +194,7 @@ export function createCandidateTester(
   }
 
   return {
+    keepsArguments: hasRules(base.system),
     isValid: (candidate) => tryParse(candidate) !== undefined,
     // A pass begins with the candidate that the previous one has just run.
     fails: async (candidate, upcoming) =>

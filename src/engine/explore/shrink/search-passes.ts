@@ -67,7 +67,7 @@ async function findFailingPrefix(
 async function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
   const simplifications = [
     ...streamSimplifications(candidate),
-    ...valueSimplifications(candidate),
+    ...valueSimplifications(candidate, tester.keepsArguments),
     sortOperations,
     renumberClients,
   ];

@@ -185,7 +185,10 @@ export function broadenFault({ when, ...effect }: ScenarioFields): ScenarioField
 }
 
 /** Simplifications of single numbers, simplest first: the times and amounts of operations, and the times of faults. */
-export function valueSimplifications({ operations, faults }: ShrinkCandidate): Simplification[] {
+export function valueSimplifications(
+  { operations, faults }: ShrinkCandidate,
+  keepsArguments = false,
+): Simplification[] {
   return [
     ...operations.flatMap((_, i) => [
       ...TIME_ROUNDINGS.map((round) => (candidate: ShrinkCandidate) => {
@@ -194,7 +197,7 @@ export function valueSimplifications({ operations, faults }: ShrinkCandidate): S
           ? updateOperation(candidate, i, { after: round(operation.after) })
           : candidate;
       }),
-      ...AMOUNTS.map((amount) => (candidate: ShrinkCandidate) => {
+      ...(keepsArguments ? [] : AMOUNTS).map((amount) => (candidate: ShrinkCandidate) => {
         const { arguments: args } = candidate.operations[i]!;
         const smaller = Object.entries(args).map(([name, value]) => [
           name,

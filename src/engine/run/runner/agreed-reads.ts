@@ -42,11 +42,12 @@ export function createRoundReader(
   finalRead: FinalRead,
   isSettled: boolean,
 ): RoundReader {
-  const { limits, checks } = run.scenario;
+  const { limits } = run.scenario;
   const { ended, finalReads } = components.clients;
   const maxStandstill = isSettled ? (limits.patience ?? MAX_STANDSTILL * limits.quiet) : 0;
   const createReader = () => createSystemReader(run, components, finalRead, maxStandstill);
-  const tests = checks.flatMap(({ name }) => ownCheckersOf(run.system).get(name)?.acceptsFinalReads ?? []);
+  // The scenario's own list of checks must not change the run, because shrinking shortens it.
+  const tests = [...ownCheckersOf(run.system).values()].flatMap(({ acceptsFinalReads }) => acceptsFinalReads ?? []);
   if (tests.length === 0) return createReader();
   return readUntilAccepted(createReader, {
     listReads: () => finalReads,

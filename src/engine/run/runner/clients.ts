@@ -6,6 +6,7 @@ import { accountEntriesOf, accountsInArguments } from '../../../runtime/clients/
 import { type ClientSession, createSession, type OperationRequest } from '../../../runtime/clients/session.js';
 import type { Relay } from '../../../runtime/network/relay.js';
 import { hasAdminClient } from '../header.js';
+import { hasRules } from '../open-system.js';
 import type { UnresolvedTransaction } from './final-reads.js';
 import { createMigrationTracker, type MigrationTracker } from './migration-tracker.js';
 import { isPhaseBefore } from './phase.js';
@@ -21,7 +22,7 @@ export interface RunClients {
   readonly unresolved: readonly UnresolvedTransaction[];
   /** For each account of an applied transfer: the newest acknowledged version, or Infinity if a result had none. */
   readonly acknowledged: ReadonlyMap<string, number>;
-  /** The operations that the scenario's clients have ended. They are kept only if the `FinalRead` uses them. */
+  /** The operations that the scenario's clients have ended. They are kept only if the `FinalRead` or rules use them. */
   readonly ended: readonly RecordedOperation[];
   /** The same for the harness. */
   readonly finalReads: readonly RecordedOperation[];
@@ -55,8 +56,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const ended: RecordedOperation[] = [];
   const finalReads: RecordedOperation[] = [];
   const { isComplete, mayLag, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
-  const keepsEnded =
-    (isComplete ?? mayLag ?? createCatchUpReader ?? requestsFor ?? run.system.checkers?.[0]) !== undefined;
+  const keepsEnded = (isComplete ?? mayLag ?? createCatchUpReader ?? requestsFor) !== undefined || hasRules(run.system);
   let openCount = 0;
   let completedCount = 0;
   let harnessTarget: string | undefined;
