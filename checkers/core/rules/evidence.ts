@@ -11,7 +11,7 @@
 import { inspect, types } from 'node:util';
 import { groupByKey } from '../../../src/support/collections.js';
 import { callRule, type RuleInput, type UserRule } from './call-rule.js';
-import { describeAssertion, formatPlace } from './failure-text.js';
+import { describeAssertion, formatThrowSite } from './failure-text.js';
 import { createView } from './idle.js';
 import { copyFrozen } from './operations.js';
 import type { RuleOperation } from './types.js';
@@ -32,12 +32,12 @@ export function findRuleEvidence(
   error: unknown,
   isUpdate: (operation: RuleOperation) => boolean,
 ): RuleEvidence {
-  const [place, message] = [formatPlace(error), describeAssertion(error)];
+  const [place, message] = [formatThrowSite(error), describeAssertion(error)];
   const all = [...input.others, ...input.pending];
   const calls = Math.max(MIN_CALLS, Math.min(MAX_CALLS, Math.floor(MAX_VISITED_OPERATIONS / all.length)));
   const fails = (changed: Partial<RuleInput>, withSameMessage = true) => {
     const failure = callRule(rule, { ...input, ...changed });
-    if (failure?.kind !== 'violated' || formatPlace(failure.error) !== place) return false;
+    if (failure?.kind !== 'violated' || formatThrowSite(failure.error) !== place) return false;
     return !withSameMessage || describeAssertion(failure.error) === message;
   };
 

@@ -12,7 +12,7 @@ export function formatRuleValue(value: unknown, maxLength = MAX_VALUE_LENGTH): s
 }
 
 /** Returns " at FILE:LINE" for the innermost frame in the user's code, or nothing. */
-export function formatPlace(error: unknown): string {
+export function formatThrowSite(error: unknown): string {
   const frame = listStackFrames(error).find(({ file }) => isUsersFile(file));
   return frame === undefined ? '' : ` at ${basename(frame.file)}:${frame.line}`;
 }
@@ -72,5 +72,5 @@ export function describeBrokenRule(failure: RuleFailure, when: string): string {
   const { name, message } = Object(error);
   const thrown = message === undefined ? formatRuleValue(error) : `${name}: ${String(message).split('\n')[0]}`;
   const [, advice] = ADVICE.find(([pattern]) => pattern.test(thrown))!;
-  return `threw ${truncateText(thrown, MAX_ASSERTION_LENGTH)}${formatPlace(error)}, ${when}. ${advice}`;
+  return `threw ${truncateText(thrown, MAX_ASSERTION_LENGTH)}${formatThrowSite(error)}, ${when}. ${advice}`;
 }

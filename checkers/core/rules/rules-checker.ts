@@ -15,7 +15,7 @@ import {
   type UserRule,
 } from './call-rule.js';
 import { findRuleEvidence } from './evidence.js';
-import { describeAssertion, describeBrokenRule, formatPlace, formatRuleValue } from './failure-text.js';
+import { describeAssertion, describeBrokenRule, formatRuleValue, formatThrowSite } from './failure-text.js';
 import { findUnservedRead, listLastAttempts, readFinalRound, type WhyUnchecked, whyNotAwaited } from './final-round.js';
 import { examinesFinalState, findExaminedOperation } from './idle.js';
 import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOperation } from './operations.js';
@@ -136,7 +136,7 @@ function checkEventually(rule: UserRule, run: CheckedRun): RuleResult {
   if (failure === undefined) return examinesFinalState(rule, input) ? 'held' : 'idle';
   const excuse = doubt ?? whyNotAwaited(history, rule.id);
   if (failure.kind !== 'violated' || excuse === undefined) return explainFailure(rule, run, input, failure);
-  const failed = `failed${formatPlace(failure.error)} (${describeAssertion(failure.error)})`;
+  const failed = `failed${formatThrowSite(failure.error)} (${describeAssertion(failure.error)})`;
   return { unchecked: [excuse[0], `${failed}, but ${excuse[1]}`] };
 }
 
@@ -161,7 +161,7 @@ function explainFailure(rule: UserRule, run: CheckedRun, input: RuleInput, failu
       .sort((a, b) => a - b)
       .map((i) => createStep(describeOperation(history, operations[i], invoke[i]), invoke[i], end[i]));
   const omitted = related.length > MAX_CITED ? ` ${MAX_CITED} of ${related.length} related operations are cited.` : '';
-  const summary = `"${rule.name}" failed${formatPlace(failure.error)}: ${describeAssertion(failure.error)}`;
+  const summary = `"${rule.name}" failed${formatThrowSite(failure.error)}: ${describeAssertion(failure.error)}`;
   return {
     violation: [
       `${endSentence(summary)}${omitted}`,
