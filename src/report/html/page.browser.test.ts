@@ -7,6 +7,7 @@ import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/bro
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
+import { playLostUpdate, type ServiceScript, sampleServiceRun } from '../../../test/support/report/sample-service.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
 import { runInSimulation } from '../../engine/run/simulate.js';
 import { parseScenario } from '../../engine/scenario/parse.js';
@@ -90,6 +91,72 @@ inBrowser('the HTML report in a browser', () => {
     writeFileSync(file, JSON.stringify(operations));
     return renderHtmlReport(sampleReport(), readLog(file), script);
   }
+
+  function servicePage(play: (script: ServiceScript) => void): string {
+    const logs = ['db', 'n1'].map((member, i) => ({
+      file: `${member}.member.log`,
+      process: -1,
+      member,
+      read: () => ({ lines: ['first', 'second'], times: [(1 + i) * 1e6, (200 + i) * 1e6] }),
+    }));
+    const { report, history, traffic } = sampleServiceRun('item 7 is miscounted', play);
+    return renderHtmlReport(report, history, script, undefined, logs, '', traffic);
+  }
+
+  test('shows the traffic of a service, the details of an exchange, and the merged logs', async () => {
+    const hostile = '</script><img src=x onerror=alert(1)>\u001b[2J\u202e';
+    const tab = await openPage(
+      servicePage((script) => {
+        playLostUpdate(script);
+        script.send(300, 'worker db', `INSERT ${hostile} => INSERT 1`, { details: `a detail\n${hostile}` });
+        script.fault(400, 450, 'crash', 'broker');
+      }),
+    );
+    const waitForDetails = (hasText: string) => tab.locator('#event', { hasText }).waitFor();
+    expect(await tab.locator('.diagram .lanes b').allInnerTexts()).toEqual(
+      expect.arrayContaining(['db', 'broker', 'worker']),
+    );
+    await tab.locator('.diagram summary', { hasText: 'SELECT sold' }).first().click();
+    await waitForDetails('1 row: sold=0');
+    expect(await tab.getAttribute('body', 'data-view')).toBe('diagram');
+
+    await tab.click('#views a[href="#traffic"]');
+    const lines = tab.locator('#exchanges code');
+    expect(await lines.allInnerTexts()).toContain('crash of broker');
+    expect(await lines.filter({ hasText: 'outbox' }).count()).toBe(0);
+    await tab.check('#traffic-routine');
+    expect(await lines.filter({ hasText: 'outbox' }).count()).toBe(12);
+    await tab.fill('#traffic-text', 'update items');
+    expect(await tab.innerText('#traffic-count')).toBe('2 of 50 exchanges');
+    await tab.fill('#traffic-text', '');
+    await tab.selectOption('#traffic-member', 'worker');
+    await lines.first().click();
+    await waitForDetails('a detail');
+    expect(await tab.innerText('#event')).toContain('</script><img src=x onerror=alert(1)>\\x1b[2J\\u202e');
+    expect(await tab.locator('img').count()).toBe(0);
+    expect((await tab.locator('#log-lines li').allInnerTexts()).map((line) => line.split(' ms ')[1])).toEqual([
+      'db: first',
+      'n1: first',
+      'db: second',
+      'n1: second',
+    ]);
+    await tab.click('#views a[href="#timeline"]');
+    await waitForDrawn(tab, 'db');
+  });
+
+  test('bounds the traffic on a page, and pages through it', async () => {
+    const html = servicePage((script) => {
+      playLostUpdate(script);
+      for (let i = 0; i < 25_000; i++) script.send(1000 + i, 'worker db', `${i} bytes`, { protocol: 'tcp' });
+    });
+    expect(html.length).toBeLessThan(1e6);
+    const tab = await openPage(html);
+    await tab.click('#views a[href="#traffic"]');
+    expect(await tab.innerText('#traffic-count')).toBe('20,000 of 20,000 exchanges; the page leaves out 5,049 more');
+    await tab.click('#traffic-later');
+    const lines = await tab.locator('#exchanges code').allInnerTexts();
+    expect([lines.length, lines[0]]).toEqual([300, '286 bytes']);
+  });
 
   test('selects events by link, arrow key and search, and filters by participant and type', async () => {
     const tab = await openPage(failedRun());

@@ -32,10 +32,10 @@ export function packTraffic(
 const TRAFFIC_CSS = `
 #traffic-filter { display: flex; flex-wrap: wrap; gap: .3rem .5rem; align-items: center; margin-bottom: .4rem; font-size: 13px; } #traffic-count { margin-left: auto; color: var(--faint); }
 #traffic-window { position: relative; flex: 1; min-height: 0; max-height: 85vh; overflow-y: auto; font-size: 12px; } #traffic-window > button:not([hidden]) { display: block; margin: .3rem auto; }
-#traffic-lanes, #exchanges a { display: grid; grid-template-columns: 4.6rem min(calc(var(--lanes) * 52px), 42%) minmax(0, 1fr); column-gap: .4rem; }
+#traffic-lanes, #exchanges a { display: grid; grid-template-columns: 5.4rem min(calc(var(--lanes) * 52px), 30%) minmax(0, 1fr); column-gap: .4rem; }
 #traffic-lanes { position: sticky; top: 0; z-index: 2; border-bottom: 1px solid var(--line); background: var(--page); } #exchanges { margin: 0; padding: 0; list-style: none; }
 #exchanges a { color: inherit; line-height: 22px; text-decoration: none; } #exchanges a:hover { background: var(--panel); } #exchanges small { text-align: right; font-size: 11px; white-space: nowrap; }
-#exchanges code { overflow: hidden; font-size: 12px; line-height: 22px; white-space: nowrap; text-overflow: ellipsis; } #exchanges .explained { background: var(--bad-tint); }
+#exchanges code { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; margin: 3px 0; overflow: hidden; font-size: 12px; line-height: 16px; } #exchanges .explained { background: var(--bad-tint); }
 #exchanges a[aria-current] { background: var(--past-tint); box-shadow: inset 3px 0 var(--past); } #exchanges :is(.failed, .fault) { color: var(--open); --ink: var(--open); } #exchanges .fault code { font-weight: 600; }
 .route { position: relative; background: linear-gradient(to right, transparent calc(50% - .5px), var(--line) 0 calc(50% + .5px), transparent 0) 0 0 / calc(100% / var(--lanes)) 100%; }
 .route > * { position: absolute; left: calc((var(--first) + .5) * 100% / var(--lanes)); } .route b { width: 14px; height: 100%; margin-left: -7px; background: var(--open); opacity: .35; }

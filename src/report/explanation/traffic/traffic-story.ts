@@ -3,6 +3,7 @@ import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
+import { readMemberLoss } from '../../../history/member-losses.js';
 import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
 import { stepsInTimeOrder, witnessRowsOf } from '../../violations.js';
 import { type FaultSpan, faultSpansOf } from '../faults.js';
@@ -93,6 +94,9 @@ export function addTraffic(
         : spans.some(({ begin, end }) => events.includes(begin) || events.includes(end))
           ? RELEVANCE.none
           : relevance;
+    // Unless it lost data, a crash has said it all.
+    const loss = events.find((row) => kindNameAt(history, row) === 'run member-loss');
+    if (loss !== undefined && readMemberLoss(history, loss).dropped.length === 0) return RELEVANCE.none;
     // The replies of a database say more than its log.
     if (kind === 'log') return senders.has(subject) ? relevance : RELEVANCE.none;
     const isOneOfMany =

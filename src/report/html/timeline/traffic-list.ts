@@ -111,7 +111,7 @@ export function createTrafficList(
   frame.querySelector('.lanes')!.append(...lanes.map((lane) => createElement('b', escapeTerminal(lane))));
   frame
     .querySelector('.lanes')!
-    .classList.toggle('crowded', lanes.length > 6 || lanes.some(({ length }) => length > 7));
+    .classList.toggle('crowded', lanes.length > 5 || lanes.some(({ length }) => length > 7));
   member.append(...lanes.map((lane) => new Option(escapeTerminal(lane))));
   protocol.append(...[...new Set(exchanges.map((one) => one.protocol))].sort().map((name) => new Option(name)));
   byId('traffic-filter').addEventListener('input', () => {
