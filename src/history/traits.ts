@@ -24,6 +24,8 @@ function participantTraits(hasMembers: boolean) {
       : ({ sim: 'simulatedNodes', nats: 'realNodes', targets: 'nodes' } as const),
     /** Whether the host counts what each fault affected, and records a miss. Otherwise the history must show it. */
     recordsFaultMisses: hasMembers,
+    /** Whether the servers reply on connections that the simulator carries, so that `lose-reply` needs no proxy. */
+    repliesOnConnections: hasMembers,
     /** Whether unsynced writes survive a crash, so that only a power loss drops them. */
     crashKeepsWrites: hasMembers,
     /** Whether the state is expected to outlive a process, even if no run has shown the use of a disk. */

@@ -147,7 +147,7 @@ export interface FaultTargets {
   /** The names under `outside.faults` and `outside.proxies`. */
   outside?: { faults: readonly string[]; proxies: readonly string[] } | undefined;
   /** The default is the traits of a system with nodes. */
-  traits?: Pick<SystemTraits, 'faultHosts' | 'mayDeclareShards'> | undefined;
+  traits?: Pick<SystemTraits, 'faultHosts' | 'mayDeclareShards' | 'repliesOnConnections'> | undefined;
   /** Whether a partition drops messages by default, as Maelstrom's do. */
   partitionsDrop?: boolean | undefined;
 }

@@ -53,7 +53,7 @@ export const loseReply: Fault<Options> = {
   },
   lasting: true,
   resolve(value, { to, ...choice }, targets) {
-    if (!hasMembers(targets) || targets.outside?.proxies.includes(value as string)) {
+    if (!needsNoProxy(targets) || targets.outside?.proxies.includes(value as string)) {
       if (typeof value !== 'string') throw new FaultError('expected the name of one proxy', [name]);
       if (to !== undefined) throw new FaultError('"to" applies only to members, and not to a proxy', ['to']);
       return onProxy.resolve(value, choice, targets);
@@ -70,7 +70,7 @@ export const loseReply: Fault<Options> = {
     return to && { ...bound, to };
   },
   sample: (targets, random) =>
-    (hasMembers(targets) && !targets.outside?.proxies.length ? onMembers : onProxy).sample!(targets, random),
+    (needsNoProxy(targets) && !targets.outside?.proxies.length ? onMembers : onProxy).sample!(targets, random),
   decide: () => undefined,
   actions: (options) => (isOnProxy(options) ? { begin: [], end: [] } : onMembers.actions!(options)),
   outside: (options) => (isOnProxy(options) ? options : undefined),
@@ -85,8 +85,8 @@ function isOnProxy(options: Options): options is OutsideAction {
   return 'kind' in options;
 }
 
-function hasMembers({ traits = traitsOf(undefined) }: FaultTargets): boolean {
-  return traits.faultHosts.targets === 'members';
+function needsNoProxy({ traits = traitsOf(undefined) }: FaultTargets): boolean {
+  return traits.repliesOnConnections;
 }
 
 /** Like parseNodeList, but a group stands for its members. */

@@ -63,7 +63,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowsUndeclaredNames: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
-    groups: plans.members && nameMembersByGroup(plans.members.members),
+    groups: nameMembersByGroup(plans.members?.members),
     outside: outsideTargetsOf(plans.outside),
     traits,
   };

@@ -99,7 +99,7 @@ export function nameGroupMembers(group: string, { count = 1 }: MemberGroupSectio
   return Array.from({ length: count }, (_, index) => `${group}${index + 1}`);
 }
 
-export function nameMembersByGroup({ groups = {} }: MembersSection): Record<string, string[]> {
+export function nameMembersByGroup({ groups = {} }: Pick<MembersSection, 'groups'> = {}): Record<string, string[]> {
   return Object.fromEntries(Object.entries(groups).map(([name, group]) => [name, nameGroupMembers(name, group)]));
 }
 
