@@ -26,6 +26,8 @@ function participantTraits(hasMembers: boolean) {
     recordsFaultMisses: hasMembers,
     /** Whether the servers reply on connections that the simulator carries, so that `lose-reply` needs no proxy. */
     repliesOnConnections: hasMembers,
+    /** Whether `replay --exec` can run a command beside the simulated servers. */
+    allowsInspection: hasMembers,
     /** Whether unsynced writes survive a crash, so that only a power loss drops them. */
     crashKeepsWrites: hasMembers,
     /** Whether the state is expected to outlive a process, even if no run has shown the use of a disk. */

@@ -2,12 +2,16 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { openSystemFile } from '../../src/engine/run/open-system.js';
+import { findMissingServer } from '../../src/runtime/members/requirements.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { commandsOf } from '../../test/support/docs/commands.js';
 import { TUTORIAL } from '../../test/support/docs/pages.js';
+import { testUnlessMissing } from '../../test/support/external-programs.js';
+import { probeNativeLink } from '../../test/support/native-link.js';
 import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
-import { testUnlessSampled } from '../../test/support/sample.js';
+import { sample, testUnlessSampled } from '../../test/support/sample.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -15,6 +19,7 @@ import { testUnlessSampled } from '../../test/support/sample.js';
  */
 const PAGE = 'docs/library.md';
 const page = parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, PAGE), 'utf8'));
+const POSTGRESQL = 'examples/databases/postgresql/system.yaml';
 const TOOLS = join(PACKAGE_ROOT, 'node_modules');
 const top = mkdtempSync(join(tmpdir(), 'package-'));
 const home = join(top, 'project');
@@ -76,6 +81,27 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
     writeFileSync(join(project, 'race.yaml'), '{system: ./system.yaml, workload: {clients: 8, operations: 400}}');
     const result = await shell('npx touchstone run race.yaml', project);
     expect(result).toMatchObject({ code: 1, out: expect.stringContaining('set/lost') });
+  },
+);
+
+const whyNoService =
+  probeNativeLink() ??
+  findMissingServer(openSystemFile(join(PACKAGE_ROOT, POSTGRESQL)).cluster!) ??
+  MISSING_NATS_SERVER;
+
+sample(test.skip, testUnlessMissing(whyNoService))(
+  'the http-service template goes from init to a found bug, a kept failure and a fix',
+  async () => {
+    const project = join(top, 'shop');
+    const setBug = (value: boolean) => shell(`perl -pi -e 's/LOCK = \\w+/LOCK = ${value}/' src/bugs.ts`, project);
+    await shell(`npx touchstone init --template http-service ${project}`);
+    expect(await shell('npm install && npx tsc --noEmit', project)).toMatchObject({ code: 0 });
+    await setBug(true);
+    const search = 'npx touchstone explore system.yaml --sim --first-seed 1 --save-failures failures';
+    expect(await shell(search, project)).toMatchObject({ code: 1, out: expect.stringMatching(/to [1-6] operations/) });
+    expect(await shell('npx touchstone run failures/rules-*', project)).toMatchObject({ code: 1 });
+    await setBug(false);
+    expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('3 passed') });
   },
 );
 

@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
+import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../../report/explanation/step.js';
 import { OUTCOME_LABELS } from '../../report/outcome.js';
@@ -94,7 +95,8 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   const notes = printedException === undefined ? [] : [`Note: ${printedException}.`];
   const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
   const steps = file ? explainShrunkScenario(file.shrunk).steps : findSteps(saved, rule);
-  const replayArguments = file ? scenario.members && [asPathArgument(file.path)] : saved?.replayArguments;
+  const { allowsInspection } = traitsOf(scenario.definition.spec);
+  const replayArguments = file && allowsInspection ? [asPathArgument(file.path)] : saved?.replayArguments;
   return {
     head: [
       ...formatLabeledLine('fail', OUTCOME_LABELS.fail, `${ruleOfFinding(rule)}: ${sentence}`, layout),

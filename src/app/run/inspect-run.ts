@@ -1,6 +1,7 @@
 import { compareEvents } from '../../engine/explore/replay/replay.js';
 import { type InspectedRun, inspectInSimulation, type RunMoment } from '../../engine/run/inspect.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { traitsOf } from '../../history/traits.js';
 import { formatTimestamp } from '../../report/format.js';
 import type { Inspection } from '../../runtime/members/api/inspection.js';
 import { TemplateError } from '../../runtime/members/api/member-template.js';
@@ -37,11 +38,11 @@ export function inspectRun(
   if (at === undefined || exec === undefined || exec.trim() === '')
     throw new UsageError("--at and --exec go together, as in --at 42 --exec 'ls -l' --on n1.");
   const moment = parseMoment(at);
-  if (scenario.members === undefined)
+  if (!traitsOf(scenario.definition.spec).allowsInspection)
     throw new UsageError(`--exec needs a system with members, and ${scenario.system} has none.`);
   if (recorded !== undefined && recorded.history.header.host !== 'sim')
     throw new UsageError('--exec needs a simulated run, because only that repeats. Run the scenario with --sim.');
-  const names = planMembers(scenario.members).map(({ name }) => name);
+  const names = planMembers(scenario.members!).map(({ name }) => name);
   if (on !== undefined && !names.includes(on)) throw unknownValueError('member', on, names);
   if (recorded !== undefined && 'event' in moment && moment.event >= recorded.history.length)
     throw new UsageError(`--at ${at}: the last event of the history is #${recorded.history.length - 1}.`);

@@ -7,6 +7,7 @@ import { systemReference } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { comparedValuesOf } from '../../history/import/warnings.js';
+import { traitsOf } from '../../history/traits.js';
 import { explainChecks } from '../../report/explanation/explain.js';
 import type { Report } from '../../report/report.js';
 import { formatOptions } from '../options/run-request.js';
@@ -54,7 +55,7 @@ export function buildRunReport(
     ...(broken !== undefined && { broken }),
     ...(silent !== undefined && { silent, blamesSilence: verdict.because === silent || isExplainedBySilence(result) }),
     ...(needsFile && { showFlags: ['--system', systemReference(definition)] }),
-    ...(scenario.members &&
+    ...(traitsOf(definition.spec).allowsInspection &&
       result.host === 'sim' &&
       history && { replayArguments: [history, ...listReplayFlags(scenario)] }),
     program,

@@ -28,7 +28,7 @@ export default {
   eventually: {
     'the stock matches the orders': (finalReads) => {
       for (const read of finalReads) {
-        if (read.type !== 'audit' || read.outcome !== 'ok') continue;
+        if (read.type !== 'audit') continue;
         for (const [item, units] of Object.entries(read.result.stock)) {
           const ordered = read.result.orders.filter((order) => order.item === item).length;
           const taken = INITIAL_STOCK[item] - units;
@@ -39,7 +39,7 @@ export default {
 
     'every accepted order is shipped once': (finalReads, operations) => {
       for (const read of finalReads) {
-        if (read.type !== 'audit' || read.outcome !== 'ok') continue;
+        if (read.type !== 'audit') continue;
         for (const one of operations) {
           if (one.type !== 'order' || one.outcome !== 'ok' || !one.result.accepted) continue;
           const { reference } = one.args;

@@ -1,5 +1,5 @@
 # A regression test to start with. "explore --save-failures" adds files to this folder.
-scenario: orders are shipped although the worker hangs, and later crashes
+scenario: two orders race, a reply is lost, and the worker hangs and crashes
 system: ../system.yaml
 host: sim
 steps:
@@ -11,3 +11,4 @@ steps:
 faults:
   - {at: 0ms, for: 2s, pause: worker1}
   - {at: 2900ms, for: 1s, crash: worker1}
+  - {at: 2900ms, for: 1s, lose-reply: n1, to: clients, nth: 1}

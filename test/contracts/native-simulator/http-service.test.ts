@@ -1,0 +1,37 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openSystemFile } from '../../../src/engine/run/open-system.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { findMissingServer } from '../../../src/runtime/members/requirements.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+import { sample } from '../../support/sample.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'http-service-'));
+afterAll(discardPooledProcesses);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+cpSync(join(PACKAGE_ROOT, 'examples/templates/http-service'), folder, { recursive: true });
+symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
+const testShop = testUnlessMissing(
+  probeNativeLink(),
+  findMissingServer(openSystemFile(join(folder, 'system.yaml')).cluster!),
+);
+const switches = readFileSync(join(folder, 'src/bugs.ts'), 'utf8');
+
+const VERDICTS = Object.entries({
+  'no bug': /^PASS.* 3 of 3 faults hit/s,
+  SKIP_ROW_LOCK: /^FAIL +rules\/no-item-is-oversold/,
+  IGNORE_IDEMPOTENCY_KEY: /^FAIL .*order 3 was shipped 2 times/,
+  SKIP_CONFIRMATION: /^FAIL .*order 3 was shipped 0 times/,
+});
+
+for (const [bug, verdict] of sample(VERDICTS.slice(0, 1), VERDICTS))
+  testShop(`the template's example gets its verdict with ${bug}`, async () => {
+    writeFileSync(join(folder, 'src/bugs.ts'), switches.replace(`${bug} = false`, `${bug} = true`));
+    const { out, err } = await runCli(['run', join(folder, 'failures'), '--out', join(folder, 'runs')]);
+    expect((out + err).replace(/\s+/g, ' ')).toMatch(verdict);
+  });
