@@ -31,9 +31,9 @@ export function convertRules<Other>(
 }
 
 /**
- * Validates a user's checker or rules and wraps them as a `Checker`. `label` identifies them in messages. If the checker throws or
- * returns invalid findings, the verdict is unknown with the reason `broken-checker`. Throws a CheckerError that lists
- * all missing or invalid fields.
+ * Validates a user's checker or rules and wraps them as a `Checker`. `label` identifies them in messages. If the
+ * checker throws or returns invalid findings, the verdict is unknown with the reason `broken-checker`. Throws a
+ * CheckerError that lists all missing or invalid fields.
  */
 export function adaptCustomChecker(given: unknown, label: string, file?: string): Checker {
   const candidate = convertRules(given, label, file);

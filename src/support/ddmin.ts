@@ -2,13 +2,21 @@
  * Minimizes a failing input with the complement-testing part of ddmin (Zeller and Hildebrandt, "Simplifying and
  * Isolating Failure-Inducing Input", 2002). It tries to delete chunks of half the list, then a quarter, and so on down
  * to single items, until no chunk can be deleted. `fails` returns whether the remaining items still reproduce the
- * failure.
+ * failure. Each test uses one of `budget.calls`, and the search ends early without any.
  */
-export function ddmin<Item>(items: readonly Item[], fails: (rest: Item[]) => boolean): Item[] {
+export function ddmin<Item>(
+  items: readonly Item[],
+  fails: (rest: Item[]) => boolean,
+  budget = { calls: Infinity },
+): Item[] {
   const search = proposeDeletions(items);
-  let next = search.next();
-  while (!next.done) next = search.next(fails(next.value));
-  return next.value;
+  let kept = [...items];
+  for (let next = search.next(); !next.done && budget.calls-- > 0; ) {
+    const isFailing = fails(next.value);
+    if (isFailing) kept = next.value;
+    next = search.next(isFailing);
+  }
+  return kept;
 }
 
 /** Like `ddmin`, for an asynchronous test. `upcoming` has the lists that follow if none fails, for testing them ahead. */

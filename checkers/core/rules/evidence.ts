@@ -10,6 +10,7 @@
 
 import { inspect, types } from 'node:util';
 import { groupByKey } from '../../../src/support/collections.js';
+import { ddmin } from '../../../src/support/ddmin.js';
 import { callRule, type RuleInput, type UserRule } from './call-rule.js';
 import { describeAssertion, formatThrowSite } from './failure-text.js';
 import { createView } from './idle.js';
@@ -41,7 +42,7 @@ export function findRuleEvidence(
     return !withSameMessage || describeAssertion(failure.error) === message;
   };
 
-  const subjects = minimize(input.subjects, (kept) => kept.length > 0 && fails({ subjects: kept }), { calls });
+  const subjects = ddmin(input.subjects, (kept) => kept.length > 0 && fails({ subjects: kept }), { calls });
   const { actual, expected } = Object(Object(error).matcherResult ?? error);
   const clues = listDifferences(actual, expected);
   const budget = { calls };
@@ -62,7 +63,7 @@ export function findRuleEvidence(
       pending: kept.filter((one) => isPending.has(one)),
     });
   const remaining = { calls };
-  const needed = minimize(all, failsWith, remaining);
+  const needed = ddmin(all, failsWith, remaining);
   if (needed.length > 0 && clues.length === 0) clues.push(...findLastLookup(rule, { ...input, subjects }));
   const candidates = needed.length > 0 ? needed : all.filter(isUpdate);
   const topic = findTopic(candidates, createScorer(message, clues, subjects, all));
@@ -72,22 +73,6 @@ export function findRuleEvidence(
   const related = topic === undefined ? [] : candidates.filter(topic.includes);
   const effective = related.filter(({ outcome }) => outcome !== 'fail');
   return { subjects, related: effective.length > 0 ? effective : related };
-}
-
-/** Removes ever smaller runs of items while `test` holds, until no single item can go or the budget is spent. */
-function minimize<Item>(
-  items: readonly Item[],
-  test: (kept: readonly Item[]) => boolean,
-  budget: { calls: number },
-): readonly Item[] {
-  let kept = items;
-  for (let size = kept.length; size > 0; size = size === 1 ? 0 : Math.ceil(Math.min(size, kept.length) / 2))
-    for (let from = 0; from < kept.length && budget.calls-- > 0; ) {
-      const rest = kept.toSpliced(from, size);
-      if (test(rest)) kept = rest;
-      else from += size;
-    }
-  return kept;
 }
 
 /** A value that may name the subject of a violation, with the name of its field if it has one. */
@@ -121,7 +106,7 @@ function prune(value: unknown, test: PruneTest, budget: { calls: number }, clues
   if (isList || new Set(entries.map(([, field]) => typeof field)).size === 1) {
     // If an empty collection fails too, something is missing or a sum is wrong, and no entry is to blame.
     if (test(build([]), false)) return value;
-    for (const isExact of [true, false]) entries = minimize(entries, (kept) => test(build(kept), isExact), budget);
+    for (const isExact of [true, false]) entries = ddmin(entries, (kept) => test(build(kept), isExact), budget);
     if (budget.calls <= 0) return value;
     clues.push(...entries.flatMap(([key, one]): Clue[] => (isList ? listFields(one) : [[undefined, key]])));
     if (isList) return build(entries);
