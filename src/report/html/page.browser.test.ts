@@ -111,6 +111,7 @@ inBrowser('the HTML report in a browser', () => {
         script.send(300, 'worker db', `INSERT ${hostile} => INSERT 1`, { details: `a detail\n${hostile}` });
         script.fault(400, 450, 'crash', 'broker');
       }),
+      { viewport: { width: 1400, height: 1200 } },
     );
     const waitForDetails = (hasText: string) => tab.locator('#event', { hasText }).waitFor();
     expect(await tab.locator('.diagram .lanes b').allInnerTexts()).toEqual(
