@@ -20,7 +20,7 @@ import { resolveSystemOption } from './system-option.js';
  * expect(result.verdict).toBe('pass');
  */
 export async function run(scenario: string | object, options: RunOptions = {}): Promise<Result> {
-  const names = ['system', 'seed', 'sim', 'checkers', 'config', ...WHOLE_PROGRAM_OPTIONS] as const;
+  const names = ['system', 'seed', 'sim', 'pcap', 'checkers', 'config', ...WHOLE_PROGRAM_OPTIONS] as const;
   return await performCall(
     { apiFunction: run, name: 'run', subject: scenario, options, names },
     async (request, context) => {

@@ -25,7 +25,7 @@ export const SLOW_TESTS = [
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
   'src/app/distributed/job/admit-job',
   'src/engine/explore/{explore,hosting,pilot-runs,generate/generate,shrink/shrink,shrink/slice-search}',
-  'src/history/{io/read,json/body-shape}',
+  'src/history/{io/read,json/body-shape,traffic/conversation}',
   'src/runtime/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/diagram',
   'src/engine/run/{drivers/episodes,drivers/workload-scenarios,faults-on-nats,live/live-run}',

@@ -1,8 +1,10 @@
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { ensureFileWritable } from '../reports/output-paths.js';
+import { ensureFileReplaceable } from '../reports/output-paths.js';
 import { UsageError } from '../usage-error.js';
 import type { HostChoice } from './host-choice.js';
+
+const PCAPNG_START = '\n\r\r\n';
 
 /** Throws UsageError unless the runs are one simulation with sockets, and the file can be written. */
 export function ensurePcapPossible(
@@ -20,7 +22,8 @@ export function ensurePcapPossible(
       (nameOf) => `${nameOf('--pcap')} captures the simulator's network, so it requires ${nameOf('--sim')}.`,
     );
   if (scenario.program === undefined && !hasNativeNodes(scenario)) throw noSocketsError(scenario.system);
-  ensureFileWritable('--pcap', file);
+  // If the name was forgotten, this is the first scenario file.
+  ensureFileReplaceable('--pcap', file, PCAPNG_START);
 }
 
 export function noSocketsError(system: string): UsageError {

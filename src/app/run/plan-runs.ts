@@ -50,7 +50,6 @@ export function planRuns(
     }
   });
   if (first === undefined) throw new UsageError('none of these scenarios can run on the requested host.');
-  ensurePcapPossible(request.pcap, [first, ...others]);
   ensureProgramsRunnable(
     [first, ...others].map(({ scenario }) => scenario),
     externalNodesOf(first.hostChoice),
@@ -58,6 +57,7 @@ export function planRuns(
   (mayWriteNothing ? ensureDirectoryWritable : createOutputDirectory)(request.out);
   const prepare = createProgramPreparer(onNotice);
   for (const run of [first, ...others]) run.scenario = prepare(run.scenario, run.hostChoice);
+  ensurePcapPossible(request.pcap, [first, ...others]);
   return [first, ...others];
 }
 

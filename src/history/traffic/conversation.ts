@@ -6,6 +6,7 @@ import {
   joinPresent,
   type OpenExchange,
   type ProtocolDecoder,
+  rememberLatest,
   type TextClipper,
 } from './decoder.js';
 import type { TrafficExchange, TrafficProtocol } from './exchange.js';
@@ -138,7 +139,7 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
       },
     };
     open.extend(message);
-    if (outcome === 'unanswered' && side === client) unanswered.set(exchange, open);
+    if (outcome === 'unanswered' && side === client) rememberLatest(unanswered, exchange, open);
     options.onExchange(exchange);
     return open;
   }

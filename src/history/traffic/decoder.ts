@@ -45,6 +45,17 @@ export function enqueueRequest<Request>(queue: Request[], request: Request): voi
   if (queue.push(request) > MAX_PENDING_REQUESTS) throw new UndecodableError();
 }
 
+/** Sets an entry, and forgets the oldest one if there are too many. */
+export function rememberLatest<Key, Value>(
+  map: Map<Key, Value>,
+  key: Key,
+  value: Value,
+  limit = MAX_PENDING_REQUESTS,
+): void {
+  map.delete(key);
+  if (map.set(key, value).size > limit) map.delete(map.keys().next().value!);
+}
+
 export function formatByteCount(size: number): string {
   return pluralize(size, 'byte');
 }

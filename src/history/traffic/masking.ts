@@ -23,7 +23,7 @@ export function isSecretField(name: string, value = ''): boolean {
     .replace(/(?:%5[bd]|[^a-z0-9])+/g, '_')
     .replace(/_$/, '');
   if (SECRET_FIELD.test(words)) return true;
-  return words.endsWith('token') && !HARMLESS_TOKEN.test(words) && !/^\d{1,5}$/.test(value);
+  return words.endsWith('token') && !HARMLESS_TOKEN.test(words) && !/^["']?\d{1,5}["']?$/.test(value);
 }
 
 /** Returns a header as it may be shown. */
@@ -46,6 +46,8 @@ function maskFields(text: string): string {
     const start = index + label.length;
     const value = text.slice(start, findValueEnd(text, start));
     if (/^(?:null|true|false|)$/i.test(value) || !isSecretField(name!, value)) continue;
+    // In SQL, a parameter, a function or the column itself may follow.
+    if (label.endsWith(' = ') && (value === name || /^(?:\$\d+|\w+\()$/.test(value))) continue;
     const quote = /^(?:\\?"|'|)/.exec(value)![0];
     masked += text.slice(copied, start) + quote + WIRE_MASK + quote;
     copied = start + value.length;

@@ -9,6 +9,7 @@ import {
   joinPresent,
   type OpenExchange,
   type ProtocolDecoder,
+  rememberLatest,
 } from './decoder.js';
 import type { TrafficExchange } from './exchange.js';
 import { maskHeaderLine } from './masking.js';
@@ -22,8 +23,6 @@ interface NatsMessage {
   payload: string;
 }
 
-/** The oldest of more requests stays unanswered. */
-const MAX_OPEN_REQUESTS = 10_000;
 const TLS_HANDSHAKE = 0x16;
 const PULL_SUBJECT = /^\$JS\.(?:[^.]+\.)?API\.CONSUMER\.MSG\.NEXT\./;
 const ACK_NAMES: Readonly<Record<string, string>> = {
@@ -53,8 +52,7 @@ export const NATS_DECODER: ProtocolDecoder = {
       };
       // The messages that a pull fetches have their own subjects.
       if (replyTo === undefined || PULL_SUBJECT.test(subject)) client.announce(decoded);
-      else if (requests.set(replyTo, client.request(decoded)).size > MAX_OPEN_REQUESTS)
-        requests.delete(requests.keys().next().value!);
+      else rememberLatest(requests, replyTo, client.request(decoded));
     }
 
     function deliver(message: NatsMessage): void {

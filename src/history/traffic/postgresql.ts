@@ -11,6 +11,7 @@ import {
   joinPresent,
   type OpenExchange,
   type ProtocolDecoder,
+  rememberLatest,
   type TextClipper,
 } from './decoder.js';
 import {
@@ -85,7 +86,7 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
   // SQL's PREPARE and DECLARE create names too.
   const statementOf = (name: string) => statements.get(name) ?? prepare(`EXECUTE ${name}`);
   const portalOf = (name: string) => portals.get(name) ?? { statement: prepare(`FETCH ${name}`), parameters: [] };
-  const expect = (type: string, statement?: PreparedStatement) => enqueueRequest(steps, { type, call, statement });
+  const addStep = (type: string, statement?: PreparedStatement) => enqueueRequest(steps, { type, call, statement });
 
   function finishCall(message: DecodedMessage): void {
     call.exchange = client.request(message);
@@ -95,7 +96,7 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
   function execute(type: string, portal: Portal): void {
     const { line, full, secrets } = formatSql(portal.statement.sql, portal.parameters, clip);
     executed = Object.assign(call, { portal, secrets });
-    expect(type, portal.statement);
+    addStep(type, portal.statement);
     finishCall({ text: line || '(empty query)', details: full, role: portal.statement.sql.role });
   }
 
@@ -113,7 +114,7 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
     if (code === CANCEL_REQUEST) return void client.announce({ text: 'cancel the running statement' });
     hasStarted = code !== SSL_REQUEST && code !== GSS_REQUEST;
     if (hasStarted && code >> 16 !== 3) throw new UndecodableError();
-    expect(hasStarted ? 'start-up' : 'encryption');
+    addStep(hasStarted ? 'start-up' : 'encryption');
     const text = hasStarted ? 'start-up' : `${code === SSL_REQUEST ? 'SSL' : 'GSS'} request`;
     finishCall({ text, role: 'housekeeping' });
   }
@@ -125,25 +126,25 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
       case 'P': {
         const [name, statement] = [fields.string(), prepare(fields.string())];
         statement.parameterTypes = fields.list(() => fields.int(4));
-        remember(statements, name, statement);
+        rememberLatest(statements, name, statement, MAX_NAMES);
         call.portal = { statement, parameters: [] };
-        return expect(type);
+        return addStep(type);
       }
       case 'B': {
         const [name, statement] = [fields.string(), statementOf(fields.string())];
         const parameters = readParameters(fields, statement.parameterTypes);
-        remember(portals, name, { statement, parameters, formats: fields.list(() => fields.int(2)) });
-        return expect(type);
+        rememberLatest(portals, name, { statement, parameters, formats: fields.list(() => fields.int(2)) }, MAX_NAMES);
+        return addStep(type);
       }
       case 'D':
-        return expect(type, isStatement(fields) ? statementOf(fields.string()) : portalOf(fields.string()).statement);
+        return addStep(type, isStatement(fields) ? statementOf(fields.string()) : portalOf(fields.string()).statement);
       case 'E':
         return execute(type, portalOf(fields.string()));
       case 'C':
         (isStatement(fields) ? statements : portals).delete(fields.string());
-        return expect(type);
+        return addStep(type);
       case 'F':
-        expect('Q');
+        addStep('Q');
         return finishCall({ text: `call function ${fields.int(4)}` });
       case 'H':
         return finishPreparation();
@@ -166,11 +167,6 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
 
 function isStatement(fields: MessageFields): boolean {
   return String.fromCharCode(fields.int(1)) === 'S';
-}
-
-function remember<Value>(map: Map<string, Value>, name: string, value: Value): void {
-  map.delete(name);
-  if (map.set(name, value).size > MAX_NAMES) map.delete(map.keys().next().value!);
 }
 
 /** The client's message that each of these answers completes. */

@@ -21,7 +21,9 @@ export function* readRespValue(
   if (!'+-:,(#_$!=*~>%|'.includes(type) || depth > MAX_DEPTH) throw new UndecodableError();
   const line = yield* stream.line();
   if (type === '#') return { type, text: line === 't' ? 'true' : 'false' };
-  if ('+-:,('.includes(type)) return { type, text: line };
+  // The error for an unknown command repeats its arguments, which may be secret.
+  if (type === '-') return { type, text: line.split(', with args beginning with')[0]! };
+  if ('+:,('.includes(type)) return { type, text: line };
   if (type === '_' || line === '-1') return { type: '_', text: 'nil' };
   if (!/^\d{1,15}$/.test(line)) throw new UndecodableError();
   const length = Number(line);

@@ -1,6 +1,6 @@
 /** Reads just enough of PostgreSQL's SQL to show a statement with its parameters, to mask it, and to tell its role. */
 
-import type { TextClipper } from './decoder.js';
+import { rememberLatest, type TextClipper } from './decoder.js';
 import type { TrafficExchange } from './exchange.js';
 import { isSecretField, WIRE_MASK } from './masking.js';
 
@@ -33,11 +33,22 @@ const TRANSACTION_WORDS = wordSet('BEGIN START COMMIT END ROLLBACK ABORT SAVEPOI
 const HOUSEKEEPING_WORDS = wordSet('SET RESET SHOW DISCARD DEALLOCATE LISTEN UNLISTEN CLOSE PREPARE');
 const READ_WORDS = wordSet('SELECT WITH VALUES TABLE FETCH DECLARE EXPLAIN (');
 const CHANGE_WORDS = wordSet('INSERT UPDATE DELETE MERGE');
-const DRIVER_NAMES = /^(?:PG_CATALOG|PG_TYPE|INFORMATION_SCHEMA|VERSION|CURRENT_SCHEMA|CURRENT_SETTING|SET_CONFIG)$/;
+const DRIVER_FUNCTIONS = wordSet('VERSION CURRENT_SCHEMA CURRENT_SETTING SET_CONFIG');
+const CATALOG_NAME = /^(?:PG_|INFORMATION_SCHEMA$)/;
 /** Of several statements in one query, the role that comes first here applies. */
 const ROLE_ORDER = ['write', undefined, 'transaction', 'read', 'housekeeping'] as const;
 
+/** All connections of a service send the same few statements. */
+const parsedStatements = new Map<string, SqlStatement>();
+const MAX_PARSED_STATEMENTS = 200;
+
 export function parseSql(sql: string): SqlStatement {
+  const statement = parsedStatements.get(sql) ?? analyzeSql(sql);
+  rememberLatest(parsedStatements, sql, statement, MAX_PARSED_STATEMENTS);
+  return statement;
+}
+
+function analyzeSql(sql: string): SqlStatement {
   const tokens = tokenize(sql);
   markComparedSecrets(tokens);
   markInsertedSecrets(tokens);
@@ -126,14 +137,9 @@ function roleOfStatement(words: readonly string[]): TrafficExchange['role'] {
   // FOR UPDATE and FOR NO KEY UPDATE only lock.
   if (words.some((word, i) => CHANGE_WORDS.has(word) && words[i - 1] !== 'FOR' && words[i - 1] !== 'KEY'))
     return 'write';
-  const readsTable = first !== 'SELECT' || words.includes('FROM');
-  const driverWord = words.findIndex((word) => DRIVER_NAMES.test(word));
-  if (
-    driverWord >= 0 &&
-    (!readsTable || words.some((word, i) => words[i - 1] === 'FROM' && /^PG_|^INFORMATION_SCHEMA$/.test(word)))
-  )
-    return 'housekeeping';
-  if (readsTable) return 'read';
+  if (words.some((word, i) => words[i - 1] === 'FROM' && CATALOG_NAME.test(word))) return 'housekeeping';
+  if (first !== 'SELECT' || words.includes('FROM')) return 'read';
+  if (words.some((word) => DRIVER_FUNCTIONS.has(word))) return 'housekeeping';
   // A function may do anything, and `SELECT 1` is a ping.
   return words.includes('(') ? undefined : 'housekeeping';
 }
@@ -146,9 +152,10 @@ export interface SqlValue {
 }
 
 const MAX_VALUE_LENGTH = 120;
-/** More is never shown, and the bound keeps each execution of a long statement cheap. */
-const MAX_SHOWN_LENGTH = 2400;
 const MAX_COLUMN_LIST_LENGTH = 60;
+/** A shorter value would mask ordinary words of an error message. */
+const MIN_SECRET_LENGTH = 4;
+const MAX_SECRETS = 100;
 
 export function formatSqlValue({ text, isBare }: SqlValue, name: string | undefined, clip: TextClipper): string {
   if (isBare && text === 'NULL') return text;
@@ -185,20 +192,16 @@ export function formatSql(
     if (!shownParameters.has(text)) shownParameters.set(text, formatSqlValue(value, secretNames.get(text), clip));
     return shownParameters.get(text)!;
   }
-  let full = '';
-  let secondColumn: number | undefined;
-  let line: string | undefined;
-  for (const token of tokens) {
-    if ((line ?? '').length > MAX_SHOWN_LENGTH) break;
-    const isTopLevel = token.depth === 0 && tokens[0]!.word === 'SELECT' && line === undefined;
-    if (isTopLevel && token.word === ',') secondColumn ??= full.length;
-    if (isTopLevel && token.word === 'FROM')
-      line =
-        full.length > MAX_COLUMN_LIST_LENGTH && secondColumn !== undefined ? `${full.slice(0, secondColumn)}, …` : full;
-    const text = (token.followsSpace && full !== '' ? ' ' : '') + formatToken(token);
-    if (line === undefined && tokens[0]!.word !== 'SELECT') line = full;
-    full += text;
-    if (line !== undefined) line += text;
-  }
-  return { line: line ?? full, full, secrets: [...secrets].filter((secret) => secret.length >= 4) };
+  const texts = tokens.map((token, i) => (token.followsSpace && i > 0 ? ' ' : '') + formatToken(token));
+  const findOutermost = (word: string) => tokens.findIndex((token) => token.depth === 0 && token.word === word);
+  const [comma, from] = [findOutermost(','), findOutermost('FROM')];
+  const hasLongList =
+    tokens[0]?.word === 'SELECT' &&
+    comma > 0 &&
+    texts.slice(comma, Math.max(0, from)).join('').length > MAX_COLUMN_LIST_LENGTH;
+  return {
+    line: (hasLongList ? texts.toSpliced(comma, from - comma, ', …') : texts).join(''),
+    full: texts.join(''),
+    secrets: [...secrets].filter((secret) => secret.length >= MIN_SECRET_LENGTH).slice(0, MAX_SECRETS),
+  };
 }

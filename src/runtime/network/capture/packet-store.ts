@@ -9,7 +9,7 @@ export interface PacketStore {
 }
 
 /** About what a packet takes besides its data. */
-const PACKET_OVERHEAD = 300;
+const PACKET_OVERHEAD = 400;
 
 export function createPacketStore(): PacketStore {
   const packets: TappedPacket[] = [];
