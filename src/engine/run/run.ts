@@ -10,7 +10,7 @@ import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-s
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
-import { openPcapFile } from '../../runtime/network/capture/pcap-file.js';
+import { openPcapFile } from './pcap-file.js';
 import { joinTaps, type NetworkTap } from '../../runtime/network/streams/tap.js';
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { openRealProgram } from '../../runtime/program/real-program.js';

@@ -121,9 +121,10 @@ describe('streams that cannot be decoded', () => {
 });
 
 test('a secret is masked before the text is cut', () => {
-  const secret = 'S'.repeat(300);
+  const secret = `${'S'.repeat(150)}\n${'S'.repeat(149)}`;
   const http = [`>POST /a HTTP/1.1\r\nContent-Length: 2100\r\n\r\n${'x'.repeat(1800)}${secret}`];
-  const redis = [`>SET k x${secret}\r\n`];
-  for (const segments of [http, redis])
+  const redis = [`>*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$301\r\nx${secret}\r\n`];
+  const short = [`>POST /a HTTP/1.1\r\nContent-Length: 301\r\n\r\nx${secret}`];
+  for (const segments of [http, redis, short])
     expect(JSON.stringify(decodeSegments(segments, { secrets: [secret] }))).toMatch(/^(?!.*SS).*x\*\*\*/);
 });

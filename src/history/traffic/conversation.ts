@@ -103,7 +103,8 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
   let turn: { side: Direction; size: number; time: number; exchange: OpenExchange; isReply: boolean } | undefined;
 
   const offsetOf = ({ parser, stream, sent }: Direction) => (parser === undefined ? sent : stream.offset());
-  const toLine = (text: string) => clip(text.replace(/[\r\n\t]\s*/g, ' ').trim(), MAX_LINE_LENGTH);
+  // A secret may have several lines, so it is masked before they are joined.
+  const toLine = (text: string) => clip(clip(text, MAX_DETAILS_LENGTH).replace(/[\r\n\t]\s*/g, ' ').trim(), MAX_LINE_LENGTH);
 
   function openExchange(side: Direction, message: DecodedMessage, outcome: 'sent' | 'unanswered'): OpenExchange {
     const other = side === client ? server : client;
@@ -157,7 +158,7 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
     protocol = error.protocol;
     for (const side of [client, server]) side.parser = undefined;
     const [oldest] = unanswered.values();
-    // Their replies can no longer be told apart.
+    // Their replies can no longer be matched with them.
     for (const exchange of unanswered.keys()) exchange.outcome = 'sent';
     unanswered.clear();
     if (oldest !== undefined) turn = { side: client, size: 0, time: -Infinity, exchange: oldest, isReply: false };
@@ -219,7 +220,7 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
   };
 }
 
-/** Tells when a stream has arrived up to an offset. The offsets must not decrease. */
+/** Reports when a stream has arrived up to an offset. The offsets must not decrease. */
 function createArrivalWatch() {
   let waiting: { offset: number; onArrival(time: number): void }[] = [];
   let next = 0;

@@ -8,7 +8,7 @@ export const WIRE_MASK = '***';
 const SECRET_FIELD =
   /passw(?:or)?d|passphrase|(?:api|access|private|secret|signing|encryption|master|auth|subscription|session)_?key|(?:secret|authorization|cookie|session_?id|masterauth|requirepass)$|(?:^|_)(?:secrets?|credentials?)_|(?:^|_)(?:pass|pwd|auth|jwt|credentials?|signature|sig|secrets)$/;
 const HARMLESS_TOKEN = /(?:idempotency|fencing|fence|lock|lease|page|continuation|next)_?token$/;
-/** A longer name is judged by its end. */
+/** Only the end of a longer name counts. */
 const MAX_NAME_LENGTH = 64;
 
 /**

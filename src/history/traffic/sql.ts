@@ -1,4 +1,4 @@
-/** Reads just enough of PostgreSQL's SQL to show a statement with its parameters, to mask it, and to tell its role. */
+/** Reads just enough of PostgreSQL's SQL to show a statement with its parameters, to mask it, and to find its role. */
 
 import { rememberLatest, type TextClipper } from './decoder.js';
 import type { TrafficExchange } from './exchange.js';

@@ -10,7 +10,7 @@ import { runInSimulation } from '../../../src/engine/run/simulate.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { findMissingServer } from '../../../src/runtime/members/requirements.js';
-import { openPcapFile } from '../../../src/runtime/network/capture/pcap-file.js';
+import { openPcapFile } from '../../../src/engine/run/pcap-file.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { summarizeExchange } from '../../support/decode-segments.js';

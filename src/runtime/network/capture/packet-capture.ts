@@ -3,7 +3,6 @@
  * chooses a dissector by the port, and tells machines apart by their addresses, so some of both are replaced.
  */
 
-import { isIPv4 } from 'node:net';
 import { recognizeProtocol } from '../../../history/traffic/conversation.js';
 import type { TrafficProtocol } from '../../../history/traffic/exchange.js';
 import { type AddressPair, isLocalhost, type TcpSegment } from '../streams/packets.js';
@@ -108,7 +107,7 @@ function createPacketEncoder(
     const number = machines.indexOf(machine) + 1 || machines.push(machine);
     const [high, low] = [number >> 8, number & 0xff];
     const loopback = host === '::1' ? [0xfd, ...Array<number>(13).fill(0), high, low] : [127, high, low, 1];
-    const isOwn = isIPv4(host) && !isLocalhost({ host, port: 0 }) && host !== '0.0.0.0';
+    const isOwn = /^[\d.]+$/.test(host) && !isLocalhost({ host, port: 0 }) && host !== '0.0.0.0';
     const address = Buffer.from(isOwn ? host.split('.').map(Number) : loopback);
     addresses.set(key, address);
     write(encodeHostName(address, machine));

@@ -1,7 +1,7 @@
 import { closeSync, fchmodSync, fstatSync, openSync, writeFileSync } from 'node:fs';
-import { withErrorPath } from '../../../support/error-path.js';
-import type { NetworkTap } from '../streams/tap.js';
-import { createPacketCapture } from './packet-capture.js';
+import { withErrorPath } from '../../support/error-path.js';
+import type { NetworkTap } from '../../runtime/network/streams/tap.js';
+import { createPacketCapture } from '../../runtime/network/capture/packet-capture.js';
 
 export interface PcapFile {
   tap: NetworkTap;
