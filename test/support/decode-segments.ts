@@ -30,6 +30,6 @@ export function decodeSegments(
   return exchanges;
 }
 
-export function summarizeExchange({ protocol, role = '-', outcome, request, reply }: TrafficExchange): string {
-  return `${protocol} ${role} ${outcome}: ${request}${reply === undefined ? '' : ` => ${reply}`}`;
+export function summarizeExchange({ protocol, role, outcome, request, reply }: TrafficExchange): string {
+  return `${protocol} ${role ?? '-'} ${outcome}: ${request}${reply === undefined ? '' : ` => ${reply}`}`;
 }

@@ -1,7 +1,7 @@
 import { closeSync, fchmodSync, fstatSync, openSync, writeFileSync } from 'node:fs';
-import { withErrorPath } from '../../support/error-path.js';
-import type { NetworkTap } from '../../runtime/network/streams/tap.js';
 import { createPacketCapture } from '../../runtime/network/capture/packet-capture.js';
+import type { NetworkTap } from '../../runtime/network/streams/tap.js';
+import { withErrorPath } from '../../support/error-path.js';
 
 export interface PcapFile {
   tap: NetworkTap;

@@ -10,7 +10,6 @@ import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-s
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
-import { openPcapFile } from './pcap-file.js';
 import { joinTaps, type NetworkTap } from '../../runtime/network/streams/tap.js';
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { openRealProgram } from '../../runtime/program/real-program.js';
@@ -23,6 +22,7 @@ import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-dr
 import { createRunHeader, needsBroker, scenarioProcesses, wholeProgramOf } from './header.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { withOutsideSystem } from './outside.js';
+import { openPcapFile } from './pcap-file.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { formatRunProgress, type RunProgress } from './runner/progress.js';

@@ -104,7 +104,13 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
 
   const offsetOf = ({ parser, stream, sent }: Direction) => (parser === undefined ? sent : stream.offset());
   // A secret may have several lines, so it is masked before they are joined.
-  const toLine = (text: string) => clip(clip(text, MAX_DETAILS_LENGTH).replace(/[\r\n\t]\s*/g, ' ').trim(), MAX_LINE_LENGTH);
+  const toLine = (text: string) =>
+    clip(
+      clip(text, MAX_DETAILS_LENGTH)
+        .replace(/[\r\n\t]\s*/g, ' ')
+        .trim(),
+      MAX_LINE_LENGTH,
+    );
 
   function openExchange(side: Direction, message: DecodedMessage, outcome: 'sent' | 'unanswered'): OpenExchange {
     const other = side === client ? server : client;

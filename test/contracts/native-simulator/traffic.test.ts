@@ -6,11 +6,11 @@ import { globSync } from 'tinyglobby';
 import { readTraffic } from '../../../src/app/reports/run-traffic.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
+import { openPcapFile } from '../../../src/engine/run/pcap-file.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { findMissingServer } from '../../../src/runtime/members/requirements.js';
-import { openPcapFile } from '../../../src/engine/run/pcap-file.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { summarizeExchange } from '../../support/decode-segments.js';
@@ -45,9 +45,11 @@ function dissect(): string {
   return output;
 }
 
+const findHistory = (out: string) => globSync('*/history.jsonl', { cwd: out, absolute: true })[0]!;
+
 function summarizeSavedTraffic(out: string): string[] {
-  const [history] = globSync('*/history.jsonl', { cwd: out, absolute: true });
-  return readTraffic(history, readHistoryFile(history!))!.exchanges.map(summarizeExchange);
+  const history = findHistory(out);
+  return readTraffic(history, readHistoryFile(history))!.exchanges.map(summarizeExchange);
 }
 
 const LOST_INSERT = "postgresql write ok: INSERT INTO elements SELECT 2::int, '***' WHERE 2 <> 2 => INSERT 0";
@@ -66,7 +68,7 @@ testService(
     const packets = dissect();
     expect(packets).toMatch(/adapter \S+ n1 HTTP \d+ POST \/2 /);
     expect(packets).toMatch(/n1 \S+ db1 PGSQL \d+ >P\/B\/D\/E\/S/);
-    const history = readFileSync(/history +(\S+\.jsonl)/.exec(report)![1]!, 'utf8');
+    const history = readFileSync(findHistory(out), 'utf8');
     expect(Buffer.from(runInSimulation(openScenario(scenario)).bytes!).toString()).toBe(history);
   },
 );
@@ -77,9 +79,8 @@ sample(test.skip, testService)(
     const out = join(folder, 'search');
     await runCli(['explore', scenario, '--sim', '--seeds', '1', '--first-seed', '1', '--jobs', '1', '--out', out]);
     expect(summarizeSavedTraffic(out)).toContain(LOST_INSERT);
-    const [history] = globSync('*/history.jsonl', { cwd: out, absolute: true });
     rmSync(pcap, { force: true });
-    await runCli(['replay', history!, '--system', system, '--pcap', pcap, '--out', join(folder, 'replay')]);
+    await runCli(['replay', findHistory(out), '--system', system, '--pcap', pcap, '--out', join(folder, 'replay')]);
     expect(dissect()).toContain('POST /2');
   },
 );
