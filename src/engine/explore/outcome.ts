@@ -81,7 +81,7 @@ export function isMostlyStarved({ starvedRuns, starved, pass, runs }: SeedTally)
 
 function whyTooLittleExercise(tally: SeedTally): string | undefined {
   if (!isMostlyStarved(tally)) return undefined;
-  return `${tally.starvedRuns} of ${tally.runs} runs exercised too little to show a bug. Find out why so few operations succeed, raise limits.timeout in a system file, or leave out kinds of fault with --without-faults`;
+  return `${tally.starvedRuns} of ${tally.runs} runs exercised too little to show a bug. If a rule had nothing to examine, correct it or the workload. If few operations succeed, find out why, raise limits.timeout in a system file, or leave out kinds of fault with --without-faults`;
 }
 
 /** Nodes that send each other nothing are immune to faults on messages, so those need no effect. */
