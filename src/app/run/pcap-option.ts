@@ -1,4 +1,4 @@
-import { hasNativeNodes } from '../../engine/run/native-nodes.js';
+import { hasSimulatedNetwork } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ensureFileReplaceable } from '../reports/output-paths.js';
 import { UsageError } from '../usage-error.js';
@@ -21,7 +21,7 @@ export function ensurePcapPossible(
     throw new UsageError(
       (nameOf) => `${nameOf('--pcap')} captures the simulator's network, so it requires ${nameOf('--sim')}.`,
     );
-  if (scenario.program === undefined && !hasNativeNodes(scenario)) throw noSocketsError(scenario.system);
+  if (!hasSimulatedNetwork(scenario)) throw noSocketsError(scenario.system);
   // If the name was forgotten, this is the first scenario file.
   ensureFileReplaceable('--pcap', file, PCAPNG_START);
 }
@@ -29,6 +29,6 @@ export function ensurePcapPossible(
 export function noSocketsError(system: string): UsageError {
   return new UsageError(
     (nameOf) =>
-      `${nameOf('--pcap')} has nothing to capture, because the nodes of ${system} use no sockets in this run. The history has their messages. Only members and programs in the native simulator send packets.`,
+      `${nameOf('--pcap')} has nothing to capture, because the nodes of ${system} use no sockets between machines. Only a system with "members" does. The history has the messages of nodes.`,
   );
 }

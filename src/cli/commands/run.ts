@@ -57,9 +57,7 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
       if (wantsWholeProgram(options)) return finish(await runProgram(files, options, console));
       const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
       if (isInput && options.pcap !== undefined)
-        throw new UsageError(
-          '--pcap cannot be combined with --input, except for a whole program. Run a scenario instead.',
-        );
+        throw new UsageError('--pcap cannot be combined with --input. Run a scenario of a system with members.');
       if (!isInput && options.config !== undefined)
         throw new UsageError('--config requires --system and --input. A scenario has its own "config".');
       if (!isInput && options.sets !== undefined)

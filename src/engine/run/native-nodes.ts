@@ -17,6 +17,11 @@ export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 
   return scenario.members !== undefined || scenario.nodes.some(({ run }) => runsNatively(scenario, run));
 }
 
+/** Returns whether a simulation has sockets between machines. The bytes of a connection within one never reach the simulator. */
+export function hasSimulatedNetwork(scenario: Pick<Scenario, 'members'>): boolean {
+  return scenario.members !== undefined;
+}
+
 /**
  * Returns what runs the adapter of simulated members, or undefined without members. A refusal by the Node.js link starts the run
  * again, which a live run cannot do.

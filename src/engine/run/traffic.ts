@@ -7,11 +7,11 @@ import { SIMULATED_PASSWORD } from '../../runtime/members/simulated/cluster-simu
 import { createTrafficCapture, type TrafficCapture } from '../../runtime/network/capture/traffic-capture.js';
 import { withErrorPath } from '../../support/error-path.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { hasNativeNodes } from './native-nodes.js';
+import { hasSimulatedNetwork } from './native-nodes.js';
 
-/** Returns undefined if the scenario's programs have no sockets in the simulator. */
+/** Returns undefined if there is nothing to capture. */
 export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefined {
-  return hasNativeNodes(scenario) ? createTrafficCapture(listMemberSecrets(SIMULATED_PASSWORD)) : undefined;
+  return hasSimulatedNetwork(scenario) ? createTrafficCapture(listMemberSecrets(SIMULATED_PASSWORD)) : undefined;
 }
 
 /** Saves the traffic in a run's folder, if there was any. */
