@@ -7,7 +7,14 @@ import { formatMilliseconds } from '../../format.js';
 import type { LineText } from '../step.js';
 import type { WireActivity } from './rank-tasks.js';
 import type { WireCall } from './tasks.js';
-import { abbreviateWireText, beginsTransaction, endsTransaction, isEmptyReply, readNatsContent } from './wire-text.js';
+import {
+  abbreviateWireText,
+  beginsTransaction,
+  endsTransaction,
+  isDelivery,
+  isEmptyReply,
+  readNatsContent,
+} from './wire-text.js';
 
 /** An exchange as one line of an explanation, together with the BEGIN, COMMIT, deliveries and repeats that it stands for. */
 export interface ExchangeLine extends LineText {
@@ -91,25 +98,28 @@ function foldDeliveries(drafts: readonly Draft[]): Draft[] {
 
 function foldRepeats(drafts: readonly Draft[]): Draft[] {
   const groups = new Map<string, Draft[]>();
+  const [numbers, texts] = [new Map<readonly WireCall[] | undefined, number>(), new Map<string, number>()];
+  const numberTransaction = (calls: readonly WireCall[] | undefined) =>
+    getOrCreate(numbers, calls, () => {
+      const text = calls?.map(({ exchange }) => `${exchange.request} ${exchange.reply} ${exchange.outcome}`).join();
+      return getOrCreate(texts, text ?? '', () => texts.size);
+    });
   return drafts.filter((draft) => {
     const { call, activity, deliveries } = draft;
-    const { from, to, request, reply, outcome, role } = call.exchange;
+    const { from, to, request, reply, outcome } = call.exchange;
     const { client, start } = activity.operation ?? {};
     // The harness asks each member the same.
     const owner = client === HARNESS ? [client] : [client, start, from, to];
-    const text =
-      role === 'transaction'
-        ? call.transaction?.map(({ exchange }) => exchange.request)
-        : (readNatsContent(call.exchange) ?? request);
+    const key = [owner, isDelivery(call.exchange), readNatsContent(call.exchange) ?? request, reply, outcome];
+    // A transaction is repeated only as a whole.
     const group = getOrCreate(
       groups,
-      JSON.stringify([owner, request.slice(0, 4), text, reply, outcome, deliveries.length]),
+      JSON.stringify([...key, deliveries.length, numberTransaction(call.transaction)]),
       () => [],
     );
-    if (
-      group.length < (client === HARNESS || (client !== undefined && isEmptyReply(call.exchange)) ? 1 : MAX_OCCURRENCES)
-    )
-      return group.push(draft) > 0;
+    const isShownOnce =
+      client === HARNESS || (client !== undefined && !call.transaction && isEmptyReply(call.exchange));
+    if (group.length < (isShownOnce ? 1 : MAX_OCCURRENCES)) return group.push(draft) > 0;
     const last = group.at(-1)!;
     last.score = Math.max(last.score, draft.score);
     if (client !== HARNESS) last.repeats.push(call);

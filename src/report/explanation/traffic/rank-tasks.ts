@@ -1,8 +1,8 @@
 import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
-import { getOrCreate, groupByKey } from '../../../support/collections.js';
-import { findIdlePolls } from './routine.js';
+import { addIfAbsent, getOrCreate, groupByKey } from '../../../support/collections.js';
+import { findIdlePolls, MIN_ROUTINE_COUNT } from './routine.js';
 import type { WireCall, WireOperation, WireTask } from './tasks.js';
-import { isDelivery, listProseWords, listResources, listWireValues, readNatsContent } from './wire-text.js';
+import { isDelivery, listNamedValues, listResources, listWireValues, readNatsContent } from './wire-text.js';
 
 /** What a violation says about the traffic behind it. */
 export interface TrafficClues {
@@ -35,20 +35,36 @@ export interface WireActivity {
   score: number;
 }
 
-/** Background work that recurs so often with the same replies is routine. */
-const MIN_ROUTINE_COUNT = 3;
+interface Access {
+  activity: WireActivity;
+  call: WireCall;
+}
+
 /** A value that more activities have, or an activity that has more values, ties them less closely. */
 const MAX_RARE = 6;
 const HOPS = 2;
-const RELATEDNESS = { lastCited: 1, cited: 0.7, named: 0.9, argument: 0.7, scripted: 0.55, hop: 0.8, floor: 0.01 };
+const RELATEDNESS = {
+  lastCited: 1,
+  cited: 0.7,
+  named: 0.9,
+  argument: 0.7,
+  scripted: 0.55,
+  hop: 0.8,
+  anyWrite: 0.15,
+  floor: 0.01,
+};
 /** Bounds the search for races. */
 const MAX_RIVALS = 8;
 /** A crash so soon after a call may have cut its activity short. */
 export const CUT_SHORT_NS = 100e6;
 const MAX_ACTIVITIES = 16;
 const MIN_SHARE_OF_BEST = 0.3;
+/** A request that got an error and did nothing else rarely causes anything. */
+const REFUSED_SHARE = 0.4;
+const MAX_INSTANCES = 2;
+const REPETITION_SHARE = 0.5;
 
-/** Returns the activities that most probably led to a violation, the best first. */
+/** Returns the activities that most probably led to a violation. */
 export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues): WireActivity[] {
   const idle = findIdlePolls(tasks);
   const active = groupIntoActivities(tasks.filter((task) => !idle.has(task))).filter(
@@ -56,18 +72,53 @@ export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues):
   );
   relateToEvidence(active, findRecurring(active), clues);
   const related = active.filter(({ relatedness }) => relatedness >= RELATEDNESS.floor);
-  const signs = [findFailures(related, clues), findRepeatedWrites(related), findRaces(related)];
+  const [repeats, races] = [findRepeatedWrites(related), findRaces(related)];
+  const signs = [
+    findFailures(related, clues),
+    ...[repeats, races].map((groups) => new Set(groups.flat().map(({ call }) => call))),
+  ];
   for (const activity of related) {
     const found = signs.map((calls) => activity.calls.filter((call) => calls.has(call)));
     activity.suspects = new Set(found.flat());
-    activity.score = activity.relatedness * (1 + found.filter((calls) => calls.length > 0).length / 2);
+    const isRefused = activity.calls.every(({ exchange }) => exchange.outcome === 'error');
+    const suspicion = isRefused ? REFUSED_SHARE : 1 + found.filter((calls) => calls.length > 0).length / 2;
+    activity.score = activity.relatedness * suspicion;
   }
   // Of equal ones, the latest are nearest to the evidence.
   const ranked = related.sort((a, b) => b.score - a.score || b.start - a.start);
   const last = ranked.find(({ operation }) => operation !== undefined && operation === clues.cited.at(-1));
   const others = ranked.filter((one) => one !== last);
-  const best = others.slice(0, MAX_ACTIVITIES).filter(({ score }) => score >= MIN_SHARE_OF_BEST * others[0]!.score);
-  return last === undefined ? best : [last, ...best];
+  const minScore = clues.isScripted ? 0 : MIN_SHARE_OF_BEST * (others[0]?.score ?? 0);
+  const best = others.slice(0, MAX_ACTIVITIES).filter(({ score }) => score >= minScore);
+  const chosen = clues.isScripted ? best : pairUp(best, [...repeats, ...races]);
+  return [...new Set([last ?? [], chosen].flat())];
+}
+
+/**
+ * A long run shows one bug many times, and one whole instance explains more than parts of several. So each activity brings
+ * the one with which it conflicts most, and a second pair of the same form counts for less.
+ */
+function pairUp(best: readonly WireActivity[], conflicts: readonly Access[][]): WireActivity[] {
+  const chosen = new Set<WireActivity>();
+  const counts = new Map<string, number>();
+  for (const activity of best) {
+    if (chosen.has(activity)) continue;
+    const rivals = conflicts
+      .filter((group) => group.some((one) => one.activity === activity))
+      .flat()
+      .filter((one) => one.activity !== activity);
+    const [rival] =
+      [...groupByKey(rivals, (one) => one.activity)].sort(
+        ([a, x], [b, y]) => y.length - x.length || b.score - a.score,
+      )[0] ?? [];
+    const form = activity.operation?.type ?? activity.calls.map(({ shape }) => shape).join();
+    const count = counts.get(form) ?? 0;
+    counts.set(form, count + 1);
+    if (count >= MAX_INSTANCES) continue;
+    const score = activity.score * REPETITION_SHARE ** count;
+    for (const one of [activity, rival ?? []].flat()) if (addIfAbsent(chosen, one)) one.score = score;
+  }
+  return [...chosen];
 }
 
 function groupIntoActivities(tasks: readonly WireTask[]): WireActivity[] {
@@ -141,10 +192,12 @@ function relateToEvidence(
     const isRead = operation !== undefined && !writesAnything(activity);
     if (operation !== undefined && isCited.has(operation))
       raise(activity, operation === cited.at(-1) ? RELATEDNESS.lastCited : RELATEDNESS.cited * citedShare);
+    // If the violation names nothing, the suspects among all writes are the best guess.
+    if (!routine.has(activity) && !isRead) raise(activity, RELATEDNESS.anyWrite);
     if (isScripted && !routine.has(activity) && operation?.client !== HARNESS)
       raise(activity, RELATEDNESS.scripted * (isRead ? 0.8 : 1));
   }
-  const named = listProseWords(summary);
+  const named = listNamedValues(summary);
   follow(new Map(listWireValues(cited.at(-1)?.args ?? '').map((value) => [value, RELATEDNESS.argument])));
   follow(new Map(named.map((value) => [value, RELATEDNESS.named * rateValue(value)])));
   const activityOf = new Map(activities.flatMap((one) => one.tasks.map((task) => [task, one] as const)));
@@ -172,16 +225,13 @@ function rateValue(value: string): number {
 
 /** Returns the calls that failed, and those after which a fault hit their sender. */
 function findFailures(activities: readonly WireActivity[], { faults }: TrafficClues): Set<WireCall> {
-  const hits = groupByKey(
-    faults.flatMap(({ time, members }) => members.map((member) => ({ time, member }))),
-    ({ member }) => member,
-  );
-  const slots = new Set(
-    [...hits.values()].flat().map(({ time, member }) => `${member} ${Math.floor(time / CUT_SHORT_NS)}`),
-  );
+  const slotOf = (member: string, time: number) => `${member} ${Math.floor(time / CUT_SHORT_NS)}`;
+  const hits = faults.flatMap(({ time, members }) => members.map((member) => ({ time, slot: slotOf(member, time) })));
+  const slots = groupByKey(hits, ({ slot }) => slot);
   const isBeforeFault = ({ exchange: { from, start } }: WireCall) =>
-    [0, 1].some((next) => slots.has(`${from} ${Math.floor(start / CUT_SHORT_NS) + next}`)) &&
-    hits.get(from)!.some(({ time }) => time >= start && time - start <= CUT_SHORT_NS);
+    [start, start + CUT_SHORT_NS].some((moment) =>
+      slots.get(slotOf(from, moment))?.some(({ time }) => time >= start && time - start <= CUT_SHORT_NS),
+    );
   const hasFailed = ({ exchange: { outcome, arrival }, deliveries }: WireCall) =>
     !['ok', 'sent'].includes(outcome) ||
     arrival === undefined ||
@@ -191,41 +241,42 @@ function findFailures(activities: readonly WireActivity[], { faults }: TrafficCl
   );
 }
 
-/** Returns the writes and deliveries that occur more than once. One that occurs all the time, such as an increment, is normal. */
-function findRepeatedWrites(activities: readonly WireActivity[]): Set<WireCall> {
-  const writes = activities.flatMap(({ calls, operation }) =>
-    calls
-      .filter(({ exchange: { role, protocol } }) => role === 'write' || protocol === 'nats')
-      // Two clients may well ask for the same.
-      .map((call) => ({
-        call,
-        key: `${call.exchange.from === ADAPTER_NAME ? `${operation?.client} ${operation?.start}` : ''} ${isDelivery(call.exchange) ? readNatsContent(call.exchange) : call.exchange.request}`,
-      })),
-  );
-  const groups = [...groupByKey(writes, ({ key }) => key).values()];
-  return new Set(
-    groups.flatMap((group) => (group.length > 1 && group.length <= MAX_RARE ? group.map(({ call }) => call) : [])),
-  );
+function listAccesses(activities: readonly WireActivity[]): Access[] {
+  return activities.flatMap((activity) => activity.calls.map((call) => ({ activity, call })));
 }
 
-/** Returns the calls of overlapping activities on data that one of them reads and another writes. */
-function findRaces(activities: readonly WireActivity[]): Set<WireCall> {
-  const accesses = activities.flatMap((activity) =>
-    activity.calls.flatMap((call) => listResources(call.exchange).map((resource) => ({ activity, call, resource }))),
+/** Returns the writes and deliveries that occur more than once. One that occurs all the time, such as an increment, is normal. */
+function findRepeatedWrites(activities: readonly WireActivity[]): Access[][] {
+  const writes = listAccesses(activities).filter(
+    ({ call: { exchange } }) => exchange.role === 'write' || isDelivery(exchange),
   );
-  const racing = new Set<WireCall>();
-  for (const group of groupByKey(accesses, ({ resource }) => resource).values()) {
-    const sorted = group.sort((a, b) => a.call.index - b.call.index);
-    for (const [i, first] of sorted.entries()) {
-      for (const second of sorted.slice(i + 1, i + 1 + MAX_RIVALS)) {
-        const roles = [first, second].map(({ call }) => call.exchange.role);
-        const overlaps = first.activity !== second.activity && second.activity.start < first.activity.end;
-        if (overlaps && roles.includes('write') && roles.includes('read') && mayShareKey(first.call, second.call))
-          racing.add(first.call).add(second.call);
-      }
-    }
-  }
-  return racing;
+  const keyOf = ({ call: { exchange }, activity: { operation } }: Access) => {
+    // Two clients may well ask for the same.
+    if (exchange.from === ADAPTER_NAME) return `${operation?.client} ${operation?.start} ${exchange.request}`;
+    return (isDelivery(exchange) && readNatsContent(exchange)) || exchange.request;
+  };
+  return [...groupByKey(writes, keyOf).values()].filter(({ length }) => length > 1 && length <= MAX_RARE);
+}
+
+/** Returns the pairs of calls in which one activity reads data and an overlapping one writes it. */
+function findRaces(activities: readonly WireActivity[]): Access[][] {
+  const byResource = new Map<string, Access[]>();
+  for (const access of listAccesses(activities).sort((a, b) => a.call.index - b.call.index))
+    for (const resource of listResources(access.call.exchange))
+      getOrCreate(byResource, resource, () => []).push(access);
+  const isRace = (first: Access, second: Access) => {
+    const roles = [first, second].map(({ call }) => call.exchange.role);
+    const overlaps = first.activity !== second.activity && second.activity.start < first.activity.end;
+    return overlaps && roles.includes('write') && roles.includes('read') && mayShareKey(first.call, second.call);
+  };
+  return [...byResource.values()].flatMap((accesses) =>
+    accesses.flatMap((first, i) =>
+      accesses
+        .slice(i + 1, i + 1 + MAX_RIVALS)
+        .filter((second) => isRace(first, second))
+        .map((second) => [first, second]),
+    ),
+  );
 }
 
 function mayShareKey(...calls: [WireCall, WireCall]): boolean {

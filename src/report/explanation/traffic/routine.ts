@@ -1,7 +1,11 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { groupByKey } from '../../../support/collections.js';
 import { groupIntoTasks, type WireCall, type WireTask } from './tasks.js';
 import { isEmptyReply } from './wire-text.js';
+
+/** Background work that recurs so often with the same replies is routine. */
+export const MIN_ROUTINE_COUNT = 3;
 
 /** Returns the tasks that nobody asked for and that found nothing to do. Such a poll may also have failed. */
 export function findIdlePolls(tasks: readonly WireTask[]): Set<WireTask> {
@@ -9,10 +13,11 @@ export function findIdlePolls(tasks: readonly WireTask[]): Set<WireTask> {
   const isEmpty = ({ exchange }: WireCall) => isEmptyReply(exchange);
   const background = tasks.filter(({ trigger, machine }) => trigger === undefined && machine !== ADAPTER_NAME);
   const empty = background.map(statementsOf).filter((calls) => calls.every(isEmpty));
-  const polls = new Set(empty.flat().map(({ shape }) => shape));
-  const isFailedPoll = ({ exchange, shape }: WireCall) =>
-    ['error', 'unanswered'].includes(exchange.outcome) && polls.has(shape);
-  return new Set(background.filter((task) => statementsOf(task).every((call) => isEmpty(call) || isFailedPoll(call))));
+  const shapes = groupByKey(empty.flat(), ({ shape }) => shape);
+  const isPoll = (call: WireCall) =>
+    (shapes.get(call.shape)?.length ?? 0) >= MIN_ROUTINE_COUNT &&
+    (isEmpty(call) || ['error', 'unanswered'].includes(call.exchange.outcome));
+  return new Set(background.filter((task) => statementsOf(task).every(isPoll)));
 }
 
 /** Returns the indexes of the handshakes, pings and idle polls, which lists of traffic hide at first. */

@@ -78,9 +78,8 @@ export function groupIntoTasks(
 ): WireTask[] {
   const calls = listCalls(exchanges);
   const ofOperations = operations.map((operation): WireTask => {
-    const { start, end, args } = operation;
-    const values = new Set(listWireValues(args));
-    return { machine: ADAPTER_NAME, operation, calls: [], values, start, end: start, deadline: end };
+    const { start, end } = operation;
+    return { machine: ADAPTER_NAME, operation, calls: [], values: new Set(), start, end: start, deadline: end };
   });
   const handlers = calls.flatMap((call) => createHandler(call) ?? []);
   const tasks = [...ofOperations, ...handlers].sort((a, b) => a.start - b.start);
@@ -168,13 +167,39 @@ function findLeastActive(tasks: readonly WireTask[], now: number): number {
 
 /** Of equally likely tasks, returns the oldest, because programs mostly serve in the order of arrival. */
 function findSender(call: WireCall, tasks: readonly WireTask[]): WireTask | undefined {
-  const values = [...new Set((call.transaction ?? [call]).flatMap((one) => one.values))];
+  const { from, start } = call.exchange;
+  const values = new Set((call.transaction ?? [call]).flatMap((one) => one.values));
+  const awaited = tasks.filter(({ deadline = -1 }) => start <= deadline);
+  // A value that only one of several open requests has tells them apart, however short it is.
+  const owners = [...values]
+    .map((value) => awaited.filter((task) => task.values.has(value)))
+    .filter(({ length }) => length === 1)
+    .flat();
+  const rate = (task: WireTask) =>
+    from === ADAPTER_NAME
+      ? rateOperation(task, call)
+      : rateSender(task, call, values, awaited.length > 1 && owners.includes(task));
   let [best, bestScore]: [WireTask | undefined, number] = [undefined, 0];
-  for (const task of tasks) {
-    const score = rateSender(task, call, values);
+  for (const task of from === ADAPTER_NAME ? awaited : tasks) {
+    const score = rate(task);
     if (score > bestScore) [best, bestScore] = [task, score];
   }
   return best;
+}
+
+/** Rates how well a client's request fits an operation that is in progress. Its arguments count most. */
+function rateOperation({ operation, end, deadline }: WireTask, { exchange }: WireCall): number {
+  const [args, sent] = [operation!.args, exchange.request].map(listWireValues) as [string[], string[]];
+  const share = args.length === 0 ? 0.75 : args.filter((value) => sent.includes(value)).length / args.length;
+  const [pause, rest] = [exchange.start - end, deadline! - (exchange.end ?? exchange.start)];
+  const fits = [
+    pause >= 0,
+    pause >= 0 && pause <= REACTION_NS,
+    exchange.to === operation!.at,
+    rest >= 0,
+    Math.abs(rest) < REACTION_NS / 3,
+  ];
+  return 1 + 8 * share + fits.filter(Boolean).length;
 }
 
 /** Returns the call itself, or the first statement of its transaction. */
@@ -183,26 +208,27 @@ function statementOf(call: WireCall): WireCall {
 }
 
 /** Returns 0 or less if the task has probably not sent the call. */
-function rateSender(task: WireTask, call: WireCall, values: readonly string[]): number {
-  const { to, start } = call.exchange;
-  const { deadline, machine, operation } = task;
+function rateSender(task: WireTask, call: WireCall, values: ReadonlySet<string>, isSingledOut: boolean): number {
+  const { start } = call.exchange;
+  const { deadline } = task;
   const pause = start - task.end;
   const isAwaited = deadline !== undefined && start <= deadline;
-  if (!isAwaited && (pause > MAX_SLEEP_NS || machine === ADAPTER_NAME)) return 0;
-  const shared = values.reduce((sum, value) => sum + (task.values.has(value) ? Math.min(value.length, 3) : 0), 0);
+  if (!isAwaited && pause > MAX_SLEEP_NS) return 0;
+  const shared = [...values].reduce(
+    (sum, value) => sum + (task.values.has(value) ? Math.min(value.length, 3) : 0),
+    isSingledOut ? 3 : 0,
+  );
   const isPrompt = pause >= 0 && pause <= REACTION_NS;
   const end = (call.transaction?.at(-1) ?? call).exchange.end ?? start;
-  if (machine === ADAPTER_NAME) {
-    const fits = [isPrompt, to === operation?.at, Math.abs(deadline! - end) < REACTION_NS / 3, end <= deadline!];
-    return (pause < 0 ? 1 : 4) + shared + 2 * fits.filter(Boolean).length;
-  }
   // A loop that polls without a pause would otherwise be one endless task.
   if (task.trigger === undefined && statementOf(task.calls[0]!).shape === statementOf(call).shape) return 0;
-  // A handler that never replied has died or hangs, so later work is rarely its own.
+  // A task rarely has two transactions at once.
+  if (call.transaction && (task.calls.at(-1)?.transaction?.at(-1)?.index ?? 0) > call.index) return 0;
+  // A handler that never replied may have died, so it takes a shared value to show that later work is its own.
   const isAlive = isAwaited && deadline !== Infinity && end <= deadline;
   // A task that waits for a reply may still send something, but only a shared value suggests that.
   if (pause < 0) return shared + (isAlive ? 0.5 : 0) - (start - task.start <= REACTION_NS ? 0 : 1);
   if (isAlive) return 4 + shared + (isPrompt ? 2 : 0);
   if (isPrompt) return deadline === undefined || isAwaited ? 3 + shared : shared;
-  return task.trigger === undefined ? 0 : shared - 2;
+  return task.trigger === undefined ? 0 : shared - (isAwaited ? 0 : 2);
 }

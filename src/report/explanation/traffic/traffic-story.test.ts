@@ -117,6 +117,22 @@ describe('among 100 orders, the one that a violation names is followed through i
   });
 });
 
+test('of many lost updates among many cited operations, one is shown whole, with its requests', () => {
+  const steps = explain('mug was ordered 60 times, but the stock fell by 40', ({ cite, sendAll }) => {
+    for (let i = 0; i < 60; i++) {
+      const [at, units, client] = [100 * Math.floor(i / 1.5), 900 - Math.floor(i / 1.5), (i % 2) + 1];
+      cite(at, at + 12, `c${client} n${client}`, `POST /orders {"id":${100 + i},"item":"mug"} => 201`);
+      sendAll(at + 1, `n${client} db`, [
+        `SELECT units FROM stock WHERE item = 'mug' => 1 row: units=${units}`,
+        `UPDATE stock SET units = ${units - 1} WHERE item = 'mug' => UPDATE 1`,
+        `INSERT INTO orders VALUES (${100 + i}) => INSERT 1`,
+      ]);
+    }
+    cite(9000, 9004, 'c3 n1', 'GET /stock => 200 860');
+  });
+  expectText('many-lost-updates', steps);
+});
+
 test('writes outside a transaction, an error that was swallowed, and a transaction that a crash cut short', () => {
   const steps = explain('the total is 90, not 100', ({ operate, cite, sendAll, fault }) => {
     operate(10, 16, 'c1 n1', 'POST /transfer {"amount":10} => 200');
@@ -193,7 +209,7 @@ test('a listing merges logs, exchanges and faults in the order of time', () => {
   const { history, traffic } = sampleServiceRun('wrong', ({ cite, send, fault }) => {
     cite(10, 20, 'c1 n1', 'GET /a => 200');
     send(11, 'n1 db', 'SELECT a FROM b => 0 rows', LOST);
-    send(12, 'worker db', 'SELECT job FROM jobs => 0 rows');
+    for (const at of [12, 22, 32]) send(at, 'worker db', 'SELECT job FROM jobs => 0 rows');
     fault(14, 30, 'crash', 'db');
   });
   const list = (filter = {}) =>

@@ -2,6 +2,7 @@ import { askedNodeOf } from '../../../../checkers/analysis/asked-members.js';
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
+import { findFaultKind } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { readMemberLoss } from '../../../history/member-losses.js';
 import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
@@ -30,7 +31,9 @@ export interface TrafficStory {
   rate(step: ExplanationStep): number;
 }
 
-const MAX_ADDED_FAULTS = 4;
+const MAX_FAULTS = 3;
+const MAX_SUSPECTS = 6;
+const MAX_REPEATED_LENGTH = 80;
 /** If a violation cites more operations, they compete for room like any others. */
 const MAX_PINNED_OPERATIONS = 4;
 
@@ -47,13 +50,12 @@ export function addTraffic(
   const unchanged = { story, exchanges: [], rate: ({ relevance }: ExplanationStep) => relevance };
   const witness = witnessRowsOf(violation);
   if (traffic === undefined || witness.size === 0) return unchanged;
-  const operations = listOperations(history);
+  const { operations, tasks } = groupTraffic(history, traffic);
   const cited = operations
     .filter((one) => rowsOf(one).some((row) => witness.has(row)))
     .sort((a, b) => rowsOf(a).at(-1)! - rowsOf(b).at(-1)!);
   const isScripted = operations.filter(({ client }) => client !== HARNESS).length <= MAX_SCRIPTED_OPERATIONS;
   const spans = faultSpansOf(history);
-  const tasks = groupIntoTasks(traffic.exchanges, operations);
   const evidenceEnd = [...witness].reduce((max, row) => Math.max(max, history.time[row]!), 0);
   const activities = rankActivities(tasks, {
     summary: violation.summary,
@@ -73,30 +75,24 @@ export function addTraffic(
     tasks.flatMap(({ operation }) => (operation ? rowsOf(operation as RecordedOperation) : [])),
   );
   // Each reply that `lose-reply` discards has a step of its own.
-  const hits = spans.filter(
-    (span) =>
-      span.name !== 'lose-reply' &&
-      history.time[span.begin]! <= evidenceEnd &&
-      (isScripted || hasHit(history, span, lines)),
+  const earlier = spans.filter(({ name, begin }) => name !== 'lose-reply' && history.time[begin]! <= evidenceEnd);
+  const faultRows = (isScripted && earlier.length <= MAX_FAULTS ? earlier : findHits(history, earlier, lines)).flatMap(
+    ({ begin, end }) => [begin, end].filter((row) => history.time[row]! <= evidenceEnd),
   );
-  const faultRows = hits
-    .slice(isScripted ? 0 : -MAX_ADDED_FAULTS)
-    .flatMap(({ begin, end }) => [begin, end].filter((row) => history.time[row]! <= evidenceEnd));
   const lastReply = new Set(cited.at(-1)?.replyRows);
   const rows = story.rows.filter(
     (row) => !replaced.has(row) && (witness.has(row) || lastReply.has(row) || !unrelated.has(row)),
   );
   const senders = new Set(lines.map(({ call }) => call.publication ?? call).map(({ exchange }) => exchange.from));
   function rate({ kind, events, subject, relevance }: ExplanationStep): number {
-    if (kind === 'fault')
-      return events.some((row) => faultRows.includes(row))
-        ? RELEVANCE.fault
-        : spans.some(({ begin, end }) => events.includes(begin) || events.includes(end))
-          ? RELEVANCE.none
-          : relevance;
+    if (kind === 'exchange') return relevance;
+    if (events.some((row) => faultRows.includes(row))) return RELEVANCE.fault;
+    if (spans.some(({ begin, end }) => events.includes(begin) || events.includes(end))) return RELEVANCE.none;
     // Unless it lost data, a crash has said it all.
     const loss = events.find((row) => kindNameAt(history, row) === 'run member-loss');
     if (loss !== undefined && readMemberLoss(history, loss).dropped.length === 0) return RELEVANCE.none;
+    // An exchange says itself that it arrived late.
+    if (kind === 'event' && relevance <= RELEVANCE.heldData) return RELEVANCE.none;
     // The replies of a database say more than its log.
     if (kind === 'log') return senders.has(subject) ? relevance : RELEVANCE.none;
     const isOneOfMany =
@@ -112,9 +108,20 @@ export function addTraffic(
  */
 export function placeExchange(history: History, time: number): number {
   const later = history.time.findIndex(
-    (one, row) => one > time || (one === time && kindNameAt(history, row) === 'fault begin' && row > 0),
+    (one, row) => one > time || (one === time && kindNameAt(history, row) === 'fault begin'),
   );
   return (later < 0 ? history.length : later) - 0.5;
+}
+
+/** A page explains many violations from the same traffic. */
+const groupings = new WeakMap<CapturedTraffic, { operations: RecordedOperation[]; tasks: WireTask[] }>();
+
+function groupTraffic(history: History, traffic: CapturedTraffic) {
+  if (!groupings.has(traffic)) {
+    const operations = listOperations(history);
+    groupings.set(traffic, { operations, tasks: groupIntoTasks(traffic.exchanges, operations) });
+  }
+  return groupings.get(traffic)!;
 }
 
 function listOperations(history: History): RecordedOperation[] {
@@ -198,6 +205,17 @@ function replaceOperations(
     const step = exchanges[lines.indexOf(line)]!;
     const siblings = own.filter(({ activity }) => activity === line.activity);
     const hasReply = line === siblings.at(-1) && saysResult(history, operation, siblings);
+    // The operation's own line picks what matters from a long result, which the exchange would only repeat in part.
+    if (
+      !hasReply &&
+      siblings.length === 1 &&
+      cited.includes(operation) &&
+      line.call.exchange.outcome === 'ok' &&
+      (line.call.exchange.reply ?? '').length > MAX_REPEATED_LENGTH
+    ) {
+      step.relevance = RELEVANCE.none;
+      continue;
+    }
     step.events = [
       ...new Set([...(line === siblings[0] ? operation.requestRows : []), ...(hasReply ? operation.replyRows : [])]),
     ];
@@ -227,20 +245,20 @@ function saysResult(history: History, { replyRows }: RecordedOperation, lines: r
   return listWireValues(history.bodyText(completion)).every((value) => values.has(value) || !/\d/.test(value));
 }
 
-/** Whether a fault was active on the route of a suspect exchange, or began right after it. */
-function hasHit(history: History, { begin, end, nodes }: FaultSpan, lines: readonly ExchangeLine[]): boolean {
-  return lines.some(({ call, activity }) => {
-    const { from } = call.exchange;
-    const isOnRoute =
-      nodes.length === 0 ||
-      [call, ...(call.deliveries ?? [])].some(({ exchange }) => nodes.includes(exchange.to)) ||
-      nodes.includes(from) ||
-      call.deliveries?.length === 0;
-    return (
-      isOnRoute &&
-      activity.suspects.has(call) &&
-      history.time[begin]! <= activity.end + CUT_SHORT_NS &&
-      (history.time[end] ?? Infinity) >= activity.start
-    );
-  });
+/** Returns the faults that hit the best of the suspect exchanges, or that began right after one. */
+function findHits(history: History, spans: readonly FaultSpan[], lines: readonly ExchangeLine[]): FaultSpan[] {
+  const suspects = lines.filter(({ call, activity }) => activity.suspects.has(call)).sort((a, b) => b.score - a.score);
+  const hits = suspects.slice(0, MAX_SUSPECTS).flatMap(({ call, activity, warnings }) =>
+    spans.filter(({ name, begin, end, nodes }) => {
+      const route = [call, ...(call.deliveries ?? [])].flatMap(({ exchange }) => [exchange.from, exchange.to]);
+      // A message that nobody got does not say who should have.
+      const isOnRoute = call.deliveries?.length === 0 || nodes.some((node) => route.includes(node));
+      const isStop = findFaultKind(name)?.stops !== undefined;
+      const hasFailed = warnings.length > 0 || call.exchange.outcome === 'error';
+      const overlaps =
+        history.time[begin]! <= activity.end + CUT_SHORT_NS && (history.time[end] ?? Infinity) >= activity.start;
+      return overlaps && (isStop ? isOnRoute : hasFailed && (isOnRoute || nodes.length === 0));
+    }),
+  );
+  return [...new Set(hits)].slice(0, MAX_FAULTS);
 }

@@ -19,9 +19,18 @@ export function listWireValues(text: string): string[] {
   });
 }
 
-/** Returns the words of a sentence, without those of a place in the source such as `rules.ts:12`. */
-export function listProseWords(text: string): string[] {
-  return text.replace(/\S+\.[cm]?[jt]s:\d+/g, '').match(WORD) ?? [];
+/** A number after a noun, as in `room 4`, mostly names something. After these words, or after none, it is an amount. */
+const AMOUNT =
+  /(?:^|[.:;(] ?|\b(?:has|have|had|is|are|was|were|by|of|to|than|but|not|only|got|expected|shows|returned) )-?\d{1,3}(?![\w-])/gi;
+
+/** Returns the words of a sentence that may name something, without a place in the source such as `rules.ts:12`. */
+export function listNamedValues(sentence: string): string[] {
+  return (
+    sentence
+      .replace(/\S+\.[cm]?[jt]s:\d+/g, '')
+      .replace(AMOUNT, ' ')
+      .match(WORD) ?? []
+  );
 }
 
 /** Returns a text without its literals, so that two executions of one statement are equal. */
