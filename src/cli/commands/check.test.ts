@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
+import { serializeTraffic } from '../../history/traffic/traffic-file.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
@@ -194,6 +195,34 @@ describe('show', () => {
     expect(out).toMatch(/\n\d+ violations:\n {2}1\. mutual-exclusion\//);
     expect(out).toContain(`  npx touchstone show ${bad} --violation 1\n`);
     expect((await show(good)).out).toContain('\nNo violations.\n');
+  });
+
+  test('lists the traffic and the logs that lie beside a history, or says that there are none', async () => {
+    const own = mkdtempSync(join(folder, 'listing-'));
+    const history = join(own, 'history.jsonl');
+    writeFileSync(history, readFileSync(bad));
+    const expectRefusal = async (message: string, ...args: string[]) =>
+      expect(await show(history, ...args)).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+    await expectRefusal('there is no traffic beside', '--traffic');
+    await expectRefusal('there are no logs beside', '--logs');
+    await expectRefusal('cannot be combined with --txn', '--logs', '--violation', '1');
+    await expectRefusal('--verbose requires', '--verbose');
+    await expectRefusal('n7', '--logs', '--node', 'n7');
+    const exchange = {
+      protocol: 'http',
+      connection: 1,
+      from: 'n1',
+      to: 'n2',
+      start: 1e6,
+      request: 'GET /',
+      outcome: 'unanswered',
+    } as const;
+    writeFileSync(join(own, 'traffic.jsonl'), serializeTraffic({ exchanges: [exchange], omitted: 0 }));
+    writeFileSync(join(own, 'n3.1.log'), 'hello\n');
+    expect((await show(history, '--traffic', '--logs')).out).toMatch(
+      /^ +n3 +hello\n +1\.000 ms {2}n1 → n2 {2}GET \/ \[never arrives\]\n$/,
+    );
+    expect((await show(history, '--traffic', '--logs', '--node', 'n2')).out).not.toContain('hello');
   });
 
   test("accepts the violation numbers of check's report, which are 1, 2, 3", async () => {

@@ -13,6 +13,7 @@ import {
   endsTransaction,
   isDelivery,
   isEmptyReply,
+  listResources,
   readNatsContent,
 } from './wire-text.js';
 
@@ -179,39 +180,47 @@ function formatDraft({ call, activity, begin, commit }: Draft, isFamiliar: boole
   ].join('');
 }
 
-function describeContext({ call, activity, time, deliveries, repeats }: Draft, all: readonly Draft[]): string[] {
-  const { from, protocol, request, start, arrival = start, replied = arrival, end } = call.exchange;
+function describeContext(draft: Draft, all: readonly Draft[]): string[] {
+  const { call, activity, deliveries, repeats } = draft;
+  const { from, request, end } = call.exchange;
   const isRival = ({ call: other, activity: theirs }: Draft) =>
     theirs !== activity && other.exchange.from === from && theirs.start < activity.end && activity.start < theirs.end;
   const client = from !== ADAPTER_NAME && all.some(isRival) ? activity.operation?.client : undefined;
-  const task = activity.tasks.find(({ calls }) => calls.includes(call));
-  const statements = (task?.calls ?? []).filter(({ exchange }) => exchange.protocol === 'postgresql');
-  const isAlone =
-    statements.length > 1 && call === statements.find((one) => one.exchange.role === 'write' && !one.transaction);
-  // The line has the time of the request, so it says if the reply came after what others did.
-  const isOvertaken = all.some(
-    (other) =>
-      other.activity !== activity &&
-      other.time > arrival &&
-      other.time < replied &&
-      (protocol === 'http' || endsTransaction(other.call.exchange) || other.commit),
-  );
-  const isLate =
-    time === start &&
-    end !== undefined &&
-    (isOvertaken ||
-      end - arrival > DELAY_NS ||
-      activity.calls.some(
-        ({ exchange }) => from === ADAPTER_NAME && exchange.from !== from && exchange.start >= replied,
-      ));
   return [
     client !== undefined && `for ${client}`,
-    isAlone && 'no transaction',
+    lacksTransaction(draft) && 'no transaction',
     request.startsWith('PUB _INBOX.') && 'replies to a message',
     deliveries.length > 0 && `delivered to ${deliveries.map(({ exchange }) => exchange.to).join(', ')}`,
-    isLate && `answered at ${formatMilliseconds(end)}`,
+    isAnsweredLate(draft, all) && `answered at ${formatMilliseconds(end!)}`,
     repeats.length > 0 && `${repeats.length + 1} times until ${formatMilliseconds(repeats.at(-1)!.exchange.start)}`,
   ].filter((note) => typeof note === 'string');
+}
+
+/** Whether it is a task's first write outside a transaction, and the task also writes elsewhere or has read the same table. */
+function lacksTransaction({ call, activity }: Draft): boolean {
+  const { calls = [] } = activity.tasks.find((task) => task.calls.includes(call)) ?? {};
+  const statements = calls.filter(({ exchange }) => exchange.protocol === 'postgresql');
+  if (call !== statements.find(({ exchange, transaction }) => exchange.role === 'write' && !transaction)) return false;
+  const tables = listResources(call.exchange);
+  return statements.some(
+    ({ exchange }) =>
+      exchange !== call.exchange &&
+      (exchange.role === 'write' || listResources(exchange).some((table) => tables.includes(table))),
+  );
+}
+
+/** A line has the time of its request, which misleads if the reply took long, or came before or after something that matters. */
+function isAnsweredLate({ call, activity, time }: Draft, all: readonly Draft[]): boolean {
+  const { from, protocol, start, arrival = start, replied = arrival, end } = call.exchange;
+  if (end === undefined || time !== start) return false;
+  const meanwhile = all.filter((other) => other.activity !== activity && other.time > arrival && other.time < replied);
+  // A statement may have waited for the locks of another transaction.
+  const isOvertaken = meanwhile.some(
+    (other) => protocol === 'http' || other.commit || endsTransaction(other.call.exchange),
+  );
+  const precedesWork =
+    from === ADAPTER_NAME && activity.calls.some(({ exchange }) => exchange.from !== from && exchange.start >= replied);
+  return end - arrival > DELAY_NS || isOvertaken || precedesWork;
 }
 
 function describeProblems({ call, time }: Draft, all: readonly Draft[]): string[] {

@@ -230,5 +230,7 @@ function rateSender(task: WireTask, call: WireCall, values: ReadonlySet<string>,
   if (pause < 0) return shared + (isAlive ? 0.5 : 0) - (start - task.start <= REACTION_NS ? 0 : 1);
   if (isAlive) return 4 + shared + (isPrompt ? 2 : 0);
   if (isPrompt) return deadline === undefined || isAwaited ? 3 + shared : shared;
-  return task.trigger === undefined ? 0 : shared - (isAwaited ? 0 : 2);
+  if (task.trigger === undefined) return 0;
+  // Of two deliveries of one message, the later is being handled.
+  return isAwaited ? shared : shared - 2 - pause / MAX_SLEEP_NS / 2;
 }

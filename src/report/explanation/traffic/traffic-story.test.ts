@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Ajv } from 'ajv';
 import { expectGolden } from '../../../../test/support/golden.js';
 import { HOSTILE_STRINGS } from '../../../../test/support/report/hostile-strings.js';
 import {
@@ -197,6 +199,17 @@ test('bytes from the wire stay text in every format', () => {
     expect(output).not.toMatch(/(?!\n)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]|^PASS|^\s*::/mu);
   for (const output of [page, junit])
     expect(output).not.toMatch(/<img|<script>alert|<testcase name="forged"|" onload=/);
+});
+
+test('the steps of --json match the schema', () => {
+  const schema = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs/report.schema.json'), 'utf8'));
+  const validate = new Ajv({ strict: false }).compile(schema.properties.runs.items.properties.explanations);
+  const { explanations } = sampleServiceRun('item 7 is miscounted', playLostUpdate).report;
+  expect(explanations[0]!.steps[0]).toMatchObject({
+    kind: 'exchange',
+    exchange: { protocol: 'http', from: 'c1', to: 'n1' },
+  });
+  expect([validate(explanations), validate.errors]).toEqual([true, null]);
 });
 
 test('a listing merges logs, exchanges and faults in the order of time', () => {

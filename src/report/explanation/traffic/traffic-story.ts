@@ -205,14 +205,10 @@ function replaceOperations(
     const step = exchanges[lines.indexOf(line)]!;
     const siblings = own.filter(({ activity }) => activity === line.activity);
     const hasReply = line === siblings.at(-1) && saysResult(history, operation, siblings);
+    const { outcome, reply = '' } = line.call.exchange;
     // The operation's own line picks what matters from a long result, which the exchange would only repeat in part.
-    if (
-      !hasReply &&
-      siblings.length === 1 &&
-      cited.includes(operation) &&
-      line.call.exchange.outcome === 'ok' &&
-      (line.call.exchange.reply ?? '').length > MAX_REPEATED_LENGTH
-    ) {
+    const isLongResult = siblings.length === 1 && outcome === 'ok' && reply.length > MAX_REPEATED_LENGTH;
+    if (!hasReply && isLongResult && cited.includes(operation)) {
       step.relevance = RELEVANCE.none;
       continue;
     }
@@ -221,8 +217,9 @@ function replaceOperations(
     ];
     step.proves = proofs.flatMap((rows, i) => (step.events.some((row) => rows.has(row)) ? [i + 1] : []));
     for (const row of step.events) replaced.add(row);
-    if (step.proves.length > 0 && (cited.length <= MAX_PINNED_OPERATIONS || operation === cited.at(-1)))
-      step.relevance += RELEVANCE.evidence;
+    const isPinned =
+      cited.length <= MAX_PINNED_OPERATIONS || operation === cited.at(-1) || operation.client === HARNESS;
+    if (step.proves.length > 0 && isPinned) step.relevance += RELEVANCE.evidence;
   }
   // The same final read at another member.
   const textOf = ({ type, replyRows }: RecordedOperation) =>
