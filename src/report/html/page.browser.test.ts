@@ -7,7 +7,7 @@ import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/bro
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
-import { playLostUpdate, type ServiceScript, sampleServiceRun } from '../../../test/support/report/sample-service.js';
+import { playLostUpdate, sampleServicePage } from '../../../test/support/report/sample-service.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
 import { runInSimulation } from '../../engine/run/simulate.js';
 import { parseScenario } from '../../engine/scenario/parse.js';
@@ -92,24 +92,13 @@ inBrowser('the HTML report in a browser', () => {
     return renderHtmlReport(sampleReport(), readLog(file), script);
   }
 
-  function servicePage(play: (script: ServiceScript) => void): string {
-    const logs = ['db', 'n1'].map((member, i) => ({
-      file: `${member}.member.log`,
-      process: -1,
-      member,
-      read: () => ({ lines: ['first', 'second'], times: [(1 + i) * 1e6, (200 + i) * 1e6] }),
-    }));
-    const { report, history, traffic } = sampleServiceRun('item 7 is miscounted', play);
-    return renderHtmlReport(report, history, script, undefined, logs, '', traffic);
-  }
-
   test('shows the traffic of a service, the details of an exchange, and the merged logs', async () => {
     const hostile = '</script><img src=x onerror=alert(1)>\u001b[2J\u202e';
     const tab = await openPage(
-      servicePage((script) => {
-        playLostUpdate(script);
-        script.send(300, 'worker db', `INSERT ${hostile} => INSERT 1`, { details: `a detail\n${hostile}` });
-        script.fault(400, 450, 'crash', 'broker');
+      sampleServicePage(script, (service) => {
+        playLostUpdate(service);
+        service.send(300, 'worker db', `INSERT ${hostile} => INSERT 1`, { details: `a detail\n${hostile}` });
+        service.fault(400, 450, 'crash', 'broker');
       }),
       { viewport: { width: 1400, height: 1200 } },
     );
@@ -146,9 +135,9 @@ inBrowser('the HTML report in a browser', () => {
   });
 
   test('bounds the traffic on a page, and pages through it', async () => {
-    const html = servicePage((script) => {
-      playLostUpdate(script);
-      for (let i = 0; i < 25_000; i++) script.send(1000 + i, 'worker db', `${i} bytes`, { protocol: 'tcp' });
+    const html = sampleServicePage(script, (service) => {
+      playLostUpdate(service);
+      for (let i = 0; i < 25_000; i++) service.send(1000 + i, 'worker db', `${i} bytes`, { protocol: 'tcp' });
     });
     expect(html.length).toBeLessThan(1e6);
     const tab = await openPage(html);

@@ -2,7 +2,7 @@ import type { Violation } from '../../../checkers/core/verdict.js';
 import { ADAPTER_NAME, type EventLine } from '../../../src/history/event.js';
 import type { TrafficExchange } from '../../../src/history/traffic/exchange.js';
 import { explainChecks } from '../../../src/report/explanation/explain.js';
-import type { NodeLog } from '../../../src/report/node-log.js';
+import { renderHtmlReport } from '../../../src/report/html/page.js';
 import { SAMPLE_HEADER, sampleHistory } from './sample-history.js';
 import { sampleReport, sampleVerdict } from './sample-report.js';
 
@@ -26,11 +26,7 @@ export interface ServiceScript {
 }
 
 /** Returns the failed run of a service with the members n1, n2, worker, broker, cache and db. */
-export function sampleServiceRun(
-  summary: string,
-  play: (script: ServiceScript) => void,
-  logs: readonly NodeLog[] = [],
-) {
+export function sampleServiceRun(summary: string, play: (script: ServiceScript) => void) {
   const exchanges: TrafficExchange[] = [];
   const events: { at: number; event: EventLine; isCited?: boolean }[] = [];
   const connections = new Map<string, number>();
@@ -95,8 +91,20 @@ export function sampleServiceRun(
   };
   const checks = [{ ...sampleVerdict('fail'), checker: 'rules', violations: [violation] }];
   const traffic = { exchanges: exchanges.sort((a, b) => a.start - b.start), omitted: 0 };
-  const explanations = explainChecks(history, checks, logs, traffic);
+  const explanations = explainChecks(history, checks, [], traffic);
   return { history, traffic, report: { ...sampleReport(), because: summary, unmet: [], checks, explanations } };
+}
+
+/** Returns the page of such a run, in which db and n1 have each printed two lines. */
+export function sampleServicePage(pageScript: string, play: (script: ServiceScript) => void): string {
+  const logs = ['db', 'n1'].map((member, i) => ({
+    file: `${member}.member.log`,
+    process: -1,
+    member,
+    read: () => ({ lines: ['first', 'second'], times: [(1 + i) * MS, (200 + i) * MS] }),
+  }));
+  const { report, history, traffic } = sampleServiceRun('item 7 is miscounted', play);
+  return renderHtmlReport(report, history, pageScript, undefined, logs, '', traffic);
 }
 
 /** Two orders that read a counter before either writes it, while a relay polls an empty outbox. */

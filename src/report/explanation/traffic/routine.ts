@@ -7,7 +7,7 @@ import { isEmptyReply } from './wire-text.js';
 /** Background work that recurs so often with the same replies is routine. */
 export const MIN_ROUTINE_COUNT = 3;
 
-/** Returns the tasks that nobody asked for and that found nothing to do. Such a poll may also have failed. */
+/** Returns the background tasks that found nothing to do. Such a poll may also have failed. */
 export function findIdlePolls(tasks: readonly WireTask[]): Set<WireTask> {
   const statementsOf = ({ calls }: WireTask) => calls.filter(({ exchange }) => exchange.role !== 'transaction');
   const isEmpty = ({ exchange }: WireCall) => isEmptyReply(exchange);

@@ -57,7 +57,7 @@ export interface WireTask {
   start: number;
   /** When its last call ended. */
   end: number;
-  /** When it replied. Undefined if nobody waits for it. */
+  /** When it replied. Undefined if it has no reply to send. */
   deadline?: number;
 }
 
@@ -170,7 +170,7 @@ function findSender(call: WireCall, tasks: readonly WireTask[]): WireTask | unde
   const { from, start } = call.exchange;
   const values = new Set((call.transaction ?? [call]).flatMap((one) => one.values));
   const awaited = tasks.filter(({ deadline = -1 }) => start <= deadline);
-  // A value that only one of several open requests has tells them apart, however short it is.
+  // A value that only one of several open requests has distinguishes them, however short it is.
   const owners = [...values]
     .map((value) => awaited.filter((task) => task.values.has(value)))
     .filter(({ length }) => length === 1)
@@ -231,6 +231,8 @@ function rateSender(task: WireTask, call: WireCall, values: ReadonlySet<string>,
   if (isAlive) return 4 + shared + (isPrompt ? 2 : 0);
   if (isPrompt) return deadline === undefined || isAwaited ? 3 + shared : shared;
   if (task.trigger === undefined) return 0;
-  // Of two deliveries of one message, the later is being handled.
-  return isAwaited ? shared : shared - 2 - pause / MAX_SLEEP_NS / 2;
+  if (isAwaited) return shared;
+  // Of two deliveries of one message, the later is being handled, although the earlier has seen more of its values.
+  const inTrigger = task.trigger.values.filter((value) => value.length > 2 && values.has(value)).length;
+  return shared > 2 ? 1 + inTrigger - pause / MAX_SLEEP_NS / 2 : 0;
 }

@@ -102,7 +102,7 @@ describe('among 100 orders, the one that a violation names is followed through i
     });
   }
 
-  test('to a message that nobody got', () => {
+  test('to a message that was never delivered', () => {
     const steps = explainOrder('name20 was never shipped', ({ fault }, at) =>
       fault(at - 100, at + 100, 'crash', 'worker'),
     );

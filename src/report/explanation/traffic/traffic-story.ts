@@ -248,7 +248,7 @@ function findHits(history: History, spans: readonly FaultSpan[], lines: readonly
   const hits = suspects.slice(0, MAX_SUSPECTS).flatMap(({ call, activity, warnings }) =>
     spans.filter(({ name, begin, end, nodes }) => {
       const route = [call, ...(call.deliveries ?? [])].flatMap(({ exchange }) => [exchange.from, exchange.to]);
-      // A message that nobody got does not say who should have.
+      // The receiver of an undelivered message is unknown.
       const isOnRoute = call.deliveries?.length === 0 || nodes.some((node) => route.includes(node));
       const isStop = findFaultKind(name)?.stops !== undefined;
       const hasFailed = warnings.length > 0 || call.exchange.outcome === 'error';
