@@ -15,6 +15,11 @@ export function warnMemberOutputGaps(history: History): Warning[] {
   });
 }
 
+/** Quotes the exception or error that most probably explains a failure. */
+export function quoteMemberError(history: History): Warning | undefined {
+  return quotePrintedException(history) ?? quoteRepeatedError(history);
+}
+
 /** Quotes an exception that a member printed. It is not a violation, but may explain why a run did not pass. */
 export function quotePrintedException(history: History): Warning | undefined {
   const all = listOutputReviews(history).flatMap(({ exceptions }) => listObjects(exceptions));

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { quoteMemberError } from '../../../checkers/core/member-output.js';
 import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { traitsOf } from '../../history/traits.js';
@@ -91,7 +92,8 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
   const [sentence, ...output] = splitMessageLines((file?.shrunk ?? finding).summary);
   const saved = report.savedRuns.get(seed);
-  const { printedException } = saved ?? {};
+  // What the members printed under the faults that shrinking has removed would only distract.
+  const printedException = file ? quoteMemberError(file.shrunk.evidence.run.log!)?.text : saved?.printedException;
   const notes = printedException === undefined ? [] : [`Note: ${printedException}.`];
   const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
   const steps = file ? explainShrunkScenario(file.shrunk).steps : findSteps(saved, rule);

@@ -1,5 +1,5 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
-import { quotePrintedException, quoteRepeatedError } from '../../../checkers/core/member-output.js';
+import { quoteMemberError } from '../../../checkers/core/member-output.js';
 import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
 import { explainCertificateDate } from '../../engine/run/members/certificate-date.js';
 import { findUntrustedSettings } from '../../engine/run/members/foreign-config.js';
@@ -44,8 +44,7 @@ export function buildRunReport(
       }),
     notExercised: verdict.notExercised,
     remarks: [...verdict.remarks, ...listDateRemarks(result)],
-    ...(verdict.verdict === 'fail' &&
-      log && { printedException: (quotePrintedException(log) ?? quoteRepeatedError(log))?.text }),
+    ...(verdict.verdict === 'fail' && log && { printedException: quoteMemberError(log)?.text }),
     onTrust: verdict.onTrust,
     exercise: verdict.exercise,
     ...(log && comparedValuesOf(log) !== undefined && { valuesCompared: comparedValuesOf(log) }),

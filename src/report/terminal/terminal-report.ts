@@ -133,7 +133,8 @@ function formatNextCommand(report: Report, hasTraffic: boolean): string[] {
   if (!canRerun && inspect.length > 0) return [...traffic, ...inspect];
   const logs = report.hasUserPrograms === true ? " (the nodes' output is beside it)" : '';
   return [
-    ...(history === undefined || hasTraffic ? traffic : [`history  ${escapeTerminal(history)}${logs}`]),
+    ...(history === undefined ? [] : [`history  ${escapeTerminal(history)}${logs}`]),
+    ...traffic,
     ...(canRerun ? [`rerun    ${rerunCommandOf(report)}`] : []),
   ];
 }

@@ -67,8 +67,10 @@ const REPETITION_SHARE = 0.5;
 /** Returns the activities that most probably led to a violation. */
 export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues): WireActivity[] {
   const idle = findIdlePolls(tasks);
+  const isProbe = (one: WireActivity) =>
+    one.tasks[0]!.machine === ADAPTER_NAME && !one.operation && !writesAnything(one);
   const active = groupIntoActivities(tasks.filter((task) => !idle.has(task))).filter(
-    ({ start, end }) => end >= clues.workloadStart && start <= clues.evidenceEnd,
+    (one) => one.end >= clues.workloadStart && one.start <= clues.evidenceEnd && !isProbe(one),
   );
   relateToEvidence(active, findRecurring(active), clues);
   const related = active.filter(({ relatedness }) => relatedness >= RELATEDNESS.floor);

@@ -96,7 +96,7 @@ export function groupIntoTasks(
     const { from, start, end, replied } = call.exchange;
     while (waiting.length > 0 && waiting.at(-1)!.start <= start) openTask(waiting.pop()!);
     if (isDelivery(call.exchange)) continue;
-    const statement = `${from} ${statementOf(call).shape}`;
+    const statement = statementOf(call).shape;
     let task = senders.get(call.transaction?.[0]);
     // A timer that fires while a request is being handled would otherwise be taken for a part of it.
     task ??= findSender(
@@ -192,6 +192,8 @@ function rateOperation({ operation, end, deadline }: WireTask, { exchange }: Wir
   const [args, sent] = [operation!.args, exchange.request].map(listWireValues) as [string[], string[]];
   const share = args.length === 0 ? 0.75 : args.filter((value) => sent.includes(value)).length / args.length;
   const [pause, rest] = [exchange.start - end, deadline! - (exchange.end ?? exchange.start)];
+  // A probe for the recovery from a fault may fall within any operation.
+  if (share === 0 && (pause < 0 || pause > REACTION_NS) && exchange.role === 'read') return 0;
   const fits = [
     pause >= 0,
     pause >= 0 && pause <= REACTION_NS,

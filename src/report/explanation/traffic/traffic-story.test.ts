@@ -60,6 +60,17 @@ test('a POST that is retried after a lost reply and runs twice', () => {
   expectText('retried-post', steps);
 });
 
+test('a probe that falls within an operation is left out', () => {
+  const steps = explain('the balance is 20, not 10', ({ operate, cite, send }) => {
+    operate(10, 40, 'c1 n1', 'POST /deposit {"amount":10} => 200');
+    send(11, 'n1 db', 'UPDATE accounts SET balance = balance + 10 => UPDATE 1');
+    send(20, 'adapter n2', 'GET /accounts => 200 [3]');
+    cite(50, 54, 'c1 n1', 'GET /balance => 200 20');
+  });
+  expect(steps).toContain('UPDATE accounts');
+  expect(steps).not.toContain('GET /accounts');
+});
+
 test('a cache that is filled after its invalidation', () => {
   const steps = explain('read price 3 after 4 was written', ({ operate, cite, send, fault }) => {
     operate(10, 304, 'c1 n1', 'GET /price/hat => 200 3');
