@@ -188,12 +188,14 @@ function findSender(call: WireCall, tasks: readonly WireTask[]): WireTask | unde
 }
 
 /** Rates how well a client's request fits an operation that is in progress. Its arguments count most. */
-function rateOperation({ operation, end, deadline }: WireTask, { exchange }: WireCall): number {
+function rateOperation({ operation, calls, end, deadline }: WireTask, { exchange }: WireCall): number {
   const [args, sent] = [operation!.args, exchange.request].map(listWireValues) as [string[], string[]];
   const share = args.length === 0 ? 0.75 : args.filter((value) => sent.includes(value)).length / args.length;
   const [pause, rest] = [exchange.start - end, deadline! - (exchange.end ?? exchange.start)];
+  const hasWritten = calls.some((call) => call.exchange.role === 'write');
   // A probe for the recovery from a fault may fall within any operation.
-  if (share === 0 && (pause < 0 || pause > REACTION_NS) && exchange.role === 'read') return 0;
+  const isUnrelated = exchange.role === 'read' && (args.length === 0 ? hasWritten : share === 0);
+  if (isUnrelated && (pause < 0 || pause > REACTION_NS)) return 0;
   const fits = [
     pause >= 0,
     pause >= 0 && pause <= REACTION_NS,
