@@ -57,6 +57,8 @@ const STRETCH = 3;
 const RECENT_OPERATIONS = 6;
 /** The operations of this many ns before a fault give it something to damage. */
 const LOAD_BEFORE_FAULT = 1e9;
+/** The work that an operation leaves to the background is mostly done within this many ns. */
+const AFTERMATH = 2e9;
 /** A guessed race that passes is tried with this many other seeds, under which its requests take other times. */
 const RACE_SEEDS = 2;
 
@@ -122,6 +124,7 @@ export function* listEvidenceCuts(evidence: FailureEvidence): Generator<ShrinkCa
 
   for (const count of [0, 1]) yield cutRun(evidence, cited.length > 0 ? cited : nearby, nearest.slice(0, count));
   yield* listLossCuts(evidence);
+  if (cited.length > 0 && evidence.endedBy === 'settling') yield* listAftermathCuts(evidence, cited, nearest);
   yield cutRun(evidence, nearby, []);
   const updates = earlier
     .filter(({ operation }) => isUpdateIn(evidence.spec, { do: operation }))
@@ -151,6 +154,21 @@ function* listEpisodeCuts(evidence: FailureEvidence): Generator<ShrinkCandidate>
     const beginsEarlier = ({ at, when }: ScenarioFields) => (parseDuration(at ?? Object(when).since) ?? 0) < end;
     yield { ...prefix, operations: earlier, faults: prefix.faults.filter(beginsEarlier), tailNs: 0 };
   }
+}
+
+/**
+ * What only the final reads show may have gone wrong in the background, after the cited operations had returned. Keeps those with
+ * all the faults of that time, and then with each one alone.
+ */
+function listAftermathCuts(
+  evidence: FailureEvidence,
+  cited: readonly PlannedOperation[],
+  nearest: readonly TimedFault[],
+): ShrinkCandidate[] {
+  const { moments } = evidence;
+  const faults = nearest.filter(({ from, to }) => to >= moments[0]! && from <= moments.at(-1)! + AFTERMATH);
+  const singles = faults.slice(0, SINGLE_FAULTS + 1).map((fault) => [fault]);
+  return [faults, ...singles].map((kept) => cutRun(evidence, cited, kept));
 }
 
 /** Keeps one lost reply, and the operations around it. */
