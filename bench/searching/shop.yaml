@@ -31,7 +31,7 @@ members:
         initdb -D data -U shop --pwfile password --no-sync --no-locale &&
         postgres --single -D data postgres < {folder}/../../examples/templates/http-service/src/schema.sql
       command: >
-        if [ -e data/postmaster.pid ] && [ ! -s data/postmaster.pid ]; then rm data/postmaster.pid; fi;
+        rm -f data/postmaster.pid;
         exec postgres -D data -h {host} -p {port.sql} -k '' -c hba_file=hba.conf -c shared_buffers=16MB
       stopSignal: SIGQUIT
   requires: {nats-server: apt-get install nats-server, initdb: &postgresql apt-get install postgresql, postgres: *postgresql}

@@ -38,9 +38,9 @@ members:
       install: >
         initdb -D data -U shop --pwfile password --no-sync --no-locale &&
         postgres --single -D data postgres < {folder}/src/schema.sql
-      # A crash during the startup can leave an empty lock file, with which PostgreSQL refuses to start.
+      # A power loss during the startup can damage the lock file, and PostgreSQL then refuses to start.
       command: >
-        if [ -e data/postmaster.pid ] && [ ! -s data/postmaster.pid ]; then rm data/postmaster.pid; fi;
+        rm -f data/postmaster.pid;
         exec postgres -D data -h {host} -p {port.sql} -k '' -c hba_file=hba.conf -c shared_buffers=16MB
       stopSignal: SIGQUIT # lets the server remove its shared memory
   requires:

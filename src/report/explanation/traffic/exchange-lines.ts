@@ -185,7 +185,9 @@ function describeContext(draft: Draft, all: readonly Draft[]): string[] {
   const { from, request, end } = call.exchange;
   const isRival = ({ call: other, activity: theirs }: Draft) =>
     theirs !== activity && other.exchange.from === from && theirs.start < activity.end && activity.start < theirs.end;
-  const client = from !== ADAPTER_NAME && all.some(isRival) ? activity.operation?.client : undefined;
+  // What a member does after its reply may be for anyone.
+  const isAwaited = from !== ADAPTER_NAME && start <= (activity.operation?.end ?? -1);
+  const client = isAwaited && all.some(isRival) ? activity.operation!.client : undefined;
   return [
     client !== undefined && `for ${client}`,
     lacksTransaction(draft) && 'no transaction',
