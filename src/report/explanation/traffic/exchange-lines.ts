@@ -186,7 +186,7 @@ function describeContext(draft: Draft, all: readonly Draft[]): string[] {
   const isRival = ({ call: other, activity: theirs }: Draft) =>
     theirs !== activity && other.exchange.from === from && theirs.start < activity.end && activity.start < theirs.end;
   // What a member does after its reply may be for anyone.
-  const isAwaited = from !== ADAPTER_NAME && start <= (activity.operation?.end ?? -1);
+  const isAwaited = from !== ADAPTER_NAME && call.exchange.start <= (activity.operation?.end ?? -1);
   const client = isAwaited && all.some(isRival) ? activity.operation!.client : undefined;
   return [
     client !== undefined && `for ${client}`,
