@@ -18,9 +18,9 @@ members:
     password: "{password}"
     hba.conf: host all all all scram-sha-256
   install: initdb -D data -U test -A scram-sha-256 --pwfile password --no-sync --no-locale
-  # A crash during the startup can leave an empty lock file, with which PostgreSQL refuses to start.
+  # A power loss during the startup can damage the lock file, and PostgreSQL then refuses to start.
   command: >
-    if [ -e data/postmaster.pid ] && [ ! -s data/postmaster.pid ]; then rm data/postmaster.pid; fi;
+    if [ -e data/postmaster.pid ]; then rm data/postmaster.pid; fi;
     exec postgres -D data -h {host} -p {port.client} -k '' -c hba_file=hba.conf
     -c shared_buffers=16MB -c deadlock_timeout=20ms {config.flags}
   stopSignal: SIGQUIT # lets the server remove its shared memory

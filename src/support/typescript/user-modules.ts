@@ -14,7 +14,13 @@ export function isTypeScriptFile(path: string): boolean {
 type Exports = any;
 
 export function requireModuleFile(path: string): Exports {
-  return isTypeScriptFile(path) ? createLoader(path)(path) : load(path);
+  try {
+    if (!isTypeScriptFile(path)) return load(path);
+  } catch (error) {
+    // Jest and older releases of Node.js cannot require an ES module.
+    if (Object(error).code !== 'ERR_REQUIRE_ESM') throw error;
+  }
+  return createLoader(path)(path);
 }
 
 export async function importModuleFile(path: string): Promise<Exports> {

@@ -30,7 +30,8 @@ const buy = (client: string, at: string, id: number) => ({ client, at, do: { buy
 async function run(name: string, fields: object) {
   const file = join(folder, `${name}.yaml`);
   writeFileSync(file, JSON.stringify({ system: './system.yaml', host: 'sim', limits: { patience: '1s' }, ...fields }));
-  return { file, ...(await runCli(['run', file, '--out', join(folder, name)])) };
+  const { out, err } = await runCli(['run', file, '--out', join(folder, name)]);
+  return { file, out: out + err };
 }
 
 testService('the files of the page show a lost update, and psql sees the row before and after it', async () => {

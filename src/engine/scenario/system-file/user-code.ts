@@ -10,7 +10,6 @@ import { ConfigError } from '../../../systems/api/system.js';
 import { ScenarioError } from '../scenario-error.js';
 
 const LOAD_PROBLEMS: Readonly<Record<string, string>> = {
-  ERR_REQUIRE_ESM: `Node.js ${process.version} cannot load an ES module here. Use Node.js 20.19, 22.12 or later, or write a .cjs file`,
   ERR_REQUIRE_ASYNC_MODULE: 'a system file and its checkers cannot use top-level await',
 };
 
