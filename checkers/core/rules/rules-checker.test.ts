@@ -112,6 +112,13 @@ test('an idle rule beside another is a warning only in a scenario of steps', () 
   });
 });
 
+test('a kept failure cannot pass if its own rule is idle', () => {
+  const rules: Rules = { always: { busy: ({ start }) => assert(start > 0), idle: () => {} } };
+  const keptFor = (rule: string) => checkWithRules(rules, [order(1)], [], { scenario: { steps: [], kept: { rule } } });
+  expect(keptFor('rules/idle')).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('was kept for it') });
+  expect(keptFor('rules/busy').verdict).toBe('pass');
+});
+
 test.each<[string, string, Call[], Call[][], object?]>([
   ['the last round is complete', 'pass', [order(1)], [[read([])], [read([1])]]],
   ['only an earlier round is complete', 'fail', [order(1)], [[read([1])], [read([])]]],

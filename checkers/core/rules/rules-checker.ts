@@ -72,7 +72,10 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
   const available = types.length === 0 ? 'No operation succeeded' : `The successful operations are ${types.join(', ')}`;
   for (const { id, name } of idle) {
     const why = `the rule "${name}" had nothing to examine`;
-    if (held > 0 && isScripted(history)) findings.warn(why);
+    // After a fix, an operation that the rule examined may rightly fail. Otherwise the rule must have been changed.
+    if (isKeptFor(history, id) && recorded.every(({ kind }) => kind === 'ok'))
+      findings.unjudged(id, 'broken-checker', `${why}, although this failure was kept for it. ${available}`);
+    else if (held > 0 && isScripted(history)) findings.warn(why);
     else findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`);
   }
   return findings.done({ operations: succeeded, rules: held });
@@ -82,6 +85,10 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
 function isScripted({ header: { scenario } }: History): boolean {
   const { steps, workload } = Object(scenario);
   return steps !== undefined && workload === undefined;
+}
+
+function isKeptFor({ header: { scenario } }: History, rule: string): boolean {
+  return String(Object(Object(scenario).kept).rule).endsWith(`/${rule}`);
 }
 
 type CheckedRun = ReturnType<typeof readRun>;

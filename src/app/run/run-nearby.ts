@@ -57,10 +57,20 @@ export async function runNearbySchedules(
   return withRemark(result, `${passed.length} of ${schedules} passed, and none failed`);
 }
 
-function needsNearbySchedules({ scenario: { kept, expect }, host, verdict, unmet, broken }: RunResult): boolean {
+function needsNearbySchedules({
+  scenario: { kept, expect },
+  host,
+  verdict,
+  unmet,
+  broken,
+  checks,
+}: RunResult): boolean {
   const expectsPass = 'verdict' in expect && expect.verdict === 'pass';
   const hasFailed = verdict.verdict === 'fail' || unmet.length > 0 || broken !== undefined;
-  return Boolean(kept?.nearby) && host === 'sim' && expectsPass && !hasFailed;
+  const hasBrokenChecker = checks.some(({ coverage }) =>
+    coverage.unjudged.some(({ reason }) => reason === 'broken-checker'),
+  );
+  return Boolean(kept?.nearby) && host === 'sim' && expectsPass && !hasFailed && !hasBrokenChecker;
 }
 
 function withRemark(result: RunResult, remark: string): RunResult {

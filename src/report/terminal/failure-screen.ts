@@ -44,8 +44,8 @@ export function formatStateCommand(
   replayArguments: readonly string[] | undefined,
   steps: readonly ExplanationStep[],
 ): string[] {
-  const event = steps.findLast(({ proves, events }) => proves.length > 0 && events.length > 0)?.events[0];
-  if (replayArguments === undefined || event === undefined) return [];
+  const event = Math.max(...steps.flatMap(({ proves, events }) => (proves.length > 0 ? events : [])));
+  if (replayArguments === undefined || event < 0) return [];
   const command = [
     ...program,
     'replay',

@@ -38,7 +38,7 @@ test.each([
   expect(exchanges).toMatchObject([{ outcome }]);
 });
 
-test('a partition stops a request and a datagram, and a refused connection is shown', () => {
+test('a partition stops a request, a datagram and a connection, and a refused connection is shown', () => {
   const { exchanges } = capture(({ network, write, connect, sendDatagram }) => {
     sendDatagram('one');
     connect(7001);
@@ -46,12 +46,14 @@ test('a partition stops a request and a datagram, and a refused connection is sh
     network.cut([['a', 'b']]);
     write('a', 'GET a\r\n');
     sendDatagram('other');
+    connect();
   });
   expect(exchanges.map((one) => [summarizeExchange(one), one.arrival !== undefined])).toEqual([
     ['udp - sent: 3 bytes', true],
     ['tcp housekeeping error: connect to port 7001 => refused', true],
     ['redis read unanswered: GET a', false],
     ['udp - sent: 5 bytes', false],
+    ['tcp housekeeping unanswered: connect to port 7000', false],
   ]);
 });
 

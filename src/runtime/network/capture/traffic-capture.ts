@@ -65,7 +65,7 @@ const RESET_LINGER = 100e6;
 
 interface TrackedConnection {
   conversation: Conversation;
-  /** The request that a refusal answers. Absent once the server has accepted. */
+  /** The request to connect. Absent once the client knows that the server has accepted or refused it. */
   attempt?: TrafficExchange | undefined;
   /** The server's state and the client's. */
   ends: [TrackedEnd, TrackedEnd];
@@ -74,6 +74,8 @@ interface TrackedConnection {
 interface TrackedEnd {
   hasClosed: boolean;
   hasFinArrived: boolean;
+  /** Whether it has sent a reset. */
+  hasGivenUp?: boolean;
   /** What has arrived after its FIN. If it answers with a reset, its program had closed the socket and read none of it. */
   lateArrivals: { size: number; time: number }[];
 }
@@ -96,7 +98,8 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
   }
 
   function close(connection: number): void {
-    const { conversation, ends } = connections.get(connection)!;
+    const { conversation, ends, attempt } = connections.get(connection)!;
+    if (attempt) onExchange({ ...attempt, outcome: 'unanswered' });
     connections.delete(connection);
     resets.delete(connection);
     for (const isClient of [true, false]) {
@@ -109,7 +112,8 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
     const { content, time, isClient, hasArrived, connection } = packet;
     const { conversation, attempt, ends } = tracked;
     const [sender, receiver] = [ends[Number(isClient)]!, ends[Number(!isClient)]!];
-    if (content.kind === 'accepted') tracked.attempt = undefined;
+    // A client that has given up never learns of the answer.
+    if (content.kind === 'accepted' && hasArrived && !receiver.hasGivenUp) tracked.attempt = undefined;
     else if (content.kind === 'connect' && hasArrived && attempt) attempt.arrival = time;
     else if (content.kind === 'data') {
       const { buffer, byteOffset, length: size } = content.bytes;
@@ -122,8 +126,12 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
       if (sender.hasFinArrived && receiver.hasFinArrived) close(connection);
     } else if (content.kind === 'reset') {
       sender.lateArrivals = [];
+      sender.hasGivenUp = true;
       if (attempt && !isClient && !hasArrived) attempt.replied = time;
-      if (attempt && !isClient && hasArrived) onExchange({ ...attempt, end: time, reply: 'refused' });
+      if (attempt && !isClient && hasArrived && !receiver.hasGivenUp) {
+        onExchange({ ...attempt, end: time, reply: 'refused' });
+        tracked.attempt = undefined;
+      }
       if (hasArrived && !resets.has(connection)) resets.set(connection, time);
     }
   }
