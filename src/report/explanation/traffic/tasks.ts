@@ -104,7 +104,7 @@ export function groupIntoTasks(
       (open.get(from) ?? []).filter(({ trigger }) => trigger === undefined || !polls.has(statement)),
     );
     // A request that could not be sent matters, but a client library also reconnects by itself.
-    if (isFailedConnect(call.exchange) && task?.trigger === undefined) continue;
+    if (isTroubledConnect(call.exchange) && task?.trigger === undefined) continue;
     if (task === undefined) {
       if (isEmptyReply(statementOf(call).exchange)) polls.add(statement);
       task = openTask({ machine: from, calls: [], values: new Set(), start, end: start });
@@ -123,7 +123,8 @@ export function groupIntoTasks(
   return tasks.filter(({ calls, trigger }) => calls.length > 0 || (trigger && !senders.has(trigger)));
 }
 
-function isFailedConnect({ protocol, role }: TrafficExchange): boolean {
+/** The capture has only the attempts that failed or were slow. */
+function isTroubledConnect({ protocol, role }: TrafficExchange): boolean {
   return protocol === 'tcp' && role === 'housekeeping';
 }
 
@@ -132,7 +133,8 @@ function listCalls(exchanges: readonly TrafficExchange[]): WireCall[] {
   const publications = new Map<string, WireCall[]>();
   return exchanges.flatMap((exchange, index) => {
     const { protocol, role, connection, request, reply = '' } = exchange;
-    if (!isFailedConnect(exchange) && (role === 'housekeeping' || ['tcp', 'tls', 'udp'].includes(protocol))) return [];
+    if (!isTroubledConnect(exchange) && (role === 'housekeeping' || ['tcp', 'tls', 'udp'].includes(protocol)))
+      return [];
     const values = [...listWireValues(request), ...listWireValues(reply)];
     const call: WireCall = { exchange, index, values, shape: maskLiterals(request) };
     if (beginsTransaction(exchange)) transactions.set(connection, []);

@@ -63,6 +63,9 @@ export function createTrafficCapture(secrets: readonly string[], limits = CAPTUR
 /** A server whose reply was lost goes on for a moment after the reset, so its connection is kept for this many ns. */
 const RESET_LINGER = 100e6;
 
+/** A client that has waited this many ns for a connection may have given up on its request. */
+const SLOW_CONNECT = 500e6;
+
 interface TrackedConnection {
   conversation: Conversation;
   /** The request to connect. Absent once the client knows that the server has accepted or refused it. */
@@ -74,8 +77,6 @@ interface TrackedConnection {
 interface TrackedEnd {
   hasClosed: boolean;
   hasFinArrived: boolean;
-  /** Whether it has sent a reset. */
-  hasGivenUp?: boolean;
   /** What has arrived after its FIN. If it answers with a reset, its program had closed the socket and read none of it. */
   lateArrivals: { size: number; time: number }[];
 }
@@ -112,9 +113,11 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
     const { content, time, isClient, hasArrived, connection } = packet;
     const { conversation, attempt, ends } = tracked;
     const [sender, receiver] = [ends[Number(isClient)]!, ends[Number(!isClient)]!];
-    // A client that has given up never learns of the answer.
-    if (content.kind === 'accepted' && hasArrived && !receiver.hasGivenUp) tracked.attempt = undefined;
-    else if (content.kind === 'connect' && hasArrived && attempt) attempt.arrival = time;
+    if (content.kind === 'accepted' && hasArrived) {
+      if (attempt && time - attempt.start >= SLOW_CONNECT)
+        onExchange({ ...attempt, end: time, reply: 'accepted', outcome: 'ok' });
+      tracked.attempt = undefined;
+    } else if (content.kind === 'connect' && hasArrived && attempt) attempt.arrival = time;
     else if (content.kind === 'data') {
       const { buffer, byteOffset, length: size } = content.bytes;
       if (!hasArrived) conversation.send(isClient, Buffer.from(buffer, byteOffset, size), time);
@@ -126,9 +129,8 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
       if (sender.hasFinArrived && receiver.hasFinArrived) close(connection);
     } else if (content.kind === 'reset') {
       sender.lateArrivals = [];
-      sender.hasGivenUp = true;
       if (attempt && !isClient && !hasArrived) attempt.replied = time;
-      if (attempt && !isClient && hasArrived && !receiver.hasGivenUp) {
+      if (attempt && !isClient && hasArrived) {
         onExchange({ ...attempt, end: time, reply: 'refused' });
         tracked.attempt = undefined;
       }
