@@ -72,7 +72,8 @@ export async function callAdapterHook(
       const text = describeAdapterError(error, options.secrets);
       const isRefused = /ECONNREFUSED|connection.refused/i.test(text);
       const outcome = isRefused ? 'refused' : error instanceof DeadlineError ? 'silent' : 'failed';
-      return { outcome, error: `in "${request.type}" at ${member.name}: ${text}` };
+      // An `unrecovered` event quotes this text, so stored histories replay only while it stays the same.
+      return { outcome, error: `in a ${request.type} at ${member.name}: ${text}` };
     } finally {
       closeQuietly(opening);
     }
