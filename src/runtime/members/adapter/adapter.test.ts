@@ -57,6 +57,14 @@ test.each([[[1]], [0], [''], [null], [{ type: 'hat' }]])('keeps the result %j fo
   expect((await handlerOf({ invoke: () => result })('c1', { type: 'list' }))![WHOLE_RESULT]).toEqual(result),
 );
 
+test('a Response is a mistake only if rules would get it', async () => {
+  const mistakes: string[] = [];
+  const handle = handlerOf({ invoke: () => new Response() }, 60_000, (problem) => mistakes.push(problem));
+  expect(await handle('c1', { type: 'write' })).toMatchObject({ type: 'write_ok' });
+  await handle('c1', { type: 'list' });
+  expect(mistakes).toEqual([expect.stringContaining('response.json()')]);
+});
+
 test('a required field may be named "text"', async () => {
   const adapter = { open: () => ({}), invoke: () => ({ text: 'a' }) };
   const options = {

@@ -211,10 +211,10 @@ function toReply(
     const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 5, maxStringLength: null, depth: 1 });
     return new AdapterMistakeError(`for a ${type}, "invoke" must return ${expected}, but it returned ${shown}`);
   };
-  // It would be recorded as {}.
-  if (Object(result)[Symbol.toStringTag] === 'Response')
-    throw invalid('the body of a response, as from response.json()');
   const required = replyFields[`${type}_ok`] ?? [];
+  // Rules would see it as {}. Without rules, an update may need no result.
+  if (required.includes(WHOLE_RESULT) && Object(result)[Symbol.toStringTag] === 'Response')
+    throw invalid('the body of a response, as from response.json()');
   const isObject = typeof (result ?? {}) === 'object' && !Array.isArray(result);
   if (!isObject && !required.includes(WHOLE_RESULT))
     throw invalid('nothing, or an object with the fields of the reply, such as {value: 1}');
