@@ -71,7 +71,7 @@ test('cites the orders that exceed a limit', () => {
   expect(cite({ always: { rule } }, ORDERS)).toEqual(['order 2', 'order 4', 'order 6']);
 });
 
-test('tells a numeric item from equal counts and IDs', () => {
+test('distinguishes a numeric item from equal counts and IDs', () => {
   const orders = ORDERS.map(({ type, args: { id } }) => ({ type, args: { id, item: 1 + ((id + 1) % 2) } }));
   const result = [1, 2].map((item) => ({ item, sold: item === 2 ? 1 : 3, orders: 3 }));
   const rule: Eventually = ([{ result }]) => {

@@ -36,7 +36,7 @@ export interface TrafficExchange {
    * whose connection or run ended without a reply. `sent` is a message that expects none.
    */
   outcome: 'ok' | 'error' | 'reply-lost' | 'unanswered' | 'sent';
-  /** `transaction` begins or ends one. `housekeeping` is a handshake, a ping or the like. Absent if the bytes do not tell. */
+  /** `transaction` begins or ends one. `housekeeping` is a handshake, a ping or the like. Absent if it is unknown. */
   role?: 'read' | 'write' | 'transaction' | 'housekeeping';
   /** The request and the reply at more length, such as headers and further rows, for the page. */
   details?: string;

@@ -85,7 +85,7 @@ export function isFirstFromStream({ request }: TrafficExchange): boolean {
   return position !== null && position[1] === undefined;
 }
 
-/** A few characters tell a random ID from the others in a report. */
+/** A few characters distinguish a random ID from the others in a report. */
 const RANDOM_ID = /\b(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,})\b|(?<=_INBOX\.)[\w.]{20,}/gi;
 
 /** Each removes what a reader misses least among what is left. */

@@ -1,6 +1,6 @@
 /**
  * Turns the packets of a simulated network into those that a real one would carry, as their senders see them. Wireshark
- * chooses a dissector by the port, and tells machines apart by their addresses, so some of both are replaced.
+ * chooses a dissector by the port, and identifies machines by their addresses, so some of both are replaced.
  */
 
 import { recognizeProtocol } from '../../../history/traffic/conversation.js';
