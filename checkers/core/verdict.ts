@@ -110,4 +110,5 @@ export const UNCHECKED_CODES = [
   'not-settled',
   'untolerated-fault',
   'only-errors',
+  'idle-rule',
 ] as const;

@@ -76,7 +76,8 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
     if (isKeptFor(history, id) && recorded.every(({ kind }) => kind === 'ok'))
       findings.unjudged(id, 'broken-checker', `${why}, although this failure was kept for it. ${available}`);
     else if (held > 0 && isScripted(history)) findings.warn(why);
-    else findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`);
+    else
+      findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`, 'idle-rule');
   }
   return findings.done({ operations: succeeded, rules: held });
 }

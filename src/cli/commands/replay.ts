@@ -163,7 +163,7 @@ async function inspectFile(file: string, options: ReplayFlags, console: CliConso
     : createScenarioOverride(request)(openScenario(file));
   const { stdout, stderr, notes, code } = inspectRun(scenario, recorded, options, contextOf(console));
   // Members are untrusted, and the command repeats what they say.
-  const escapeLines = (text: string) => text.replace(/[^\t\n]+/g, escapeTerminal);
+  const escapeLines = (text: string) => text.replaceAll('\r\n', '\n').replace(/[^\t\n]+/g, escapeTerminal);
   console.out(escapeLines(stdout).replace(/[^\n]$/, '$&\n'));
   console.err(escapeLines([stderr.trimEnd() || [], ...notes, ''].flat().join('\n')));
   return code;

@@ -168,12 +168,8 @@ function isStarved({ verdict: { exercise, lacksExercise }, broken }: TalliedRun)
 }
 
 /** Whether a rule of the user's had nothing to examine. Other seeds may exercise it, whoever wrote the scenario. */
-function hasIdleRule({ checks, log }: TalliedRun): boolean {
-  return checks.some(
-    ({ checker, coverage }) =>
-      log?.header.custom?.checkers.some(({ name }) => name === checker) &&
-      coverage.unjudged.some(({ reason }) => reason === 'vacuous'),
-  );
+function hasIdleRule({ checks }: TalliedRun): boolean {
+  return checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'idle-rule'));
 }
 
 /** The reasons for an undecided check that no fault can explain. */
