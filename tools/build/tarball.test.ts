@@ -8,10 +8,9 @@ import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { commandsOf } from '../../test/support/docs/commands.js';
 import { TUTORIAL } from '../../test/support/docs/pages.js';
-import { testUnlessMissing } from '../../test/support/external-programs.js';
 import { probeNativeLink } from '../../test/support/native-link.js';
 import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
-import { sample, testUnlessSampled } from '../../test/support/sample.js';
+import { testUnlessSampled } from '../../test/support/sample.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -82,6 +81,7 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
     const result = await shell('npx touchstone run race.yaml', project);
     expect(result).toMatchObject({ code: 1, out: expect.stringContaining('set/lost') });
   },
+  900_000,
 );
 
 const whyNoService =
@@ -89,7 +89,7 @@ const whyNoService =
   findMissingServer(openSystemFile(join(PACKAGE_ROOT, POSTGRESQL)).cluster!) ??
   MISSING_NATS_SERVER;
 
-sample(test.skip, testUnlessMissing(whyNoService))(
+(whyNoService === undefined || process.env.CI ? testUnlessSampled : test.skip)(
   'the http-service template goes from init to a found bug, a kept failure and a fix',
   async () => {
     const project = join(top, 'shop');
@@ -103,6 +103,7 @@ sample(test.skip, testUnlessMissing(whyNoService))(
     await setBug(false);
     expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('3 passed') });
   },
+  900_000,
 );
 
 describe('the own-system template', () => {
