@@ -81,7 +81,6 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
     const result = await shell('npx touchstone run race.yaml', project);
     expect(result).toMatchObject({ code: 1, out: expect.stringContaining('set/lost') });
   },
-  900_000,
 );
 
 const whyNoService =
@@ -89,22 +88,25 @@ const whyNoService =
   findMissingServer(openSystemFile(join(PACKAGE_ROOT, POSTGRESQL)).cluster!) ??
   MISSING_NATS_SERVER;
 
-(whyNoService === undefined || process.env.CI ? testUnlessSampled : test.skip)(
-  'the http-service template goes from init to a found bug, a kept failure and a fix',
-  async () => {
-    const project = join(top, 'shop');
-    const setBug = (value: boolean) => shell(`perl -pi -e 's/LOCK = \\w+/LOCK = ${value}/' src/bugs.ts`, project);
+describe('the http-service template', () => {
+  const testShop = whyNoService === undefined || process.env.CI ? testUnlessSampled : test.skip;
+  const project = join(top, 'shop');
+  const setBug = (value: boolean) => shell(`perl -pi -e 's/LOCK = \\w+/LOCK = ${value}/' src/bugs.ts`, project);
+
+  testShop('goes from init to a found bug and a kept failure', async () => {
     await shell(`npx touchstone init --template http-service ${project}`);
     expect(await shell('npm install && npx tsc --noEmit', project)).toMatchObject({ code: 0 });
     await setBug(true);
     const search = 'npx touchstone explore system.yaml --sim --first-seed 1 --save-failures failures';
     expect(await shell(search, project)).toMatchObject({ code: 1, out: expect.stringMatching(/to [1-6] operations/) });
     expect(await shell('npx touchstone run failures/rules-*', project)).toMatchObject({ code: 1 });
+  });
+
+  testShop('passes its test after the fix', async () => {
     await setBug(false);
     expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('3 passed') });
-  },
-  900_000,
-);
+  });
+});
 
 describe('the own-system template', () => {
   let project = home;

@@ -52,7 +52,8 @@ for (const [bug, member, to, requester] of sample(
     const search = ['explore', '--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
     const output = await touchstone(search, bug!, { 'lose-reply': member, nth: 4, every: 3 });
     expect(output).toMatch(/^FAIL set\/duplicate.* to 1 operation and 1 fault/);
-    expect(output).toMatch(new RegExp(`lose-reply: \\[?${member}]?, to: ${to}, after: POST, nth: 1}`));
+    const shrunk = readFileSync(/rerun .* run (\S+\.yaml)/.exec(output)![1]!, 'utf8');
+    expect(shrunk).toMatch(new RegExp(`lose-reply: \\[?${member}]?, to: ${to}, after: POST, nth: 1}`));
     expect(output).toContain(`${member}'s reply to ${requester} is lost, and the connection is reset (after POST)`);
   });
 
