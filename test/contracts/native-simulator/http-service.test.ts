@@ -10,17 +10,24 @@ import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 import { sample } from '../../support/sample.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'http-service-'));
+const parent = mkdtempSync(join(tmpdir(), 'http-service-'));
 afterAll(discardPooledProcesses);
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
-cpSync(join(PACKAGE_ROOT, 'examples/templates/http-service'), folder, { recursive: true });
-symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
+/** A process builds the sources of a system only once, so each bug gets a copy. */
+function copyTemplate(bug: string): string {
+  const folder = mkdtempSync(join(parent, 'shop-'));
+  cpSync(join(PACKAGE_ROOT, 'examples/templates/http-service'), folder, { recursive: true });
+  symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
+  const switches = join(folder, 'src/bugs.ts');
+  writeFileSync(switches, readFileSync(switches, 'utf8').replace(`${bug} = false`, `${bug} = true`));
+  return folder;
+}
+
 const testShop = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(join(folder, 'system.yaml')).cluster!),
+  findMissingServer(openSystemFile(join(copyTemplate('no bug'), 'system.yaml')).cluster!),
 );
-const switches = readFileSync(join(folder, 'src/bugs.ts'), 'utf8');
 
 const VERDICTS = Object.entries({
   'no bug': /^PASS.* 3 of 3 faults hit/s,
@@ -31,7 +38,7 @@ const VERDICTS = Object.entries({
 
 for (const [bug, verdict] of sample(VERDICTS.slice(0, 1), VERDICTS))
   testShop(`the template's example gets its verdict with ${bug}`, async () => {
-    writeFileSync(join(folder, 'src/bugs.ts'), switches.replace(`${bug} = false`, `${bug} = true`));
+    const folder = copyTemplate(bug);
     const { out, err } = await runCli(['run', join(folder, 'failures'), '--out', join(folder, 'runs')]);
     expect((out + err).replace(/\s+/g, ' ')).toMatch(verdict);
   });
