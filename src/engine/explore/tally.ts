@@ -167,7 +167,7 @@ function isStarved({ verdict: { exercise, lacksExercise }, broken }: TalliedRun)
   return broken === undefined && (hasFewAnswers || lacksExercise === true);
 }
 
-/** Whether a rule of the user's had nothing to examine. Other seeds may exercise it, whoever wrote the scenario. */
+/** Whether a user's rule had nothing to examine. Other seeds may exercise it, also in a scenario that is not generated. */
 function hasIdleRule({ checks }: TalliedRun): boolean {
   return checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'idle-rule'));
 }

@@ -53,7 +53,9 @@ export function* formatRunListing(history: History, { logs, traffic, events, nod
   if (hidden > 0)
     yield layout.palette.dim(`--verbose adds ${pluralize(hidden, 'exchange')} of handshakes and idle polls.`);
   if (omitted > 0)
-    yield layout.palette.dim(`The capture leaves out ${pluralize(omitted, 'exchange')}, to bound its size.`);
+    yield layout.palette.dim(
+      `The capture lacks ${pluralize(omitted, 'exchange')}: it reached its size limit, or its file is damaged.`,
+    );
 }
 
 /** A line without a time stays behind its predecessor. */
