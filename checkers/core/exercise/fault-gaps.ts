@@ -76,11 +76,11 @@ function formatFault(history: History, planned: readonly ScenarioFault[], fault:
   return `fault ${fault} (${name}${hasTwin ? formatTrigger(entry) : ''}${lacksRole ? ' aimed at a role that no node reported' : ''})`;
 }
 
-type Trigger = { when?: { message?: unknown; event?: unknown; from?: unknown } };
+type Trigger = { when?: Partial<Record<'message' | 'handling' | 'event' | 'packet' | 'prints' | 'from', unknown>> };
 
 /** Distinguishes a fault from others of its kind, which may have fired. */
 function formatTrigger({ when }: Trigger): string {
-  const trigger = when?.message ?? when?.event;
+  const trigger = when?.message ?? when?.handling ?? when?.event ?? when?.packet ?? when?.prints;
   if (typeof trigger !== 'string') return '';
   return ` on ${trigger}${typeof when?.from === 'string' ? ` from ${when.from}` : ''}`;
 }
@@ -94,7 +94,10 @@ function nameInOneWarning(faults: readonly { name: string }[], outcome: string):
 
 /** A system with its own messages accepts any type in a trigger, so a typo shows only after the run. */
 function warnMisspelledTriggers(history: History): string[] {
-  const triggers = scenarioFaultsOf(history).map(({ entry }) => (entry as Trigger).when?.message);
+  const triggers = scenarioFaultsOf(history).flatMap(({ entry }: { entry: Trigger }) => [
+    entry.when?.message,
+    entry.when?.handling,
+  ]);
   return [...new Set(triggers)].flatMap((type) => {
     if (typeof type !== 'string' || history.typeOf(type) >= 0 || history.header.spec.messages?.[type] !== undefined)
       return [];

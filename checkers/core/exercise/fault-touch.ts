@@ -67,7 +67,9 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     if (kind === 'partition')
       return occurs('relay', 'deliver', { ...instance, begin: end, end: history.length }, (row) => ref[row] < begin);
     // The message that triggers a fault is recorded before the fault begins.
-    if ((entry.when as { event?: unknown } | undefined)?.event === undefined && entry.when !== undefined) return true;
+    const when = entry.when as Record<string, unknown> | undefined;
+    if (when !== undefined && !['event', 'handling', 'prints', 'stall', 'arrived'].some((key) => when[key]))
+      return true;
     const only = entry.only as MessagePattern | undefined;
     return occurs('relay', 'send', instance, (row) =>
       kind === 'duplicate' ? arrivalsOf(history)[row] > 1 : isMessageTargeted(history, row, only),

@@ -17,6 +17,11 @@ export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 
   return scenario.members !== undefined || scenario.nodes.some(({ run }) => runsNatively(scenario, run));
 }
 
+/** Returns whether some node reads its messages from a socket, so that the simulator cannot tell which one it is handling. */
+export function hidesHandlers(scenario: Pick<Scenario, 'simulator' | 'nodes'>): boolean {
+  return scenario.nodes.some(({ run }) => 'command' in run && run.transport !== 'stdio' && runsNatively(scenario, run));
+}
+
 /** Returns whether a simulation has sockets between machines. The bytes of a connection within one never reach the simulator. */
 export function hasSimulatedNetwork(scenario: Pick<Scenario, 'members'>): boolean {
   return scenario.members !== undefined;

@@ -30,7 +30,7 @@ import type { RunResult } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
 import { planStalls } from './stall-plan.js';
 import { startTrafficCapture } from './traffic.js';
-import { findUnsupportedFault } from './unsupported-faults.js';
+import { findHiddenHandler, findUnsupportedFault } from './unsupported-faults.js';
 
 /** What a simulation yields besides its history. */
 export type SimulationOutcome = Pick<RunResult, 'stepRows' | 'broken' | 'silent' | 'hung' | 'output' | 'traffic'>;
@@ -255,7 +255,7 @@ export function startSimulation(
   const system = scenario.definition;
   if (scenario.host === 'nats')
     throw new NotSimulableError(`${scenario.file} requires host: nats; run it without --sim`);
-  const unsupported = findUnsupportedFault('sim', scenario);
+  const unsupported = findUnsupportedFault('sim', scenario) ?? findHiddenHandler(scenario);
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
   const programs = simulatedPrograms(scenario, system);
   const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));

@@ -18,7 +18,7 @@ export function planStalls(scenario: Scenario): LinkStalls {
   const shortestTimeout = Math.min(limits.quiet, limits.settle, limits.timeout, limits.start);
   return {
     longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT),
-    ...(stalls && { listed: stalls }),
+    ...(stalls ? { listed: stalls } : scenario.longStalls && { long: scenario.longStalls }),
     ...(predatesRevision(scenario, 4) && hasNativeNodes(scenario) && { hasLegacyBudget: true }),
   };
 }

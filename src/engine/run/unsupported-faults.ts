@@ -1,11 +1,15 @@
 import { traitsOf } from '../../history/traits.js';
-import type { UnsupportedHosts } from '../../runtime/faults/fault.js';
+import type { FaultTrigger, UnsupportedHosts } from '../../runtime/faults/fault.js';
 import { findUnsupportedHosts } from '../../runtime/faults/host-support.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import { findUnsupportedMemberFault } from '../../runtime/members/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { hidesHandlers } from './native-nodes.js';
 
-type HostNeeds = Pick<Scenario, 'definition' | 'faults' | 'outside' | 'members' | 'stalls' | 'isRecorded'>;
+type HostNeeds = Pick<
+  Scenario,
+  'definition' | 'faults' | 'outside' | 'members' | 'stalls' | 'longStalls' | 'isRecorded'
+>;
 
 /** Returns whether running a history's scenario again would start an outside system or real servers. */
 export function needsRecordedCommands({ definition, outside, members }: HostNeeds, isSimulated: boolean): boolean {
@@ -23,13 +27,12 @@ export function findUnsupportedFault(host: keyof UnsupportedHosts, scenario: Hos
     return members === undefined
       ? 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.'
       : 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
-  if (stalls.length > 0 && host === 'nats') return `only the simulator can stall threads. ${REMEDY.nats}.`;
+  if ((stalls.length > 0 || scenario.longStalls) && host === 'nats')
+    return `only the simulator can stall threads. ${REMEDY.nats}.`;
   for (const { number, fault, options, trigger } of faults) {
-    const hasDiskTrigger = 'when' in trigger && trigger.when !== undefined && 'disk' in trigger.when;
     const why =
-      hasDiskTrigger && host === 'nats'
-        ? 'only a simulated disk can trigger a fault'
-        : findUnsupportedHosts(FAULTS[fault]!, options, { traits: traitsOf(scenario.definition.spec) })[host];
+      (host === 'nats' ? SIMULATED_TRIGGERS.find(([key]) => hasTriggerKey(trigger, key))?.[1] : undefined) ??
+      findUnsupportedHosts(FAULTS[fault]!, options, { traits: traitsOf(scenario.definition.spec) })[host];
     if (why === undefined) continue;
     return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
   }
@@ -47,6 +50,25 @@ export function findFaultUnsupportedBy(
     (isExternalBroker ? findUnsupportedFault('server', scenario) : undefined)
   );
 }
+
+/** Returns an error message if a fault waits for a handler that the simulator cannot see. */
+export function findHiddenHandler(scenario: Pick<Scenario, 'faults' | 'nodes' | 'simulator'>): string | undefined {
+  const plan = scenario.faults.find(({ trigger }) => hasTriggerKey(trigger, 'handling'));
+  if (plan === undefined || !hidesHandlers(scenario)) return undefined;
+  return `fault ${plan.number} (${plan.fault}) has "handling", but the native simulator cannot tell which message a node on NATS is handling. Use when: {message: TYPE, arrived: true, after: DURATION} instead.`;
+}
+
+function hasTriggerKey(trigger: FaultTrigger, key: string): boolean {
+  return 'when' in trigger && trigger.when !== undefined && key in trigger.when;
+}
+
+/** The keys of `when` that need the simulator, each with the reason. */
+const SIMULATED_TRIGGERS = [
+  ['disk', 'only a simulated disk can trigger a fault'],
+  ['packet', 'only a simulated network can trigger a fault'],
+  ['prints', 'only the output of a simulated program can trigger a fault'],
+  ['stall', 'only the simulator can stall threads'],
+] as const;
 
 const WHERE = { sim: 'in simulation', nats: 'in real time', server: 'on this broker' };
 const REMEDY = {

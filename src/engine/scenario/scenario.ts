@@ -4,7 +4,7 @@ import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js'
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import type { MembersPlan } from '../../runtime/members/api/members.js';
 import type { DurationDistribution } from '../../runtime/node-api/duration.js';
-import type { ListedStall } from '../../runtime/node-api/stalls.js';
+import type { ListedStall, LongStalls } from '../../runtime/node-api/stalls.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
 import type { InputSettings } from '../../systems/api/assignment.js';
@@ -48,6 +48,8 @@ export interface Scenario {
   tolerates?: Partial<FaultModel>;
   /** If set, goroutines stall only as listed. Otherwise they stall at random. */
   stalls?: ListedStall[];
+  /** Set if the random stalls are rare and long. */
+  longStalls?: LongStalls;
   outside?: OutsidePlan;
   /** Set if the system has `members`, unless it is only the stand-in for a history's system. */
   members?: MembersPlan;

@@ -9,7 +9,7 @@ export const FOLLOWER = 'follower';
 /** Every node, in a list of nodes. */
 export const ALL_NODES = 'all';
 
-/** The participants of what fired a fault's `when`. The sender of a local event or a disk call is its node. */
+/** The participants of what fired a fault's `when`. Where no message is involved, the sender is the node that acted. */
 export interface TriggerParticipants {
   sender?: string;
   receiver?: string;

@@ -18,7 +18,14 @@ export interface MessageInfo {
   type: string;
   /** The message's position on its channel, from 1. It keys every random choice about the message. */
   nth: number;
+  /** Set for a packet between members that opens a connection or carries data. */
+  packet?: PacketKind | undefined;
+  /** For data: how long the sender had sent none to this receiver, in ns. */
+  silence?: number | undefined;
 }
+
+export const PACKET_KINDS = ['connect', 'data'] as const;
+export type PacketKind = (typeof PACKET_KINDS)[number];
 
 /**
  * What a fault does to one message. When faults overlap, drop overrides hold, hold overrides delay, and delays add up.
@@ -194,7 +201,7 @@ export interface Episode {
 }
 
 /**
- * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message, event or disk call.
+ * When a fault begins. `at` is in ns from the start of the workload. `when` fires on something that a node does.
  * `step` means that a scenario step begins the fault, at once or at the next match of `when`, and another may end it.
  */
 export type FaultTrigger = { at: number } | { when: FaultCondition } | { step: true; when?: FaultCondition };
@@ -203,7 +210,36 @@ export type FaultTrigger = { at: number } | { when: FaultCondition } | { step: t
  * The value of `when`. The fault begins `after` ns later, and by default at once. Matches in the first `since` ns of the
  * workload do not count.
  */
-export type FaultCondition = (TriggerPattern | (DiskPattern & { nth?: number })) & { after?: number; since?: number };
+export type FaultCondition = (TrafficPattern | EventPattern | DiskPattern | PrintsPattern | StallPattern) & {
+  nth?: number;
+  after?: number;
+  since?: number;
+};
+
+/** Matches a message, or a packet between members. */
+export interface TrafficPattern extends MessagePattern {
+  /** Matches a message when it is delivered, instead of when it is sent. */
+  arrived?: true;
+  packet?: PacketKind;
+  /** The least `MessageInfo.silence`. */
+  silence?: number;
+}
+
+/** Matches a line that a simulated program prints, by a regular expression. */
+export interface PrintsPattern {
+  prints: string;
+  node?: string;
+}
+
+/** Matches the start of a thread's stall. */
+export interface StallPattern {
+  stall: true;
+  node?: string;
+}
+
+export function isTrafficPattern(when: object): when is TrafficPattern {
+  return !('event' in when || 'disk' in when || 'prints' in when || 'stall' in when);
+}
 
 /** Matches messages or local events. With `nth`, only that match counts. The first is 1. */
 export type TriggerPattern = (MessagePattern | EventPattern) & { nth?: number };
@@ -223,6 +259,8 @@ export interface DiskPattern {
   disk: DiskCall;
   /** Matches the calls before the workload begins, instead of those after. */
   startup?: boolean;
+  /** Matches only the calls that a node makes while it handles a message of this type. */
+  handling?: string;
   /** The default is any node. */
   node?: string;
 }

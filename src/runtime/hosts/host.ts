@@ -69,8 +69,10 @@ export interface HostListener {
   misbehaved?(node: string, incarnation: number, what: string): void;
   /** A disk event occurred. Only simulated disks report events. */
   disk?(node: string, incarnation: number, kind: string, fields: Record<string, unknown>): void;
-  /** A node has made a call to its simulated disk. */
-  diskCalled?(node: string, call: DiskCall): void;
+  /** A node has made a call to its simulated disk. `handling` is the delivery that caused it, if any. */
+  diskCalled?(node: string, call: DiskCall, incarnation: number, handling: number | undefined): void;
+  /** A simulated program has added this text to its log. */
+  printed?(node: string, incarnation: number, text: string): void;
   /** A goroutine of a simulated node has begun to stall. */
   stalled?(node: string, incarnation: number, stall: RecordedStall): void;
   /** A simulated machine is sending a packet to another. */

@@ -227,12 +227,12 @@ test('a delayed fault is missed if the faults heal first', () => {
 
 test('a disk trigger counts the matching calls after the start', () => {
   const { injector, trace } = setup([planned({ when: { disk: 'rename', nth: 2 } }, 'crash', 'all but sender')]);
-  injector.onDiskCall('n1', 'rename');
+  injector.triggers.onDiskCall('n1', 'rename');
   injector.start();
-  injector.onDiskCall('n1', 'rename');
-  injector.onDiskCall('n1', 'sync');
+  injector.triggers.onDiskCall('n1', 'rename');
+  injector.triggers.onDiskCall('n1', 'sync');
   expect(trace).toEqual([]);
-  injector.onDiskCall('n2', 'rename');
+  injector.triggers.onDiskCall('n2', 'rename');
   expect(trace).toEqual(['0ms begin 1', '0ms kill n1 immediately', '0ms kill n3 immediately']);
 });
 

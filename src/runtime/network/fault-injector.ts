@@ -14,12 +14,11 @@ import {
 import { findMemberFault } from '../faults/member-fault.js';
 import type { MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
 import { FAULTS } from '../faults/registry.js';
-import type { DiskCall } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
 import { createFaultDecider, type KeyedFault } from './fault-decisions.js';
 import { createFaultFilter, type FaultFilter } from './fault-filter.js';
 import { createFaultRecorder } from './fault-recorder.js';
-import { createFaultTriggers } from './fault-triggers.js';
+import { createFaultTriggers, type TriggerSources } from './fault-triggers.js';
 import type { RoleTracker } from './roles.js';
 import { createSlowFaults } from './slow-faults.js';
 
@@ -59,8 +58,7 @@ export interface FaultInjector extends FaultFilter {
   lastPlannedEnd(): number;
   /** Ends and begins the faults that a local event triggers, and retries those that wait for a role holder. */
   onReport(node: string, kind: string): void;
-  /** Begins the faults that a call to a node's disk triggers. Calls before `start` count only for `startup`. */
-  onDiskCall(node: string, call: DiskCall): void;
+  triggers: TriggerSources;
 }
 
 const WHOLE_SCHEDULE: Episode = { from: 0, to: Infinity };
@@ -85,6 +83,7 @@ export function createFaultInjector(
     appliesTo,
     isActive: (plan) => active.has(plan),
     begin: (plan, participants) => begin(plan, true, participants),
+    missed: (plan, why) => recorder.missed(plan, why),
   });
   const { armed, postponed } = triggers;
   const recorder = createFaultRecorder(ports.record);
@@ -236,6 +235,7 @@ export function createFaultInjector(
     },
     heal() {
       isHealed = true;
+      triggers.stop();
       for (const plan of [...awaitingRole, ...armed, ...postponed.keys()]) cancel(plan);
       for (const plan of [...active.keys()]) end(plan);
     },
@@ -257,9 +257,7 @@ export function createFaultInjector(
       for (const plan of [...awaitingRole]) begin(plan, true);
       triggers.onReport(node, kind);
     },
-    onDiskCall(node, call) {
-      if (!isHealed) triggers.onDiskCall(node, call);
-    },
+    triggers,
   };
 }
 

@@ -1,14 +1,32 @@
 import type { TriggerParticipants } from '../faults/dynamic-targets.js';
-import { type Episode, type FaultCondition, type MessageInfo, matchesEvent } from '../faults/fault.js';
+import {
+  type Episode,
+  type FaultCondition,
+  isTrafficPattern,
+  type MessageInfo,
+  matchesEvent,
+  type TrafficPattern,
+} from '../faults/fault.js';
 import type { DiskCall } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
 import type { FaultDecider, KeyedFault } from './fault-decisions.js';
+import { createPrintTriggers } from './print-triggers.js';
+
+/** What nodes do that can trigger a fault, besides sending messages and reporting events. */
+export interface TriggerSources {
+  onDelivery(message: MessageInfo, incarnation: number, delivery: number): void;
+  /** `handling` is the delivery that caused the call, if any. Calls before the workload count only for `startup`. */
+  onDiskCall(node: string, call: DiskCall, incarnation?: number, handling?: number): void;
+  /** `text` may begin or end within a line. */
+  onPrint(node: string, incarnation: number, text: string): void;
+  onStall(node: string): void;
+}
 
 /** Counts the matches of each fault's `when`, and begins the fault when its trigger fires. */
-export interface FaultTriggers {
+export interface FaultTriggers extends TriggerSources {
   /** Marks the start of the workload or of an episode, from which `since` counts. */
   start(episode: Episode): void;
-  /** Marks the end of an episode, after which its triggers never fire. */
+  /** Marks the end of an episode or of all faults, after which their triggers never fire. */
   stop(): void;
   /** Faults whose step has run, and which wait for a match of their `when`. */
   readonly armed: Set<KeyedFault>;
@@ -19,7 +37,6 @@ export interface FaultTriggers {
   /** Begins a fault whose `when` has matched, now or after its delay. */
   fire(plan: KeyedFault, when: FaultCondition, participants: TriggerParticipants): void;
   onReport(node: string, kind: string): void;
-  onDiskCall(node: string, call: DiskCall): void;
 }
 
 interface TriggerPorts extends Pick<FaultDecider, 'appliesTo'> {
@@ -27,6 +44,7 @@ interface TriggerPorts extends Pick<FaultDecider, 'appliesTo'> {
   schedule(time: number, action: () => void): Timer;
   isActive(plan: KeyedFault): boolean;
   begin(plan: KeyedFault, participants: TriggerParticipants): void;
+  missed(plan: KeyedFault, why: string): void;
 }
 
 /** The caller adds faults to `plans` and removes them during the run. */
@@ -34,6 +52,9 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
   const matchCounts = new Map<KeyedFault, number>();
   const armed = new Set<KeyedFault>();
   const postponed = new Map<KeyedFault, Timer>();
+  /** The delivered messages whose handlers a trigger waits for, by `keyOfDelivery`. */
+  const handled = new Map<string, MessageInfo>();
+  const prints = createPrintTriggers(ports.missed);
   let startTime: number | undefined;
   let episode: Episode | undefined;
 
@@ -62,6 +83,14 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     postponed.set(plan, timer);
   }
 
+  function matchesTraffic(plan: KeyedFault, when: TrafficPattern, message: MessageInfo): boolean {
+    if (when.packet !== undefined) {
+      const isMatch = when.packet === message.packet && (message.silence ?? 0) >= (when.silence ?? 0);
+      if (!isMatch || startTime === undefined) return false;
+    }
+    return ports.appliesTo(plan, when, message) && countMatch(plan, when);
+  }
+
   return {
     armed,
     postponed,
@@ -75,8 +104,19 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     },
     matchMessage(plan, message) {
       const when = pendingTrigger(plan);
-      if (when === undefined || 'event' in when || 'disk' in when) return undefined;
-      return ports.appliesTo(plan, when, message) && countMatch(plan, when) ? when : undefined;
+      if (when === undefined || !isTrafficPattern(when) || when.arrived) return undefined;
+      return matchesTraffic(plan, when, message) ? when : undefined;
+    },
+    onDelivery(message, incarnation, delivery) {
+      const { from, to, type, nth } = message;
+      for (const plan of plans) {
+        const when = 'when' in plan.trigger ? plan.trigger.when : undefined;
+        if (when === undefined) continue;
+        if ('handling' in when && when.handling === type)
+          handled.set(keyOfDelivery(to, incarnation, delivery), { from, to, type, nth });
+        else if ('arrived' in when && pendingTrigger(plan) !== undefined && matchesTraffic(plan, when, message))
+          fire(plan, when, { sender: from, receiver: to });
+      }
     },
     onReport(node, kind) {
       for (const plan of plans) {
@@ -85,13 +125,39 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
           fire(plan, when, { sender: node });
       }
     },
-    onDiskCall(node, call) {
+    onDiskCall(node, call, incarnation, handling) {
+      const cause = handled.size === 0 ? undefined : handled.get(keyOfDelivery(node, incarnation, handling));
       for (const plan of plans) {
         const when = pendingTrigger(plan);
         const isMatch = when !== undefined && 'disk' in when && when.disk === call && (when.node ?? node) === node;
-        if (isMatch && Boolean(when.startup) === (startTime === undefined) && countMatch(plan, when))
+        if (!isMatch || (when.handling !== undefined && when.handling !== cause?.type)) continue;
+        if (Boolean(when.startup) === (startTime === undefined) && countMatch(plan, when))
+          fire(plan, when, when.handling === undefined ? { sender: node } : { sender: cause!.from, receiver: node });
+      }
+    },
+    onPrint(node, incarnation, text) {
+      if (startTime === undefined) return;
+      let lines: string[] | undefined;
+      for (const plan of plans) {
+        const when = pendingTrigger(plan);
+        if (when === undefined || !('prints' in when)) continue;
+        lines ??= prints.split(`${node} ${incarnation}`, text);
+        if ((when.node ?? node) !== node) continue;
+        for (let count = prints.count(plan, when.prints, lines); count > 0 && pendingTrigger(plan); count--)
+          if (countMatch(plan, when)) fire(plan, when, { sender: node });
+      }
+    },
+    onStall(node) {
+      if (startTime === undefined) return;
+      for (const plan of plans) {
+        const when = pendingTrigger(plan);
+        if (when !== undefined && 'stall' in when && (when.node ?? node) === node && countMatch(plan, when))
           fire(plan, when, { sender: node });
       }
     },
   };
+}
+
+function keyOfDelivery(node: string, incarnation: number | undefined, delivery: number | undefined): string {
+  return `${node} ${incarnation} ${delivery}`;
 }

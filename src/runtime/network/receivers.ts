@@ -40,6 +40,8 @@ export interface ReceiverOptions {
   requestingIncarnation?: ((client: string, inReplyTo: number) => number | undefined) | undefined;
   /** Hands a payload to an incarnation. This is the moment that the history records as `deliver`. */
   deliver(to: string, incarnation: number, delivery: number, payload: Uint8Array | Envelope, from: string): void;
+  /** Called after `deliver`. */
+  onDelivered?: ((packet: Packet, incarnation: number, delivery: number) => void) | undefined;
 }
 
 interface ReceiverState {
@@ -83,6 +85,7 @@ export function createReceivers(participants: readonly string[], options: Receiv
     record({ v: 'relay', k: 'deliver', node: to, life: incarnation, delivery, from, fromLife, fromSeq, copy });
     if (!packet.isBackground) lastDelivery = now();
     options.deliver(to, incarnation, delivery, packet.payload, from);
+    if (from !== harness && to !== harness) options.onDelivered?.(packet, incarnation, delivery);
   }
 
   function isAdmittedEarly({ admitsServers }: ReceiverState, { from }: Packet): boolean {

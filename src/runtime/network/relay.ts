@@ -17,7 +17,7 @@ import { createPacketRouter } from './router.js';
 import { startService } from './services.js';
 import { createPacketFaults } from './streams/packet-faults.js';
 
-export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'services'> {
+export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'services' | 'onDelivered'> {
   seed: number;
   clients: readonly string[];
   network: BaselineNetwork;
@@ -56,7 +56,7 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
  */
 export interface Relay
   extends Pick<Receivers, 'started' | 'ready' | 'stopped'>,
-    Pick<FaultInjector, 'step' | 'addFault' | 'whenSteady' | 'lastPlannedEnd' | 'onDiskCall'>,
+    Pick<FaultInjector, 'step' | 'addFault' | 'whenSteady' | 'lastPlannedEnd' | 'triggers'>,
     Pick<ConditionWatcher, 'watch'> {
   /** Sends a message. */
   publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
@@ -120,6 +120,7 @@ export function createRelay(options: RelayOptions): Relay {
   const serviceHandlers = new Map(
     services.map((name) => [name, startService(name, seed, (to, reply) => relay.publish(name, 1, to, reply, {}))]),
   );
+  const hasFaults = options.faults.length > 0 || options.mayAddFaults;
   const receivers = createReceivers(participants, {
     nodes,
     harness,
@@ -134,6 +135,7 @@ export function createRelay(options: RelayOptions): Relay {
       if (service === undefined) options.deliver(to, incarnation, delivery, payload, from);
       else service(payload);
     },
+    onDelivered: hasFaults ? injector.triggers.onDelivery : undefined,
   });
   for (const name of services) receivers.started(name, 1);
   const router = createPacketRouter({
@@ -143,7 +145,7 @@ export function createRelay(options: RelayOptions): Relay {
     services,
     participants,
     network: options.network,
-    injector: options.faults.length > 0 || options.mayAddFaults ? injector : undefined,
+    injector: hasFaults ? injector : undefined,
     receivers,
     now,
     schedule,
@@ -193,7 +195,7 @@ export function createRelay(options: RelayOptions): Relay {
     lastPlannedEnd: injector.lastPlannedEnd,
     whenSteady: injector.whenSteady,
     addFault: injector.addFault,
-    onDiskCall: injector.onDiskCall,
+    triggers: injector.triggers,
     watch: watcher.watch,
     hasActiveFault: () => injector.isAnyActive({ orChanging: false }),
     isUndisturbed: () => !injector.isAnyActive() && router.latestDue() < now() + LONG_DELAY,

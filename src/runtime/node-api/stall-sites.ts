@@ -1,5 +1,5 @@
-import { keyedRandom } from './random.js';
-import type { LinkStalls, ListedStall } from './stalls.js';
+import { keyedRandom, randomSequence } from './random.js';
+import type { LinkStalls, ListedStall, LongStalls } from './stalls.js';
 
 /**
  * Decides where threads and goroutines stall. A stall stands for the operating system, which may deschedule a thread anywhere.
@@ -54,11 +54,13 @@ export function createStallSites(
   const { longest, listed } = plan;
   const share = pick(SHARES_OF_LINES, keyedRandom(seed, 'stalls', '')(0));
   const { admit, findQuietEnd } = createBudget(Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
+  const long = plan.long && createLongStalls(seed, plan.long);
   const sites = new Map<string, StallSite>();
 
   function chooseAtRandom(at: string, isLibrary: boolean): Chooser | undefined {
     const ofLine = keyedRandom(seed, 'stall site', at);
     if (ofLine(0) >= share * (isLibrary ? libraryFactor : 1)) return undefined;
+    if (long !== undefined) return (_nth, now) => long.pass(at, now);
     const [chance, limit] = [pick(SHARES_OF_PASSES, ofLine(1)), longest * pick(SHARES_OF_LENGTH, ofLine(2))];
     const ofPass = keyedRandom(seed, 'stall', at);
     return (nth, now) => {
@@ -85,7 +87,7 @@ export function createStallSites(
           const later = own?.map(({ nth = site.passes + 1 }) => nth - site.passes - 1).filter((gap) => gap >= 0) ?? [];
           return later.length === 0 ? 0 : later.reduce((a, b) => Math.min(a, b));
         },
-        findQuietEnd: listed ? () => 0 : findQuietEnd,
+        findQuietEnd: listed ? () => 0 : (long?.findQuietEnd ?? findQuietEnd),
         pass(now) {
           site.passes++;
           return choose?.(site.passes, now) ?? 0;
@@ -98,6 +100,41 @@ export function createStallSites(
 }
 
 type Chooser = (nth: number, now: number) => number;
+
+/**
+ * Each stall is at one of the lines that were passed just before, and all of those are equally likely. A choice among the
+ * passes would nearly always fall on a heartbeat.
+ */
+function createLongStalls(seed: number, { length, gap }: LongStalls) {
+  const random = randomSequence(keyedRandom(seed, 'long stalls', ''));
+  const passed = new Set<string>();
+  let quietEnd: number | undefined;
+  let nextChoice = 0;
+  let target: string | undefined;
+
+  function rest(from: number): void {
+    quietEnd = from + Math.floor(2 * gap * random());
+    nextChoice = quietEnd + length;
+    target = undefined;
+    passed.clear();
+  }
+
+  function pass(at: string, now: number): number {
+    if (quietEnd === undefined) rest(now);
+    if (now < quietEnd!) return 0;
+    passed.add(at);
+    if (now >= nextChoice) {
+      target = pick([...passed], random());
+      nextChoice = now + length;
+      passed.clear();
+    }
+    if (at !== target) return 0;
+    rest(now + length);
+    return length;
+  }
+
+  return { pass, findQuietEnd: () => quietEnd ?? 0 };
+}
 
 function createBudget(longest: number) {
   const burst = BURST_STALLS * longest;
@@ -123,6 +160,6 @@ function createBudget(longest: number) {
   return { admit, findQuietEnd };
 }
 
-function pick(values: readonly number[], sample: number): number {
+function pick<Value>(values: readonly Value[], sample: number): Value {
   return values[Math.floor(sample * values.length)]!;
 }

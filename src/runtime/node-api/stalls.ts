@@ -12,12 +12,21 @@ export interface ListedStall {
   life?: number;
 }
 
+/** Rare stalls that outlast a node's periodic work. */
+export interface LongStalls {
+  length: number;
+  /** The mean time between two stalls of an incarnation. */
+  gap: number;
+}
+
 /** The stalls of a run, or of one incarnation as the payload of `start` gives them to its link. */
 export interface LinkStalls {
   /** The limit for a random stall. */
   longest: number;
   /** If set, these are the only stalls. */
   listed?: readonly ListedStall[];
+  /** Unless stalls are listed, these replace the usual random ones. */
+  long?: LongStalls;
   /** Before revision 4, the native link kept asking for stalls at a place that is passed once per millisecond. */
   hasLegacyBudget?: boolean;
 }

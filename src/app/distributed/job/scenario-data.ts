@@ -24,6 +24,7 @@ const FIELD_ORIGINS = {
   workloadRevision: 'job',
   kept: 'job',
   stalls: 'job',
+  longStalls: 'job',
   checks: 'job',
   expect: 'job',
   targets: 'job',

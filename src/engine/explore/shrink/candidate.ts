@@ -21,7 +21,7 @@ export interface ShrinkCandidate {
   network: ScenarioFields;
   faults: readonly ScenarioFields[];
   /** Undefined if the scenario says nothing about stalls, and its nodes have no goroutines. */
-  stalls?: 'random' | 'off' | readonly ScenarioFields[];
+  stalls?: 'random' | 'off' | ScenarioFields | readonly ScenarioFields[];
   config: ScenarioFields;
   limits: ScenarioFields;
   /** Replaces the input of a whole program. */

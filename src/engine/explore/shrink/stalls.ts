@@ -76,6 +76,9 @@ export async function reduceStalls(
   if (candidate.stalls === undefined || candidate.stalls === 'off') return undefined;
   const stalls = candidate.stalls === 'random' ? await observeStalls(candidate, tester) : [];
   const withoutStalls = await tester.search({ ...candidate, stalls: 'off' }, seeds);
+  // A long stall at every pass would stop the node.
+  const areLong = typeof candidate.stalls === 'object' && !Array.isArray(candidate.stalls);
+  if (withoutStalls === undefined && areLong) return minimizeStalls(candidate, tester);
   return withoutStalls ?? findStallingLine(candidate, stalls, tester, seeds / 4);
 }
 

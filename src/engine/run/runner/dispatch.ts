@@ -96,6 +96,7 @@ export function createHostListener(
           body: JSON.stringify({ member: node, life: incarnation, ...stall }),
         });
       } else run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
+      components.relay.triggers.onStall(node);
     },
     packetSent(packet) {
       const { members, relay } = current().components;
@@ -103,7 +104,11 @@ export function createHostListener(
       return relay.decidePacket(packet);
     },
     traffic: (routes) => void current().run.record({ v: 'run', k: 'traffic', body: JSON.stringify({ routes }) }),
-    diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
+    diskCalled: (...call) => current().components.relay.triggers.onDiskCall(...call),
+    printed(node, incarnation, text) {
+      const { nodes, members, relay } = current().components;
+      if (nodes.has(node) || members?.has(node)) relay.triggers.onPrint(node, incarnation, text);
+    },
   };
 }
 

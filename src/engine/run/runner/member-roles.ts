@@ -1,16 +1,22 @@
 import type { NewEvent } from '../../../history/event.js';
 import type { RoleSpec } from '../../../history/header.js';
+import type { PlannedFault } from '../../../runtime/faults/fault.js';
 import type { Relay } from '../../../runtime/network/relay.js';
 
 /**
- * Returns a function that follows the recorded events for the roles that members gain and lose by events of their own. The
+ * Returns a function that follows the recorded events for those of members that change a role, or begin or end a fault. The
  * leader that `lead` or an adapter names is followed by the members' supervisor instead.
  */
 export function createMemberRoleFollower(
   roles: Readonly<Record<string, RoleSpec>> = {},
+  faults: readonly PlannedFault[],
   withRelay: (action: (relay: Relay) => void) => void,
 ): (event: NewEvent) => void {
-  const kinds = Object.values(roles).flatMap(({ gained, lost }) => (gained === 'lead' ? [] : [gained, lost]));
+  const patterns = faults.flatMap(({ trigger, until }) => ['when' in trigger && trigger.when, until]);
+  const kinds = [
+    ...Object.values(roles).flatMap(({ gained, lost }) => (gained === 'lead' ? [] : [gained, lost])),
+    ...patterns.flatMap((one) => (one && 'event' in one && !['lead', 'resign'].includes(one.event) ? one.event : [])),
+  ];
   return ({ k, body }) => {
     if (kinds.length === 0 || typeof body !== 'string' || !k.startsWith('member-')) return;
     const { member, event } = JSON.parse(body);

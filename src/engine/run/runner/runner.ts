@@ -76,7 +76,7 @@ export function createRunner(options: RunnerOptions): Runner {
     recorder.flush();
     const invariants = createInvariantWatch(header.spec, scenario.workload?.episodes !== undefined);
     // A fault that the event triggers must not act while the members' events are being read.
-    const followRoles = createMemberRoleFollower(header.spec.roles, (action) =>
+    const followRoles = createMemberRoleFollower(header.spec.roles, scenario.faults, (action) =>
       host.schedule(host.now(), () => isPhaseBefore(phase, 'stopping') && action(components.relay)),
     );
     const run: RunContext = {

@@ -1,5 +1,5 @@
 import { BUSIEST, FOLLOWER } from '../../../runtime/faults/dynamic-targets.js';
-import { type Fault, FaultError, type PlannedFault } from '../../../runtime/faults/fault.js';
+import { type Fault, FaultError, isTrafficPattern, type PlannedFault } from '../../../runtime/faults/fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from '../../../runtime/faults/host-support.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
@@ -117,15 +117,22 @@ function resolveFault(
 
 /** Only a fault with `when` has a sender, and only a message has a receiver. */
 function withDynamicTargets(names: KnownNames, { when }: RawMap): KnownNames {
-  const participants = when === undefined ? [] : isMessageTrigger(when) ? ['sender', 'receiver'] : ['sender'];
+  const hasMessage = (pattern: RawMap) => isTrafficPattern(pattern) || 'handling' in pattern;
+  const participants = when === undefined ? [] : hasMessage(when as RawMap) ? ['sender', 'receiver'] : ['sender'];
   const { roles = [] } = names;
   const follower = roles.includes('leader') ? [FOLLOWER] : [];
   return { ...names, roles: [...new Set([...roles, ...follower, BUSIEST, ...participants])] };
 }
 
-function isMessageTrigger(when: unknown): boolean {
-  return (when as RawMap).event === undefined && (when as RawMap).disk === undefined;
-}
+/** The keys of `when` after which a fault on messages has no message to act on, each with the reason. */
+const WITHOUT_MESSAGE = {
+  after: 'it has "after"',
+  event: 'a local event triggers it',
+  disk: 'a disk call triggers it',
+  prints: 'a printed line triggers it',
+  stall: 'a stall triggers it',
+  arrived: 'an arrival triggers it',
+};
 
 /** Checks that the combination of "when", "for" and "only" makes sense for this fault. */
 function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, path: FieldPath): void {
@@ -139,10 +146,9 @@ function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, pat
     document.report({ path: [...path, 'until'], key: true, message, expected: '"for: DURATION" next to "until"' });
   }
   if (entry.when === undefined || entry.for !== undefined || fault.lasting || path[0] === 'steps') return;
-  const { event, after } = entry.when as RawMap;
-  if (!isMessageTrigger(entry.when) || after !== undefined) {
-    const reason =
-      after === undefined ? `a ${event === undefined ? 'disk call' : 'local event'} triggers it` : 'it has "after"';
+  const [, reason] =
+    Object.entries(WITHOUT_MESSAGE).find(([key]) => ((entry.when as RawMap)[key] ?? false) !== false) ?? [];
+  if (reason !== undefined) {
     const message = `${name} acts on messages, so it needs a duration when ${reason}`;
     document.report({ path: [...path, 'when'], key: true, message, expected: '"for: DURATION" next to "when"' });
   } else if (entry.only !== undefined) {

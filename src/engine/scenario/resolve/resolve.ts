@@ -134,7 +134,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     faults,
     ...(tolerates && { tolerates }),
     ...(simulator && { simulator }),
-    ...(stalls && { stalls }),
+    ...stalls,
     ...plans,
     checks,
     expect: resolveExpectation(document, checks),

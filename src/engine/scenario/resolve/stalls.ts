@@ -1,14 +1,23 @@
 import type { ListedStall } from '../../../runtime/node-api/stalls.js';
 import type { ScenarioDocument } from '../document.js';
+import type { Scenario } from '../scenario.js';
 import { resolvePositiveDuration } from './durations.js';
 
-/** Resolves `stalls` to the only stalls that the run may have. Returns undefined if they are random. */
-export function resolveStalls(document: ScenarioDocument, nodes: readonly string[]): ListedStall[] | undefined {
+/** Resolves `stalls`. The result is empty for the usual random ones. */
+export function resolveStalls(
+  document: ScenarioDocument,
+  nodes: readonly string[],
+): Pick<Scenario, 'stalls' | 'longStalls'> {
   // A node could miss a target only because it was stalled.
   const { targets, stalls = targets === undefined ? 'random' : 'off' } = document.value;
-  if (stalls === 'random' || !document.isValid(['stalls'])) return undefined;
-  if (stalls === 'off') return [];
-  return (stalls as (Omit<ListedStall, 'length'> & { for: string })[]).map(({ for: duration, ...stall }, i) => {
+  if (stalls === 'random' || !document.isValid(['stalls'])) return {};
+  if (stalls === 'off') return { stalls: [] };
+  if (!Array.isArray(stalls)) {
+    const durationAt = (key: string) =>
+      resolvePositiveDuration(document, ['stalls', key], (stalls as Record<string, unknown>)[key]);
+    return { longStalls: { length: durationAt('for'), gap: durationAt('every') } };
+  }
+  const listed = (stalls as (Omit<ListedStall, 'length'> & { for: string })[]).map(({ for: duration, ...stall }, i) => {
     if (stall.node !== undefined && document.isValid(['nodes']) && !nodes.includes(stall.node))
       document.report({
         path: ['stalls', i, 'node'],
@@ -21,4 +30,5 @@ export function resolveStalls(document: ScenarioDocument, nodes: readonly string
       length: resolvePositiveDuration(document, ['stalls', i, 'for'], duration),
     };
   });
+  return { stalls: listed };
 }

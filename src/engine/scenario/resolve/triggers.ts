@@ -1,11 +1,15 @@
+import type { SystemTraits } from '../../../history/traits.js';
 import type {
   Fault,
   FaultCondition,
   FaultTargets,
   FaultTrigger,
   MessagePattern,
+  PacketKind,
   TriggerPattern,
 } from '../../../runtime/faults/fault.js';
+import { isTrafficPattern } from '../../../runtime/faults/fault.js';
+import { compilePrintPattern } from '../../../runtime/members/api/prints.js';
 import type { DiskCall } from '../../../runtime/node-api/machine-faults.js';
 import type { ScenarioDocument } from '../document.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
@@ -13,7 +17,7 @@ import { describeChoices } from '../validate/phrases.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
 
-/** Resolves when a fault begins, and the patterns that match messages, local events and disk calls. */
+/** Resolves when a fault begins, and the patterns that match what nodes do. */
 
 type RawMap = Record<string, unknown>;
 
@@ -28,6 +32,7 @@ export interface KnownNames extends FaultTargets {
   /** True if role names cannot be checked, because they depend on a configuration that has errors. */
   areRolesUnknown: boolean;
   host: unknown;
+  traits?: SystemTraits | undefined;
 }
 
 export function resolveStepTrigger(
@@ -78,18 +83,75 @@ function resolveCondition(
   when: RawMap,
   path: FieldPath,
 ): FaultCondition {
-  const timeAt = (key: 'after' | 'since') =>
+  const timeAt = (key: 'after' | 'since' | 'silence') =>
     when[key] !== undefined && { [key]: resolveDuration(document, [...path, key], when[key]) };
   const times = { ...timeAt('after'), ...timeAt('since') };
   if (when.startup === true) checkStartupTrigger(document, when, path);
-  if (when.disk === undefined) return { ...resolveTriggerPattern(document, names, when, path), ...times };
-  rejectKeys(document, when, path, 'disk', ['event', 'message', 'from', 'to']);
+  checkQualifiers(document, names, when, path);
+  const key = (['disk', 'prints', 'stall', 'packet'] as const).find((one) => when[one] !== undefined);
+  if (key === undefined)
+    return {
+      ...resolveTriggerPattern(document, names, when, path),
+      ...(when.arrived === true && { arrived: true }),
+      ...times,
+    };
+  const others = ['event', 'message', 'prints', 'stall', 'packet', ...(key === 'packet' ? ['node'] : ['from', 'to'])];
+  rejectKeys(
+    document,
+    when,
+    path,
+    key,
+    others.filter((other) => other !== key),
+  );
+  const common = { ...resolveNodeAndNth(document, names, when, path), ...times };
+  if (key === 'stall') return { stall: true, ...common };
+  if (key === 'prints') return { prints: resolvePrints(document, when.prints as string, [...path, key]), ...common };
+  if (key === 'packet') {
+    const ends = resolveMessagePattern(document, { ...names, clients: [], services: [] }, when, path);
+    return { packet: when.packet as PacketKind, ...ends, ...timeAt('silence'), ...common };
+  }
   return {
     disk: when.disk as DiskCall,
     ...(when.startup === true && { startup: true }),
-    ...resolveNodeAndNth(document, names, when, path),
-    ...times,
+    ...(when.handling !== undefined && {
+      handling: resolveMessageType(document, names, when.handling as string, [...path, 'handling']),
+    }),
+    ...common,
   };
+}
+
+/** Checks the keys that refine a trigger, or that only some systems have. */
+function checkQualifiers(document: ScenarioDocument, { traits }: KnownNames, when: RawMap, path: FieldPath): void {
+  function reject(key: string, message: string, expected: string): void {
+    if (when[key]) document.report({ path: [...path, key], key: true, message, expected });
+  }
+  const hasPackets = traits?.recordsPeerMessages === false;
+  if (hasPackets)
+    reject('handling', 'members have no message types', 'a printed line or a packet, such as when: {prints: TEXT}');
+  else if (when.disk === undefined || when.startup === true)
+    reject(
+      'handling',
+      '"handling" selects disk calls of the workload',
+      'a call next to it, such as disk: sync, and no "startup"',
+    );
+  if (!hasPackets) reject('packet', 'only members exchange packets', 'a message, such as when: {message: TYPE}');
+  if (when.packet !== 'data') reject('silence', '"silence" selects packets with data', 'packet: data next to it');
+  if (
+    !isTrafficPattern(when) ||
+    when.packet !== undefined ||
+    (hasPackets && ['tcp', 'udp'].includes(when.message as string))
+  )
+    reject('arrived', '"arrived" applies only to messages', 'message: TYPE next to it, or "after" instead');
+}
+
+function resolvePrints(document: ScenarioDocument, pattern: string, path: FieldPath): string {
+  try {
+    compilePrintPattern(pattern);
+  } catch (error) {
+    const message = `the pattern is not a regular expression: ${(error as Error).message.split(': ').at(-1)}`;
+    document.report({ path, message, expected: 'a backslash before each of ( ) [ ] + * ? that stands for itself' });
+  }
+  return pattern;
 }
 
 function checkStartupTrigger(document: ScenarioDocument, when: RawMap, path: FieldPath): void {
@@ -149,7 +211,7 @@ function rejectKeys(document: ScenarioDocument, when: RawMap, path: FieldPath, k
     path: [...path, unexpected],
     key: true,
     message: `"${key}" and "${unexpected}" cannot be combined`,
-    expected: `either {${key}, node, nth} or {message, from, to, nth}`,
+    expected: `either {${key}, ${key === 'packet' ? 'from, to' : 'node'}, nth} or {message, from, to, nth}`,
   });
 }
 
@@ -170,21 +232,24 @@ export function resolveMessagePattern(
 ): MessagePattern {
   const pattern: MessagePattern = {};
   const participants = [...names.nodes, ...names.clients, ...names.services, ...(names.aliases ?? [])];
-  const valid = { message: names.allowsUndeclaredNames ? [] : names.messages, from: participants, to: participants };
-  for (const key of ['message', 'from', 'to'] as const) {
+  if (raw.message !== undefined)
+    pattern.message = resolveMessageType(document, names, raw.message as string, [...path, 'message']);
+  for (const key of ['from', 'to'] as const) {
     if (raw[key] === undefined) continue;
     const word = raw[key] as string;
     pattern[key] = word;
-    if (valid[key].length === 0 || valid[key].includes(word)) continue;
-    const corrected = names.messages.find((type) => type.toLowerCase() === word.toLowerCase());
-    if (key === 'message' && corrected !== undefined) {
-      pattern.message = corrected;
-      continue;
-    }
-    const noun = key === 'message' ? 'message type' : 'node or client';
-    document.report({ path: [...path, key], ...unknownParticipant(noun, word, valid[key]) });
+    if (participants.length > 0 && !participants.includes(word))
+      document.report({ path: [...path, key], ...unknownParticipant('node or client', word, participants) });
   }
   return pattern;
+}
+
+function resolveMessageType(document: ScenarioDocument, names: KnownNames, word: string, path: FieldPath): string {
+  const { messages, allowsUndeclaredNames } = names;
+  if (allowsUndeclaredNames || messages.length === 0 || messages.includes(word)) return word;
+  const corrected = messages.find((type) => type.toLowerCase() === word.toLowerCase());
+  if (corrected === undefined) document.report({ path, ...unknownParticipant('message type', word, messages) });
+  return corrected ?? word;
 }
 
 function unknownParticipant(noun: string, word: string, valid: readonly string[]): Omit<FieldError, 'path'> {

@@ -1,3 +1,4 @@
+import { PACKET_KINDS } from '../../../runtime/faults/fault.js';
 import { DISK_CALLS } from '../../../runtime/node-api/machine-faults.js';
 import type { CompleteRegistries } from '../registries.js';
 import { embedSchema, type GrammarSchema, recordSchema, schemaRef } from './definitions.js';
@@ -23,6 +24,34 @@ const conditionKeys: Record<string, GrammarSchema> = {
     description:
       'With "disk" and "nth": matches the calls of the first start, before the workload begins. Default: only later calls.',
   },
+  handling: {
+    title: 'message type',
+    type: 'string',
+    description:
+      'With "disk": matches only the calls that a node makes while it handles a message of this type, including those that follow its syncs. The node is then the "receiver".',
+  },
+  arrived: {
+    type: 'boolean',
+    description: 'Matches a message when it is delivered, before the receiver handles it. Default: when it is sent.',
+  },
+  packet: {
+    title: 'packet kind',
+    enum: [...PACKET_KINDS],
+    description: 'Triggers when a simulated member opens a connection to another member, or sends data to it.',
+  },
+  silence: {
+    ...schemaRef('duration'),
+    description: 'With "packet: data": matches only if the sender had sent no data to the receiver for this long.',
+  },
+  prints: {
+    title: 'regular expression',
+    type: 'string',
+    minLength: 1,
+    maxLength: 1000,
+    description:
+      'Triggers when a simulated node or member prints a line that matches this regular expression. Log files do not count.',
+  },
+  stall: { const: true, description: 'Triggers when a thread or goroutine begins to stall.' },
   after: { ...schemaRef('duration'), description: 'Starts the fault this long after the match. Default: at once.' },
   since: {
     ...schemaRef('duration'),
@@ -43,7 +72,7 @@ export function triggerPatternSchema(byDefault: string, description: string, mor
       node: {
         title: 'node',
         type: 'string',
-        description: 'The node that reports the event or calls its disk. Default: any node.',
+        description: 'The node that reports the event, calls its disk, prints or stalls. Default: any node.',
       },
       nth: {
         description: `Triggers only on the nth match, counted from 1. Default: ${byDefault}.`,
@@ -62,7 +91,7 @@ const triggerKeys: Record<string, GrammarSchema> = {
   at: { ...schemaRef('duration'), description: 'Starts the fault this long after the start of the workload.' },
   when: triggerPatternSchema(
     'every match',
-    'Starts the fault at a matching message, local event or disk call. Without "for", a fault such as delay or loss applies only ' +
+    'Starts the fault at a matching message, packet, local event, disk call, printed line or stall. Without "for", a fault such as delay or loss applies only ' +
       'to the matching messages. With "for", it stays active for that duration and is not limited to them.',
     conditionKeys,
   ),

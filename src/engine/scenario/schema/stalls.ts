@@ -24,10 +24,18 @@ const LISTED_STALL = recordSchema(
   ['at', 'for'],
 );
 
+const LONG_STALLS = recordSchema(
+  {
+    for: { ...schemaRef('duration'), description: 'The length of each stall.' },
+    every: { ...schemaRef('duration'), description: 'The mean time between two stalls of a node.' },
+  },
+  ['for', 'every'],
+);
+
 export const STALLS_SCHEMA: GrammarSchema = {
   title: 'choice of stalls',
   description:
-    'Where the threads or goroutines of simulated nodes stall: at random, nowhere, or only as listed. Default: random, or off if the scenario has targets.',
-  anyOf: [{ enum: ['random', 'off'] }, listSchema(LISTED_STALL)],
+    'Where the threads or goroutines of simulated nodes stall: briefly at random, nowhere, only as listed, or rarely and for long at a random place. Default: random, or off if the scenario has targets.',
+  anyOf: [{ enum: ['random', 'off'] }, listSchema(LISTED_STALL), LONG_STALLS],
   examples: ['off', '[{node: n1, at: main.go:42, for: 5ms}]'],
 };

@@ -16,6 +16,8 @@ import type { SimulatedDisk } from './disk.js';
 export interface SimulatedCode {
   /** Passes a message to the code. Called in delivery order. */
   consume(delivery: number, payload: Uint8Array | Envelope): void;
+  /** Returns the delivery that the code is handling, also after a sync that the handler has requested. */
+  handling(): number | undefined;
   /** See Host.explainMissingReply. It may be called after `end`. */
   explainMissingReply?(): string | undefined;
   /** Returns the last lines that the code has printed. */
@@ -46,6 +48,8 @@ export interface IncarnationContext {
   isHealed(): boolean;
   /** Reports that a goroutine has begun to stall. */
   stalled(stall: RecordedStall): void;
+  /** Reports text that the code has just printed. */
+  printed(text: string): void;
   /** Returns virtual time, in ns. */
   now(): number;
   /** Passes `action` to `runCallback` after `delay` ns of virtual time. */

@@ -123,8 +123,11 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
           if ((kind === 'failed' || kind === 'nospace') && instance !== undefined) instance.hasDiskError = true;
           if (!isClosed) listener.disk?.(node, incarnation, kind, fields);
         },
-        // The last stores to a memory map arrive after the incarnation's end, too late to trigger a fault.
-        (call) => running.has(node) && listener.diskCalled?.(node, call),
+        (call) => {
+          const instance = running.get(node);
+          // The last stores to a memory map arrive after the incarnation's end, too late to trigger a fault.
+          if (instance !== undefined) listener.diskCalled?.(node, call, instance.incarnation, instance.code.handling());
+        },
         { keepsCache: options.keepsCache, isLegacy: options.hasLegacyMachines },
       );
       const clock = createSimulatedClock(
@@ -163,6 +166,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       hasLegacyMachine: options.hasLegacyMachines ?? false,
       isHealed: () => isHealed,
       stalled: (stall) => listener.stalled?.(node, incarnation, stall),
+      printed: (text) => isAlive() && listener.printed?.(node, incarnation, text),
       now: queue.now,
       after(delay, action) {
         options.onTimer?.(delay);

@@ -2,7 +2,7 @@ import type { MessageInfo } from '../../faults/fault.js';
 import type { Timer } from '../../node-api/program.js';
 import { integerIn, keyedRandom } from '../../node-api/random.js';
 import type { MessageOutcome } from '../message-outcome.js';
-import type { SocketProtocol } from './packets.js';
+import type { TcpSegment, UdpDatagram } from './packets.js';
 
 export interface RoutePorts {
   seed: number;
@@ -24,7 +24,7 @@ export interface MachineRoute {
   /** Returns a random number that depends only on the time, so that what is sent together arrives together. */
   random(): number;
   /** Returns when a packet that is sent now arrives: once for TCP, and any number of times for UDP. */
-  planArrivals(protocol: SocketProtocol): number[];
+  planArrivals(packet: TcpSegment | UdpDatagram): number[];
 }
 
 /** Linux waits at least this many ns before it sends a segment again. */
@@ -37,6 +37,7 @@ export function createMachineRoute(from: string, to: string, ports: RoutePorts):
   const sample = keyedRandom(ports.seed, 'route', `${from}->${to}`);
   const random = () => sample(ports.now());
   let count = 0;
+  let lastDataAt = 0;
   return {
     from,
     to,
@@ -44,9 +45,13 @@ export function createMachineRoute(from: string, to: string, ports: RoutePorts):
     hits: 0,
     splits: 0,
     random,
-    planArrivals(protocol) {
+    planArrivals({ kind }) {
       if (from === to) return [ports.now() + LOOPBACK_LATENCY];
-      const outcome = ports.decide?.({ from, to, type: protocol, nth: ++count });
+      const protocol = kind === 'datagram' ? 'udp' : 'tcp';
+      const packet = kind === 'connect' ? kind : kind === 'data' || kind === 'datagram' ? 'data' : undefined;
+      const silence = ports.now() - lastDataAt;
+      if (packet === 'data') lastDataAt = ports.now();
+      const outcome = ports.decide?.({ from, to, type: protocol, nth: ++count, packet, silence });
       const { delay = 0, copies = 0, copyDelay = 0, dropped } = outcome ?? {};
       const due = ports.now() + integerIn(random(), MIN_LATENCY, MAX_LATENCY) + delay;
       if (protocol === 'tcp') return [dropped ? due + RETRANSMISSION_TIME : due];

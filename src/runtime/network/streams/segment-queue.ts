@@ -78,7 +78,7 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
 
   return {
     push(segment) {
-      queue.push({ segment, due: route.planArrivals('tcp')[0]! });
+      queue.push({ segment, due: route.planArrivals(segment)[0]! });
       if (!isHeld) scheduleHead();
       else if (route.isCut) route.hits++;
     },

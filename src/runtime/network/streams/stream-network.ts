@@ -140,7 +140,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       tap?.({ time: now(), hasArrived, from: route.from, to: route.to, content: datagram });
     meter.count(route, datagram);
     tapDatagram(false);
-    for (const due of route.planArrivals('udp'))
+    for (const due of route.planArrivals(datagram))
       schedule(due, () => {
         if (route.isCut) route.hits++;
         else if (receiver.receive !== undefined) {

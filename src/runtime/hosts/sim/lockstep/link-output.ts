@@ -10,6 +10,8 @@ export interface LinkOutput {
   /** Whether the link has sent a message, an event or any stdout. */
   hasPublished(): boolean;
   publish(line: OutputLine): void;
+  /** Logs what the program has printed in the current step. It may trigger a fault. */
+  print(text: string, hasPrompts?: boolean): void;
   /** Applies `send`, `event`, `stdout` and `log`. Returns false for another frame. */
   apply(frame: Frame): boolean;
   /** Returns the text of a frame. */
@@ -43,6 +45,11 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
     else context.publish(to, payload, order);
   }
 
+  function print(text: string, hasPrompts?: boolean): void {
+    log.append(text, context.now(), hasPrompts);
+    context.printed(text);
+  }
+
   function collectDirectOutput(): void {
     const text = hideDataFolder(source.link().takeDirectOutput());
     log.append(text, undefined);
@@ -53,6 +60,7 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
     log,
     hasPublished: () => hasPublished,
     publish,
+    print,
     apply(frame) {
       const { words, payload } = frame;
       const word = words[0];
@@ -60,7 +68,7 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
       if (word === 'send') publish({ to: words[1]!, payload, order: parseOrderClaims(words[2]!, words[3]!) });
       else if (word === 'event') publish({ to: undefined, payload, order: parseOrderClaims(words[1]!, words[2]!) });
       else if (word === 'stdout') source.onStdout(frame);
-      else if (word === 'log') log.append(decode(frame), context.now());
+      else if (word === 'log') print(decode(frame));
       else return false;
       return true;
     },

@@ -211,6 +211,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       inbox.push({ delivery, payload });
       deliverNext();
     },
+    handling: () => (handling === HANDLING_TIMER ? undefined : handling),
     explainMissingReply: () => kind.transport.explainMissingReply(hasFailed, hasEnded),
     outputTail: output.log.tail,
     outputText: output.log.text,

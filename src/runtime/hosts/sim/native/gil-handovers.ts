@@ -36,9 +36,9 @@ export function findGilRole(path: string, callee: string | undefined): GilRole |
 }
 
 /** Returns undefined if the incarnation has no random handovers. */
-export function createGilHandovers(seed: number, { longest, listed }: LinkStalls): GilHandovers | undefined {
+export function createGilHandovers(seed: number, { longest, listed, long }: LinkStalls): GilHandovers | undefined {
   const random = keyedRandom(seed, 'GIL handovers', '');
-  if (listed !== undefined || longest < RELEASE_STALL || random(0) >= SHARE_OF_INCARNATIONS) return undefined;
+  if ((listed ?? long) !== undefined || longest < RELEASE_STALL || random(0) >= SHARE_OF_INCARNATIONS) return undefined;
   let [releases, handovers, resumesAt, callsToRetake] = [0, 0, 0, 0];
   function pass(role: GilRole, now: number): number {
     if (now < resumesAt) return 0;

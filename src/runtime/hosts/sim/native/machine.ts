@@ -31,12 +31,12 @@ export function createNativeKind(node: LinkedNode): LinkKind {
 
 /** A member of a cluster, or its adapter. */
 export function createServerKind(node: LinkedNode, server: NativeServer): LinkKind {
-  const { context, output } = node;
+  const { output } = node;
   const machine = createMachine(node, () => ({
     ...createFrameTransport(node),
     readStdout({ payload }) {
       if (server.onStdout) server.onStdout(payload);
-      else output.log.append(payload.toString(), context.now(), server.onTerminalOutput !== undefined);
+      else output.print(payload.toString(), server.onTerminalOutput !== undefined);
       server.onTerminalOutput?.(payload);
     },
   }));
@@ -56,10 +56,10 @@ export function createServerKind(node: LinkedNode, server: NativeServer): LinkKi
 }
 
 /** The program's own NATS client connects to a simulated broker. */
-function createBrokerTransport({ context, output }: LinkedNode, broker: NodeBroker): LinkTransport {
+function createBrokerTransport({ output }: LinkedNode, broker: NodeBroker): LinkTransport {
   return {
     deliver: (delivery, bytes) => broker.deliver(delivery, bytes),
-    readStdout: (frame) => output.log.append(output.decode(frame), context.now()),
+    readStdout: (frame) => output.print(output.decode(frame)),
     explainMissingReply: (hasFailed) =>
       broker.hasSubscribed() ? undefined : hintAtStdio(hasFailed, output.log.tail()),
   };
