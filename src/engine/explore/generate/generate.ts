@@ -24,6 +24,7 @@ import { OUTAGES } from './outages.js';
 import { drawPrelude } from './preludes.js';
 import { isFragile, type SystemProfile } from './profile.js';
 import { CHECKS_FOR_SILENT_FOLLOWERS, deriveScenario } from './setups.js';
+import { CRASHES_IN_STALLS, describeLongStalls, THEMES, type Theme } from './themes.js';
 import { choosePatience, drawStormLength, drawTimeScale } from './time-scales.js';
 
 /** Everything from which a seed generates a scenario. */
@@ -37,9 +38,19 @@ export interface ScenarioSpace {
 
 /** Generates the scenario of a seed. */
 export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
+  return generateWithIngredients(space, seed).scenario;
+}
+
+export interface GeneratedScenario {
+  scenario: Scenario;
+  /** The names of its ingredients, of which the title may list only some. */
+  ingredients: string[];
+}
+
+export function generateWithIngredients(space: ScenarioSpace, seed: number): GeneratedScenario {
   return isContentionSeed(space, seed)
-    ? generateContention(space, seed)
-    : generateStorm(space, seed, { mayHavePrelude: space.profile.shape.hasPreludes });
+    ? { scenario: generateContention(space, seed), ingredients: ['concurrent requests'] }
+    : generateStorm(space, seed);
 }
 
 function isContentionSeed({ profile }: ScenarioSpace, seed: number): boolean {
@@ -50,9 +61,9 @@ function isContentionSeed({ profile }: ScenarioSpace, seed: number): boolean {
 }
 
 /** Generates a run with faults: possibly a prelude, then one or several storms of short faults, and then the calm phase. */
-export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelude = false } = {}): Scenario {
+export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScenario {
   const { pilot, profile } = space;
-  const { hasBaseDelay, stallShare = 0 } = profile.shape;
+  const { hasBaseDelay, hasPreludes, stallShare = 0, longStallShare = 0 } = profile.shape;
   const draw = createDraws(seed, 'plan');
   const setup = drawSetup(space, seed);
   const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
@@ -65,11 +76,18 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     ...{ draw, scale, hop: meanDelay + HANDLING_MS, profile, sparseness: 1 },
     ...{ earliest: 0, start: profile.startupMs, end: profile.startupMs + length },
   };
-  const drawn = mayHavePrelude ? drawPrelude({ ...fromStartup, draw: createDraws(seed, 'prelude') }) : undefined;
+  const drawn = hasPreludes ? drawPrelude({ ...fromStartup, draw: createDraws(seed, 'prelude') }) : undefined;
   const prelude = drawn?.faults.every((fault) => isAllowedFault(fault, fromStartup)) ? drawn : undefined;
-  const context = {
+  const hasLongStalls =
+    fromStartup.allows('crash') &&
+    fromStartup.allows('pause') &&
+    createDraws(seed, 'long stalls').chance(longStallShare);
+  const context: StormContext = {
     ...fromStartup,
     ...(prelude && { earliest: prelude.end, start: prelude.end, end: prelude.end + length / 2 }),
+    ...(hasLongStalls
+      ? { themes: [CRASHES_IN_STALLS], themeShare: 1 }
+      : { themes: THEMES, themeShare: prelude ? 0 : profile.shape.themeShare }),
   };
   const first = drawStorm(context, (purpose) => createDraws(seed, purpose));
   const storms = [first, ...(first.faults.length > 0 ? drawLaterStorms(context, seed) : [])];
@@ -85,7 +103,7 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
   const isPatient = profile.failoverMessages.length === 0 && !faults.some(mayLoseRequests) && draw.chance(0.8);
   const timeout = isPatient ? undefined : Math.max(scale, profile.scaleMs) * draw.pick([2, 4]);
   const names = [...new Set([...(prelude ? [prelude.name] : []), ...storms.flatMap((storm) => storm.names)])];
-  return deriveScenario(pilot, setup.nodes, {
+  const scenario = deriveScenario(pilot, setup.nodes, {
     scenario: `${pilot.definition.name} with ${formatIngredients(names)}`,
     seed,
     config: setup.config,
@@ -93,8 +111,10 @@ export function generateStorm(space: ScenarioSpace, seed: number, { mayHavePrelu
     ...(hasBaseDelay && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
     ...(createDraws(seed, 'stalls').chance(stallShare) && { stalls: 'random' }),
+    ...(hasLongStalls && { stalls: describeLongStalls(context) }),
     ...chooseRequirements(space, duration, timeout),
   });
+  return { scenario, ingredients: names };
 }
 
 /** The later faults of an ingredient may fall after the end of its storm. */
@@ -113,6 +133,9 @@ function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): num
   return profile.shape.episodes ? 0 : scale;
 }
 
+/** A share of the storms has one of `themes` instead of the usual outages. */
+type StormContext = FaultContext & { themes: readonly Theme[]; themeShare: number };
+
 /** `end` is the time after which none of its faults begins. */
 interface Storm {
   names: string[];
@@ -122,7 +145,7 @@ interface Storm {
 }
 
 /** Draws the episodes after the first. Each has ingredients of its own. */
-function drawLaterStorms(first: FaultContext, seed: number): Storm[] {
+function drawLaterStorms(first: StormContext, seed: number): Storm[] {
   const { scale, profile } = first;
   const count = createDraws(seed, 'episodes').pick(profile.shape.episodes ?? [1]);
   const storms: Storm[] = [];
@@ -144,7 +167,7 @@ function drawLaterStorms(first: FaultContext, seed: number): Storm[] {
  * A storm has only a few ingredients, because faults hide each other: with all of them at once, the nodes get too little
  * done to go wrong.
  */
-function drawStorm(context: FaultContext, drawsFor: (purpose: string) => Draws): Storm {
+function drawStorm(context: StormContext, drawsFor: (purpose: string) => Draws): Storm {
   const { draw, profile, allows } = context;
   function prepare({ name, leaderlessName = name, create }: Ingredient, sparseness = 1) {
     const all = create({ ...context, draw: drawsFor(name), sparseness });
@@ -159,7 +182,10 @@ function drawStorm(context: FaultContext, drawsFor: (purpose: string) => Draws):
     (listRemovedKinds(context).length === 0 || prepare(ingredient).faults.length > 0);
   const choose = (ingredients: readonly Ingredient[], counts: readonly number[]) =>
     draw.sample(ingredients.filter(isUsable), draw.pick(counts), ({ weight = 1 }) => weight);
-  const outages = [...choose(OUTAGES, OUTAGE_COUNTS), ...choose(AIMED_FAULTS, AIMED_COUNTS)];
+  const themeDraw = drawsFor('theme');
+  const themes = themeDraw.chance(context.themeShare) ? context.themes.filter(isUsable) : [];
+  const [theme] = themeDraw.sample(themes, 1, ({ weight = 1 }) => weight);
+  const outages = theme ? [theme] : [...choose(OUTAGES, OUTAGE_COUNTS), ...choose(AIMED_FAULTS, AIMED_COUNTS)];
   const chosen = [...choose(BACKGROUNDS, outages.length > 0 ? BACKGROUND_COUNTS : [1, 2]), ...outages];
   const sparseness =
     Math.sqrt(outages.length) * (isFragile(profile) ? FRAGILE_SPARSENESS : (profile.shape.faultGap ?? 1));
@@ -168,9 +194,11 @@ function drawStorm(context: FaultContext, drawsFor: (purpose: string) => Draws):
   );
   const parts = [...chosen, ...lostReplies].map((ingredient) => prepare(ingredient, sparseness));
   const faults = parts.flatMap((part) => part.faults);
-  const periods = drawBursts({ ...context, draw: drawsFor('bursts') }, faults);
-  const names = [...parts.flatMap((part) => part.names), ...(periods.length > 0 ? ['bursts'] : [])];
-  return { names, faults, periods, end: context.end };
+  const loadContext = { ...context, draw: drawsFor('bursts') };
+  const load = theme?.drawLoad?.(loadContext, parts[chosen.length - 1]!.faults);
+  const bursts = load ? [] : drawBursts(loadContext, faults);
+  const names = [...parts.flatMap((part) => part.names), ...(bursts.length > 0 ? ['bursts'] : [])];
+  return { names, faults, periods: load ?? bursts, end: context.end };
 }
 
 function mayLoseRequests(fault: FaultEntry): boolean {

@@ -107,6 +107,12 @@ export function drawBursts(context: FaultContext, faults: readonly FaultEntry[])
   return draw.sample(times, MAX_BURSTS).map((at) => burstAt(context, at));
 }
 
+/** Returns when a fault with `at` and `for` begins and ends, in ms. */
+export function readPeriod(fault: FaultEntry): { from: number; to: number } {
+  const [from, length] = [fault.at, fault.for].map((duration) => parseDuration(duration)! / 1e6);
+  return { from: from!, to: from! + length! };
+}
+
 /** Every idle client sends a request within a few round trips of `at`, so that a fault catches them at every stage. */
 export function burstAt({ draw, hop }: FaultContext, at: number): PeriodEntry {
   return {

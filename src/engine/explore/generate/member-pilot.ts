@@ -5,6 +5,8 @@ import { readTrafficRoutes } from '../../../history/traffic-events.js';
 import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { createPilotRuns, type PilotObservation, type PilotRuns } from '../pilot-runs.js';
+import { workloadStartTime } from '../shrink/timeline.js';
+import { countFailoverLines, type TimedLog } from './failover-lines.js';
 import { createStepScenario } from './pilot.js';
 import { countTriggers, measureOperations, type SystemProfile } from './profile.js';
 
@@ -34,8 +36,9 @@ export function measureMemberProfile(
 ): SystemProfile {
   if (pilot.nodes.length >= MANY_MEMBERS)
     onNotice(`Note: each run of ${pilot.nodes.length} members can take minutes, and up to two pilot runs come first.`);
-  const calm = observeMembers({ ...pilot, seed: 1 }, runs)?.log;
-  if (calm === undefined) return assumed;
+  const calmRun = observeMembers({ ...pilot, seed: 1 }, runs);
+  if (calmRun === undefined) return assumed;
+  const calm = calmRun.log;
   const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };
   const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
   const canFailOver = members.length > 1 && assumed.faultKinds!.includes('partition');
@@ -49,9 +52,23 @@ export function measureMemberProfile(
     ...assumed,
     events: hasLeader ? { lead: 1 } : {},
     connections: listConnections(calm),
+    memberEvents: listOwnEvents(calm),
+    ...(isolation && { failoverLines: countFailoverLines([calmRun, isolation].flatMap(listMemberLogs)) }),
     answeredShare: 1 / Math.round(1 / measureOperations(calm).answeredShare),
     ...(scaleMs && { scaleMs }),
   };
+}
+
+function listOwnEvents(history: History): string[] {
+  const rows = [...rowsOfKind(history, 'run', 'member-event')];
+  const reported = new Set(rows.map((row) => (history.body(row).event as { kind?: string } | undefined)?.kind));
+  return Object.keys(history.header.spec.events).filter((kind) => reported.has(kind));
+}
+
+function listMemberLogs({ log: history, output = [] }: PilotObservation): TimedLog[] {
+  const [cut] = rowsOfKind(history, 'fault', 'begin');
+  const times = { start: workloadStartTime(history), cut: cut && history.time[cut] };
+  return output.flatMap(({ file, text }) => (file === undefined ? [] : { text, ...times }));
 }
 
 function listConnections(history: History): [string, string][] {

@@ -102,8 +102,9 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
   };
   const { config } = pilot.source as { config?: Record<string, unknown> };
   const setups = [{ nodes: pilot.nodes.length, ...(config && { config }), mix: pilot.workload!.mix }];
+  const plain = { ...scaled, shape: { ...scaled.shape, hasPreludes: false, themeShare: 0 } };
   const storms = STORM_SEEDS.map(
-    (seed) => observe(generateStorm({ pilot, setups, profile: scaled, faults }, seed), { isStorm: true }).log,
+    (seed) => observe(generateStorm({ pilot, setups, profile: plain, faults }, seed).scenario, { isStorm: true }).log,
   );
   const stormy = countTriggers(storms);
   return {

@@ -44,6 +44,10 @@ export interface SystemProfile {
   diskCalls: Partial<Record<DiskCall, number>>;
   /** Which simulated machine has connected to which other one. */
   connections?: [from: string, to: string][];
+  /** How often simulated members print each phrase that only a failover causes. */
+  failoverLines?: Record<string, number>;
+  /** The kinds of local event that simulated members report themselves. */
+  memberEvents?: string[];
   shape: RunShape;
   /** The only kinds of fault that the host can inject. The default is those of simulated nodes. */
   faultKinds?: string[];

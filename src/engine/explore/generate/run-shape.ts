@@ -1,3 +1,4 @@
+import { hidesHandlers } from '../../run/native-nodes.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasStallableNodes } from '../user-programs.js';
 
@@ -18,6 +19,12 @@ export interface RunShape {
   contention: { share: number } | { every: number };
   /** The share of the storms that ask for stalls, as all runs of concurrent requests then do. By default no scenario mentions them. */
   stallShare?: number;
+  /** The share of the runs with faults that have long stalls, each followed by a crash. The default is 0. */
+  longStallShare?: number;
+  /** The share of the storms that have a theme. */
+  themeShare: number;
+  /** Whether the simulator knows which message has caused a disk call. */
+  seesHandlers?: boolean;
   /** Whether a storm may follow a prelude. */
   hasPreludes: boolean;
   /** Whether a storm has a delay on all messages. */
@@ -32,6 +39,8 @@ export interface RunShape {
     /** A longer time scale gets more operations in proportion. */
     longestScaleMs?: number;
     minClients: number;
+    /** The choices for the number of operations during an outage under heavy load. By default there is no such theme. */
+    backlog?: number[];
     /** Whether the clients are those for nodes that fail over, even if no pilot has seen a failover. */
     assumesFailover: boolean;
     /** Whether a refused request goes on to other nodes. Otherwise clients send more requests if some nodes refuse them. */
@@ -47,6 +56,8 @@ export function shapeNodeRuns(pilot: Scenario): RunShape {
   return {
     storm: { min: 8, choices: STORM_LENGTHS },
     contention: { share: hasStallableNodes(pilot) ? 0.4 : 0.03 },
+    themeShare: 0.3,
+    seesHandlers: !hidesHandlers(pilot),
     hasPreludes: true,
     hasBaseDelay: true,
     scalesTimeouts: true,
@@ -60,6 +71,7 @@ export function shapeRealServerRuns(): RunShape {
     scaleFactors: [0.5, 1, 1, 1.5],
     storm: { min: 5 },
     contention: { share: 0.03 },
+    themeShare: 0.3,
     hasPreludes: false,
     hasBaseDelay: false,
     // Timeouts that follow the time scale would make a run much longer.
@@ -89,7 +101,8 @@ export function shapeSimulatedServerRuns(): RunShape {
     // A search of servers has few seeds, and chance could leave it without any.
     contention: { every: 4 },
     stallShare: 0.1,
+    longStallShare: 0.08,
     // An operation costs several ms. So does idle time, so slow servers still get several per second.
-    load: { ...real.load, operationsPerScale: [8, 15, 30], longestScaleMs: 3000 },
+    load: { ...real.load, operationsPerScale: [8, 15, 30], longestScaleMs: 3000, backlog: [300, 600] },
   };
 }

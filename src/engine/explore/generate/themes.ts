@@ -1,0 +1,245 @@
+import { toDuration } from './draws.js';
+import { cut, cutOff, drawTimes, hasPeers, listDependencies, restart } from './fault-entries.js';
+import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare, usesDisk } from './ingredient.js';
+import { burstAt, type PeriodEntry, readPeriod, thinkTimeFor } from './load.js';
+
+/** An ingredient that is the only outage of its storm, because it needs nodes that are otherwise healthy. */
+export interface Theme extends Ingredient {
+  /** Returns the load that goes with the theme's faults. It replaces the storm's bursts. */
+  drawLoad?(context: FaultContext, faults: readonly FaultEntry[]): PeriodEntry[];
+}
+
+export const THEMES: readonly Theme[] = [
+  {
+    // One end of a step of the failover is cut off just after that step, and the other end may forget it.
+    name: 'broken failovers',
+    weight: 4,
+    applies: canFailOver,
+    create(context) {
+      const { draw, leaders, allows } = context;
+      const restartShare = allows('crash') ? draw.pick([0, 0.5]) : 0;
+      return drawTimes(context, 1.6).flatMap((time) => {
+        const since = toDuration(time);
+        const breaks = Array.from({ length: draw.integer(1, 3) }, (_, index) => {
+          const { when, ends } = drawFailoverStep(context);
+          const [end, other = 'all but sender'] = draw.sample(ends, 2);
+          const trigger = { when: { ...when, since, nth: index + 1 } };
+          return [
+            { ...trigger, ...cutOffMinority(context, end!) },
+            ...(draw.chance(restartShare) ? [{ ...trigger, ...restart(context, other) }] : []),
+          ];
+        });
+        return [{ at: since, ...cutOffMinority(context, draw.pick(leaders)) }, ...breaks.flat()];
+      });
+    },
+  },
+  {
+    // A random disk call is nearly always a routine append.
+    name: 'crashes inside failover handlers',
+    needs: ['crash'],
+    applies: (context) => canFailOver(context) && usesDisk(context),
+    create(context) {
+      const { draw, leaders } = context;
+      return drawTimes(context, 1.6).flatMap((time) => {
+        const since = toDuration(time);
+        const { when, ends } = drawHandlerStep(context);
+        const trigger = { when: { ...when, since, nth: draw.integer(1, 2) } };
+        const [handler, sender] = ends.toReversed();
+        return [
+          { at: since, ...cutOff(context, draw.pick(leaders)) },
+          { ...trigger, ...restart(context, handler) },
+          ...(sender === undefined ? [] : [{ ...trigger, ...cutOff(context, sender) }]),
+        ];
+      });
+    },
+  },
+  {
+    // A random delay lets some retransmission through. This delays them all, and leaves the other messages alone.
+    name: 'a blocked message type',
+    weight: 3,
+    needs: ['reorder'],
+    applies: ({ profile }) => isNonEmpty(profile.messages),
+    create(context) {
+      const { draw, scale, nodes, profile } = context;
+      return drawTimes(context, 0.7).map((at) => {
+        const length = scale * draw.between(2, 6);
+        const only = { message: pickRare(draw, profile.messages), ...(draw.chance(0.6) && { to: draw.pick(nodes) }) };
+        const delay = toDuration(length * draw.between(1, 2));
+        return { at: toDuration(at), for: toDuration(length), delay, overtake: true, only };
+      });
+    },
+    // A late message does harm only if others have changed the same data meanwhile.
+    drawLoad: (context, faults) =>
+      faults.map((fault) => ({ ...burstAt(context, readPeriod(fault).from + 5 * context.hop), contend: true })),
+  },
+  {
+    // Servers often have a connection for each kind of traffic. A late packet holds up only its own.
+    name: 'blocked connections',
+    applies: (context) => listDependencies(context).length > 0,
+    create(context) {
+      const { draw, scale } = context;
+      return drawTimes(context, 0.4).map((since) => {
+        const [from, to] = draw.sample(draw.pick(listDependencies(context)), 2);
+        const when = { packet: 'data', from, to, since: toDuration(since), nth: draw.integer(1, 4) };
+        return { when, delay: toDuration(scale * draw.between(0.5, 3)) };
+      });
+    },
+  },
+  {
+    // A member has just begun something that it seldom does, and the others know of it at most in part.
+    name: 'crashes at events and connections',
+    needs: ['crash'],
+    applies: (context) => listMemberSteps(context).length > 0,
+    create(context) {
+      const { draw, scale, nodes } = context;
+      return drawTimes(context, 1).flatMap((time) => {
+        const since = toDuration(time);
+        const { when, ends } = draw.pick(listMemberSteps(context));
+        const crash = {
+          when: { ...when, since, nth: draw.integer(1, 3), after: toDuration(scale * draw.magnitude(0.001, 0.1)) },
+          ...restart(context, draw.pick(ends)),
+        };
+        // Members keep their connections, unless one of them restarts.
+        return 'packet' in when ? [{ at: since, ...restart(context, draw.pick(nodes)) }, crash] : [crash];
+      });
+    },
+  },
+  {
+    name: 'bursts at deposed leaders',
+    applies: canFailOver,
+    create(context) {
+      const { draw, scale, leaders } = context;
+      return drawTimes(context, 1.4).flatMap((time) => {
+        const [at, leader, length] = [toDuration(time), draw.pick(leaders), scale * draw.between(1.5, 3)];
+        const pause = { at, for: toDuration(length * draw.between(0.8, 1)), pause: leader };
+        return [{ at, ...cutOff(context, leader, length) }, ...(draw.chance(0.4) ? [pause] : [])];
+      });
+    },
+    drawLoad(context, faults) {
+      const { draw, hop } = context;
+      const periods = faults.filter((fault) => 'partition' in fault).map(readPeriod);
+      return periods.flatMap(({ from, to }) => {
+        // These requests become entries that no other node has.
+        if (draw.chance(0.5)) return [burstAt(context, from + 5 * hop)];
+        // A client that waited for the old leader from the start could not ask it once it has a successor.
+        const quiet = (to - from) * draw.between(0.5, 0.8);
+        const lull = { at: toDuration(from), for: toDuration(quiet), think: toDuration(2 * quiet) };
+        return [burstAt(context, from + quiet + 5 * hop), lull, burstAt(context, to)];
+      });
+    },
+  },
+  {
+    // A quorum remains, but the nodes disagree about who is up for many timeouts in a row.
+    name: 'a lasting partial partition',
+    applies: ({ nodes, hasLeader }) => nodes.length > 2 && hasLeader,
+    create(context) {
+      const { draw, start, end, nodes, leaders, allows } = context;
+      const [one, other] = draw.sample(nodes, 2);
+      const shape = draw.pick([{ bridge: one }, [[one], [other]], { oneWay: [[one], [other]] }]);
+      const length = (end - start) * draw.between(0.6, 0.9);
+      const disturb = () => (allows('crash') ? restart : cutOff)(context, draw.pick(draw.pick([nodes, leaders])));
+      return [
+        { at: toDuration(draw.between(start, end - length)), ...cut(context, shape, length) },
+        ...drawTimes(context, 1.2).map((at) => ({ at: toDuration(at), ...disturb() })),
+      ];
+    },
+  },
+  {
+    // Buffers overflow and logs are compacted, so the member needs a snapshot. For nodes, the prelude "heavy load" does this.
+    name: 'an outage under heavy load',
+    weight: 0.7,
+    applies: (context) => hasPeers(context) && context.profile.shape.load.backlog !== undefined,
+    create(context) {
+      const { draw, scale, start, end, nodes, leaders, allows } = context;
+      const target = leaders.includes('leader') ? 'follower' : draw.pick(nodes);
+      const length = (end - start) * draw.between(0.4, 0.6);
+      const stop = { for: toDuration(length), [allows('crash') && draw.chance(0.5) ? 'crash' : 'pause']: target };
+      const interruptedAt = toDuration(start + length + scale * draw.magnitude(0.05, 1.5));
+      const interrupt = allows('crash') && draw.chance(0.5) ? restart : cutOff;
+      return [
+        { at: toDuration(start), ...(draw.chance(0.5) ? cutOff(context, target, length) : stop) },
+        { at: interruptedAt, ...interrupt(context, draw.pick([target, draw.pick(leaders)])) },
+      ];
+    },
+    drawLoad({ draw, clients, profile }, faults) {
+      const { from, to } = readPeriod(faults[0]!);
+      const think = thinkTimeFor((clients.length * (to - from)) / draw.pick(profile.shape.load.backlog!));
+      return [{ at: toDuration(from), for: toDuration(to - from), think }];
+    },
+  },
+];
+
+/** The theme of every storm in a run with long stalls. The rest of the node has gone on working, and may have saved a half-made change. */
+export const CRASHES_IN_STALLS: Theme = {
+  name: 'crashes during long stalls',
+  create: (context) =>
+    context.nodes.map((node) => ({
+      when: { stall: true, node, after: toDuration(longStallMs(context) * context.draw.between(0.5, 0.95)) },
+      ...restart(context, 'sender'),
+    })),
+};
+
+/** Returns the scenario's `stalls` for that theme. */
+export function describeLongStalls(context: FaultContext): { for: string; every: string } {
+  return { for: toDuration(longStallMs(context)), every: toDuration(0.4 * context.scale * context.nodes.length) };
+}
+
+/** It outlasts periodic work, such as a commit of batched writes, but not an election timeout. */
+function longStallMs({ scale }: FaultContext): number {
+  return 0.3 * scale;
+}
+
+/** Something that a node does. `ends` are the targets that its trigger defines. */
+interface ProtocolStep {
+  when: FaultEntry;
+  ends: readonly string[];
+}
+
+const BOTH_ENDS = ['sender', 'receiver'];
+
+function canFailOver({ nodes, elections, profile }: FaultContext): boolean {
+  const isSeen = profile.failoverMessages.length > 0 || (profile.shape.load.assumesFailover && elections.length > 0);
+  return nodes.length > 2 && isSeen;
+}
+
+function drawFailoverStep(context: FaultContext): ProtocolStep {
+  const { draw, hop, scale, elections, profile } = context;
+  const { failoverMessages, failoverLines = {}, connections } = profile;
+  const messages = failoverMessages.slice(1).map((message) => ({ message }));
+  const lines = isNonEmpty(failoverLines) ? [1, 2, 3].map(() => ({ prints: pickRare(draw, failoverLines) })) : [];
+  // Followers seldom talk to each other before an election.
+  const packets = connections === undefined ? [] : [{ packet: 'data', silence: toDuration(scale / 2) }];
+  const step: FaultEntry = draw.pick([...messages, ...elections, ...elections, ...lines, ...packets]);
+  // A cut at the send would drop the message. It then waits up to 2 ms in the inbox, and each sync takes as long.
+  const after = toDuration(draw.between(0.5, 5));
+  if ('message' in step) return { when: { ...step, arrived: true, after }, ends: BOTH_ENDS };
+  if ('packet' in step) return { when: { ...step, after }, ends: BOTH_ENDS };
+  return {
+    when: { ...step, ...(draw.chance(0.5) && { after: toDuration(hop * draw.between(0, 4)) }) },
+    ends: ['sender'],
+  };
+}
+
+/** The last of the `ends` is the node that handles the step. Where the simulator sees no handlers, a moment must do. */
+function drawHandlerStep(context: FaultContext): ProtocolStep {
+  const { draw, profile } = context;
+  if (!profile.shape.seesHandlers) return drawFailoverStep(context);
+  return {
+    when: { disk: draw.pick(['write', 'sync']), handling: draw.pick(profile.failoverMessages) },
+    ends: BOTH_ENDS,
+  };
+}
+
+function listMemberSteps(context: FaultContext): ProtocolStep[] {
+  const events = (context.profile.memberEvents ?? []).map((event) => ({ when: { event }, ends: ['sender'] }));
+  return listDependencies(context).length > 0 ? [...events, { when: { packet: 'connect' }, ends: BOTH_ENDS }] : events;
+}
+
+function cutOffMinority({ draw, scale, allows, leaders, profile }: FaultContext, node: string): FaultEntry {
+  const length = scale * draw.between(1.3, 3.3) * (profile.shape.faultGap ?? 1);
+  return {
+    for: toDuration(length),
+    partition: { [leaders.length === 1 ? 'minority' : 'isolate']: node },
+    drop: allows('loss'),
+  };
+}
