@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { resolveSystemArgument } from '../src/app/system-argument.js';
 import { SYSTEMS } from '../src/engine/catalog/registry.js';
 import { explore } from '../src/engine/explore/explore.js';
+import { generateWithIngredients } from '../src/engine/explore/generate/generate.js';
 import { measureProfile } from '../src/engine/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../src/engine/explore/generate/setups.js';
 import { listViolatedRules } from '../src/engine/explore/tally.js';
@@ -11,6 +12,7 @@ import type { Scenario } from '../src/engine/scenario/scenario.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
 import type { System } from '../src/systems/api/system.js';
 import { FINDING_FOLDER, PROTOCOLS, protocolCommand } from './finding/protocols.js';
+import { formatRates, type MeasuredRun, measureRuns, summarize } from './finding-rates.js';
 import { goRunCommand, isGoInstalled } from './simulating-go.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
@@ -22,11 +24,25 @@ interface PlantedBug {
   plant(reference: Scenario): Scenario;
 }
 
+export interface FindingOptions {
+  only?: readonly string[];
+  seed?: number;
+  seeds?: number;
+  rates?: boolean;
+  ingredient?: readonly string[];
+}
+
 /**
  * Searches for each planted bug and built-in mutant with generated scenarios alone, as `explore SYSTEM --jobs 1` does.
  * Prints the seeds and CPU seconds to the first failure, pilot runs included.
  */
-export async function benchFinding({ only = [] as readonly string[], seed = 1, seeds = 200 }): Promise<void> {
+export async function benchFinding({
+  only = [],
+  seed = 1,
+  seeds = 200,
+  rates,
+  ingredient,
+}: FindingOptions): Promise<void> {
   if (process.platform !== 'linux') return console.log('  skipped: it reads the CPU time of processes from /proc');
   const bugs = [
     ...listRaftBugs('raft'),
@@ -35,6 +51,7 @@ export async function benchFinding({ only = [] as readonly string[], seed = 1, s
     ...listGoBugs(),
     ...listMutants(),
   ].filter(({ name }) => only.length === 0 || only.some((word) => name.startsWith(word)));
+  if (rates || ingredient) return printRates(bugs, seed, seeds, ingredient);
   const totals = new Map<string, { bugs: number; found: number; cpu: number }>();
   for (const bug of bugs) {
     const before = treeCpuSeconds();
@@ -52,11 +69,33 @@ export async function benchFinding({ only = [] as readonly string[], seed = 1, s
     );
 }
 
-async function search({ system, plant }: PlantedBug, firstSeed: number, seeds: number) {
+/** Runs all seeds, or those with one of the `wanted` ingredients. Prints the failures per CPU second, without the pilot runs. */
+async function printRates(bugs: PlantedBug[], first: number, count: number, wanted?: readonly string[]): Promise<void> {
+  const all: MeasuredRun[] = [];
+  for (const bug of bugs) {
+    const { pilot, generator } = prepare(bug);
+    const seeds = Array.from({ length: count }, (_, i) => first + i).filter(
+      (seed) =>
+        !wanted ||
+        generateWithIngredients({ pilot, ...generator }, seed).ingredients.some((name) => wanted.includes(name)),
+    );
+    const runs = await measureRuns(pilot, generator, () => seeds.shift());
+    discardPooledProcesses();
+    console.log(`${bug.name.padEnd(46)} ${summarize(runs).text}`);
+    all.push(...runs);
+  }
+  console.log([`${'all, and by ingredient'.padEnd(46)} ${summarize(all).text}`, ...formatRates(all)].join('\n'));
+}
+
+function prepare({ system, plant }: PlantedBug) {
   const setups = searchSetupsOf(system);
   const pilot = plant(createPilotScenario(system, setups[0]!));
-  const source = { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
-  const { tally } = await explore(source, { firstSeed, seeds, jobs: 1, failFast: true });
+  return { pilot, generator: { setups, profile: measureProfile(pilot) } };
+}
+
+async function search(bug: PlantedBug, firstSeed: number, seeds: number) {
+  const { pilot, generator } = prepare(bug);
+  const { tally } = await explore({ ...pilot, generator }, { firstSeed, seeds, jobs: 1, failFast: true });
   return { runs: tally.runs, finding: listViolatedRules(tally)[0] };
 }
 

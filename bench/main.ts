@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
 import { benchDistributed } from './distributed.js';
-import { benchFinding } from './finding.js';
+import { benchFinding, type FindingOptions } from './finding.js';
 import { benchLinearizability } from './linearizability.js';
 import { benchOutputs } from './outputs.js';
 import { benchReading } from './reading.js';
@@ -23,7 +23,9 @@ import { benchTransactions, type TransactionBenchOptions } from './transactions.
 import { rerunAsSubreaper } from './tree-cpu.js';
 
 /** The command-line options. Each benchmark uses only those that apply to it. */
-type Options = TransactionBenchOptions & RealBugOptions & { beside?: string; seeds?: number };
+type Options = TransactionBenchOptions &
+  RealBugOptions &
+  Pick<FindingOptions, 'rates' | 'ingredient'> & { beside?: string; seeds?: number };
 
 /** All benchmarks, keyed by the name given to `npm run bench -- NAME`. */
 const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
@@ -67,6 +69,7 @@ For simulating-servers, --only selects databases: etcd, redis, nats, postgresql
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
   npm run bench -- finding --only raft --seeds 1000
+  npm run bench -- finding --only raft+facts/figure-8 --rates
   npm run bench -- real-bugs --only nats/4320 --release affected
   npm run bench -- searching --only etcd shop search --seeds 10 --beside ../touchstone-before
   npm run bench -- sharded --only within --beside ../touchstone-before
@@ -100,6 +103,8 @@ await new Command('npm run bench --')
     1,
   )
   .option('--seeds <n>', 'distributed, finding, searching: the number of seeds in each exploration', parseIntegerOption)
+  .option('--rates', 'finding: run all seeds, and print the failures per CPU second by ingredient')
+  .option('--ingredient <names...>', 'finding: like --rates, but run only the seeds that have one of these ingredients')
   .option('--minutes <n>', 'real-bugs: the CPU time of each search (default: 10)', parseIntegerOption)
   .addOption(new Option('--release <which>', 'real-bugs: search only these releases').choices(['affected', 'fixed']))
   .option('--replay', 'real-bugs: run the stored failing scenarios instead of searching')

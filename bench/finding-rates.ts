@@ -1,0 +1,78 @@
+import { digestRun } from '../src/engine/explore/determinism.js';
+import { generateWithIngredients } from '../src/engine/explore/generate/generate.js';
+import type { GeneratorInputs } from '../src/engine/explore/scenario-source.js';
+import { createSeedTally, listViolatedRules, mergeTally } from '../src/engine/explore/tally.js';
+import { runFirstSeed, type SeedBatchResult } from '../src/engine/explore/try-seeds.js';
+import { hasHostablePrograms } from '../src/engine/explore/user-programs.js';
+import type { ExploreTask } from '../src/engine/explore/worker.js';
+import { runWorkerPool } from '../src/engine/explore/worker-pool.js';
+import { toPortableScenario } from '../src/engine/run/open-system.js';
+import type { Scenario } from '../src/engine/scenario/scenario.js';
+import { getOrCreate } from '../src/support/collections.js';
+import { treeCpuSeconds } from './tree-cpu.js';
+
+export interface MeasuredRun {
+  seed: number;
+  ingredients: readonly string[];
+  hasFailed: boolean;
+  cpu: number;
+}
+
+/** Runs seeds in one worker, as a search does, but goes on after a failure. `seeds` may depend on the runs so far. */
+export async function measureRuns(
+  pilot: Scenario,
+  generator: GeneratorInputs,
+  nextSeed: (runs: readonly MeasuredRun[]) => number | undefined,
+): Promise<MeasuredRun[]> {
+  const source = { ...pilot, generator };
+  const history = hasHostablePrograms(source) ? runFirstSeed(source, 1).history : undefined;
+  const hosting = history && { seed: 1, digest: digestRun(history) };
+  const runs: MeasuredRun[] = [];
+  const earlier = createSeedTally();
+  const common = { scenario: toPortableScenario(source), earlier, requirements: undefined, hosting };
+  // An empty task pays for the start of each worker.
+  const start = { ...common, first: 1, count: 0 };
+  const queued: ExploreTask[] = [start];
+  function retry(task: ExploreTask, problem: string): void {
+    if (task.hosting === undefined) throw new Error(problem);
+    queued.push({ ...task, hosting: undefined }, ...(task.count > 0 ? [start] : []));
+  }
+  let before = 0;
+  await runWorkerPool<ExploreTask, SeedBatchResult>({
+    entry: 'src/engine/explore/worker.ts',
+    jobs: 1,
+    isHosting: hosting !== undefined,
+    next() {
+      before = treeCpuSeconds();
+      if (queued.length > 0) return queued.shift();
+      const first = nextSeed(runs);
+      return first === undefined ? undefined : { ...common, first, count: 1 };
+    },
+    onResult({ tally }, { first: seed, count }) {
+      if (count === 0) return;
+      const cpu = treeCpuSeconds() - before;
+      const { ingredients } = generateWithIngredients({ pilot, ...generator }, seed);
+      runs.push({ seed, ingredients, hasFailed: listViolatedRules(tally).length > 0, cpu });
+      mergeTally(earlier, tally);
+    },
+    onTaskError: retry,
+    onWorkerExit: retry,
+  });
+  return runs;
+}
+
+/** A run counts for each of its ingredients. */
+export function formatRates(runs: readonly MeasuredRun[]): string[] {
+  const byIngredient = new Map<string, MeasuredRun[]>();
+  for (const run of runs) for (const name of run.ingredients) getOrCreate(byIngredient, name, () => []).push(run);
+  const rows = [...byIngredient].map(([name, own]) => ({ name, ...summarize(own) })).sort((a, b) => b.rate - a.rate);
+  return rows.map(({ name, text }) => `  ${name.padEnd(44)} ${text}`);
+}
+
+export function summarize(runs: readonly MeasuredRun[]): { rate: number; text: string } {
+  const failures = runs.filter(({ hasFailed }) => hasFailed).length;
+  const cpu = runs.reduce((total, run) => total + run.cpu, 0);
+  const rate = cpu === 0 ? 0 : failures / cpu;
+  const counts = `${String(failures).padStart(4)} of ${String(runs.length).padStart(5)} runs failed`;
+  return { rate, text: `${counts} ${cpu.toFixed(1).padStart(7)} CPU s ${rate.toFixed(3).padStart(7)} per CPU s` };
+}
