@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { load } from 'js-yaml';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { installRelease, type Release } from '../real-bugs/releases.js';
@@ -30,9 +31,22 @@ export function prepareProgram({ system, release }: ProgramChoice, folder: strin
     typeof value !== 'string' ? value : /^\.\.?\//.test(value) ? join(home, value) : value.replaceAll('{folder}', home);
   const document = JSON.parse(JSON.stringify(load(readFileSync(join(PACKAGE_ROOT, system), 'utf8')), relocate));
   const checks = [...(document.checks ?? ['default']), join(PACKAGE_ROOT, 'bench/searching/count-runs.cjs')];
-  writeFileSync(copy, JSON.stringify({ ...document, checks }));
+  writeFileSync(copy, JSON.stringify({ ...removeOperator(document, folder), checks }));
   const env = { ...process.env, ...(release && installRelease(release)), BENCH_RUNS: runsFile };
   return { folder, system: copy, runsFile, env };
+}
+
+/** Older releases know no operator, and both checkouts must search for the same things. */
+function removeOperator(document: { adapter: string; members: { command: string; upgrade?: object } }, folder: string) {
+  const { upgrade, command, ...members } = document.members;
+  if (upgrade === undefined) return document;
+  const adapter = join(folder, 'adapter.mjs');
+  const original = JSON.stringify(pathToFileURL(document.adapter));
+  writeFileSync(
+    adapter,
+    `import all from ${original};\nconst { actions, leave, join, ...rest } = all;\nexport default rest;\n`,
+  );
+  return { ...document, adapter, members: { ...members, command: command.replace(/\{if joining:[^{}]*\}/g, '') } };
 }
 
 /** Measures a command of a built checkout, with `--json`. */

@@ -12,6 +12,7 @@ import { faultImpactOf } from './exercise/faults.js';
 import { formatTimes } from './format-times.js';
 import { warnUnusedMemberEvents } from './member-evidence.js';
 import { warnMemberOutputGaps } from './member-output.js';
+import { warnAboutOperator } from './operator-warnings.js';
 import { whyFaultsNotTolerated } from './preconditions.js';
 
 /** A sign of a problem that is in the history, but that no check turns into a verdict. */
@@ -26,6 +27,7 @@ export interface UnreadEvidence {
 export function findUnreadEvidence(history: History, checkers: readonly (Checker | undefined)[]): UnreadEvidence[] {
   const unused = [
     ...warnMemberOutputGaps(history),
+    ...warnAboutOperator(history),
     ...warnUnusedMemberEvents(history, checkers).map((text) => ({ text, group: text })),
   ];
   if (history.header.host === 'import' || whyFaultsNotTolerated(history.header) !== undefined) return unused;

@@ -15,9 +15,9 @@ export function createAgreementTracker(): (claim: InvariantClaim) => InvariantCl
   };
 }
 
-/** Identifies one key of one node. */
-export function seriesOf({ node, body }: InvariantClaim): string {
-  return `${node} ${canonicalJson(body.key)}`;
+/** Identifies one key of one node. A member starts afresh with each new folder. */
+export function seriesOf({ node, wipes = 0, body }: InvariantClaim): string {
+  return `${node} ${wipes} ${canonicalJson(body.key)}`;
 }
 
 /** Returns a function that lists the earlier `monotonic` reports below which the given one must not be. */

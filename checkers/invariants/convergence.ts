@@ -9,7 +9,7 @@ import { faultImpactOf } from '../core/exercise/faults.js';
 import { type FindingsBuilder, failingStep, step } from '../core/findings.js';
 import { whyFaultsNotTolerated } from '../core/preconditions.js';
 import { formatWait } from '../diagnosis/gave-up.js';
-import { type InvariantClaim as Claim, invariantClaimsOf } from './events.js';
+import { type InvariantClaim as Claim, countWipes, invariantClaimsOf } from './events.js';
 import { type createNameLimiter, nameOfInvariantKey } from './names.js';
 import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
 
@@ -65,7 +65,9 @@ export function checkConvergence(
     return unjudged('converges', 'incomplete-history', 'the run did not wait for the replicas to catch up');
   const valuesAt = (row: number) => {
     const values: ConvergingValues = new Map();
-    for (const claim of converging) if (claim.row < row) addConvergingValue(values, claim);
+    const wipes = countWipes(history, row);
+    for (const claim of converging)
+      if (claim.row < row && (claim.wipes ?? 0) === wipes.count(claim.node)) addConvergingValue(values, claim);
     return values;
   };
   for (const { node, own, target } of findLaggards(history.header, running, valuesAt(healed), valuesAt(end)))

@@ -108,7 +108,7 @@ export function toExploreResult(report: ExploreReport, code: number): ExploreRes
     firstSeed,
     runs: tally.runs,
     passed: tally.pass,
-    ...measureSearchProgress(report.exploration),
+    ...measureSearchProgress(report.exploration, report.scenario),
     ...(report.scenario.generator && { omitted: omittedFaultsOf(report.scenario) }),
     violations: listViolatedRules(tally).map((rule) => {
       const { runs, seeds, summary } = tally.rules[rule]!;

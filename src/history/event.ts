@@ -53,6 +53,7 @@ export const EVENT_KINDS = {
     'member-loss',
     'member-disk-error',
     'lost-reply',
+    'operator',
     'member-exit',
     'unrecovered',
     'crash',

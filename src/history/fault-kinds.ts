@@ -25,14 +25,19 @@ export type FaultKind =
   | 'cut'
   | 'stall'
   | 'lose-reply'
+  | 'action'
+  | 'replace'
+  | 'wipe'
+  | 'upgrade'
   | 'random'
   | 'nemesis';
 
 /**
  * What a fault acts on, which decides how a history shows that it had an effect. `machine` is the simulated machine of a
  * member, and `proxy` one under `outside`. The effect of `unknown` cannot be observed. A `generator` only injects other faults.
+ * `operator` is for what an operator does to members, which a system must declare.
  */
-export type FaultTarget = 'message' | 'process' | 'disk' | 'machine' | 'proxy' | 'unknown' | 'generator';
+export type FaultTarget = 'message' | 'process' | 'disk' | 'machine' | 'proxy' | 'operator' | 'unknown' | 'generator';
 
 export const FAULT_HOST_NAMES = {
   simulatedNodes: 'simulated nodes',
@@ -60,6 +65,8 @@ export interface FaultKindRow {
   memberMiss?: string;
   /** How it stops a process until it ends. */
   stops?: 'kill' | 'pause';
+  /** Without a duration, it ends as soon as it has taken effect. */
+  endsByItself?: true;
   /** It takes a node or its connections out of service, so shrinking keeps the operations just before it. */
   isOutage?: true;
   /** It shows that nodes cope with an unreachable peer. A search is undecided if none of these had an effect. */
@@ -112,6 +119,19 @@ const OUTSIDE = onlyReal('an outside system runs in real time');
 
 const SIMULATORS: readonly FaultHost[] = ['simulatedNodes', 'simulatedMembers'];
 const ALL_SEARCHES: readonly FaultHost[] = [...SIMULATORS, 'realMembers'];
+const MEMBER_SEARCHES: readonly FaultHost[] = ['simulatedMembers', 'realMembers'];
+
+const OPERATOR = {
+  target: 'operator',
+  hosts: { ...EVERYWHERE, ...notOnNodes('only a system with members has an operator') },
+  isOutage: true,
+} as const;
+const RESTART_BY_OPERATOR = {
+  ...OPERATOR,
+  memberMiss: 'did not succeed',
+  losesRequests: true,
+  search: { hosts: MEMBER_SEARCHES, isDefault: ({ tolerates }: SearchedSystem) => tolerates.crashes },
+} as const;
 
 /** Messages and the titles of generated scenarios list kinds in this order. */
 const ROWS = {
@@ -298,6 +318,24 @@ const ROWS = {
     memberMiss: 'lost no reply, because its members answered no matching request in that time',
     search: { hosts: ['simulatedMembers'], isDefault: ({ isOn }) => isOn('loss'), tolerates: 'loss' },
   },
+  action: {
+    ...OPERATOR,
+    label: 'actions',
+    memberMiss: 'did not succeed',
+    endsByItself: true,
+    search: { hosts: MEMBER_SEARCHES, isDefault: () => true },
+  },
+  replace: { ...RESTART_BY_OPERATOR, label: 'replaced members' },
+  wipe: {
+    ...RESTART_BY_OPERATOR,
+    label: 'wiped members',
+    search: {
+      hosts: MEMBER_SEARCHES,
+      isDefault: ({ tolerates }) => tolerates.crashes && Boolean(tolerates.wipe),
+      tolerates: 'wipe',
+    },
+  },
+  upgrade: { ...RESTART_BY_OPERATOR, label: 'upgrades', endsByItself: true },
   random: { label: 'random faults', target: 'generator', hosts: EVERYWHERE },
   nemesis: { label: 'nemesis faults', target: 'generator', hosts: EVERYWHERE },
 } satisfies Record<FaultKind, FaultKindRow>;
@@ -326,6 +364,11 @@ export function faultKindOfEntry(entry: object): FaultKindRow | undefined {
 /** Returns whether the fault of this name only injects other faults. */
 export function isFaultGenerator(name: unknown): boolean {
   return findFaultKind(name)?.target === 'generator';
+}
+
+/** Returns whether the fault of this name is something that an operator does. */
+export function isOperatorKind(name: unknown): boolean {
+  return findFaultKind(name)?.target === 'operator';
 }
 
 /** Returns the kinds that a search can generate on a host, or by default on any. */

@@ -123,6 +123,8 @@ export interface FaultModel extends Conditions {
   skew?: boolean;
   /** Whether a crash may lose unsynced writes. The default is true. */
   powerLoss?: boolean;
+  /** Whether a member may restart with an empty folder. With `alone`, the others must be healthy until then. The default is false. */
+  wipe?: boolean | 'alone';
 }
 
 /**

@@ -6,7 +6,8 @@ export const KILL_MARKER = '[touchstone killed this member]';
 /** The body of a `member-loss` event: what was interrupted when a member went down. In real time, its lists are empty. */
 export interface MemberLoss {
   member: string;
-  cause: 'crash' | 'power-loss' | 'disk-error';
+  /** `stop` is for an upgrade, and for an exit during a replacement. */
+  cause: 'crash' | 'power-loss' | 'disk-error' | 'stop';
   /** The unsynced writes that were dropped. In a torn file, `kept` bytes of later writes survived, and `zeros` replace appended data. */
   dropped: { file: string; bytes: number; kept?: number; zeros?: number }[];
   /** The incarnation's last disk calls, oldest first. A sync counts when it has ended. */
@@ -39,7 +40,7 @@ export function readMemberLoss(history: History, row: number): MemberLoss {
   const { member, cause, dropped, calls, peers } = history.body(row);
   return {
     member: textOf(member),
-    cause: cause === 'power-loss' || cause === 'disk-error' ? cause : 'crash',
+    cause: cause === 'power-loss' || cause === 'disk-error' || cause === 'stop' ? cause : 'crash',
     dropped: listOf(dropped)
       .map(Object)
       .map(({ file, bytes, kept, zeros }) => ({

@@ -95,6 +95,8 @@ bool is_ready_signalfd(Thread *thread, int fd);
 // These must follow whatever sends a signal. A `tid` of 0 stands for the whole process.
 void notify_of_signal(int pid, int tid);
 void notify_all_of_signal(void);
+// Sends a signal from outside the machine.
+void signal_all_processes(int signal);
 void deliver_signal(Thread *thread);
 Handler signal_process, signal_thread, suspend_thread, wait_for_signal, create_signalfd;
 

@@ -75,6 +75,12 @@ void notify_of_signal(int pid, int tid) {
   }
 }
 
+void signal_all_processes(int signal) {
+  FOR_EACH_THREAD(thread) {
+    if (thread->tid == thread->process->pid && kill(thread->tid, signal) == 0) notify_of_signal(thread->tid, 0);
+  }
+}
+
 void deliver_signal(Thread *thread) {
   siginfo_t info = {0};
   ptrace(PTRACE_GETSIGINFO, thread->tid, 0, &info);

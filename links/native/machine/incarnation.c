@@ -2,6 +2,7 @@
 #include <sched.h>
 #include <sys/prctl.h>
 
+#include "calls/calls.h"
 #include "network/network.h"
 
 SharedPage *shared;
@@ -86,6 +87,7 @@ static void apply_input(const Frame *frame) {
   if (equals(word, "deliver")) append_to_stdin(frame->payload, frame->size);
   else if (equals(word, "synced")) complete_sync((int)parse_number(arguments[0]), equals(arguments[1], "ok"));
   else if (equals(word, "packets")) apply_packets(frame);
+  else if (equals(word, "signal")) signal_all_processes((int)parse_number(arguments[0]));
 }
 
 // Moves bytes through the pipes and sockets whose other end the link holds, and repeats calls that cannot be polled.

@@ -114,7 +114,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     '',
     ...wrapOnTerminal('', 2, formatExploreTitle(report), layout, 0).map(palette.bold),
     ...wrapOnTerminal('covered  ', 9, formatExploreCoverage({ scenario, exploration }), layout),
-    ...formatSearchProgress(exploration, scenario.generator !== undefined).flatMap(([label, text]) =>
+    ...formatSearchProgress(exploration, scenario).flatMap(([label, text]) =>
       wrapText(label.padEnd(9), 9, text, layout),
     ),
     ...formatOmittedFaults(scenario).flatMap((text) => wrapText('omitted  ', 9, text, layout)),
@@ -238,7 +238,7 @@ export function explorationToJson(report: ExploreReport): object {
     because: outcome.because,
     passed: tally.pass,
     covered: tally.covered,
-    ...measureSearchProgress(exploration),
+    ...measureSearchProgress(exploration, scenario),
     violated: groups(findingsByRule(tally), 'rule'),
     unmet: groups(sortByRunCount(tally.unmet), 'where'),
     undecided: groups(listUndecided(tally), 'reason'),

@@ -1,4 +1,5 @@
 import { type FaultChoice, listOmittedFaults } from '../../engine/explore/generate/fault-model.js';
+import type { SystemProfile } from '../../engine/explore/generate/profile.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -7,10 +8,13 @@ import {
   FAULT_KINDS,
   type FaultKind,
   findFaultKind,
+  isOperatorKind,
   listGeneratedKinds,
 } from '../../history/fault-kinds.js';
 import { traitsOf } from '../../history/traits.js';
 import { whyNoHostHas } from '../../runtime/faults/host-support.js';
+import { type AdapterFeatures, whyAdapterLacks } from '../../runtime/members/api/adapter-protocol.js';
+import { whyNoUpgrade } from '../../runtime/members/api/upgrade.js';
 import { whyNotInjectable } from '../../runtime/members/requirements.js';
 import type { System } from '../../systems/api/system.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -101,11 +105,52 @@ export function listInjectableFaults(
   });
 }
 
-/** Returns the kinds of fault that a search leaves out. */
+/**
+ * Removes those of an operator's faults that a system with members does not declare, and describes the others. Throws
+ * UsageError if the user has asked for one, or has declared one badly.
+ */
+export function selectDeclaredFaults(
+  { definition: { spec }, members, config }: Scenario,
+  features: AdapterFeatures,
+  kinds: readonly FaultKind[],
+  choice: FaultChoice,
+): Pick<SystemProfile, 'faultKinds' | 'operator'> {
+  const faultKinds = [...new Set([...kinds, ...listGeneratedKinds().filter(isOperatorKind)])].filter((kind) => {
+    if (kind === 'wipe') return Boolean(choice.wipe || spec.tolerates.wipe);
+    const why = kind === 'upgrade' ? whyNoUpgrade(members!.members, config) : whyAdapterLacks(kind, features);
+    if (why === undefined) return true;
+    if (kind in (features.mistakes ?? {}) && choice[kind] !== false)
+      throw new UsageError((nameOf) => `${why}. Correct that, or add ${nameOf('--without-faults')} ${kind}.`);
+    if (choice[kind]) throw new UsageError(`cannot generate ${kind}, because ${why}.`);
+    return false;
+  });
+  if (!faultKinds.some(isOperatorKind)) return { faultKinds };
+  const shardSizes = Object.values(spec.members!.shards ?? {}).map((shard) => shard.length);
+  const operator = {
+    actions: features.actions ?? [],
+    confirmsRecovery: features.recovered,
+    wipesAmidFaults: spec.tolerates.wipe === true,
+    ...(shardSizes.length > 0 && { shardSize: Math.min(...shardSizes) }),
+  };
+  return { faultKinds, operator };
+}
+
+/** Returns the operator's faults that a search may generate, with each action as `action NAME`. */
+export function listOperations({ definition, generator }: ScenarioSource): string[] {
+  if (generator?.profile.operator === undefined) return [];
+  const omitted = listOmittedFaults(definition, generator);
+  const { actions } = generator.profile.operator;
+  return listGeneratedKinds()
+    .filter((kind) => isOperatorKind(kind) && !omitted.includes(kind))
+    .flatMap((kind) => (kind === 'action' ? actions.map((name) => `action ${name}`) : kind));
+}
+
+/** Returns the kinds of fault that a search leaves out. An operator's count only if the system declares them. */
 export function omittedFaultsOf({ definition, generator, host }: ScenarioSource): FaultKind[] {
   if (generator === undefined) return [];
   const own = listGeneratedKinds(searchHostOf(definition, host === 'sim').faultHost);
-  return listOmittedFaults(definition, generator).filter((kind) => own.includes(kind));
+  const isKnown = (kind: FaultKind) => !isOperatorKind(kind) || generator.profile.faultKinds?.includes(kind);
+  return listOmittedFaults(definition, generator).filter((kind) => own.includes(kind) && isKnown(kind));
 }
 
 export function formatOmittedFaults(source: ScenarioSource): string[] {

@@ -9,7 +9,7 @@ import { checkRecording } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
-import { hasLeaderHook } from '../../runtime/members/adapter/adapter-process.js';
+import { readAdapterFeatures } from '../../runtime/members/adapter/adapter-process.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import { beginActivity, withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
@@ -18,7 +18,7 @@ import type { HostChoice } from '../run/host-choice.js';
 import { withNativeFallback } from '../run/native-fallback.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { UsageError } from '../usage-error.js';
-import { listInjectableFaults } from './fault-choice.js';
+import { listInjectableFaults, selectDeclaredFaults } from './fault-choice.js';
 import { planExploration } from './plan-exploration.js';
 
 /** Chooses the programs and the host of a search, and learns what its generator needs. Throws UsageError or ScenarioError. */
@@ -54,13 +54,14 @@ export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, requ
   const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
   const kinds = listInjectableFaults(unplanned, { ...faults, ...(isAlone && { partition: false }) }, context.onNotice);
   const endLoading = beginActivity({ label: 'preparing', text: 'loading the adapter' });
-  const hasLeader = await hasLeaderHook(pilot.definition.cluster!.adapter)
+  const features = await readAdapterFeatures(pilot.definition.cluster!.adapter)
     .catch((error: Error) => {
       throw new UsageError(`${error.message}.`);
     })
     .finally(endLoading);
   const isSimulated = hostChoice.kind === 'sim';
-  const assumed = assumeMemberProfile(hasLeader, kinds, isSimulated);
+  const declared = selectDeclaredFaults(pilot, features, kinds, faults);
+  const assumed = { ...assumeMemberProfile(features.leader, kinds, isSimulated), ...declared };
   const runs = createPilotRuns();
   const measure = () => (isSimulated ? measureMemberProfile(pilot, assumed, context.onNotice, runs) : assumed);
   return { pilot, hostChoice, request, runs, measure };

@@ -1,10 +1,18 @@
 import { type BehaviourGrowth, measureBehaviourGrowth } from '../../engine/explore/behaviours.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
+import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import type { SeedTally } from '../../engine/explore/tally.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import type { ExplorationProgress } from './exploration-progress.js';
+import { listOperations } from './fault-choice.js';
 
-export function measureSearchProgress({ behaviours, ran, tally }: Exploration): ExplorationProgress {
+/** With `source`, an operator's fault counts as never fired even if no seed has drawn it. */
+export function measureSearchProgress(
+  { behaviours, ran, tally }: Exploration,
+  source?: ScenarioSource,
+): ExplorationProgress {
+  const hasPassed = tally.runs > 0 && Object.keys(tally.rules).length === 0;
+  const declared = source !== undefined && hasPassed ? listOperations(source) : [];
   return {
     behaviours: measureBehaviourGrowth(behaviours, ran),
     reached: Object.fromEntries(listReached(tally)),
@@ -12,9 +20,7 @@ export function measureSearchProgress({ behaviours, ran, tally }: Exploration): 
       .filter((name) => tally.reached[name] === 0)
       .sort(),
     starved: tally.starvedRuns,
-    neverFired: Object.keys(tally.fired)
-      .filter((kind) => tally.fired[kind] === 0)
-      .sort(),
+    neverFired: [...new Set([...Object.keys(tally.fired), ...declared])].filter((kind) => !tally.fired[kind]).sort(),
   };
 }
 
@@ -39,9 +45,13 @@ export function formatBriefProgress(exploration: Exploration): string {
 const MAX_LISTED_NAMES = 30;
 
 /** Returns the lines of the summary, each with a label. A scenario's faults have warnings of their own. */
-export function formatSearchProgress(exploration: Exploration, isGenerated: boolean): [label: string, text: string][] {
+export function formatSearchProgress(
+  exploration: Exploration,
+  source: ScenarioSource,
+): [label: string, text: string][] {
+  const isGenerated = source.generator !== undefined;
   const { tally } = exploration;
-  const { behaviours, unreached, starved, neverFired } = measureSearchProgress(exploration);
+  const { behaviours, unreached, starved, neverFired } = measureSearchProgress(exploration, source);
   const names = listReached(tally).map(([name, runs]) => `${name} in ${pluralize(runs, 'run')}`);
   const lines: [string, string][] = [];
   if (isGenerated && tally.runs > 0) lines.push(['seen', formatGrowth(behaviours)]);

@@ -141,7 +141,7 @@ export function buildExploreOverview(
         : [`${pluralize(startDeathRuns, 'run')} could not start, because a node exited before replying to init.`]),
       formatExploreTitle(report),
       `Covered ${formatExploreCoverage({ scenario, exploration })}`,
-      ...formatSearchProgress(exploration, scenario.generator !== undefined).map(
+      ...formatSearchProgress(exploration, scenario).map(
         ([label, text]) => `${label[0]!.toUpperCase()}${label.slice(1)}: ${text}`,
       ),
       ...formatSeedsNotRun(exploration).map((text) => `Not run: ${text}`),

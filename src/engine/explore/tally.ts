@@ -2,6 +2,7 @@ import { lastingOutagesOf } from '../../../checkers/analysis/recovery.js';
 import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
 import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { warnMemberOutputGaps } from '../../../checkers/core/member-output.js';
+import { listActionCalls } from '../../../checkers/core/operator-warnings.js';
 import type { UnknownReason } from '../../../checkers/core/verdict.js';
 import { rankOfRule, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { probeHitsOf } from '../../../checkers/invariants/events.js';
@@ -145,6 +146,8 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
     for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
       setFinding(tally.warnings, key, finding(summary));
   for (const { kind, touched } of verdict.exercise?.faults ?? []) tally.fired[kind] ||= Number(touched > 0);
+  for (const [name, rows] of log === undefined ? [] : listActionCalls(log))
+    tally.fired[`action ${name}`] = Number(rows.some((row) => log!.why(row) === ''));
   const diedAtStart = 'protocol/died' in tally.rules && tally.covered.operations === 0;
   if (broken !== undefined)
     setFinding(tally.broken, broken, { ...finding(broken), ...(diedAtStart && { diedAtStart }) });

@@ -5,7 +5,7 @@ import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
 import { describeStallEvent } from '../terminal/event-line.js';
-import { labelFault } from './fault-label.js';
+import { labelFault, labelOperatorStep } from './fault-label.js';
 
 const MAX_LABEL_LENGTH = 72;
 const MAX_VALUE_LENGTH = 44;
@@ -107,6 +107,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';
   if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
   if (v === 'run' && k === 'lost-reply') return describeLostReply(readLostReply(history, row));
+  if (v === 'run' && k === 'operator') return labelOperatorStep(history, row);
   if (v === 'run' && k === 'output') return 'the program ends its output';
   if (v === 'run' && k === 'member-event') {
     const { member, event } = history.body(row);

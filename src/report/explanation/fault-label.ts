@@ -1,3 +1,6 @@
+import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
+import { isOperatorKind } from '../../history/fault-kinds.js';
+import { describeOperatorStep, readOperatorStep } from '../../history/operator-steps.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
 
 /** What a fault event says about its fault. Histories may be hand-written, so every field is checked. */
@@ -6,7 +9,7 @@ export interface FaultDescription {
   nodes: string[];
   /** The sides of a partition. */
   sides: string[][];
-  /** The user's command or proxy, for a fault of an outside system. */
+  /** The user's action, or the command or proxy of an outside system. */
   target?: string;
 }
 
@@ -31,19 +34,26 @@ export function labelFault(history: DescribableHistory, row: number): string {
   const only = field(body.entry, 'only') ?? body;
   const clause = (word: string, names: string[]) => (names.length === 0 ? [] : [`${word} ${names.join(', ')}`]);
   const skew = field(body.options, 'skew');
+  const miss = isOperatorKind(name) ? 'does not succeed' : 'has no target';
   return [
     name,
     ...(target === undefined ? [] : [target]),
     ...(sides.length === 0 ? [] : [sides.map((side) => side.join(', ')).join(' | ')]),
     ...(field(field(body.options, 'form'), 'oneWay') === true ? ['(one way, cut from left to right)'] : []),
-    ...clause('of', [...nodes, ...strings(field(only, 'message'))]),
+    ...clause(name === 'action' ? 'on' : 'of', [...nodes, ...strings(field(only, 'message'))]),
     ...clause('from', strings(field(only, 'from'))),
     ...clause('to', strings(field(only, 'to') ?? field(body.options, 'to'))),
     ...(typeof field(skew, 'drift') === 'number' && field(skew, 'drift') !== 0
       ? [`(clock drift ${field(skew, 'drift')})`]
       : []),
-    ...(k === 'end' ? ['ends'] : k === 'missed' ? ['has no target'] : []),
+    ...(k === 'end' ? ['ends'] : k === 'missed' ? [miss] : []),
   ].join(' ');
+}
+
+export function labelOperatorStep(history: DescribableHistory, row: number): string {
+  const step = readOperatorStep(history, row);
+  const why = history.why(row);
+  return describeOperatorStep(step, step.step === 'exit' ? summarizeExit(why) : why);
 }
 
 /** Returns the `begin` event for an `end` event. Any other event is returned as it is. */

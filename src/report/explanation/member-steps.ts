@@ -14,6 +14,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatElapsed } from '../format.js';
 import { witnessRowsOf } from '../violations.js';
+import { labelOperatorStep } from './fault-label.js';
 import { type ExplanationStep, RELEVANCE } from './step.js';
 
 type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' | 'text'>> & {
@@ -22,8 +23,15 @@ type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' |
 };
 
 /** The fault's own line may be left out for lack of room. */
-const LOSS_CAUSES = { crash: 'crashes', 'power-loss': 'loses power', 'disk-error': 'exits after a disk error' };
+const LOSS_CAUSES = {
+  crash: 'crashes',
+  'power-loss': 'loses power',
+  'disk-error': 'exits after a disk error',
+  stop: 'stops',
+};
 const MAX_FACTS_OF_A_KIND = 3;
+/** A replacement has this many, with one error and one exit. */
+const MAX_OPERATOR_STEPS = 5;
 const MAX_TORN_FILES = 2;
 const MAX_CHANGED_KEYS = 3;
 /** A member may report its state only after the step that changed it. */
@@ -44,9 +52,9 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
     const first = nearest.find(({ losesData }) => losesData);
     return first === undefined ? nearest : [first, ...nearest.filter((fact) => fact !== first)];
   };
-  const select = (facts: MemberFact[], relevance: number): ExplanationStep[] =>
+  const select = (facts: MemberFact[], relevance: number, max = MAX_FACTS_OF_A_KIND): ExplanationStep[] =>
     rankFacts(facts)
-      .slice(0, MAX_FACTS_OF_A_KIND)
+      .slice(0, max)
       .map(({ losesData: _, ...fact }, rank) => ({
         ...fact,
         kind: 'event',
@@ -60,6 +68,7 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
     ...select(listLosses(history), RELEVANCE.memberLoss),
     ...select(listDiskErrors(history), RELEVANCE.memberLoss),
     ...select(listLostReplies(history), RELEVANCE.fault),
+    ...select(listOperatorSteps(history), RELEVANCE.fault, MAX_OPERATOR_STEPS),
     ...select(listStateChanges(history, violation), RELEVANCE.memberState),
     ...select(listHeldData(history, end), RELEVANCE.heldData),
     ...select(
@@ -134,6 +143,16 @@ function listLostReplies(history: History): MemberFact[] {
     time: history.time[row]!,
     subject: 'fault',
     text: describeLostReply(readLostReply(history, row)),
+  }));
+}
+
+function listOperatorSteps(history: History): MemberFact[] {
+  return Array.from(rowsOfKind(history, 'run', 'operator'), (row) => ({
+    events: [row],
+    time: history.time[row]!,
+    subject: 'fault',
+    text: labelOperatorStep(history, row),
+    losesData: history.body(row).step === 'wipe',
   }));
 }
 

@@ -23,6 +23,7 @@ export function resolveFaultEntry(fault: Fault, entry: Record<string, unknown>, 
   const why = whyNoHostHas(name, targets);
   if (why !== undefined)
     throw new FaultError(`${name} is not supported on ${faultHostsOf(targets).targets}: ${why}`, [name]);
+  if (targets.undeclared?.[name]) throw new FaultError(`${name} is not possible: ${targets.undeclared[name]}`, [name]);
   const { [name]: value, ...siblings } = entry;
   return fault.resolve(value, siblings, targets);
 }

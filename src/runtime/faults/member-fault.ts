@@ -1,3 +1,4 @@
+import { isOperatorKind } from '../../history/fault-kinds.js';
 import type { MemberFault } from '../members/api/members.js';
 import type { Fault } from './fault.js';
 
@@ -7,6 +8,10 @@ export function findMemberFault<Options>(
   options: Options,
   all: readonly string[],
 ): MemberFault | undefined {
+  if (isOperatorKind(name)) {
+    const { nodes, ...others } = options as { nodes: string[] };
+    return { kind: name, members: nodes, channels: [], options: others };
+  }
   const begin = actions?.(options).begin ?? [];
   const members = all.filter((member) => begin.some((one) => 'node' in one && one.node === member));
   const channels = all.flatMap((from) =>

@@ -80,7 +80,8 @@ const withMembers = { ...targets, traits: traitsOf({ members: { count: 3, others
 
 test('every fault accepts its own random samples', () => {
   const random = randomSequence(keyedRandom(1, 'test', ''));
-  for (const fault of Object.values(FAULTS)) {
+  // An action needs a name, so it can only be listed.
+  for (const fault of Object.values(FAULTS).filter(({ name }) => name !== 'action')) {
     for (let n = 0; fault.sample !== undefined && n < 100; n++) {
       const { [fault.name]: value, ...siblings } = fault.sample(targets, random);
       expect(() => fault.breaks(fault.resolve(value, siblings, withMembers))).not.toThrow();

@@ -9,6 +9,7 @@ import { loseReply } from './lose-reply.js';
 import { loss } from './loss.js';
 import { resetConnections, split } from './machine-fault.js';
 import { createNemesisFault } from './nemesis.js';
+import { operatorAction, replace, upgrade, wipe } from './operator.js';
 import { outsideCommand, proxyCut, proxyStall } from './outside.js';
 import { partition } from './partition.js';
 import { pause } from './pause.js';
@@ -39,6 +40,10 @@ const BASIC_FAULTS = {
   cut: proxyCut,
   stall: proxyStall,
   'lose-reply': loseReply,
+  action: operatorAction,
+  replace,
+  wipe,
+  upgrade,
 } satisfies Record<Exclude<FaultKind, FaultKindOn<'generator'>>, Fault>;
 
 /** All faults, by the name used in scenarios. */

@@ -19,6 +19,12 @@ export interface MemberHost {
   start(member: string): void;
   /** Kills a member, if it is running. After a crash it keeps all its writes, and after a power loss it may lose unsynced ones. */
   end(member: string, how: 'crash' | 'power-loss'): void;
+  /** Sends a member its `stopSignal`, and kills it after UPGRADE_GRACE. One that has exited by itself may then start again. */
+  stop(member: string, then: () => void): void;
+  /** Empties the folder of a member that is down, and installs it again. `then` gets the number of its next incarnation. */
+  reinstall(member: string, options: Reinstallation, then: (life: number) => void): void;
+  /** Gives a member that is down the settings of `members.upgrade`, and rewrites the `files` that they change. */
+  upgrade(member: string): void;
   pause(member: string, paused: boolean): void;
   /** Begins or ends a fault on a member's machine. Only the simulator can. */
   changeMachine?(change: MachineChange): void;
@@ -48,6 +54,13 @@ export interface MemberHost {
   explainNoService(): string;
   /** Returns advice, on a line of its own, for a member that has exited during the startup. */
   explainEarlyExit?(why: string): string;
+}
+
+export interface Reinstallation {
+  /** See TemplateScope. A member that has joined once keeps that command. */
+  isJoining: boolean;
+  /** For `install`, in ns. */
+  timeout: number;
 }
 
 /** A line of a member's event file. */

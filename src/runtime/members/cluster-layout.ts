@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { quoteForSh } from '../../support/quote-for-sh.js';
 import { expandMemberTemplate, type TemplateScope } from './api/member-template.js';
 import type { MembersPlan } from './api/members.js';
@@ -48,6 +49,20 @@ export function expandMemberVariables({ env = {} }: MemberGroupSection, scope: T
   return Object.fromEntries(
     Object.entries(env).map(([name, value]) => [name, expandMemberTemplate(`${value}`, scope)]),
   );
+}
+
+/** Returns the paths and texts of a member's `files`. With `earlier`, it returns only those that differ from that scope's. */
+export function expandMemberFiles(
+  { files = {} }: MemberGroupSection,
+  scope: TemplateScope,
+  earlier?: TemplateScope,
+): [path: string, text: string][] {
+  return Object.entries(files).flatMap(([path, template]): [string, string][] => {
+    const text = expandMemberTemplate(template, scope);
+    return earlier !== undefined && text === expandMemberTemplate(template, earlier)
+      ? []
+      : [[posix.normalize(path), text]];
+  });
 }
 
 /**

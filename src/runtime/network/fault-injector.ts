@@ -1,4 +1,5 @@
 import type { EventLine } from '../../history/event.js';
+import { findFaultKind } from '../../history/fault-kinds.js';
 import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
 import type { TriggerParticipants } from '../faults/dynamic-targets.js';
 import {
@@ -134,7 +135,7 @@ export function createFaultInjector(
   }
 
   function scheduleEnd(plan: KeyedFault): void {
-    if (plan.lasts === undefined) return;
+    if (plan.lasts === undefined) return findFaultKind(plan.fault)?.endsByItself && end(plan);
     const count = startCounts.get(plan);
     const { actions, generator } = FAULTS[plan.fault]!;
     const hitsMessages =

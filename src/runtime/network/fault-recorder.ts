@@ -1,4 +1,5 @@
 import type { EventLine } from '../../history/event.js';
+import { isOperatorKind } from '../../history/fault-kinds.js';
 import type { MessageInfo } from '../faults/fault.js';
 import { FAULTS } from '../faults/registry.js';
 import type { KeyedFault } from './fault-decisions.js';
@@ -23,7 +24,8 @@ export function createFaultRecorder(record: (event: EventLine) => void): FaultRe
     begin: (plan, options) => record({ v: 'fault', k: 'begin', fault: plan.number, body: describe(plan, options) }),
     end(plan, hits) {
       const nothing = FAULTS[plan.fault]!.outside ? 'no connection' : 'no packet, data or process';
-      if (hits === 0) missed(plan, `it affected ${nothing}`);
+      const isOperation = isOperatorKind(plan.fault);
+      if (hits === 0) missed(plan, isOperation ? 'it did not succeed' : `it affected ${nothing}`);
       record({ v: 'fault', k: 'end', fault: plan.number, ...(hits && { body: JSON.stringify({ hits }) }) });
     },
     fired: (plan, message) =>

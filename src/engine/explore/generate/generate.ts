@@ -20,6 +20,7 @@ import {
   thinkTimeFor,
 } from './load.js';
 import { LOST_REPLIES, shareOfLostReplies } from './lost-replies.js';
+import { addOperations, hasOperator } from './operations.js';
 import { OUTAGES } from './outages.js';
 import { drawPrelude } from './preludes.js';
 import { isFragile, type SystemProfile } from './profile.js';
@@ -90,7 +91,8 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
       : { themes: THEMES, themeShare: prelude ? 0 : profile.shape.themeShare }),
   };
   const first = drawStorm(context, (purpose) => createDraws(seed, purpose));
-  const storms = [first, ...(first.faults.length > 0 ? drawLaterStorms(context, seed) : [])];
+  const later = first.faults.length > 0 || hasOperator(context) ? drawLaterStorms(context, seed) : [];
+  const storms = addOperations([first, ...later], context, seed);
   const periods = [prelude ?? [], storms].flat().flatMap((part) => part.periods);
   const ends = storms.map(({ end }) => end);
   const duration = ends.pop()! + chooseRecoveryMs(space, scale);

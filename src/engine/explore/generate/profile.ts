@@ -51,6 +51,18 @@ export interface SystemProfile {
   shape: RunShape;
   /** The only kinds of fault that the host can inject. The default is those of simulated nodes. */
   faultKinds?: string[];
+  operator?: OperatorProfile;
+}
+
+/** What a system with members declares about its operator, beyond the kinds of fault. */
+export interface OperatorProfile {
+  actions: string[];
+  /** Whether the adapter has `recovered`. Otherwise nothing shows that a new member has caught up. */
+  confirmsRecovery: boolean;
+  /** Whether a wipe may overlap earlier faults. See FaultModel.wipe. */
+  wipesAmidFaults: boolean;
+  /** The size of the smallest shard, if there are shards. */
+  shardSize?: number;
 }
 
 /** Real servers take a second or more to notice a failure. */

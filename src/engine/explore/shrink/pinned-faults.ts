@@ -1,3 +1,4 @@
+import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
@@ -20,7 +21,8 @@ export function pinFaults(declared: readonly ScenarioFields[], log: History): Ti
   return readFaultPeriods(log).flatMap((period) => {
     const { number, kind, options, isStrike, begin, end = log.length - 1, entry = declared[number - 1] } = period;
     if (entry === undefined || isStrike || FAULTS[kind]!.generator !== undefined) return [];
-    const pinned = { ...entry, [kind]: pinTargets(kind, entry[kind], options) };
+    const key = kind === 'action' ? 'on' : kind;
+    const pinned = { ...entry, [key]: pinTargets(kind, entry[key], options) };
     // The `end` event also waits for the cluster to recover.
     const length = Math.min(log.time[end]! - log.time[begin]!, parseDuration(entry.for) ?? Infinity);
     const from = log.time[begin]! - start;
@@ -33,7 +35,9 @@ export function timeFault(entry: ScenarioFields, begin: number, end: number): Ti
   const { at: _at, for: _for, when: _when, until: _until, stream: _stream, ...rest } = entry;
   const from = Math.max(0, Math.floor(begin / 1e6) * 1e6);
   const to = Math.max(from + 1e6, Math.ceil(end / 1e6) * 1e6);
-  return { entry: { at: formatScenarioDuration(from), for: formatScenarioDuration(to - from), ...rest }, from, to };
+  const hasLength = entry.for !== undefined || !faultKindOfEntry(entry)?.endsByItself;
+  const length = hasLength && { for: formatScenarioDuration(to - from) };
+  return { entry: { at: formatScenarioDuration(from), ...length, ...rest }, from, to };
 }
 
 function pinTargets(name: string, written: unknown, { nodes, clients, form }: BoundTargets): unknown {

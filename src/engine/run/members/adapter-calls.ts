@@ -30,7 +30,8 @@ export function createAdapterCalls(ports: AdapterCallPorts): AdapterCalls {
   return {
     call(call, timeout, then) {
       const id = ++lastId;
-      const what = call.hook === 'load' ? 'loading the adapter' : `in "${call.hook}": the call`;
+      const what =
+        call.hook === 'load' ? 'loading the adapter' : `in "${('name' in call && call.name) || call.hook}": the call`;
       const timer = ports.schedule(ports.now() + timeout, () => finish({ error: `${what} timed out` }));
       function finish(reply: AdapterReply): void {
         timer.cancel();

@@ -6,8 +6,11 @@ export interface MemberStates {
   has(member: string): boolean;
   startAll(): void;
   apply(action: Extract<NodeAction, { node: string }>): void;
+  /** Like the action `kill`, but the member may first shut down. */
+  stop(member: string, then: () => void): void;
   /** A member that has exited by itself stays down. */
   exited(member: string): void;
+  hasExited(member: string): boolean;
   isRunning(member: string): boolean;
   /** Returns the members that must listen before the next one can start. */
   awaited(): string[];
@@ -18,7 +21,7 @@ export interface MemberStates {
  * the given members listen, unless `isWanted` has become false.
  */
 export function createMemberStates(
-  host: Pick<MemberHost, 'start' | 'end' | 'pause' | 'changeMachine'>,
+  host: Pick<MemberHost, 'start' | 'end' | 'stop' | 'pause' | 'changeMachine'>,
   stages: readonly (readonly string[])[],
   whenListening: (members: string[], isWanted: () => boolean, then: () => void) => void,
 ): MemberStates {
@@ -64,9 +67,16 @@ export function createMemberStates(
         if (hasChanged && member.state === 'running') host.pause(name, member.pauses > 0);
       }
     },
+    stop(name, then) {
+      const member = members.get(name)!;
+      member.crashes++;
+      member.state = 'down';
+      host.stop(name, then);
+    },
     exited(name) {
       members.get(name)!.state = 'exited';
     },
+    hasExited: (name) => members.get(name)!.state === 'exited',
     isRunning: (name) => members.get(name)!.state === 'running',
     awaited: () => [...members.values()].find(({ state }) => state === 'waiting')?.after ?? [],
   };

@@ -1,7 +1,7 @@
 import { predatesRevision } from '../../../history/header.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
-import { ADAPTER_LOAD_TIMEOUT } from '../../../runtime/members/api/adapter-protocol.js';
+import { ADAPTER_LOAD_TIMEOUT, type AdapterFeatures } from '../../../runtime/members/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
@@ -12,9 +12,10 @@ import { createEventTiming, type EventTiming } from './event-timing.js';
 import { createLeaderWatch, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
+import { createOperator, type Operator } from './operator.js';
 import { createMemberReadiness } from './readiness.js';
 import { createRecoveryTracker, type RecoveryTracker } from './recovery-tracker.js';
-import { aimsAtLeader, listStartStages } from './startup-plan.js';
+import { aimsAtLeader, findUndeclaredOperation, listStartStages } from './startup-plan.js';
 
 /**
  * Manages the servers of a cluster on any host. It uses only the host's clock, so a simulation of it is deterministic.
@@ -56,7 +57,7 @@ export function createMemberSupervisor(
   const plan = run.scenario.members!;
   const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
-  let hooks = { leader: false, recovered: false };
+  let hooks: AdapterFeatures = { leader: false, recovered: false };
   let hasStarted = false;
   let isWatching = false;
   let hasExit = false;
@@ -100,10 +101,21 @@ export function createMemberSupervisor(
     hasActiveFault,
     hooks: () => hooks,
     hasStarted: () => hasStarted,
+    findUnfinished: () => operator.findUnfinished(),
+  });
+  const operator: Operator = createOperator(run, host, {
+    states,
+    call: adapter.call,
+    after,
+    whenChanged,
+    features: () => hooks,
+    hasOtherFault: () => faults.countFaults().current > 1 || hasExit,
+    hasHadOtherFault: () => faults.countFaults().total > 1,
   });
   const faults: RecoveryTracker = createRecoveryTracker(run, host, {
-    noteListeners: readiness.noteListeners,
-    waitForRecovery: readiness.waitForRecovery,
+    ...readiness,
+    operator,
+    blameAdapter,
     hasExit: () => hasExit,
     whenChanged,
     pollAdapters,
@@ -196,6 +208,7 @@ export function createMemberSupervisor(
     if (!hasStarted && !hasHadFault)
       return run.abort(`the member ${member} exited with ${why}${host.explainEarlyExit?.(why) ?? ''}`);
     pollEvents();
+    if (operator.excuseExit(member, why)) return;
     hasExit = true;
     states.exited(member);
     run.record({ v: 'run', k: 'member-exit', why, body: JSON.stringify({ member }) });
@@ -239,7 +252,9 @@ export function createMemberSupervisor(
       if (host.pollAdapters !== undefined) keepPolling();
       adapter.call({ hook: 'load' }, ADAPTER_LOAD_TIMEOUT, ({ value, error }) => {
         if (error !== undefined) return run.abort(error);
-        hooks = value as typeof hooks;
+        hooks = value as AdapterFeatures;
+        const undeclared = findUndeclaredOperation(run.scenario.faults, hooks);
+        if (undeclared !== undefined) return run.abort(undeclared);
         host.install(timeout);
         whenApplied(() => startServers(aimsAtLeader(run), then));
       });
@@ -262,7 +277,7 @@ export function createMemberSupervisor(
       if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
         run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
       pollAdapters();
-      const text = adapter.findPersistentError();
+      const text = adapter.findPersistentError() ?? operator.findBrokenHook(false);
       if (text !== undefined) blameAdapter(text);
     },
   };

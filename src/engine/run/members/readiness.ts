@@ -14,6 +14,8 @@ export interface MemberReadiness {
   /** Called before a fault, so that the recovery can wait for as many members to listen again. */
   noteListeners(): void;
   waitForRecovery(isPointless: () => boolean, then: OnWaited): void;
+  /** Waits for the steps of one of the operator's faults. */
+  waitForOperation(isDone: () => boolean, isPointless: () => boolean, then: OnWaited): void;
 }
 
 /** `problem` says what did not happen in time, and `member` to whom, if that is known. */
@@ -26,6 +28,8 @@ export interface MemberReadinessPorts extends Pick<LeaderWatchPorts, 'call'> {
   hooks(): { leader: boolean; recovered: boolean };
   hasStarted(): boolean;
   hasActiveFault(): boolean;
+  /** See Operator.findUnfinished. */
+  findUnfinished(): { member: string; observed: string } | undefined;
   /** Once this is true, `after` and `whenApplied` drop their actions. */
   isOver(): boolean;
   after(delay: number, action: () => void): void;
@@ -46,7 +50,7 @@ const LISTEN_TIMEOUT = 3e9;
 const MAX_EXTENSIONS = 10;
 
 /** Returns the pause before the next attempt at a condition. Attempts cost CPU time, so a long wait gets fewer per second. */
-const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floor(waited / 10));
+export const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floor(waited / 10));
 
 export function createMemberReadiness(run: RunContext, host: MemberHost, ports: MemberReadinessPorts): MemberReadiness {
   const { states, leaders, hooks, hasStarted, hasActiveFault, isOver, after, whenApplied } = ports;
@@ -93,6 +97,8 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     if (awaited.length === 0) whenApplied(() => then({}));
     else then({ observed: `${awaited.join(', ')} must listen first (members.startOrder)` });
   };
+
+  const areAllReplaced: Condition = (_remaining, then) => then(ports.findUnfinished() ?? {});
 
   // The numbers are compared, because a standby may take the place of the only member that listened.
   const listenAgain: Condition = (_remaining, then) => {
@@ -162,6 +168,14 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
       if (listening.length >= listeners.length) listeners = listening;
     },
     waitForRecovery: (isPointless, then) =>
-      waitFor([areAllStarted, listenAgain, isRecovered, ...(hooks().recovered ? [] : [answers])], isPointless, then),
+      waitFor(
+        [areAllReplaced, areAllStarted, listenAgain, isRecovered, ...(hooks().recovered ? [] : [answers])],
+        isPointless,
+        then,
+      ),
+    waitForOperation(isDone, isPointless, then) {
+      const unfinished = () => ports.findUnfinished() ?? { observed: 'It has not restarted' };
+      waitFor([(_remaining, done) => done(isDone() ? {} : unfinished())], isPointless, then);
+    },
   };
 }

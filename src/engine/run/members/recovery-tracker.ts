@@ -1,20 +1,25 @@
 import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
-import { FAULT_KINDS } from '../../../history/fault-kinds.js';
+import { FAULT_KINDS, isOperatorKind } from '../../../history/fault-kinds.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { MemberFault } from '../../../runtime/members/api/members.js';
 import type { RunContext } from '../runner/run-context.js';
+import type { Operator } from './operator.js';
 import type { MemberReadiness } from './readiness.js';
 
 /** Follows each fault on members from its beginning until the cluster has recovered from it. */
 export interface RecoveryTracker extends MemberFaults {
   /** Returns whether a fault is active, or has ended but waits for the cluster to recover. */
   isDisturbed(): boolean;
+  /** Returns the numbers of the faults that disturb the cluster now, and of all that have begun. */
+  countFaults(): { current: number; total: number };
   /** Returns whether an active fault acts on a member, or cuts it off from most of its `peers`. */
   isImpaired(member: string, peers: readonly string[]): boolean;
 }
 
-interface RecoveryTrackerPorts extends Pick<MemberReadiness, 'noteListeners' | 'waitForRecovery'> {
+interface RecoveryTrackerPorts extends Pick<MemberReadiness, 'noteListeners' | 'waitForRecovery' | 'waitForOperation'> {
+  operator: Operator;
+  blameAdapter(text: string): void;
   /** Returns whether a member has exited on its own. */
   hasExit(): boolean;
   /** Calls `then` once the beginning or the end of a fault has taken effect. */
@@ -32,14 +37,21 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
     const faultsBefore = faultCount;
     // The wait begins anew after a later fault, and an exit is a violation already.
     const isPointless = () => active.size > 0 || faultCount > faultsBefore || ports.hasExit();
-    ports.waitForRecovery(isPointless, (problem, member = 'the cluster') => {
-      if (problem === undefined) return then();
-      const why = `${member} did not recover from a fault ${problem}`;
-      const isChecked = run.header.checks.some(({ name }) => name === 'progress');
-      if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
-      run.record({ v: 'run', k: 'unrecovered', why });
-      run.advanceTo('stopping');
+    ports.waitForRecovery(isPointless, (problem, member) => {
+      if (problem !== undefined) return giveUp(problem, member);
+      if (!isPointless()) ports.operator.noteRecovery();
+      then();
     });
+  }
+
+  function giveUp(problem: string, member = 'the cluster'): void {
+    const mistake = ports.operator.findBrokenHook(true);
+    if (mistake !== undefined) return ports.blameAdapter(mistake);
+    const why = `${member} did not recover from a fault ${problem}`;
+    const isChecked = run.header.checks.some(({ name }) => name === 'progress');
+    if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
+    run.record({ v: 'run', k: 'unrecovered', why });
+    run.advanceTo('stopping');
   }
 
   function changeFaults({ channels }: MemberFault, then: () => void): void {
@@ -47,8 +59,58 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
     ports.whenChanged(then);
   }
 
+  /** Returns the function that ends a fault. It calls its argument with a function that later returns the hits. */
+  function beginFault(fault: MemberFault, onBegun: () => void): (then: (countHits: CountHits) => void) => void {
+    const finishMeasuring = host.measure?.(fault);
+    activate(fault);
+    changeFaults(fault, onBegun);
+    return (then) => {
+      let hits: number | undefined;
+      finishMeasuring?.((measured) => (hits = measured));
+      deactivate(fault);
+      changeFaults(fault, () => then(() => hits));
+    };
+  }
+
+  /** Like `beginFault`. An operation takes several steps, and may be ended before its first is over. */
+  function beginOperation(fault: MemberFault, onBegun: () => void): (then: (countHits: CountHits) => void) => void {
+    let [hasBegun, finish] = [false, () => {}];
+    activate(fault);
+    const operation = ports.operator.begin(fault, () =>
+      changeFaults(fault, () => {
+        onBegun();
+        hasBegun = true;
+        finish();
+      }),
+    );
+    return (then) => {
+      finish = () => {
+        operation.end();
+        changeFaults(fault, () =>
+          ports.waitForOperation(operation.isDone, ports.hasExit, (problem, member) =>
+            problem === undefined ? then(operation.countHits) : giveUp(problem, member),
+          ),
+        );
+      };
+      deactivate(fault);
+      if (hasBegun) finish();
+    };
+  }
+
+  function activate(fault: MemberFault): void {
+    ports.noteListeners();
+    faultCount++;
+    active.add(fault);
+  }
+
+  function deactivate(fault: MemberFault): void {
+    active.delete(fault);
+    recovering++;
+  }
+
   return {
     isDisturbed: () => active.size + recovering > 0,
+    countFaults: () => ({ current: active.size + recovering, total: faultCount }),
     isImpaired(member, peers) {
       const cut = [...active].flatMap(({ channels }) => channels.filter((ends) => ends.includes(member)).flat());
       const isCutOff = 2 * peers.filter((peer) => cut.includes(peer)).length > peers.length;
@@ -57,24 +119,17 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
       );
     },
     begin(fault, onBegun) {
-      const finishMeasuring = host.measure?.(fault);
-      ports.noteListeners();
-      faultCount++;
-      active.add(fault);
-      changeFaults(fault, onBegun);
-      return (onEnded) => {
-        let hits: number | undefined;
-        finishMeasuring?.((measured) => (hits = measured));
-        active.delete(fault);
-        recovering++;
-        changeFaults(fault, () =>
+      const end = (isOperatorKind(fault.kind) ? beginOperation : beginFault)(fault, onBegun);
+      return (onEnded) =>
+        end((countHits) =>
           awaitRecovery(() => {
             ports.pollAdapters();
             recovering--;
-            onEnded(hits);
+            onEnded(countHits());
           }),
         );
-      };
     },
   };
 }
+
+type CountHits = () => number | undefined;

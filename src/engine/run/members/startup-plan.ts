@@ -2,10 +2,13 @@ import { rolesOf } from '../../../history/groups.js';
 import { isUpdate } from '../../../history/updates.js';
 import { startCoroutine } from '../../../runtime/clients/session.js';
 import { FOLLOWER, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
+import type { PlannedFault } from '../../../runtime/faults/fault.js';
+import { type AdapterFeatures, whyAdapterLacks } from '../../../runtime/members/api/adapter-protocol.js';
 import type { MembersPlan } from '../../../runtime/members/api/members.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { planMembers } from '../../../runtime/members/cluster-layout.js';
 import type { Body } from '../../../runtime/node-api/message.js';
+import { didYouMean } from '../../../support/did-you-mean.js';
 import type { RunContext } from '../runner/run-context.js';
 
 /** What a scenario needs from the startup of its members. */
@@ -31,6 +34,32 @@ export function aimsAtLeader({ scenario, header }: RunContext): boolean {
       ? [...roles, FOLLOWER].includes(parseAllBut(value) ?? value)
       : Object.values(value ?? {}).some(namesRole);
   return scenario.faults.some(({ options }) => namesRole(options));
+}
+
+/** Returns an error message for the first fault that needs a function which the adapter lacks. */
+export function findUndeclaredOperation(
+  faults: readonly PlannedFault[],
+  features: AdapterFeatures,
+): string | undefined {
+  for (const planned of faults) {
+    // `random` may list its faults, and `nemesis` names one kind.
+    const { of = planned.fault, listed } = planned.options as { of?: string | object; listed?: PlannedFault[] };
+    const kinds = typeof of === 'string' ? [of] : Object.keys(of);
+    for (const { fault, options } of listed ?? kinds.map((fault) => ({ ...planned, fault }))) {
+      const why = whyNotOperable(fault, (options as { name?: string }).name, features);
+      if (why !== undefined) return `fault ${planned.number} (${fault}) is not possible: ${why}`;
+    }
+  }
+  return undefined;
+}
+
+/** `name` is that of an action. */
+export function whyNotOperable(kind: string, name = '', features: AdapterFeatures): string | undefined {
+  const { actions } = features;
+  if (kind !== 'action' || actions === undefined || actions.includes(name)) return whyAdapterLacks(kind, features);
+  const similar = didYouMean(name, actions);
+  const advice = similar === undefined ? `Its actions are ${actions.join(', ')}` : `The closest is "${similar}"`;
+  return `the adapter has no action "${name}". ${advice}`;
 }
 
 /** Returns a read that shows whether a member answers. There is none if requests may depend on a setup that comes later. */

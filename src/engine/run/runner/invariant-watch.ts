@@ -9,6 +9,7 @@ import type { NewEvent } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { lazyJsonText } from '../../../history/json/lazy-json.js';
+import { createWipeCounter, type OperatorStep } from '../../../history/operator-steps.js';
 import type { RunContext } from './run-context.js';
 
 /** Follows the invariants that nodes and members report, so that a run can stop early or wait for its replicas. */
@@ -30,23 +31,38 @@ const MAX_PATIENT_WAITS = 100;
 export function createInvariantWatch(spec: SystemSpec, detectsViolations: boolean): InvariantWatch {
   const values: ConvergingValues = new Map();
   const violates = createViolationDetector();
+  const wipes = createWipeCounter();
   let hasViolation = false;
 
   function addClaim(kind: string, claim: InvariantClaim): void {
-    if (kind === 'monotonic' && 'converges' in claim.body) addConvergingValue(values, claim);
+    const isCurrent = (claim.wipes ?? 0) === wipes.count(claim.node);
+    if (kind === 'monotonic' && 'converges' in claim.body && isCurrent) addConvergingValue(values, claim);
     hasViolation ||= detectsViolations && isInvariantKind(spec, kind) && violates(kind, claim);
+  }
+
+  function addOperatorStep(step: OperatorStep): void {
+    wipes.add(step);
+    if (step.step === 'wipe') for (const byNode of values.values()) byNode.delete(step.member);
   }
 
   return {
     observe({ v, k, node, life, body }, row) {
       hasViolation ||= k === 'member-exit';
+      if (v === 'run' && k === 'operator') addOperatorStep(JSON.parse(textOf(body)));
       if (v === 'node' ? !(detectsViolations || k === 'monotonic') : k !== 'member-event') return;
       const text = textOf(body);
       if (!detectsViolations && !text.includes('"converges"')) return;
       const fields = Object(parseExactJson(text || '{}'));
-      if (v === 'node') addClaim(k, { row, node: node!, life: life!, body: fields });
-      else if (fields.event !== undefined)
-        addClaim(fields.event.kind, { row, node: fields.member, life: fields.life, body: fields.event });
+      if (v === 'node') return addClaim(k, { row, node: node!, life: life!, body: fields });
+      const { member, event } = fields;
+      if (event !== undefined)
+        addClaim(event.kind, {
+          row,
+          node: member,
+          life: fields.life,
+          wipes: wipes.count(member, fields.life),
+          body: event,
+        });
     },
     hasViolation: () => hasViolation,
     awaitCatchUp({ host, header, scenario: { limits }, record, phase }, listRunning, then) {

@@ -1,6 +1,9 @@
+import { isOperatorKind } from '../../../history/fault-kinds.js';
 import { BUSIEST, FOLLOWER } from '../../../runtime/faults/dynamic-targets.js';
 import { type Fault, FaultError, isTrafficPattern, type PlannedFault } from '../../../runtime/faults/fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from '../../../runtime/faults/host-support.js';
+import { whyNoUpgrade } from '../../../runtime/members/api/upgrade.js';
+import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
@@ -56,6 +59,20 @@ export function checkFaultsInEpisodes(
       expected: 'an earlier time, or another episode under workload.episodes',
     });
   }
+}
+
+/** Returns why the system file rules out some of an operator's faults. What the adapter lacks shows only when it is loaded. */
+export function findUndeclaredFaults(
+  { value }: ScenarioDocument,
+  system: System | undefined,
+  config: RawMap | undefined,
+): KnownNames['undeclared'] {
+  if (system?.cluster === undefined) return undefined;
+  const mayWipe = Object(value.tolerates).wipe ?? system.spec.tolerates.wipe;
+  return {
+    upgrade: config && whyNoUpgrade(system.cluster.members, config),
+    wipe: mayWipe ? undefined : 'the system does not promise to survive it. If it does, add "tolerates: {wipe: true}"',
+  };
 }
 
 export function isFaultStep(step: unknown): boolean {
@@ -137,7 +154,8 @@ const WITHOUT_MESSAGE = {
 /** Checks that the combination of "when", "for" and "only" makes sense for this fault. */
 function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, path: FieldPath): void {
   const { name } = fault;
-  if (entry.only !== undefined && (fault.actions ?? fault.generator ?? fault.outside) !== undefined) {
+  const isOperation = isOperatorKind(name);
+  if (entry.only !== undefined && (isOperation || (fault.actions ?? fault.generator ?? fault.outside) !== undefined)) {
     const message = `"only" has no effect on ${name}, which does not act on messages`;
     document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without "only"' });
   }
@@ -163,7 +181,18 @@ function resolveOptions(
   fault: Fault,
   name: string,
   entry: RawMap,
-  { nodes, clients, roles = [], aliases = [], groups, outside, traits, partitionsDrop, areRolesUnknown }: KnownNames,
+  {
+    nodes,
+    clients,
+    roles = [],
+    aliases = [],
+    groups,
+    outside,
+    undeclared,
+    traits,
+    partitionsDrop,
+    areRolesUnknown,
+  }: KnownNames,
   path: FieldPath,
 ): { value: unknown } | undefined {
   if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
@@ -178,6 +207,7 @@ function resolveOptions(
         aliases,
         groups,
         outside,
+        undeclared,
         traits,
         partitionsDrop,
       }),

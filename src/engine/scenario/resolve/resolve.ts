@@ -1,4 +1,5 @@
 import { ADMIN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
+import { isOperatorKind } from '../../../history/fault-kinds.js';
 import { holdersOf, rolesOf } from '../../../history/groups.js';
 import { predatesRevision } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
@@ -14,7 +15,7 @@ import type { Scenario, ScenarioLimits } from '../scenario.js';
 import { DEFAULT_PATIENCE } from '../scenario.js';
 import { resolveChecks, resolveExpectation } from './checks.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
-import { checkFaultsInEpisodes, resolveFaults } from './faults.js';
+import { checkFaultsInEpisodes, findUndeclaredFaults, resolveFaults } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
@@ -65,6 +66,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     host: value.host,
     groups: nameMembersByGroup(plans.members?.members),
     outside: outsideTargetsOf(plans.outside),
+    undeclared: findUndeclaredFaults(document, system, config),
     traits,
   };
   const features = findRequiredFeatures(document, system);
@@ -78,8 +80,10 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       names.roles,
       names.messages,
       names.events,
-      // The faults of an outside system reserve their names only in scenarios that have one.
-      Object.values(registries.faults).flatMap((fault) => (fault.outside && !plans.outside ? [] : fault.name)),
+      // The faults of an outside system reserve their names only in scenarios that have one, and an operator's never do.
+      Object.values(registries.faults).flatMap(({ name, outside }) =>
+        (outside && !plans.outside) || isOperatorKind(name) ? [] : name,
+      ),
       names.outside?.faults ?? [],
       names.outside?.proxies ?? [],
     ].flat(),

@@ -70,7 +70,8 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
       type: 'boolean',
     },
     stopSignal: {
-      description: 'The signal that stops a member at the end of a run. SIGKILL follows after two seconds.',
+      description:
+        'The signal that stops a member at the end of a run, and for an upgrade. SIGKILL follows after two seconds, or ten.',
       enum: ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGQUIT'],
       default: 'SIGKILL',
     },
@@ -136,6 +137,12 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
       description:
         'Groups or single members, each of which starts once those before it listen. "members" stands for all that serve clients. The others start last.',
       examples: ['[broker, n1]'],
+    },
+    upgrade: {
+      description:
+        'The settings of `config` with which the fault `upgrade` restarts a member. The value "{config.KEY}" stands for another setting, and there is no upgrade while that is null.',
+      type: 'object',
+      examples: ['{program: ./server-v2}'],
     },
     requires: {
       description: 'The programs that must be installed, each with the command that installs it.',

@@ -15,5 +15,11 @@ export function toleratesSchema(description: string, { hasDefaults = false } = {
     key,
     { description: text, type: 'boolean', ...(hasDefaults && { default: key === 'powerLoss' }) },
   ]);
-  return recordSchema(Object.fromEntries(properties), [], description);
+  const wipe = {
+    description:
+      'A minority of the members may restart with an empty folder, without the others being told. With "alone", there is no other fault until then.',
+    enum: [true, false, 'alone'],
+    ...(hasDefaults && { default: false }),
+  };
+  return recordSchema({ ...Object.fromEntries(properties), wipe }, [], description);
 }

@@ -12,10 +12,12 @@ import {
   type MembersSection,
   nameGroupMembers,
 } from '../../../runtime/members/api/members.js';
+import { parseSettingReference } from '../../../runtime/members/api/upgrade.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { MEMBER_YEARS, resolveMemberDate } from '../../../support/member-date.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import type { System } from '../../../systems/api/system.js';
+import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
@@ -66,6 +68,7 @@ export function compileMembers(
   validateTemplates(source, members, configSchema);
   validateFixedPorts(source, members);
   validateVariables(source, members);
+  validateUpgrade(source, members, configSchema);
   const dated = { ...members, ...(members.date !== undefined && { date: compileDate(source, members.date) }) };
 
   const others = Object.entries(members.groups ?? {}).flatMap(([name, group]) => nameGroupMembers(name, group));
@@ -100,6 +103,24 @@ function compileDate(source: SystemFileSource, date: string): string | undefined
       expected: 'today, 2026-03-01 or 2026-03-01T12:00:00Z',
     });
   return resolved;
+}
+
+function validateUpgrade(source: SystemFileSource, { upgrade = {} }: MembersSection, configSchema: object): void {
+  const { properties } = configSchema as { properties: Record<string, GrammarSchema> };
+  for (const [key, value] of Object.entries(upgrade)) {
+    const path = ['members', 'upgrade', key];
+    const other = parseSettingReference(value);
+    const unknown = [key, other ?? key].find((name) => !Object.hasOwn(properties, name));
+    if (unknown !== undefined)
+      source.report({
+        path,
+        key: unknown === key,
+        message: `there is no setting "${unknown}"`,
+        expected: 'a key that has a default under "config"',
+        ...suggestionField(unknown, Object.keys(properties)),
+      });
+    else if (other === undefined) source.validate(properties[key]!, value, path);
+  }
 }
 
 function validateVariables(source: SystemFileSource, members: MembersSection): void {

@@ -26,6 +26,8 @@ export interface SimulatedCode {
   outputText?(): string;
   /** Passes the code's stores through memory maps to the disk. */
   flushMappings?(): void;
+  /** Sends a signal to all processes of a native machine. */
+  signal?(number: number): void;
   /** Handles an error that was thrown by `consume` or by a callback. */
   handleError(error: unknown): void;
   /** Releases the incarnation's resources. Called once, however it ends, and before a crash damages the disk. */

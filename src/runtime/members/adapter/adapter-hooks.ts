@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import type { Body } from '../../node-api/message.js';
-import type { AdapterCall, AdapterReply } from '../api/adapter-protocol.js';
+import type { AdapterCall, AdapterFeatures, AdapterReply, OperatorCall } from '../api/adapter-protocol.js';
 import {
   type Adapter,
   type AdapterCluster,
@@ -9,6 +9,7 @@ import {
   DeadlineError,
   describeAdapterError,
   isAdapterMistake,
+  isSuspectError,
   withDeadline,
 } from './adapter.js';
 
@@ -21,7 +22,7 @@ export async function callAdapterHook(
   const { cluster } = options;
   switch (call.hook) {
     case 'load':
-      return { value: { leader: adapter.leader !== undefined, recovered: adapter.recovered !== undefined } };
+      return { value: listFeatures(adapter) };
     case 'leader': {
       const { shard: name } = call;
       const members = name === undefined ? cluster.members : cluster.shards![name]!;
@@ -37,6 +38,20 @@ export async function callAdapterHook(
       if (adapter.recovered === undefined) return openEach();
       await adapter.recovered(cluster);
       return {};
+    default:
+      return operate(call);
+  }
+
+  async function operate({ hook, name, member: subject }: OperatorCall): Promise<AdapterReply> {
+    const member = [cluster.members, ...Object.values(cluster.groups)].flat().find((one) => one.name === subject)!;
+    try {
+      await (hook === 'action' ? adapter.actions![name!]!(cluster, member) : adapter[hook]!(cluster, member));
+      return {};
+    } catch (error) {
+      if (isAdapterMistake(error)) throw error;
+      const text = `in "${name ?? hook}": ${describeAdapterError(error, options.secrets)}`;
+      return { error: text, isSuspect: isSuspectError(error) };
+    }
   }
 
   async function openEach(): Promise<AdapterReply> {
@@ -78,6 +93,27 @@ export async function callAdapterHook(
       closeQuietly(opening);
     }
   }
+}
+
+function listFeatures({ leader, recovered, actions, leave, join }: Adapter): AdapterFeatures {
+  const features: AdapterFeatures = { leader: leader !== undefined, recovered: recovered !== undefined };
+  const addMistake = (kind: string, text: string) => (features.mistakes = { ...features.mistakes, [kind]: text });
+  const findNonFunction = (functions: object) =>
+    Object.entries(functions).find(([, value]) => typeof value !== 'function')?.[0];
+  if (actions !== undefined) {
+    const isMap = typeof actions === 'object' && actions !== null && !Array.isArray(actions);
+    const wrong = isMap ? findNonFunction(actions) : undefined;
+    if (!isMap) addMistake('action', 'the adapter\'s "actions" must be an object, as in {NAME(cluster, member) {...}}');
+    else if (wrong !== undefined) addMistake('action', `the adapter's action "${wrong}" is not a function`);
+    else if (Object.keys(actions).length > 0) features.actions = Object.keys(actions);
+  }
+  if (leave !== undefined || join !== undefined) {
+    const wrong = findNonFunction({ leave, join });
+    if (wrong === undefined) features.replaces = true;
+    else
+      addMistake('replace', `the adapter has no function "${wrong}", but a replacement needs both "leave" and "join"`);
+  }
+  return features;
 }
 
 const NO_ROUTE: AdapterRoute = { asks() {} };

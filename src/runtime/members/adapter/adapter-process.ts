@@ -7,7 +7,12 @@ import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { startProcess } from '../../hosts/process/node-process.js';
-import { ADAPTER_LOAD_TIMEOUT, type AdapterReply, parseAdapterOutput } from '../api/adapter-protocol.js';
+import {
+  ADAPTER_LOAD_TIMEOUT,
+  type AdapterFeatures,
+  type AdapterReply,
+  parseAdapterOutput,
+} from '../api/adapter-protocol.js';
 import { withDeadline } from './adapter.js';
 
 /** The process in which an adapter's functions for the whole cluster run. */
@@ -60,8 +65,8 @@ export function openNoticesFile(path: string): () => string[] {
   };
 }
 
-/** Loads an adapter without a cluster, and returns whether it has `leader`. Rejects with a message for the user. */
-export async function hasLeaderHook(adapter: string): Promise<boolean> {
+/** Loads an adapter without a cluster, and returns which functions it has. Rejects with a message for the user. */
+export async function readAdapterFeatures(adapter: string): Promise<AdapterFeatures> {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-adapter-'));
   const TOUCHSTONE_CLUSTER = join(folder, 'adapter.json');
   writeFileSync(
@@ -85,7 +90,7 @@ export async function hasLeaderHook(adapter: string): Promise<boolean> {
       'loading the adapter',
     );
     if (error !== undefined) throw new Error(error);
-    return (value as { leader: boolean }).leader;
+    return value as AdapterFeatures;
   } finally {
     await child.close();
     rmSync(folder, { recursive: true, force: true });

@@ -64,6 +64,12 @@ export interface Adapter<Connection = unknown> {
     cluster: AdapterCluster,
     shard: { name: string | undefined; members: AdapterMember[] },
   ): Awaitable<AdapterMember | string | undefined>;
+  /** What an operator may do at any time without harming the data, by name. Each throws if it has not succeeded. */
+  actions?: Record<string, (cluster: AdapterCluster, member: AdapterMember) => Awaitable<unknown>>;
+  /** Removes a member from the cluster. It is repeated until it does not throw, so it must accept a member that has left. */
+  leave?(cluster: AdapterCluster, member: AdapterMember): Awaitable<unknown>;
+  /** Adds a member that is starting with an empty folder. It is repeated too, and must accept a member that has joined. */
+  join?(cluster: AdapterCluster, member: AdapterMember): Awaitable<unknown>;
 }
 
 /** Lets reports name the member that a request really went to. */
@@ -99,14 +105,14 @@ export class AdapterMistakeError extends Error {}
  */
 export function isAdapterMistake(error: unknown): boolean {
   if (error instanceof AdapterMistakeError || error instanceof ReferenceError) return true;
-  if (!isSuspect(error)) return false;
+  if (!isSuspectError(error)) return false;
   const [, method] = /([\w$]+) is not a (?:function|constructor)$/.exec(error.message) ?? [];
   // A response may be a string where the adapter expects a list, or the other way round.
   return method !== undefined && !(method in Array.prototype || method in String.prototype);
 }
 
 /** Returns whether an error may be a programming error. One with a cause comes from a library. */
-function isSuspect(error: unknown): error is TypeError {
+export function isSuspectError(error: unknown): error is TypeError {
   return error instanceof TypeError && error.cause === undefined && locate(error) !== '';
 }
 
@@ -182,7 +188,7 @@ export function createRequestHandler(
       close(opening);
       const text = describeAdapterError(error, secrets);
       if (isAdapterMistake(error)) return void onMistake(text);
-      if (isSuspect(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
+      if (isSuspectError(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
       const leftMs = deadline - performance.now();
       if (leftMs > PAUSE_AFTER_ERROR_MS) await sleep(PAUSE_AFTER_ERROR_MS);
       const mayHaveEffect = isSent && !isRead && !(error instanceof UnsentRequestError);

@@ -140,14 +140,19 @@ export function createConsoleClient(options: ConsoleClientOptions): ConsoleClien
     }
   }
 
+  function inSession(hook: string, owner: object, value: unknown): unknown {
+    if (typeof value !== 'function') return value;
+    return (...args: unknown[]) => startSession(hook, () => value.apply(owner, args));
+  }
+
   return {
     receive,
     withSessions: (adapter) =>
       new Proxy({} as Adapter, {
         get(_, hook: string) {
           const value = Reflect.get(adapter, hook);
-          if (typeof value !== 'function') return value;
-          return (...args: unknown[]) => startSession(hook, () => value.apply(adapter, args));
+          if (hook !== 'actions' || value?.constructor !== Object) return inSession(hook, adapter, value);
+          return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, inSession(hook, value, one)]));
         },
       }),
     consoleOf: (member) => ({

@@ -3,13 +3,41 @@ import type { Body } from '../../node-api/message.js';
 /** The JSON lines between a run and a process of its adapter, other than the clients' messages. */
 
 export type AdapterCall =
-  /** Returns whether the adapter has `leader` and `recovered`. */
+  /** Returns AdapterFeatures. */
   | { hook: 'load' }
   | { hook: 'prepare' | 'recovered' }
   /** Returns a member's name, or nothing. */
   | { hook: 'leader'; shard?: string | undefined }
   /** Sends a read to every member. Fails if one refuses the connection, or if none answers. */
-  | { hook: 'probe'; request: Body };
+  | { hook: 'probe'; request: Body }
+  | OperatorCall;
+
+/** `name` is that of an action. */
+export interface OperatorCall {
+  hook: 'action' | 'leave' | 'join';
+  member: string;
+  name?: string;
+}
+
+/** Which optional functions an adapter has. */
+export interface AdapterFeatures {
+  leader: boolean;
+  recovered: boolean;
+  actions?: string[];
+  /** Set if it has `leave` and `join`. */
+  replaces?: true;
+  /** What is wrong with `actions`, or with `leave` and `join`. That matters only to a run that needs them. */
+  mistakes?: Partial<Record<'action' | 'replace', string>>;
+}
+
+/** Returns why the adapter cannot perform a kind of fault, as a clause followed by the remedy. */
+export function whyAdapterLacks(kind: string, { actions, replaces, mistakes }: AdapterFeatures): string | undefined {
+  if (kind === 'action' && actions === undefined)
+    return mistakes?.action ?? 'the adapter has no actions. Add "actions: {NAME(cluster, member) {...}}" to it';
+  if (kind === 'replace' && replaces === undefined)
+    return mistakes?.replace ?? 'the adapter needs the functions "leave" and "join"';
+  return undefined;
+}
 
 /** How long `load` may take, in ns. */
 export const ADAPTER_LOAD_TIMEOUT = 30e9;
@@ -21,6 +49,8 @@ export interface AdapterReply {
   member?: string;
   /** Set if a probe has failed although a member could be reached. */
   isReachable?: boolean;
+  /** Set if the error of an OperatorCall may be a programming error. */
+  isSuspect?: boolean;
 }
 
 /** What the adapter says about itself. The node protocol has no way to say that the test is broken. */

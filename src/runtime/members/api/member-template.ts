@@ -18,6 +18,8 @@ export interface TemplateScope {
   cluster: Cluster;
   /** The folder of the system file. */
   folder: string;
+  /** Whether `replace` has given the member a new folder, with which it joins a running cluster. */
+  isJoining?: boolean | undefined;
   /** Quotes a path, if the template is a shell command. */
   quote?(path: string): string;
 }
@@ -27,7 +29,7 @@ export interface TemplateScope {
  * Other braces are text, so that JSON, configuration files and the shell's `${NAME}` need no escapes.
  */
 const PLACEHOLDER =
-  /\\\{|(?<!\$)\{(?:([a-z]+(?:\.[\w-]+)?)\}|(each|others|first|if first|unless first)(?: (?!by )([a-z-]+))?(?: by (\w+))?:)/g;
+  /\\\{|(?<!\$)\{(?:([a-z]+(?:\.[\w-]+)?)\}|(each|others|first|(?:if|unless) (?:first|joining))(?: (?!by )([a-z-]+))?(?: by (\w+))?:)/g;
 
 const SEPARATORS: Readonly<Record<string, string>> = { comma: ',', space: ' ', line: '\n', semicolon: ';' };
 
@@ -51,10 +53,12 @@ export function expandMemberTemplate(template: string, scope: TemplateScope): st
 
 function expandBlock(body: string, block: string, scope: TemplateScope, group?: string, separator = 'comma'): string {
   const { member, cluster } = scope;
-  if (block === 'if first' || block === 'unless first') {
+  const [keyword, condition] = block.split(' ');
+  if (condition !== undefined) {
     // The body is expanded in either case, so that a mistake in it is always found.
     const text = expandMemberTemplate(body, scope);
-    return (member.index === 0) === (block === 'if first') ? text : '';
+    const holds = condition === 'first' ? member.index === 0 : scope.isJoining === true;
+    return holds === (keyword === 'if') ? text : '';
   }
   const groups = { ...(cluster.shards && { shard: findShard(scope)[1] }), ...cluster.groups };
   const all = group === undefined ? cluster.members : lookUp<Member[]>(groups, group, `group "${group}"`);

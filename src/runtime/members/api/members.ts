@@ -37,6 +37,8 @@ export interface MembersSection extends MemberGroupSection {
   startOrder?: string[];
   /** What the program calls each member that serves clients, in its events. */
   ids?: (string | number)[];
+  /** The settings of `config` with which `upgrade` restarts a member. See upgrade.ts. */
+  upgrade?: Record<string, unknown>;
 }
 
 /** Everything that is needed to start a system's cluster. Paths are absolute. */
@@ -46,6 +48,9 @@ export interface MembersDefinition {
   /** The folder of the system file. */
   folder: string;
 }
+
+/** How long a member may take to stop for an upgrade before it is killed, in ns. A clean shutdown may write a checkpoint. */
+export const UPGRADE_GRACE = 10e9;
 
 /** Each of these variables names a file to which a member appends events, one per line. */
 export const MEMBER_EVENT_VARIABLES = ['TOUCHSTONE_EVENTS', 'ANTITHESIS_SDK_LOCAL_OUTPUT'];
@@ -133,7 +138,7 @@ export interface MemberFault {
   members: readonly string[];
   /** The channels that it cuts. */
   channels: readonly MemberChannel[];
-  /** For a fault on machines: see MachineChange. */
+  /** For a fault on machines: see MachineChange. An action has its `name`. */
   options?: MachineChange['options'];
 }
 

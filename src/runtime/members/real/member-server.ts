@@ -1,16 +1,17 @@
-import { chownSync, fchownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { chownSync, fchownSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { KILL_MARKER } from '../../../history/member-losses.js';
-import { STOP_GRACE_MS } from '../../../support/child-processes.js';
-import type { MemberLine } from '../../hosts/member-host.js';
+import { STOP_GRACE_MS, UTILITY_TIMEOUT_MS } from '../../../support/child-processes.js';
+import type { MemberLine, Reinstallation } from '../../hosts/member-host.js';
 import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { withDeadline } from '../adapter/adapter.js';
-import { expandMemberTemplate, type TemplateScope } from '../api/member-template.js';
-import type { MemberGroupSection } from '../api/members.js';
-import { expandMemberCommand, expandMemberVariables } from '../cluster-layout.js';
+import type { TemplateScope } from '../api/member-template.js';
+import { type MemberGroupSection, type MembersSection, UPGRADE_GRACE } from '../api/members.js';
+import { upgradeScope } from '../api/upgrade.js';
+import { expandMemberCommand, expandMemberFiles, expandMemberVariables } from '../cluster-layout.js';
 import { createEventFiles, createEventFileUse, type EventFiles, type OpenedEventFile } from '../event-files.js';
 import {
   explainWrongAddress,
@@ -33,6 +34,10 @@ export interface MemberServer {
   install(timeoutMs: number): Promise<void>;
   /** Starts, pauses, resumes or kills the server. A server that has exited by itself stays down. */
   setState(state: MemberState): Promise<void>;
+  /** See MemberHost for these three. `reinstall` returns the number of the next incarnation. */
+  stop(): Promise<void>;
+  reinstall(options: Reinstallation): Promise<number>;
+  upgrade(section: MembersSection): Promise<void>;
   /** Returns the end of the output since the last start, or else that of a log file. */
   tail(): string;
   /** Explains that the server listens elsewhere than its clients expect, if that can be seen. */
@@ -73,7 +78,8 @@ const FOREGROUND_ADVICE =
 const NOT_FOUND = 127;
 
 export function createMemberServer(options: MemberServerOptions): MemberServer {
-  const { group, scope, logFolder, secrets, now, owner, onExit } = options;
+  let { scope } = options;
+  const { group, logFolder, secrets, now, owner, onExit } = options;
   const { name, dir } = scope.member;
   const logPath = join(logFolder, `${name}.member.log`);
   const log = createOutputFile(logPath, secrets, now);
@@ -149,7 +155,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   }
 
   /** Returns whether the server has ended. */
-  async function end(signal = 'SIGKILL'): Promise<boolean> {
+  async function end(signal = 'SIGKILL', graceMs = STOP_GRACE_MS): Promise<boolean> {
     const ending = current;
     current = undefined;
     terminal?.close();
@@ -157,7 +163,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     if (signal !== 'SIGKILL') {
       await ending.signal('SIGCONT');
       await ending.signal(signal as NodeJS.Signals);
-      await Promise.race([ending.exited, sleep(STOP_GRACE_MS, undefined, { ref: false })]);
+      await Promise.race([ending.exited, sleep(graceMs, undefined, { ref: false })]);
     }
     return ending.kill();
   }
@@ -169,6 +175,47 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       throw new Error(
         `port ${port} of the member ${name} still answers after its command was killed, so faults do not reach the server. ${FOREGROUND_ADVICE}`,
       );
+  }
+
+  async function takeDown(signal?: string): Promise<void> {
+    if (!(await end(signal, UPGRADE_GRACE / 1e6)))
+      throw new Error(
+        `the member ${name} did not exit after SIGKILL. Check whether it runs as another user, or waits for a disk that hangs`,
+      );
+    await confirmPortsClosed();
+    output.write(`${KILL_MARKER}\n`);
+  }
+
+  function writeFiles(folder: string, files: readonly [string, string][]): void {
+    mkdirSync(folder, { mode: 0o700 });
+    for (const [file, text] of files) {
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), text);
+    }
+    if (owner !== undefined)
+      for (const path of ['', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })])
+        chownSync(join(folder, path), owner, owner);
+  }
+
+  async function runToEnd(template: string, what: string, timeoutMs: number, variables = {}): Promise<void> {
+    const started = run(template, 'ignore', variables);
+    current = started;
+    const code = await withDeadline(started.exited, performance.now() + timeoutMs, `${what} (members.timeout)`);
+    current = undefined;
+    if (code !== 0) throw new Error(`${what} exited with ${await describeExit(code)}`);
+  }
+
+  async function runInstall(timeoutMs: number): Promise<void> {
+    if (group.install !== undefined) await runToEnd(group.install, `the install command of ${name}`, timeoutMs);
+  }
+
+  /** Copies files into the folder, after the command `first`. A lossy disk sees only what passes through the member's own mount. */
+  async function changeFolder(first: string, files: readonly [string, string][]): Promise<void> {
+    const staging = `${dir}.files`;
+    rmSync(staging, { recursive: true, force: true });
+    writeFiles(staging, files);
+    const command = `${first} && cp -R "$STAGING/." .${options.findWrapper().length > 0 ? ' && sync -f .' : ''}`;
+    await runToEnd(command, `changing the folder of ${name}`, UTILITY_TIMEOUT_MS, { STAGING: staging });
   }
 
   return {
@@ -207,35 +254,33 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       }
     },
     async install(timeoutMs) {
-      mkdirSync(dir, { mode: 0o700 });
-      for (const [file, template] of Object.entries(group.files ?? {})) {
-        mkdirSync(dirname(join(dir, file)), { recursive: true });
-        writeFileSync(join(dir, file), expandMemberTemplate(template, scope));
-      }
-      if (owner !== undefined)
-        for (const path of ['', ...readdirSync(dir, { recursive: true, encoding: 'utf8' })])
-          chownSync(join(dir, path), owner, owner);
-      if (group.install === undefined) return;
-      current = run(group.install, 'ignore');
-      const what = `the install command of ${name}`;
-      const code = await withDeadline(current.exited, performance.now() + timeoutMs, `${what} (members.timeout)`);
-      current = undefined;
-      if (code !== 0) throw new Error(`${what} exited with ${await describeExit(code)}`);
+      writeFiles(dir, expandMemberFiles(group, scope));
+      await runInstall(timeoutMs);
+    },
+    async stop() {
+      [state, hasFailed] = ['down', false];
+      if (current !== undefined) await takeDown(group.stopSignal);
+    },
+    async reinstall({ isJoining, timeout }) {
+      if (isJoining) scope = { ...scope, isJoining };
+      await changeFolder('chmod -R u+rwX . && find . -mindepth 1 -delete', expandMemberFiles(group, scope));
+      await runInstall(timeout / 1e6);
+      // As after the first installation, a power loss cannot undo it.
+      if (group.install !== undefined) await changeFolder('true', []);
+      return incarnation + 1;
+    },
+    async upgrade(section) {
+      const earlier = scope;
+      scope = upgradeScope(section, scope);
+      const files = expandMemberFiles(group, scope, earlier);
+      if (files.length > 0) await changeFolder('true', files);
     },
     async setState(wanted) {
       if (wanted === state || hasFailed) return;
       const previous = state;
       state = wanted;
       wasPaused ||= wanted === 'paused';
-      if (wanted === 'down') {
-        if (!(await end()))
-          throw new Error(
-            `the member ${name} did not exit after SIGKILL. Check whether it runs as another user, or waits for a disk that hangs`,
-          );
-        await confirmPortsClosed();
-        output.write(`${KILL_MARKER}\n`);
-        return;
-      }
+      if (wanted === 'down') return takeDown();
       if (previous === 'down') await start();
       if (wanted === 'paused' || previous === 'paused')
         await current?.signal(wanted === 'paused' ? 'SIGSTOP' : 'SIGCONT');

@@ -117,6 +117,20 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
           if (cause === 'power-loss') writtenBytes.set(member, await disks.get(member)!.discardUnsynced());
         });
       },
+      stop(member, then) {
+        onLoss({ member, cause: 'stop', dropped: [], calls: [], peers: [] });
+        change([member], () =>
+          serverOf(member)
+            .stop()
+            .then(() => dispatch(then)),
+        );
+      },
+      reinstall: (member, reinstallation, then) =>
+        change([member], async () => {
+          const life = await serverOf(member).reinstall(reinstallation);
+          dispatch(() => then(life));
+        }),
+      upgrade: (member) => change([member], () => serverOf(member).upgrade(plan.members)),
       pause: (member, paused) => change([member], () => serverOf(member).setState(paused ? 'paused' : 'running')),
       cut: (channels) =>
         change([NETWORK], () => machines.network.cut(channels.map(([from, to]) => [hostOf(from), hostOf(to)]))),

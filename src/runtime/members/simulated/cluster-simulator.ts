@@ -131,6 +131,12 @@ export function createClusterSimulator(
     },
     start: (name) => byName.get(name)!.start(),
     end: (name, how) => byName.get(name)!.end(how === 'power-loss'),
+    stop: (name, then) => byName.get(name)!.stop(() => soon(then)),
+    reinstall(name, reinstallation, then) {
+      const { life, problem } = byName.get(name)!.reinstall(reinstallation);
+      soon(() => (problem === undefined ? then(life) : listener.broken(problem)));
+    },
+    upgrade: (name) => byName.get(name)!.upgrade(),
     pause: (name, paused) => byName.get(name)!.pause(paused),
     changeMachine: ({ node, kind, phase, options }) =>
       MACHINE_EFFECTS[kind][phase]?.(byName.get(node)!, effectContext, options),

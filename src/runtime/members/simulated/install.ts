@@ -1,22 +1,28 @@
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
+import { getOrCreate } from '../../../support/collections.js';
 import type { ExitStatus, HostListener } from '../../hosts/host.js';
 import { EPOCH_SECONDS } from '../../hosts/sim/clock.js';
 import type { SimulatedDisk } from '../../hosts/sim/disk.js';
 import type { Inode } from '../../hosts/sim/disk-tree.js';
-import { copyInstallLeftovers } from '../../hosts/sim/native/leftovers.js';
+import { copyInstallLeftovers, leftoversOf } from '../../hosts/sim/native/leftovers.js';
 import { createSimulator } from '../../hosts/sim/simulator.js';
 import { expandMemberTemplate } from '../api/member-template.js';
 import type { MemberGroupSection } from '../api/members.js';
-import { expandMemberVariables } from '../cluster-layout.js';
+import { expandMemberFiles, expandMemberVariables } from '../cluster-layout.js';
 import { createCommandProgram, type MemberSetup } from './programs.js';
 
 /** `install` runs in a simulation of its own, with a fixed seed, so that all runs can begin with a copy of one result. */
 
 type MemberFiles = readonly (readonly [path: string, text: string])[];
 
-/** The latest result for each member. Loading a system file again forgets it, because the command may read other files. */
-const installed = new WeakMap<MemberGroupSection, Map<string, { key: string; disk: SimulatedDisk }>>();
+/**
+ * The latest results for each member, by their inputs. Loading a system file again forgets them, because the command may read
+ * other files.
+ */
+const installed = new WeakMap<MemberGroupSection, Map<string, Map<string, SimulatedDisk>>>();
+/** A member is installed as one of the first or as joining, and before or after its upgrade. */
+const MAX_INSTALLATIONS = 4;
 
 const ignore = () => {};
 const mountDirectly = (disk: SimulatedDisk) => disk.mount(0, () => true, ignore);
@@ -26,10 +32,7 @@ export function installMember(setup: MemberSetup, disk: SimulatedDisk, timeout: 
   const { group, scope, machine } = setup;
   const { epoch = EPOCH_SECONDS } = machine;
   const { name } = scope.member;
-  const files: MemberFiles = Object.entries(group.files ?? {}).map(([path, text]) => [
-    posix.normalize(path),
-    expandMemberTemplate(text, scope),
-  ]);
+  const files = expandMemberFiles(group, scope);
   if (group.install === undefined) return void writeFiles(disk, files, epoch);
   const key = JSON.stringify([
     files,
@@ -38,17 +41,39 @@ export function installMember(setup: MemberSetup, disk: SimulatedDisk, timeout: 
     machine,
   ]);
   if (!installed.has(group)) installed.set(group, new Map());
-  const results = installed.get(group)!;
-  if (results.get(name)?.key !== key) {
+  const results = getOrCreate(installed.get(group)!, name, () => new Map<string, SimulatedDisk>());
+  if (!results.has(key)) {
     const result = simulateInstall(setup, files, timeout);
     if (result.status === undefined) return `the install command of ${name} (members.timeout) timed out`;
     if (result.status.code !== 0)
       return `the install command of ${name} exited with ${formatMemberExit(result.status)}`;
-    results.set(name, { key, disk: result.disk });
+    if (results.size === MAX_INSTALLATIONS) results.delete(results.keys().next().value!);
+    results.set(key, result.disk);
   }
-  copyDisk(results.get(name)!.disk, disk, epoch);
-  copyInstallLeftovers(results.get(name)!.disk, disk);
+  copyDisk(results.get(key)!, disk, epoch);
+  copyInstallLeftovers(results.get(key)!, disk);
   return undefined;
+}
+
+export function emptyDisk(disk: SimulatedDisk): void {
+  const mounted = mountDirectly(disk);
+  for (const { path } of disk.listing().reverse()) mounted.remove(path);
+  disk.attributes.clear();
+  leftoversOf(disk).pipes.clear();
+}
+
+/** Replaces some files durably, and leaves the unsynced writes to all others as they are. */
+export function replaceFiles(disk: SimulatedDisk, files: MemberFiles): void {
+  const mounted = mountDirectly(disk);
+  for (const [path, text] of files) {
+    const { contents } = disk.listing().find((entry) => entry.path === path)?.inode ?? {};
+    // The member has removed the file, and so does not need it.
+    if (contents === undefined) continue;
+    mounted.open(0, path);
+    mounted.truncate(0, 0);
+    mounted.write(0, 0, Buffer.from(text));
+    contents.markSynced(Number.POSITIVE_INFINITY);
+  }
 }
 
 export function formatMemberExit({ code, stderrTail }: ExitStatus): string {

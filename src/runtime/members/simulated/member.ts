@@ -1,20 +1,23 @@
 import { realpathSync } from 'node:fs';
+import { constants } from 'node:os';
 import { KILL_MARKER, type MemberDiskError, type MemberLoss } from '../../../history/member-losses.js';
 import type { ExitStatus } from '../../hosts/host.js';
-import type { MemberLine } from '../../hosts/member-host.js';
+import type { MemberLine, Reinstallation } from '../../hosts/member-host.js';
 import type { LinkCommand } from '../../hosts/sim/lockstep/environment.js';
 import { createStampedLog } from '../../hosts/sim/lockstep/stamped-log.js';
 import type { NativeServer } from '../../hosts/sim/native/program.js';
 import type { NodeOutput, Simulator } from '../../hosts/sim/simulator.js';
 import type { Timer } from '../../node-api/program.js';
-import { MEMBER_EVENT_VARIABLES } from '../api/members.js';
+import { MEMBER_EVENT_VARIABLES, UPGRADE_GRACE } from '../api/members.js';
+import { upgradeScope } from '../api/upgrade.js';
+import { expandMemberFiles } from '../cluster-layout.js';
 import { createEventFileUse, createEventSplitter } from '../event-files.js';
 import { explainWrongAddress, hasOwnPort } from '../listening-ports.js';
 import { KEPT_MEMBERS_FOLDER } from '../member-files.js';
 import type { MemberServer } from '../real/member-server.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { createDiskTrace, type DiskTrace } from './disk-trace.js';
-import { formatMemberExit, installMember } from './install.js';
+import { emptyDisk, formatMemberExit, installMember, replaceFiles } from './install.js';
 import { quoteSimulatedLogFile, readSimulatedLogFiles } from './log-files.js';
 import { createMemberProgram, type MemberSetup } from './programs.js';
 
@@ -28,6 +31,10 @@ export interface SimulatedMember
   install(timeout: number): string | undefined;
   start(): void;
   end(losesPower: boolean): void;
+  /** See MemberHost for these three. `problem` is a message for the user. */
+  stop(then: () => void): void;
+  reinstall(options: Reinstallation): { life: number; problem: string | undefined };
+  upgrade(): void;
   pause(paused: boolean): void;
   isPaused(): boolean;
   exited(status: ExitStatus): void;
@@ -74,23 +81,14 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   let splitters: ReturnType<typeof createEventSplitter>[];
   let terminal: MemberTerminal | undefined;
   let typedCount = 0;
+  /** Set while the member has been asked to stop. */
+  let stopping: { deadline: Timer; waiters: (() => void)[] } | undefined;
+  let program = createProgram();
   const fileUse = createEventFileUse(name, setup.group.command);
   const type = (text: string) => simulator().deliver(name, incarnation, ++typedCount, Buffer.from(text));
 
-  function start(): void {
-    isRunning = true;
-    splitters = MEMBER_EVENT_VARIABLES.map(createEventSplitter);
-    incarnation++;
-    if (setup.group.terminal) terminal = ports.terminals.open(name, incarnation, type);
-    simulator().start(name, incarnation);
-    if (isPaused) simulator().pause(name, incarnation, true);
-  }
-
-  return {
-    name,
-    diskTrace,
-    start,
-    program: createMemberProgram(setup.group.command, setup, {
+  function createProgram(): LinkCommand {
+    return createMemberProgram(setup.group.command, setup, {
       ...ports.machine,
       onCode: (path) => LIBRARY_PATH.test(path) || executables.add(path),
       onTerminalOutput: setup.group.terminal ? (bytes) => terminal!.read(bytes) : undefined,
@@ -98,16 +96,67 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
         fileUse.note(MEMBER_EVENT_VARIABLES[index]!, bytes.length);
         for (const text of splitters[index]!(bytes)) ports.onEvent({ member: name, life: incarnation, text });
       },
-    }),
+    });
+  }
+
+  function changeScope(scope: MemberSetup['scope']): void {
+    setup = { ...setup, scope };
+    program = createProgram();
+  }
+
+  function end(cause: MemberLoss['cause']): void {
+    if (isRunning) killTimes.set(incarnation, simulator().now());
+    [isRunning, isPaused] = [false, false];
+    restart?.cancel();
+    terminal?.close();
+    const peers = simulator().network.listPeers(name);
+    simulator().halt(name, cause === 'power-loss');
+    ports.onLoss({ member: name, cause, ...diskTrace.take(), peers });
+    stopping?.deadline.cancel();
+    for (const then of stopping?.waiters ?? []) then();
+    stopping = undefined;
+  }
+
+  function stop(then: () => void): void {
+    if (stopping !== undefined) return void stopping.waiters.push(then);
+    const { stopSignal = 'SIGKILL' } = setup.group;
+    const deadline = simulator().schedule(simulator().now() + UPGRADE_GRACE, () => end('stop'));
+    stopping = { deadline, waiters: [then] };
+    if (!isRunning || stopSignal === 'SIGKILL') return end('stop');
+    simulator().pause(name, incarnation, false);
+    machine().latestCode!.signal!(constants.signals[stopSignal as NodeJS.Signals]);
+  }
+
+  function start(): void {
+    isRunning = true;
+    splitters = MEMBER_EVENT_VARIABLES.map(createEventSplitter);
+    incarnation++;
+    if (setup.group.terminal) terminal = ports.terminals.open(name, incarnation, type);
+    simulator().start(name, incarnation, program);
+    if (isPaused) simulator().pause(name, incarnation, true);
+  }
+
+  return {
+    name,
+    diskTrace,
+    start,
+    stop,
+    program,
     install: (timeout) => installMember(setup, machine().disk, timeout),
-    end(losesPower) {
-      if (isRunning) killTimes.set(incarnation, simulator().now());
-      [isRunning, isPaused] = [false, false];
-      restart?.cancel();
-      terminal?.close();
-      const peers = simulator().network.listPeers(name);
-      simulator().halt(name, losesPower);
-      ports.onLoss({ member: name, cause: losesPower ? 'power-loss' : 'crash', ...diskTrace.take(), peers });
+    end: (losesPower) => end(losesPower ? 'power-loss' : 'crash'),
+    reinstall({ isJoining, timeout }) {
+      if (isJoining) changeScope({ ...setup.scope, isJoining });
+      emptyDisk(machine().disk);
+      const problem = installMember(setup, machine().disk, timeout);
+      // These disk calls were not the member's.
+      diskTrace.take();
+      return { life: incarnation + 1, problem };
+    },
+    upgrade() {
+      const { plan, group, scope } = setup;
+      changeScope(upgradeScope(plan.members, scope));
+      replaceFiles(machine().disk, expandMemberFiles(group, setup.scope, scope));
+      diskTrace.take();
     },
     pause(paused) {
       isPaused = paused;
@@ -115,6 +164,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     },
     exited(status) {
       isRunning = false;
+      if (stopping !== undefined) return end('stop');
       terminal?.close();
       if (!status.afterDiskError) return ports.onExit(formatMemberExit({ ...status, stderrTail: tail() }));
       ports.onLoss({ member: name, cause: 'disk-error', ...diskTrace.take(), peers: [] });

@@ -216,6 +216,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     outputTail: output.log.tail,
     outputText: output.log.text,
     flushMappings: () => isFolderAhead() || flushMappings(),
+    signal: (number) =>
+      void context.after(0, () => state === 'booting' || interrupt(stepWords('signal', clock, context.now(), number))),
     handleError(error) {
       if (!hasEnded) link.terminate();
       failRun(linked, error);

@@ -1,0 +1,269 @@
+import type { FaultKindOn } from '../../../history/fault-kinds.js';
+import type { OperatorStep } from '../../../history/operator-steps.js';
+import type { MemberHost } from '../../../runtime/hosts/member-host.js';
+import type { AdapterFeatures, OperatorCall } from '../../../runtime/members/api/adapter-protocol.js';
+import { type MemberFault, memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import type { RunContext } from '../runner/run-context.js';
+import type { AdapterCalls } from './adapter-calls.js';
+import type { MemberStates } from './member-states.js';
+import { pauseAfter } from './readiness.js';
+import { whyNotOperable } from './startup-plan.js';
+
+/**
+ * Performs `action`, `replace`, `wipe` and `upgrade`.
+ *
+ *     action:  call
+ *     wipe:    kill, reinstall                  | start
+ *     upgrade: stop, change the settings        | start
+ *     replace: leave, until that succeeds       | kill, reinstall, start, join, until that succeeds
+ *
+ * The bar is the end of the fault. A member is never wiped before it has left, because it would still count as a voter.
+ */
+export interface Operator {
+  /** Calls `onBegun` once the steps before the bar are over, or `leave` has been tried once. */
+  begin(fault: MemberFault, onBegun: () => void): OperatorProcedure;
+  /** Returns whether a replacement explains this exit. The member then restarts, unless it has left. */
+  excuseExit(member: string, why: string): boolean;
+  /** Returns what an unfinished replacement waits for, as a sentence. */
+  findUnfinished(): { member: string; observed: string } | undefined;
+  /** Called when the cluster serves requests again, with all its members. */
+  noteRecovery(): void;
+  /** Describes a function of the adapter that has never worked, if that cannot be put down to a fault. */
+  findBrokenHook(isStuck: boolean): string | undefined;
+}
+
+export interface OperatorProcedure {
+  end(): void;
+  isDone(): boolean;
+  /** The number of members on which it has succeeded. */
+  countHits(): number;
+}
+
+export interface OperatorPorts extends Pick<AdapterCalls, 'call'> {
+  states: MemberStates;
+  features(): AdapterFeatures;
+  after(delay: number, action: () => void): void;
+  /** Calls `then` once the changes to the members have taken effect. */
+  whenChanged(then: () => void): void;
+  /** Returns whether any other fault is active, or waits for the cluster to recover. */
+  hasOtherFault(): boolean;
+  hasHadOtherFault(): boolean;
+}
+
+/** One member's part of an operation. */
+interface Task {
+  begun(): void;
+  /** Calls `then` once the fault has ended. */
+  whenEnded(then: () => void): void;
+  done(hasSucceeded: boolean): void;
+}
+
+interface Replacement {
+  /** `joined` lasts until the cluster has recovered. */
+  phase: 'leaving' | 'left' | 'joining' | 'joined' | 'over';
+  /** Whether a call of `leave` has failed, and so may still take effect after `join`. */
+  mayLeaveLater: boolean;
+  isRejoining?: boolean;
+  /** Whether it has exited after leaving, and stays down until it joins. */
+  hasExited?: boolean;
+  lastError?: string | undefined;
+  /** The later replacements of the member. */
+  queue: (() => void)[];
+}
+
+/** A server may refuse to start before it has been added. As under a service manager, it restarts after this many ns. */
+const RESTART_DELAY = 1e9;
+const REJOIN_INTERVAL = 1e9;
+/** A call that a fault has swallowed must leave time for another within `members.timeout`. */
+const CALLS_PER_TIMEOUT = 3;
+
+export function createOperator(run: RunContext, host: MemberHost, ports: OperatorPorts): Operator {
+  const { states, after, whenChanged } = ports;
+  const timeout = memberTimeoutOf(run.scenario.members!.members);
+  const replacements = new Map<string, Replacement>();
+  /** By the name of a function. */
+  const [worked, suspects] = [new Set<string>(), new Map<string, string>()];
+  const kill = (node: string) => states.apply({ do: 'kill', node });
+  const start = (node: string) => states.apply({ do: 'start', node });
+
+  function record(step: OperatorStep, why?: string): void {
+    run.record({ v: 'run', k: 'operator', ...(why !== undefined && { why }), body: JSON.stringify(step) });
+  }
+
+  function call(request: OperatorCall, then: (error: string | undefined) => void): void {
+    const name = request.name ?? request.hook;
+    const wasDisturbed = ports.hasOtherFault();
+    ports.call(request, timeout / CALLS_PER_TIMEOUT, ({ error, isSuspect }) => {
+      if (error === undefined) worked.add(name);
+      else if (isSuspect && !wasDisturbed && !ports.hasOtherFault()) suspects.set(name, error);
+      then(error);
+    });
+  }
+
+  /** Repeats a call until it succeeds. The history has each new error. */
+  function insist(hook: 'leave' | 'join', member: string, onError: () => void, then: () => void): void {
+    const [replacement, since] = [replacements.get(member)!, run.host.now()];
+    const attempt = () =>
+      call({ hook, member }, (error) => {
+        if (error === undefined || error !== replacement.lastError) record({ member, step: hook }, error);
+        replacement.lastError = error;
+        if (error === undefined) return then();
+        onError();
+        after(pauseAfter(run.host.now() - since), attempt);
+      });
+    attempt();
+  }
+
+  function reinstall(member: string, isJoining: boolean, then: () => void): void {
+    kill(member);
+    host.reinstall(member, { isJoining, timeout }, (life) => {
+      record({ member, step: 'wipe', life });
+      whenChanged(then);
+    });
+  }
+
+  function restartAtEnd(member: string, { begun, whenEnded, done }: Task): void {
+    whenEnded(() => {
+      start(member);
+      done(true);
+    });
+    begun();
+  }
+
+  function replace(member: string, task: Task): void {
+    const previous = replacements.get(member);
+    const { mayLeaveLater = false, queue = [] } = previous ?? {};
+    if (previous !== undefined && (previous.isRejoining || !hasJoined(previous))) {
+      queue.push(() => replace(member, task));
+      return task.begun();
+    }
+    const replacement: Replacement = { phase: 'leaving', mayLeaveLater, queue };
+    replacements.set(member, replacement);
+    const onLeaveError = () => {
+      replacement.mayLeaveLater = true;
+      task.begun();
+    };
+    insist('leave', member, onLeaveError, () => {
+      replacement.phase = 'left';
+      task.whenEnded(() => reinstall(member, true, join));
+      task.begun();
+    });
+    function join(): void {
+      replacement.phase = 'joining';
+      // The exit and the kill each keep the member down.
+      if (replacement.hasExited) start(member);
+      start(member);
+      insist('join', member, ignore, () => {
+        replacement.phase = 'joined';
+        task.done(true);
+        if (replacement.mayLeaveLater) keepJoined(member, replacement);
+        queue.shift()?.();
+      });
+    }
+  }
+
+  /** Undoes a `leave` that takes effect late, as an operator would. */
+  function keepJoined(member: string, replacement: Replacement): void {
+    after(REJOIN_INTERVAL, () => {
+      if (replacements.get(member) !== replacement) return;
+      // The next replacement must not wipe a member that this call has added again.
+      replacement.isRejoining = true;
+      call({ hook: 'join', member }, () => {
+        replacement.isRejoining = false;
+        replacement.queue.shift()?.();
+        keepJoined(member, replacement);
+      });
+    });
+  }
+
+  const procedures: Record<FaultKindOn<'operator'>, (member: string, task: Task, name: string) => void> = {
+    action: (member, { begun, done }, name) =>
+      call({ hook: 'action', name, member }, (error) => {
+        record({ member, step: 'action', name }, error);
+        done(error === undefined);
+        begun();
+      }),
+    replace,
+    wipe: (member, task) => reinstall(member, false, () => restartAtEnd(member, task)),
+    upgrade: (member, task) =>
+      states.stop(member, () => {
+        host.upgrade(member);
+        record({ member, step: 'upgrade' });
+        whenChanged(() => restartAtEnd(member, task));
+      }),
+  };
+
+  return {
+    begin({ kind, members, options }, onBegun) {
+      const [beginning, unfinished] = [new Set(members), new Set(members)];
+      let waiters: (() => void)[] | undefined = [];
+      let hits = 0;
+      const name = options?.name as string | undefined;
+      for (const member of members) {
+        const task: Task = {
+          begun: () => beginning.delete(member) && beginning.size === 0 && onBegun(),
+          whenEnded: (then) => (waiters === undefined ? then() : waiters.push(then)),
+          done(hasSucceeded) {
+            unfinished.delete(member);
+            hits += Number(hasSucceeded);
+          },
+        };
+        // The trigger may be a member's step, which must end first.
+        after(0, () => {
+          // Only a live run has faults that were not validated when the adapter was loaded.
+          const refusal = whyNotOperable(kind, name, ports.features());
+          if (refusal === undefined && !states.hasExited(member))
+            return procedures[kind as FaultKindOn<'operator'>](member, task, name!);
+          if (refusal !== undefined) record({ member, step: kind === 'action' ? kind : 'leave', name }, refusal);
+          task.done(false);
+          task.begun();
+        });
+      }
+      return {
+        end() {
+          const due = waiters ?? [];
+          waiters = undefined;
+          for (const then of due) then();
+        },
+        isDone: () => unfinished.size === 0,
+        countHits: () => hits,
+      };
+    },
+    excuseExit(member, why) {
+      const replacement = replacements.get(member);
+      if (replacement === undefined || (replacement.phase === 'over' && !replacement.mayLeaveLater)) return false;
+      record({ member, step: 'exit', hasJoined: hasJoined(replacement) }, why);
+      const restart = () => {
+        const current = replacements.get(member)!;
+        if (current.phase === 'left') current.hasExited = true;
+        else start(member);
+      };
+      states.stop(member, () => after(replacement.phase === 'left' ? 0 : RESTART_DELAY, restart));
+      return true;
+    },
+    findUnfinished() {
+      const [member, replacement] = [...replacements].find(([, one]) => !hasJoined(one) || one.queue.length > 0) ?? [];
+      if (member === undefined) return undefined;
+      const { lastError } = replacement!;
+      return { member, observed: lastError ? `The adapter last failed ${lastError}` : 'Its replacement is not over' };
+    },
+    noteRecovery() {
+      for (const replacement of replacements.values()) if (replacement.phase === 'joined') replacement.phase = 'over';
+    },
+    findBrokenHook(isStuck) {
+      const [name, text] = [...suspects].find(([one]) => !worked.has(one)) ?? [];
+      if (name !== undefined) return `"${name}" has never worked. It last failed ${text}`;
+      if (!isStuck || ports.hasHadOtherFault()) return undefined;
+      const stuck = [...replacements.values()].find(
+        ({ phase, lastError }) => lastError !== undefined && !worked.has(phase === 'leaving' ? 'leave' : 'join'),
+      );
+      return stuck && `a replacement did not succeed although there was no fault. It last failed ${stuck.lastError}`;
+    },
+  };
+}
+
+function hasJoined({ phase }: Replacement): boolean {
+  return phase === 'joined' || phase === 'over';
+}
+
+function ignore(): void {}

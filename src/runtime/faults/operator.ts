@@ -1,0 +1,54 @@
+import type { FaultKindOn } from '../../history/fault-kinds.js';
+import { type Fault, FaultError } from './fault.js';
+import { bindNodes, NODES_SCHEMA, parseNodeList, randomNode } from './node-list.js';
+
+/** What an operator does to the members of a cluster. These take several steps, which src/engine/run/members/operator.ts performs. */
+
+export const operatorAction: Fault<{ name: string; nodes: string[] }> = {
+  name: 'action',
+  says: 'calls one of the adapter\'s "actions", such as a leadership transfer, for the members under "on". It ends by itself, and is no violation if it fails',
+  schema: { title: 'name', type: 'string', pattern: '\\S', examples: ['snapshot'] },
+  siblings: {
+    on: { ...NODES_SCHEMA, description: 'The members to act on: n2, [n1, n2], all or a role. Default: the first.' },
+  },
+  lasting: true,
+  resolve: (name, { on }, targets) => ({
+    name: name as string,
+    nodes: parseNodeList(on ?? targets.nodes[0], 'on', targets),
+  }),
+  bind: bindNodes,
+  sample() {
+    throw new FaultError('an action needs a name. List it under "random", as in "of: [{action: NAME, on: leader}]"');
+  },
+  decide: () => undefined,
+  breaks: () => ({}),
+};
+
+export const replace = createRestartingFault(
+  'replace',
+  'removes the given members (n2, [n1, n2] or a role) with the adapter\'s "leave". When the fault ends, they restart with a newly installed folder, and "join" adds them',
+);
+
+export const wipe = createRestartingFault(
+  'wipe',
+  'kills the given members (n2, [n1, n2] or a role), and restarts them with a newly installed folder when the fault ends. The others are not told',
+);
+
+export const upgrade = createRestartingFault(
+  'upgrade',
+  'stops the given members (n2, [n1, n2], all or a role) with their stopSignal, and restarts them with the settings under members.upgrade, by default at once',
+);
+
+function createRestartingFault(name: FaultKindOn<'operator'>, says: string): Fault<{ nodes: string[] }> {
+  return {
+    name,
+    says,
+    schema: NODES_SCHEMA,
+    lasting: true,
+    resolve: (value, _siblings, targets) => ({ nodes: parseNodeList(value, name, targets) }),
+    bind: bindNodes,
+    sample: (targets, random) => ({ [name]: randomNode(targets, random) }),
+    decide: () => undefined,
+    breaks: () => ({ crashes: true }),
+  };
+}
