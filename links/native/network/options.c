@@ -143,11 +143,17 @@ Outcome get_socket_option(Thread *thread, const long *args) {
     struct tcp_info info;
   } value = {.info = {0}};
   size = MIN(size, sizeof value);
+  // Some event loops ask for the error before every read, and a real socket is slow to create.
+  bool is_error = level == SOL_SOCKET && name == SO_ERROR;
+  if (is_error && size == sizeof value.number) {
+    value.number = take_pending_error(socket, fd);
+    return FINISH_WITH(thread, args[3], value.number);
+  }
   SCOPED_FD real = open_real_socket(socket);
   const SocketOption *option = find_option(socket, level, name);
   if (option) set_option_on(real, option);
   if (getsockopt(real, level, name, &value, &size) < 0) return finish_like(thread, -1);
-  if (level == SOL_SOCKET && name == SO_ERROR) value.number = take_pending_error(socket, fd);
+  if (is_error) value.number = take_pending_error(socket, fd);
   if (is_buffer_size(level, name)) value.number = (int)buffer_size(socket, name, default_buffer_size(socket, name));
   if (level == IPPROTO_TCP && name == TCP_INFO) {
     int open_state = socket->has_received_fin ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
