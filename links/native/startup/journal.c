@@ -14,13 +14,14 @@
 enum { KERNEL_SIGACTION_SIZE = 32, THREAD_NAME_SIZE = 16 };
 
 typedef struct {
-  enum { UNSAVED, FORGOTTEN, REPEATED, REPEATED_BY_THREAD } treatment;
+  enum { UNSAVED, FORGOTTEN, FORGOTTEN_UNLESS_STORED, REPEATED, REPEATED_BY_THREAD } treatment;
   // The argument that points to `size` bytes, and the one that points to an unused result. Each is 0 for none.
   int input, size, output;
 } CallRule;
 
 #define FORGET(call) [SYS_##call] = {FORGOTTEN}
 // Arguments count from 1 here.
+#define INSPECT(call, path) [SYS_##call] = {FORGOTTEN_UNLESS_STORED, path}
 #define REPEAT(call, ...) [SYS_##call] = {REPEATED, __VA_ARGS__}
 
 static const CallRule call_rules[CALL_COUNT] = {
@@ -81,12 +82,14 @@ static const CallRule call_rules[CALL_COUNT] = {
     FORGET(lstat),
     FORGET(fstat),
     FORGET(newfstatat),
-    FORGET(access),
-    FORGET(faccessat),
-    FORGET(faccessat2),
-    FORGET(readlink),
-    FORGET(readlinkat),
     FORGET(fadvise64),
+
+    // The link does not see these unless it records, so they cannot end a start-up.
+    INSPECT(access, 1),
+    INSPECT(readlink, 1),
+    INSPECT(faccessat, 2),
+    INSPECT(faccessat2, 2),
+    INSPECT(readlinkat, 2),
 
     REPEAT(brk),
     REPEAT(umask),
@@ -127,6 +130,8 @@ static bool is_answered_without_kernel(long number) {
   return handler == ignore_call || handler == deny_call || handler == deny_and_report;
 }
 
+bool needs_recording(long number) { return number >= CALL_COUNT || (number >= 0 && call_rules[number].treatment != FORGOTTEN); }
+
 bool is_startup_call(long number) {
   if (number < 0 || number >= CALL_COUNT) return false;
   return number == SYS_read || call_rules[number].treatment == FORGOTTEN || is_answered_without_kernel(number);
@@ -137,11 +142,8 @@ void clear_journal(void) {
   last_entry = (JournalEntry){0};
 }
 
-// The link does not see these calls unless it records, so they cannot end a start-up.
-static bool looks_at_data(const Thread *thread, long number, const long *args) {
-  if (number == SYS_access || number == SYS_readlink) return is_stored_path(thread, AT_FDCWD, args[0]);
-  bool has_folder = number == SYS_faccessat || number == SYS_faccessat2 || number == SYS_readlinkat;
-  return has_folder && is_stored_path(thread, args[0], args[1]);
+static bool looks_at_data(const Thread *thread, const CallRule *rule, const long *args) {
+  return is_stored_path(thread, rule->input == 1 ? AT_FDCWD : args[0], args[rule->input - 1]);
 }
 
 // Refines the rule of a call that has several functions.
@@ -172,10 +174,12 @@ static void append_entry(JournalEntry entry, const char *bytes) {
 
 bool add_to_journal(const Thread *thread, Syscall call, long result) {
   long number = call.number;
-  if (number >= CALL_COUNT || looks_at_data(thread, number, call.args)) return false;
+  if (number >= CALL_COUNT) return false;
+  const CallRule *rule = &call_rules[number];
+  if (rule->treatment == FORGOTTEN_UNLESS_STORED) return !looks_at_data(thread, rule, call.args);
   int treatment = find_treatment(thread, number, call.args);
   // Even the error of an unknown call may depend on the run.
-  if (call_rules[number].treatment != UNSAVED && result < 0) return true;
+  if (rule->treatment != UNSAVED && result < 0) return true;
   if (treatment == UNSAVED || treatment == FORGOTTEN) return treatment == FORGOTTEN;
   // Most files are only read, and closed at once.
   if (number == SYS_close && is_open_call(last_entry.call.number) && last_entry.result == (int)call.args[0]) {
@@ -184,7 +188,6 @@ bool add_to_journal(const Thread *thread, Syscall call, long result) {
     return true;
   }
   char bytes[PATH_MAX];
-  const CallRule *rule = &call_rules[number];
   long address = rule->input == 0 ? 0 : call.args[rule->input - 1];
   long size = number == SYS_read || number == SYS_write ? result : rule->size;
   if (size > PATH_MAX) return false;

@@ -58,16 +58,23 @@ static void save_region(Thread *thread, const Region *region) {
 
 static void restore_regions(const char **image, long scratch) {
   SavedRegion region;
+  // The regions of a library follow each other, so it is opened only once.
+  const char *open_path = "";
+  long fd = -1;
   while (TAKE(image, region), region.size > 0) {
     const char *path = *image;
     *image += strlen(path) + 1;
-    write_memory(threads, scratch, path, *image - path);
-    long fd = *path == '\0' ? -1 : inject_call(threads, (Syscall){SYS_open, {scratch, O_RDONLY}});
-    long offset = fd < 0 ? 0 : region.offset;
+    if (*path != '\0' && !equals(path, open_path)) {
+      if (fd >= 0) inject_call(threads, (Syscall){SYS_close, {fd}});
+      write_memory(threads, scratch, path, *image - path);
+      fd = inject_call(threads, (Syscall){SYS_open, {scratch, O_RDONLY}});
+      open_path = path;
+    }
+    long offset = *path == '\0' ? 0 : region.offset;
     repeat_call(threads, (Syscall){SYS_mmap, {region.start, region.size, region.protection, region.flags, fd, offset}},
                 region.start);
-    if (fd >= 0) inject_call(threads, (Syscall){SYS_close, {fd}});
   }
+  if (fd >= 0) inject_call(threads, (Syscall){SYS_close, {fd}});
 }
 
 static void save_page_run(int memory, SavedPages pages) {

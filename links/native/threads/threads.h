@@ -225,8 +225,11 @@ void check_memory_use(void);
 // startup/startup.c
 typedef enum { STARTED, STARTING, ENDING } StartupPhase;
 extern StartupPhase startup_phase;
-// Whether the start-up is being recorded for a snapshot. Threads then stop after every call.
+// Whether the start-up is being recorded for a snapshot. Threads then stop before and after each call that needs recording.
 extern bool is_recording;
+bool needs_recording(long number);
+// The filter's message for a stop that other incarnations do not have.
+enum { ONLY_TO_RECORD = 1 };
 // Must precede the mounts, which hide the snapshot's file.
 void ask_for_snapshot(void);
 void begin_startup(void);

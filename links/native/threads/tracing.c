@@ -128,21 +128,34 @@ static void run_until_event(Thread *thread, int how) {
   if (thread->state == DEAD) reap_killed_processes();
 }
 
-// Records the call if the thread is at its exit. Returns false if it has stopped for another reason than a call's entry or exit.
+// Records the call if the thread is at its exit. Returns false if it has stopped for another reason.
 static bool record_stop(const Thread *thread) {
   if (thread->state == DEAD || !IS_SIGNAL_STOP(thread->status, SIGTRAP | 0x80)) return false;
   Registers registers;
   ptrace(PTRACE_GETREGS, thread->tid, 0, &registers);
-  // The result is -ENOSYS at an entry, and a call that the link has answered has the number -1.
-  if ((long)registers.rax != -ENOSYS && (long)registers.orig_rax >= 0)
-    record_call(thread, read_call(&registers), (long)registers.rax);
+  record_call(thread, read_call(&registers), (long)registers.rax);
   return true;
+}
+
+static bool is_at_entry(const Thread *thread) {
+  return thread->state != DEAD && EVENT_OF(thread->status) == PTRACE_EVENT_SECCOMP;
+}
+
+// A call that the link has answered has the number -1.
+static bool enters_recorded_call(const Thread *thread) {
+  return is_at_entry(thread) && needs_recording(ptrace(PTRACE_PEEKUSER, thread->tid, offsetof(Registers, orig_rax), 0));
+}
+
+static bool has_stopped_only_to_record(const Thread *thread) {
+  long message;
+  return is_at_entry(thread) && ptrace(PTRACE_GETEVENTMSG, thread->tid, 0, &message) == 0 && message == ONLY_TO_RECORD;
 }
 
 void resume(Thread *thread, int how) {
   while (thread->state != DEAD) {
-    run_until_event(thread, is_recording && how == PTRACE_CONT ? PTRACE_SYSCALL : how);
-    if (!is_recording || !record_stop(thread) || how != PTRACE_CONT) return;
+    run_until_event(thread, is_recording && enters_recorded_call(thread) ? PTRACE_SYSCALL : how);
+    if (!is_recording) return;
+    if (record_stop(thread) ? how == PTRACE_SYSCALL : !has_stopped_only_to_record(thread)) return;
   }
 }
 
