@@ -5,8 +5,9 @@ const [NO_MESSAGE_FOUND, WRONG_LAST_SEQUENCE] = [10037, 10071];
 const timeout = 1500;
 
 // A client must stay with its member.
-const open = ({ host, ports }) =>
-  connect({ servers: `${host}:${ports.client}`, reconnect: false, ignoreClusterUpdates: true, timeout });
+const connectAs = ({ host, ports }, user) =>
+  connect({ servers: `${host}:${ports.client}`, reconnect: false, ignoreClusterUpdates: true, timeout, ...user });
+const ADMIN = { user: 'admin', pass: 'admin' };
 
 async function request(nats, subject, body) {
   const reply = (await nats.request(`$JS.API.${subject}`, body && JSON.stringify(body), { timeout })).json();
@@ -14,8 +15,8 @@ async function request(nats, subject, body) {
   return reply;
 }
 
-async function ask(member, subject, body) {
-  const nats = await open(member);
+async function ask(member, subject, body, user) {
+  const nats = await connectAs(member, user);
   return request(nats, subject, body).finally(() => nats.close());
 }
 
@@ -32,7 +33,7 @@ async function readFromReplica(nats, subject) {
 }
 
 export default {
-  open,
+  open: (member) => connectAs(member),
   close: (nats) => nats.close(),
 
   async invoke(nats, { type, key, value, from, to }, { config }) {
@@ -82,5 +83,11 @@ export default {
         return 2 * votes[leader] > members.length ? leader : Promise.reject();
       }),
     );
+  },
+
+  // The member only passes these requests on to the leader.
+  actions: {
+    'step-down': (_cluster, member) => ask(member, 'STREAM.LEADER.STEPDOWN.KV_test'),
+    'meta-step-down': (_cluster, member) => ask(member, 'META.LEADER.STEPDOWN', undefined, ADMIN),
   },
 };

@@ -21,7 +21,7 @@ type Operations = (episodes: readonly FaultContext[], run: FaultContext) => Faul
 
 const OPERATOR_KINDS = listFaultKinds(({ target }) => target === 'operator');
 /** The other runs find the bugs that need no operator as fast as ever. */
-const SHARE_OF_RUNS = 0.65;
+const SHARE_OF_RUNS = 0.7;
 const SHARE_OF_EPISODES = 0.75;
 /** Most operations fail without a quorum, so this share of their episodes has only the faults that aim at them. */
 const SHARE_OF_CALM_EPISODES = 0.5;
@@ -34,16 +34,22 @@ export function addOperations<Own extends Storm>(storms: Own[], base: FaultConte
   const draw = createDraws(seed, 'operator');
   const isWanted = storms.every(({ faults }) => faults.length === 0) || draw.chance(SHARE_OF_RUNS);
   if (!hasOperator(base) || !isWanted) return storms;
-  const drawn = draw.sample(listKinds(base), draw.pick([1, 1, 2, 3]));
-  // Together, they could leave a majority without data.
-  const kinds = drawn.filter((kind) => kind !== 'wipe' || !drawn.includes('replace'));
+  const drawn = draw.sample(listKinds(base), draw.pick([1, 2, 2, 3]));
+  // Together, a wipe and a replacement could leave a majority without data.
+  const kinds = drawn.filter((kind) => !losesData(kind) || kind === drawn.find(losesData));
   const run = { ...base, draw };
   const episodes = storms.map(({ end }, i) => ({ ...run, start: storms[i - 1]?.end ?? base.start, end }));
   const byKind = kinds.map((kind) => OPERATIONS[kind]!(episodes, run));
   const changed = storms.map((storm, i) => {
-    const own = byKind.flatMap((faults) => faults[i]!).filter((fault) => isAllowedFault(fault, base));
+    const parts = byKind.map((faults) => faults[i]!);
+    // If the last old member is away, the others may move on to a version that it cannot join.
+    const isCompatible = (part: FaultEntry[]) => !has(part, 'replace') || !has(parts.flat(), 'upgrade');
+    const own = parts
+      .filter(isCompatible)
+      .flat()
+      .filter((fault) => isAllowedFault(fault, base));
     if (own.length === 0) return storm;
-    const names = OPERATOR_KINDS.flatMap((kind) => (own.some((fault) => kind in fault) ? FAULT_KINDS[kind].label : []));
+    const names = OPERATOR_KINDS.flatMap((kind) => (has(own, kind) ? FAULT_KINDS[kind].label : []));
     return draw.chance(SHARE_OF_CALM_EPISODES)
       ? { ...storm, names: [...new Set([...names, ...labelFaultKinds(own)])], faults: own }
       : { ...storm, names: [...names, ...storm.names], faults: [...storm.faults, ...own] };
@@ -52,11 +58,18 @@ export function addOperations<Own extends Storm>(storms: Own[], base: FaultConte
 }
 
 function listKinds(context: FaultContext): FaultKind[] {
-  const needsPeers = (kind: FaultKind) => kind === 'wipe' || kind === 'replace';
   return OPERATOR_KINDS.filter(
     (kind) =>
-      context.profile.operator !== undefined && context.allows(kind) && (!needsPeers(kind) || countSpare(context) > 0),
+      context.profile.operator !== undefined && context.allows(kind) && (!losesData(kind) || countSpare(context) > 0),
   );
+}
+
+function has(faults: readonly FaultEntry[], kind: FaultKind): boolean {
+  return faults.some((fault) => kind in fault);
+}
+
+function losesData(kind: FaultKind): boolean {
+  return kind === 'wipe' || kind === 'replace';
 }
 
 /** Returns how many members may be without their data at once: a minority, or one of two. */

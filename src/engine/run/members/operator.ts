@@ -3,6 +3,7 @@ import type { OperatorStep } from '../../../history/operator-steps.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { AdapterFeatures, OperatorCall } from '../../../runtime/members/api/adapter-protocol.js';
 import { type MemberFault, memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import type { RunContext } from '../runner/run-context.js';
 import type { AdapterCalls } from './adapter-calls.js';
 import type { MemberStates } from './member-states.js';
@@ -81,6 +82,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
   const { states, after, whenChanged } = ports;
   const timeout = memberTimeoutOf(run.scenario.members!.members);
   const replacements = new Map<string, Replacement>();
+  const upgraded = new Set<string>();
   /** By the name of a function. */
   const [worked, suspects] = [new Set<string>(), new Map<string, string>()];
   const kill = (node: string) => states.apply({ do: 'kill', node });
@@ -114,8 +116,15 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     attempt();
   }
 
+  function upgrade(member: string): void {
+    if (addIfAbsent(upgraded, member)) host.upgrade(member);
+    record({ member, step: 'upgrade' });
+  }
+
   function reinstall(member: string, isJoining: boolean, then: () => void): void {
     kill(member);
+    // Nobody would install the old release, which a cluster of upgraded members may refuse.
+    if (isJoining && upgraded.size > 0 && !upgraded.has(member)) upgrade(member);
     host.reinstall(member, { isJoining, timeout }, (life) => {
       record({ member, step: 'wipe', life });
       whenChanged(then);
@@ -187,8 +196,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     wipe: (member, task) => reinstall(member, false, () => restartAtEnd(member, task)),
     upgrade: (member, task) =>
       states.stop(member, () => {
-        host.upgrade(member);
-        record({ member, step: 'upgrade' });
+        upgrade(member);
         whenChanged(() => restartAtEnd(member, task));
       }),
   };

@@ -67,10 +67,11 @@ export function findUndeclaredFaults(
   system: System | undefined,
   config: RawMap | undefined,
 ): KnownNames['undeclared'] {
-  if (system?.cluster === undefined) return undefined;
-  const mayWipe = Object(value.tolerates).wipe ?? system.spec.tolerates.wipe;
+  // The stand-in for a history's system has no section.
+  const section = system?.cluster?.members;
+  const mayWipe = system === undefined || (Object(value.tolerates).wipe ?? system.spec.tolerates.wipe);
   return {
-    upgrade: config && whyNoUpgrade(system.cluster.members, config),
+    upgrade: section && config && whyNoUpgrade(section, config),
     wipe: mayWipe ? undefined : 'the system does not promise to survive it. If it does, add "tolerates: {wipe: true}"',
   };
 }

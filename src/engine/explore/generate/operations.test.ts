@@ -1,0 +1,49 @@
+import { join } from 'node:path';
+import { isOperatorKind, listGeneratedKinds } from '../../../history/fault-kinds.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { openSystemFile } from '../../run/open-system.js';
+import type { FaultChoice } from './fault-model.js';
+import { generateScenario } from './generate.js';
+import type { FaultEntry } from './ingredient.js';
+import { assumeMemberProfile, type OperatorProfile } from './profile.js';
+import { createPilotScenario, searchSetupsOf } from './setups.js';
+
+const definition = openSystemFile(join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/raft/system.yaml'));
+const setups = searchSetupsOf(definition);
+const pilot = createPilotScenario(definition, setups[0]!, {}, true);
+const DECLARED = { actions: ['transfer'], confirmsRecovery: true, wipesAmidFaults: true };
+
+function generate(operator: OperatorProfile | undefined, faults: FaultChoice = {}): FaultEntry[][] {
+  const assumed = assumeMemberProfile(true, listGeneratedKinds('simulatedMembers'), true);
+  const space = { pilot, setups, profile: { ...assumed, ...(operator && { operator }) }, faults };
+  return Array.from({ length: 24 }, (_, seed) => Object(generateScenario(space, seed).source).faults ?? []);
+}
+
+const listTargets = (faults: FaultEntry[], kind: string) => new Set(faults.flatMap((one) => one[kind] ?? []));
+
+test('each kind is generated, and a run never empties more than one of three members unless they have recovered', () => {
+  const runs = generate({ ...DECLARED, confirmsRecovery: false });
+  expect(new Set(runs.flat().flatMap(Object.keys).filter(isOperatorKind)).size).toBe(4);
+  for (const faults of runs) {
+    const emptied = [...listTargets(faults, 'wipe'), ...listTargets(faults, 'replace')];
+    expect(emptied.join()).toMatch(/^(n\d)?$/);
+  }
+});
+
+test('with all four turned off, the scenarios are those of a system that declares none', () => {
+  expect(generate(DECLARED, { action: false, replace: false, wipe: false, upgrade: false })).toEqual(
+    generate(undefined),
+  );
+});
+
+test('a wipe that must be alone overlaps no other fault', () => {
+  const runs = generate({ ...DECLARED, wipesAmidFaults: false }, { replace: false });
+  const wipes = runs.flatMap((faults) => faults.filter((one) => 'wipe' in one).map((wipe) => ({ wipe, faults })));
+  expect(wipes.length).toBeGreaterThan(3);
+  for (const { wipe, faults } of wipes) {
+    const [from, length] = [parseDuration(wipe.at)!, parseDuration(wipe.for)!];
+    const isInside = ({ at }: FaultEntry) => parseDuration(at)! >= from && parseDuration(at)! <= from + length;
+    expect(faults.filter((one) => !('wipe' in one) && isInside(one))).toEqual([]);
+  }
+});
