@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { parseExactJson } from '../../src/history/json/exact-json.js';
+import { createWipeCounter, readOperatorStep, type WipeCounter } from '../../src/history/operator-steps.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
@@ -36,6 +37,13 @@ export const memberEventsOf = oncePerHistory((history: History): MemberEvent[] =
     };
   }),
 );
+
+/** Counts the wipes before an event, or by default all. */
+export function countWipes(history: History, before = Infinity): WipeCounter {
+  const wipes = createWipeCounter();
+  for (const row of rowsOfKind(history, 'run', 'operator')) if (row < before) wipes.add(readOperatorStep(history, row));
+  return wipes;
+}
 
 /** Returns the distinct files that the members executed when the workload began. */
 export function memberExecutablesOf(history: History): string[] {

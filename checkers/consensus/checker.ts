@@ -18,6 +18,7 @@ import { createPaxosState, isChosen, type PaxosEvent, type PaxosState, type Vote
  */
 export const consensus: Checker = {
   name: 'consensus',
+  assumesStableStorage: true,
   says: 'the nodes of a cluster agree on one value for each log slot and execute that value',
   rules: safetyRules({
     agreement: 'once a value is chosen for a slot, no higher ballot proposes a different value',

@@ -29,6 +29,8 @@ export interface Checker {
   isCustom?: boolean;
   /** True if the checker validates the events itself. It gets the history as it was recorded, whatever is wrong with it. */
   readsRecordedEvents?: boolean;
+  /** It holds a member to what its earlier incarnations reported, so it cannot check a run in which one was wiped. */
+  assumesStableStorage?: boolean;
   /** True if a result that omits one of its changes, such as a leg of a transfer, would cause false violations. */
   needsCompleteResults?: boolean;
   /** JSON Schema of the checker's options. Absent if it takes none. */

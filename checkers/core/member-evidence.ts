@@ -2,6 +2,7 @@ import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer, findIntendedField } from '../../src/history/member-messages.js';
 import { getOrCreate } from '../../src/support/collections.js';
+import { rowsOfKind } from '../analysis/event-index.js';
 import { SECTION_READERS } from '../analysis/mapping.js';
 import { type MemberEvent, memberEventsOf } from '../analysis/member-events.js';
 import { type MemberEvidence, memberEvidenceOf } from '../analysis/member-order.js';
@@ -9,13 +10,21 @@ import { memberViewOf } from '../analysis/member-view.js';
 import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { findBodyProblem, isUnreadableBody } from '../protocol/body-schema.js';
 import type { Checker, Findings } from './checker.js';
-import { createFindings } from './findings.js';
+import { createFindings, uncheckedFindings } from './findings.js';
 import { warnUnreadMemberFields } from './unread-member-fields.js';
 
 /** Runs `check` on the history in which members' events are local events. */
-export function checkWithMemberEvents(checker: Checker, history: History, check: (history: History) => Findings) {
+export function checkWithMemberEvents(
+  checker: Checker,
+  history: History,
+  check: (history: History) => Findings,
+): Findings {
   const view = checker.readsRecordedEvents ? undefined : memberViewOf(history);
   if (view === undefined) return check(history);
+  const isWipe = (row: number) => history.body(row).step === 'wipe';
+  const wipe = checker.assumesStableStorage ? rowsOfKind(history, 'run', 'operator').find(isWipe) : undefined;
+  if (wipe !== undefined)
+    return uncheckedFindings(checker, 'precondition', `a member started afresh with an empty folder (event ${wipe})`);
   if (!checker.isCustom) return check(view);
   // A user's checker may look for the events under the kind with which they are stored.
   let wantsRecorded = false;

@@ -23,6 +23,7 @@ import { createRecoveryCheck } from './recovery.js';
  */
 export const durability: Checker = {
   name: 'durability',
+  assumesStableStorage: true,
   says: 'a node syncs state before acknowledging it, and recovers all synced state exactly once after a restart',
   rules: safetyRules({
     unsafe: 'a node sends a vote or promise only after it is durable on disk',

@@ -4,12 +4,13 @@ import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
+import { countWipes } from '../analysis/member-events.js';
 import { areReplicas } from '../analysis/ownership.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
 import { type FindingsBuilder, failingStep, step } from '../core/findings.js';
 import { whyFaultsNotTolerated } from '../core/preconditions.js';
 import { formatWait } from '../diagnosis/gave-up.js';
-import { type InvariantClaim as Claim, countWipes, invariantClaimsOf } from './events.js';
+import { type InvariantClaim as Claim, invariantClaimsOf } from './events.js';
 import { type createNameLimiter, nameOfInvariantKey } from './names.js';
 import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
 

@@ -2,10 +2,9 @@ import { INVARIANT_KINDS } from '../../src/history/event.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { parseExactJson } from '../../src/history/json/exact-json.js';
-import { createWipeCounter, readOperatorStep, type WipeCounter } from '../../src/history/operator-steps.js';
 import { didYouMean } from '../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { memberEventsOf } from '../analysis/member-events.js';
+import { countWipes, memberEventsOf } from '../analysis/member-events.js';
 import { formatReported } from './values.js';
 
 export type InvariantKind = (typeof INVARIANT_KINDS)[number];
@@ -52,13 +51,6 @@ export function invariantClaimsOf(history: History, kind: InvariantKind): Invari
     body?.kind === kind ? { row, node, life, wipes: wipes.count(node, life), body } : [],
   );
   return ofNodes.concat(ofMembers);
-}
-
-/** Counts the wipes before an event, or by default all. */
-export function countWipes(history: History, before = Infinity): WipeCounter {
-  const wipes = createWipeCounter();
-  for (const row of rowsOfKind(history, 'run', 'operator')) if (row < before) wipes.add(readOperatorStep(history, row));
-  return wipes;
 }
 
 /** Returns the names of the well-formed `reached` events, sorted: 1 if it was reached, and 0 if `hit: false` only declared it. */

@@ -4,6 +4,7 @@ import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../a
 import { createConsumptionCursor } from '../analysis/consumption.js';
 import { localEventMask } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
+import { countWipes } from '../analysis/member-events.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, step, uncheckedFindings, unsupportedFindings } from '../core/findings.js';
 import { checkEarlyReceipts, createLateSendFilter, createMemberExemptions, findReportingMistake } from './members.js';
@@ -97,8 +98,9 @@ function createState(history: History, { ticks, receives = [], restart, broadcas
     counts: { steps: 0, receives: 0, clocks: 0 },
     incarnations: history.processes.map(createIncarnation),
     continuesBroadcast: createBroadcastTracker(history),
-    /** For each participant: its latest incarnation that has claimed a clock. */
+    /** For each participant, and each folder of a member: its latest incarnation that has claimed a clock. */
     latest: new Map<string, Incarnation>(),
+    wipes: countWipes(history),
     send: history.kindOf('relay', 'send'),
     /** For each event kind: whether it is a local event that must tick the clock, or one that reports a receive. */
     isTick: localEventMask(history, ticks),
@@ -191,10 +193,15 @@ function checkStep({ history, findings }: State, incarnation: Incarnation, row: 
 }
 
 /** Compares an incarnation's first clock with the highest clock of the participant's earlier incarnations. */
-function checkRestart({ history, latest, mayRestart, findings }: State, incarnation: Incarnation, row: number): void {
-  const { participant } = history.processes[history.process[row]];
-  incarnation.highest = latest.get(participant)?.highest ?? -1;
-  latest.set(participant, incarnation);
+function checkRestart(
+  { history, latest, wipes, mayRestart, findings }: State,
+  incarnation: Incarnation,
+  row: number,
+): void {
+  const { participant, life } = history.processes[history.process[row]];
+  const key = `${participant} ${wipes.count(participant, life)}`;
+  incarnation.highest = latest.get(key)?.highest ?? -1;
+  latest.set(key, incarnation);
   const [before, clock] = [history.clock[incarnation.highest], history.clock[row]];
   if (mayRestart || !(clock <= before)) return;
   const earlier = incarnation.highest;

@@ -22,6 +22,7 @@ import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/precondit
  */
 export const vectorClock: Checker = {
   name: 'vector-clock',
+  assumesStableStorage: true,
   says: "a vector clock is the join of the clocks that its node received, and the node's own component increases",
   rules: safetyRules({
     own: "a node's own component never decreases, and increases from one message to the next",

@@ -68,7 +68,9 @@ export function selectMemberSteps(history: History, violation: Violation): Expla
     ...select(listLosses(history), RELEVANCE.memberLoss),
     ...select(listDiskErrors(history), RELEVANCE.memberLoss),
     ...select(listLostReplies(history), RELEVANCE.fault),
-    ...select(listOperatorSteps(history), RELEVANCE.fault, MAX_OPERATOR_STEPS),
+    ...select(listOperatorSteps(history), RELEVANCE.fault, MAX_OPERATOR_STEPS).sort(
+      (a, b) => a.events[0]! - b.events[0]!,
+    ),
     ...select(listStateChanges(history, violation), RELEVANCE.memberState),
     ...select(listHeldData(history, end), RELEVANCE.heldData),
     ...select(

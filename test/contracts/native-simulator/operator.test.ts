@@ -54,7 +54,9 @@ testNatively(
     const history = readFileSync(historyOf(output), 'utf8');
     expect(history).toContain('"why":"code 1: removed from the cluster"');
     expect(history.match(/clean shutdown/g)).toHaveLength(3);
-    expect(await touchstone('replay', historyOf(output), '--system', system)).toMatch(/identical/);
+    expect(await touchstone('replay', historyOf(output), '--system', system, '--out', folder)).toMatch(
+      /lines matched PASS/,
+    );
   },
 );
 

@@ -108,6 +108,7 @@ export function createMemberSupervisor(
     call: adapter.call,
     after,
     whenChanged,
+    isOver,
     features: () => hooks,
     hasOtherFault: () => faults.countFaults().current > 1 || hasExit,
     hasHadOtherFault: () => faults.countFaults().total > 1,
@@ -277,7 +278,7 @@ export function createMemberSupervisor(
       if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
         run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
       pollAdapters();
-      const text = adapter.findPersistentError() ?? operator.findBrokenHook(false);
+      const text = adapter.findPersistentError() ?? operator.findPersistentError();
       if (text !== undefined) blameAdapter(text);
     },
   };

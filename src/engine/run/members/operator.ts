@@ -29,8 +29,10 @@ export interface Operator {
   findUnfinished(): { member: string; observed: string } | undefined;
   /** Called when the cluster serves requests again, with all its members. */
   noteRecovery(): void;
-  /** Describes a function of the adapter that has never worked, if that cannot be put down to a fault. */
-  findBrokenHook(isStuck: boolean): string | undefined;
+  /** Like AdapterCalls.findPersistentError. */
+  findPersistentError(): string | undefined;
+  /** Returns whether `leave` or `join` keeps failing, has never worked, and no other fault can be the cause. */
+  isUnproven(): boolean;
 }
 
 export interface OperatorProcedure {
@@ -43,6 +45,7 @@ export interface OperatorProcedure {
 export interface OperatorPorts extends Pick<AdapterCalls, 'call'> {
   states: MemberStates;
   features(): AdapterFeatures;
+  isOver(): boolean;
   after(delay: number, action: () => void): void;
   /** Calls `then` once the changes to the members have taken effect. */
   whenChanged(then: () => void): void;
@@ -96,6 +99,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     const name = request.name ?? request.hook;
     const wasDisturbed = ports.hasOtherFault();
     ports.call(request, timeout / CALLS_PER_TIMEOUT, ({ error, isSuspect }) => {
+      if (ports.isOver()) return;
       if (error === undefined) worked.add(name);
       else if (isSuspect && !wasDisturbed && !ports.hasOtherFault()) suspects.set(name, error);
       then(error);
@@ -222,7 +226,8 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
           const refusal = whyNotOperable(kind, name, ports.features());
           if (refusal === undefined && !states.hasExited(member))
             return procedures[kind as FaultKindOn<'operator'>](member, task, name!);
-          if (refusal !== undefined) record({ member, step: kind === 'action' ? kind : 'leave', name }, refusal);
+          if (refusal !== undefined)
+            record({ member, step: name ? 'action' : 'leave', name }, `in "${name ?? 'leave'}": ${refusal}`);
           task.done(false);
           task.begun();
         });
@@ -258,15 +263,15 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     noteRecovery() {
       for (const replacement of replacements.values()) if (replacement.phase === 'joined') replacement.phase = 'over';
     },
-    findBrokenHook(isStuck) {
+    findPersistentError() {
       const [name, text] = [...suspects].find(([one]) => !worked.has(one)) ?? [];
-      if (name !== undefined) return `"${name}" has never worked. It last failed ${text}`;
-      if (!isStuck || ports.hasHadOtherFault()) return undefined;
-      const stuck = [...replacements.values()].find(
-        ({ phase, lastError }) => lastError !== undefined && !worked.has(phase === 'leaving' ? 'leave' : 'join'),
-      );
-      return stuck && `a replacement did not succeed although there was no fault. It last failed ${stuck.lastError}`;
+      return name && `"${name}" has never worked. It last failed ${text}`;
     },
+    isUnproven: () =>
+      !ports.hasHadOtherFault() &&
+      [...replacements.values()].some(
+        ({ phase, lastError }) => lastError !== undefined && !worked.has(phase === 'leaving' ? 'leave' : 'join'),
+      ),
   };
 }
 

@@ -45,8 +45,12 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
   }
 
   function giveUp(problem: string, member = 'the cluster'): void {
-    const mistake = ports.operator.findBrokenHook(true);
+    const mistake = ports.operator.findPersistentError();
     if (mistake !== undefined) return ports.blameAdapter(mistake);
+    if (ports.operator.isUnproven())
+      return run.abort(
+        `${member} could not be replaced ${problem}\nThere was no other fault, so check the adapter's "leave" and "join" first.`,
+      );
     const why = `${member} did not recover from a fault ${problem}`;
     const isChecked = run.header.checks.some(({ name }) => name === 'progress');
     if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);

@@ -37,6 +37,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   /** The latest change of each member, and of the network. */
   const changes = new Map<string, Promise<unknown>>();
   const closing = new AbortController();
+  const closed = once(closing.signal, 'abort');
   const executables: Record<string, string[]> = {};
   /** What each member had written to its disk by its latest power loss. */
   const writtenBytes = new Map<string, number>();
@@ -106,7 +107,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         changeAll(async () => {
           // The commands themselves end when their servers are closed.
           const installs = machines.servers.map((server) => server.install(timeout / 1e6));
-          await Promise.race([Promise.all(installs), once(closing.signal, 'abort')]);
+          await Promise.race([Promise.all(installs), closed]);
           if (!closing.signal.aborted) disks = await machines.mountDisks();
         }),
       start: (member) => change([member], () => serverOf(member).setState('running')),
@@ -127,8 +128,8 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       },
       reinstall: (member, reinstallation, then) =>
         change([member], async () => {
-          const life = await serverOf(member).reinstall(reinstallation);
-          dispatch(() => then(life));
+          const done = serverOf(member).reinstall(reinstallation);
+          await Promise.race([done.then((life) => dispatch(() => then(life))), closed]);
         }),
       upgrade: (member) => change([member], () => serverOf(member).upgrade(plan.members)),
       pause: (member, paused) => change([member], () => serverOf(member).setState(paused ? 'paused' : 'running')),
