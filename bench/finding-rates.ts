@@ -34,8 +34,8 @@ export async function measureRuns(
   const start = { ...common, first: 1, count: 0 };
   const queued: ExploreTask[] = [start];
   function retry(task: ExploreTask, problem: string): void {
-    if (task.hosting === undefined) throw new Error(problem);
-    queued.push({ ...task, hosting: undefined }, ...(task.count > 0 ? [start] : []));
+    if (task.hosting === undefined || task.count === 0) throw new Error(problem);
+    queued.push({ ...task, hosting: undefined }, start);
   }
   let before = 0;
   await runWorkerPool<ExploreTask, SeedBatchResult>({
