@@ -16,6 +16,7 @@ import {
   measureOperations,
   measureReaction,
   measureRetryRate,
+  measureWriteShares,
   type SystemProfile,
   summarizeTimers,
 } from './profile.js';
@@ -110,6 +111,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
   return {
     ...scaled,
     answeredShareInFaults: measureAnsweredShare(storms),
+    writeShares: measureWriteShares([calm.log, ...storms]),
     messages: { ...scaled.messages, ...stormy.messages },
     serviceRequests: { ...scaled.serviceRequests, ...stormy.serviceRequests },
     events: { ...scaled.events, ...stormy.events },

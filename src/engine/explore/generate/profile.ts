@@ -38,6 +38,8 @@ export interface SystemProfile {
   messages: Record<string, number>;
   /** The messages that are sent without any fault. */
   routineMessages: Record<string, number>;
+  /** For each type of message between nodes, the share of its deliveries after which the receiver next writes to its disk. */
+  writeShares?: Record<string, number>;
   /** Keyed by the service and the type, with a space between them. */
   serviceRequests: Record<string, number>;
   events: Record<string, number>;
@@ -252,6 +254,31 @@ export function countTriggers(
     events: meanCounts((history) => kindsFrom('node')(history).filter((kind) => !ROUTINE_EVENTS.includes(kind))),
     diskCalls: meanCounts((history) => kindsFrom('disk')(history).flatMap((kind) => CALLS_BY_DISK_EVENT[kind] ?? [])),
   };
+}
+
+export function measureWriteShares(histories: readonly History[]): Record<string, number> {
+  const deliveries = histories.flatMap((history) => {
+    const types = new Map(listNodeMessages(history).map(({ row, type }) => [row, type]));
+    const all: { type: string; isWritten: boolean }[] = [];
+    /** By the receiver's process. */
+    const latest = new Map<number, (typeof all)[number] | undefined>();
+    for (let row = 0; row < history.length; row++) {
+      const { v, k } = history.kinds[history.kind[row]!]!;
+      const process = history.process[row]!;
+      if (v === 'relay' && k === 'deliver') {
+        const type = types.get(history.ref[row]!);
+        latest.set(process, type === undefined ? undefined : all[all.push({ type, isWritten: false }) - 1]);
+      } else if (v === 'disk' && CALLS_BY_DISK_EVENT[k] === 'write' && latest.get(process))
+        latest.get(process)!.isWritten = true;
+    }
+    return all;
+  });
+  return Object.fromEntries(
+    [...groupByKey(deliveries, ({ type }) => type)].map(([type, all]) => [
+      type,
+      all.filter(({ isWritten }) => isWritten).length / all.length,
+    ]),
+  );
 }
 
 /** Returns the features that every node listed in its reply to `init`. */

@@ -61,16 +61,21 @@ export const THEMES: readonly Theme[] = [
     applies: ({ profile }) => isNonEmpty(profile.messages),
     create(context) {
       const { draw, scale, nodes, profile } = context;
-      return drawTimes(context, 0.7).map((at) => {
-        const length = scale * draw.between(2, 6);
-        const only = { message: pickRare(draw, profile.messages), ...(draw.chance(0.6) && { to: draw.pick(nodes) }) };
-        const delay = toDuration(length * draw.between(1, 2));
-        return { at: toDuration(at), for: toDuration(length), delay, overtake: true, only };
+      // A late message does the most harm if it changes its receiver's state.
+      const weightOf = (type: string) =>
+        0.1 + (Object.hasOwn(profile.writeShares ?? {}, type) ? profile.writeShares![type]! : 0);
+      return drawTimes(context, 0.6).map((at) => {
+        const [message] = draw.sample(Object.keys(profile.messages), 1, weightOf);
+        const length = toDuration(scale * draw.between(2, 6));
+        return {
+          at: toDuration(at),
+          for: length,
+          delay: length,
+          overtake: true,
+          only: { message, to: draw.pick(nodes) },
+        };
       });
     },
-    // A late message does harm only if others have changed the same data meanwhile.
-    drawLoad: (context, faults) =>
-      faults.map((fault) => ({ ...burstAt(context, readPeriod(fault).from + 5 * context.hop), contend: true })),
   },
   {
     // Servers often have a connection for each kind of traffic. A late packet holds up only its own.
@@ -131,7 +136,7 @@ export const THEMES: readonly Theme[] = [
   {
     // A quorum remains, but the nodes disagree about who is up for many timeouts in a row.
     name: 'a lasting partial partition',
-    applies: ({ nodes, hasLeader }) => nodes.length > 2 && hasLeader,
+    applies: canFailOver,
     create(context) {
       const { draw, start, end, nodes, leaders, allows } = context;
       const [one, other] = draw.sample(nodes, 2);

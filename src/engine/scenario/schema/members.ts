@@ -132,6 +132,12 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
         'What the program calls the members that serve clients, in order, where an event names one. By default, `n2` and `2` both mean the member n2.',
       examples: ['[A, B, C]', '[0, 1, 2]'],
     },
+    otherCounts: {
+      ...listSchema({ type: 'integer', minimum: 2, maximum: MAX_SCENARIO_NODES }),
+      description:
+        'Further numbers of members with which the commands and the adapter work. `explore` uses them in a fifth of its runs.',
+      examples: ['[5]'],
+    },
     startOrder: {
       ...listSchema({ type: 'string' }),
       description:

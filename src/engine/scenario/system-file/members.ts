@@ -16,7 +16,7 @@ import { parseSettingReference } from '../../../runtime/members/api/upgrade.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { MEMBER_YEARS, resolveMemberDate } from '../../../support/member-date.js';
 import { compiledEntry } from '../../../support/package-root.js';
-import type { System } from '../../../systems/api/system.js';
+import type { SearchSetup, System } from '../../../systems/api/system.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
@@ -80,7 +80,7 @@ export function compileMembers(
   spec.roles = { leader: { gained: 'lead', lost: 'resign' }, ...spec.roles };
   spec.events = { ...LEADER_EVENTS, ...spec.events };
   // The setups of an extended system have settings that the servers may not read, unless it is a course bank for members.
-  const setups = (base?.spec.evidence && base.searchSetups) ?? [{ nodes: count }];
+  const setups = (base?.spec.evidence && base.searchSetups) ?? listSizes(source, members);
   return {
     // A console serves one request at a time, so further clients would only wait.
     searchSetups: typesAtConsole(resolve(folder, adapter))
@@ -92,6 +92,26 @@ export function compileMembers(
       transport: 'stdio',
     },
   };
+}
+
+/** Only the user can know whether another size works, because a quorum or a number of replicas may be fixed anywhere. */
+function listSizes(source: SystemFileSource, members: MembersSection): SearchSetup[] {
+  const { count = 1, otherCounts = [], shards, ids, ports = [] } = members;
+  if (otherCounts.length === 0) return [{ nodes: count }];
+  const lists = [ids, ...Object.values(ports)].filter(Array.isArray);
+  const reject = (message: string, expected: string) =>
+    source.report({ path: ['members', 'otherCounts'], key: true, message, expected });
+  if (count === 1 || shards !== undefined)
+    reject(
+      count === 1 ? 'this system is a single server' : 'the shards of this system fix its members',
+      'no "otherCounts"',
+    );
+  else if (lists.some(({ length }) => length < Math.max(...otherCounts)))
+    reject(
+      'a list under "ids" or "ports" is too short for these counts',
+      'an entry for each member of the largest cluster',
+    );
+  return [{ nodes: count, weight: 4 * otherCounts.length }, ...otherCounts.map((nodes) => ({ nodes }))];
 }
 
 function compileDate(source: SystemFileSource, date: string): string | undefined {

@@ -33,6 +33,8 @@ export interface MembersSection extends MemberGroupSection {
   date?: string | undefined;
   /** How many shards of equal size the members form, or the members of each by its name. */
   shards?: number | Record<string, string[]>;
+  /** Further values of `count`, which a search uses in some runs. */
+  otherCounts?: number[];
   /** Groups and single members. Each starts once those before it listen. */
   startOrder?: string[];
   /** What the program calls each member that serves clients, in its events. */

@@ -1,0 +1,78 @@
+import { join } from 'node:path';
+import { createStallSites } from '../../../runtime/node-api/stall-sites.js';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { openSystemFile } from '../../run/open-system.js';
+import { countFailoverLines } from './failover-lines.js';
+import { generateWithIngredients } from './generate.js';
+import { assumeMemberProfile, type SystemProfile } from './profile.js';
+import { createPilotScenario, searchSetupsOf } from './setups.js';
+import { CRASHES_IN_STALLS, THEMES } from './themes.js';
+
+const system = openSystemFile(join(PACKAGE_ROOT, 'examples', 'libraries', 'pysyncobj', 'system.yaml'));
+const setups = searchSetupsOf(system);
+const pilot = createPilotScenario(system, setups[0]!, {}, true);
+const themeNames = [...THEMES, CRASHES_IN_STALLS].map(({ name }) => name);
+
+function generate(kinds: string[], shape: Partial<SystemProfile['shape']> = {}) {
+  const assumed = assumeMemberProfile(true, kinds, true);
+  const profile: SystemProfile = {
+    ...assumed,
+    connections: [['n0', 'n1']],
+    failoverLines: { 'became candidate': 1 },
+    shape: { ...assumed.shape, ...shape },
+  };
+  return Array.from({ length: 40 }, (_, seed) => generateWithIngredients({ pilot, setups, profile }, seed));
+}
+
+const KINDS = ['crash', 'pause', 'partition', 'delay'];
+
+test('members get every theme that needs no message type, and triggers on what they show', () => {
+  const runs = generate(KINDS, { themeShare: 1, longStallShare: 0.2 });
+  const used = runs.flatMap(({ ingredients }) => ingredients);
+  expect(themeNames.filter((name) => !used.includes(name))).toEqual(['a blocked message type']);
+  const faults = JSON.stringify(runs.map(({ scenario }) => scenario.faults));
+  for (const key of ['prints', 'silence', 'connect', 'stall']) expect(faults).toContain(`"${key}"`);
+});
+
+test('a theme adds no kind of fault that is off', () => {
+  const runs = generate(['partition'], { themeShare: 1, longStallShare: 1 });
+  const kinds = runs.flatMap(({ scenario }) => scenario.faults.map(({ fault }) => fault));
+  expect(new Set(kinds)).toEqual(new Set(['partition']));
+});
+
+test('a seed without a theme has the scenario that it would have if there were none', () => {
+  const plain = generate(KINDS, { themeShare: 0, longStallShare: 0 });
+  const unthemed = [...generate(KINDS).entries()].filter(
+    ([, { ingredients }]) => !ingredients.some((name) => themeNames.includes(name)),
+  );
+  expect(unthemed.filter(([, { scenario }]) => scenario.faults.length > 0)).not.toEqual([]);
+  for (const [seed, { scenario }] of unthemed) expect(scenario.source).toEqual(plain[seed]!.scenario.source);
+});
+
+test('a failover line is reduced to plain words, unless it is also printed under load', () => {
+  const text = [
+    '[t=0.500000] 8e9e became candidate at term 1',
+    '[t=1.500000] applied the entry 7',
+    '[t=2.500000] applied the entry 8',
+    '[t=2.600000] 8e9e became candidate at term 2',
+    '[t=2.700000] (a+)+$ lost the leader.*',
+    'a line without a time',
+  ].join('\n');
+  expect(countFailoverLines([{ text, start: 1e9, cut: 2e9 }])).toEqual({
+    'became candidate at term': 1,
+    'lost the leader': 1,
+  });
+});
+
+test('a long stall is about as likely at a line that is seldom passed as at a frequent one', () => {
+  const findSite = createStallSites(1, { longest: 0, long: { length: 100, gap: 100 } });
+  const lines = Array.from({ length: 50 }, (_, i) => findSite(`main.go:${i}`, false));
+  const [frequent, seldom] = lines.filter((site) => site.canStall());
+  const counts = { frequent: 0, seldom: 0 };
+  for (let now = 0; now < 100_000; now++) {
+    if (frequent!.pass(now) > 0) counts.frequent++;
+    if (now % 50 === 0 && seldom!.pass(now) > 0) counts.seldom++;
+  }
+  expect(counts.seldom).toBeGreaterThan(counts.frequent / 2);
+  expect(counts.frequent).toBeGreaterThan(50);
+});
