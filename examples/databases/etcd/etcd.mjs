@@ -25,12 +25,13 @@ async function leader({ members }) {
   return leaders.sort((a, b) => b.raftTerm - a.raftTerm)[0]?.member;
 }
 
+const catchUp = (member) => call(member, 'kv/range', { key: encode(0) });
 const peerUrlOf = ({ host, ports }) => `http://${host}:${ports.peer}`;
 
 // Returns a member's entry in the cluster, and another member that is up to date.
 function lookUp({ members }, member) {
   const ask = async (other) => {
-    await call(other, 'kv/range', { key: encode(0) });
+    await catchUp(other);
     const list = (await call(other, 'cluster/member/list')).members;
     return { other, entry: list.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(member))) };
   };
@@ -78,6 +79,8 @@ export default {
   async leave(cluster, member) {
     const { other, entry } = await lookUp(cluster, member);
     if (entry) await call(other, 'cluster/member/remove', { ID: entry.ID });
+    // The new member would take its old ID from a peer that has not applied the removal.
+    await Promise.all(cluster.members.filter((one) => one !== member).map(catchUp));
   },
 
   // A learner does not vote, and can be promoted only once it has caught up.

@@ -11,6 +11,7 @@ export interface MemberStates {
   /** A member that has exited by itself stays down. */
   exited(member: string): void;
   hasExited(member: string): boolean;
+  countStarts(member: string): number;
   isRunning(member: string): boolean;
   /** Returns the members that must listen before the next one can start. */
   awaited(): string[];
@@ -29,7 +30,7 @@ export function createMemberStates(
     stages.flatMap((stage, index) =>
       stage.map((name): [string, MemberStatus] => [
         name,
-        { after: stages.slice(0, index).flat(), state: 'down', crashes: 0, pauses: 0 },
+        { after: stages.slice(0, index).flat(), state: 'down', starts: 0, crashes: 0, pauses: 0 },
       ]),
     ),
   );
@@ -37,6 +38,7 @@ export function createMemberStates(
   function start(name: string, member: MemberStatus): void {
     const launch = () => {
       member.state = 'running';
+      member.starts++;
       host.start(name);
       if (member.pauses > 0) host.pause(name, true);
     };
@@ -77,6 +79,7 @@ export function createMemberStates(
       members.get(name)!.state = 'exited';
     },
     hasExited: (name) => members.get(name)!.state === 'exited',
+    countStarts: (name) => members.get(name)!.starts,
     isRunning: (name) => members.get(name)!.state === 'running',
     awaited: () => [...members.values()].find(({ state }) => state === 'waiting')?.after ?? [],
   };
@@ -86,6 +89,7 @@ interface MemberStatus {
   /** The members that must listen before this one starts. */
   after: string[];
   state: 'down' | 'waiting' | 'running' | 'exited';
+  starts: number;
   /** The numbers of active faults on this member. */
   crashes: number;
   pauses: number;

@@ -70,6 +70,9 @@ interface Replacement {
   isRejoining?: boolean;
   /** Whether it has exited after leaving, and stays down until it joins. */
   hasExited?: boolean;
+  /** The count of the member's starts at its first one with the new folder, and when that process exited by itself. */
+  firstStart?: number;
+  refusedAt?: number;
   lastError?: string | undefined;
   /** The later replacements of the member. */
   queue: (() => void)[];
@@ -84,6 +87,7 @@ const CALLS_PER_TIMEOUT = 3;
 export function createOperator(run: RunContext, host: MemberHost, ports: OperatorPorts): Operator {
   const { states, after, whenChanged } = ports;
   const timeout = memberTimeoutOf(run.scenario.members!.members);
+  const callTimeout = Math.ceil(timeout / CALLS_PER_TIMEOUT);
   const replacements = new Map<string, Replacement>();
   const upgraded = new Set<string>();
   /** By the name of a function. */
@@ -98,7 +102,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
   function call(request: OperatorCall, then: (error: string | undefined) => void): void {
     const name = request.name ?? request.hook;
     const wasDisturbed = ports.hasOtherFault();
-    ports.call(request, timeout / CALLS_PER_TIMEOUT, ({ error, isSuspect }) => {
+    ports.call(request, callTimeout, ({ error, isSuspect }) => {
       if (ports.isOver()) return;
       if (error === undefined) worked.add(name);
       else if (isSuspect && !wasDisturbed && !ports.hasOtherFault()) suspects.set(name, error);
@@ -106,16 +110,15 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     });
   }
 
-  /** Repeats a call until it succeeds. The history has each new error. */
-  function insist(hook: 'leave' | 'join', member: string, onError: () => void, then: () => void): void {
+  /** Repeats a call until it succeeds, or `onError` returns false. The history has each new error. */
+  function insist(hook: 'leave' | 'join', member: string, onError: () => boolean, then: () => void): void {
     const [replacement, since] = [replacements.get(member)!, run.host.now()];
     const attempt = () =>
       call({ hook, member }, (error) => {
         if (error === undefined || error !== replacement.lastError) record({ member, step: hook }, error);
         replacement.lastError = error;
         if (error === undefined) return then();
-        onError();
-        after(pauseAfter(run.host.now() - since), attempt);
+        if (onError()) after(pauseAfter(run.host.now() - since), attempt);
       });
     attempt();
   }
@@ -155,6 +158,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     const onLeaveError = () => {
       replacement.mayLeaveLater = true;
       task.begun();
+      return true;
     };
     insist('leave', member, onLeaveError, () => {
       replacement.phase = 'left';
@@ -165,13 +169,21 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
       replacement.phase = 'joining';
       // The exit and the kill each keep the member down.
       if (replacement.hasExited) start(member);
+      replacement.firstStart = states.countStarts(member) + 1;
       start(member);
-      insist('join', member, ignore, () => {
+      insist('join', member, onJoinError, () => {
         replacement.phase = 'joined';
         task.done(true);
         if (replacement.mayLeaveLater) keepJoined(member, replacement);
         queue.shift()?.();
       });
+    }
+    // A member that has started before its peers knew of it may have stored the identity of its predecessor, as etcd does.
+    function onJoinError(): boolean {
+      if (run.host.now() < (replacement.refusedAt ?? Infinity) + callTimeout) return true;
+      replacement.phase = 'over';
+      replace(member, task);
+      return false;
     }
   }
 
@@ -246,6 +258,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
       const replacement = replacements.get(member);
       if (replacement === undefined || (replacement.phase === 'over' && !replacement.mayLeaveLater)) return false;
       record({ member, step: 'exit', hasJoined: hasJoined(replacement) }, why);
+      if (states.countStarts(member) === replacement.firstStart) replacement.refusedAt = run.host.now();
       const restart = () => {
         const current = replacements.get(member)!;
         if (current.phase === 'left') current.hasExited = true;
@@ -278,5 +291,3 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
 function hasJoined({ phase }: Replacement): boolean {
   return phase === 'joined' || phase === 'over';
 }
-
-function ignore(): void {}
