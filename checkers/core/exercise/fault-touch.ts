@@ -67,9 +67,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     if (kind === 'partition')
       return occurs('relay', 'deliver', { ...instance, begin: end, end: history.length }, (row) => ref[row] < begin);
     // The message that triggers a fault is recorded before the fault begins.
-    const when = entry.when as Record<string, unknown> | undefined;
-    if (when !== undefined && !['event', 'handling', 'prints', 'stall', 'arrived'].some((key) => when[key]))
-      return true;
+    if (isSendTrigger(entry.when)) return true;
     const only = entry.only as MessagePattern | undefined;
     return occurs('relay', 'send', instance, (row) =>
       kind === 'duplicate' ? arrivalsOf(history)[row] > 1 : isMessageTargeted(history, row, only),
@@ -135,3 +133,9 @@ const areNodesAdapters = oncePerHistory((history) => {
     (row) => nodes.includes(nodeAt(history, row)) && nodes.includes(history.participants[history.to[row]]),
   );
 });
+
+/** Returns whether a fault's `when` fires as a message or a packet is sent. */
+export function isSendTrigger(when: unknown): boolean {
+  const otherKeys = ['event', 'disk', 'prints', 'stall', 'arrived'];
+  return Object(when) === when && !otherKeys.some((key) => (when as Record<string, unknown>)[key]);
+}

@@ -1,8 +1,7 @@
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
-import { isMessageTargeted } from '../../../checkers/core/exercise/fault-touch.js';
+import { isMessageTargeted, isSendTrigger } from '../../../checkers/core/exercise/fault-touch.js';
 import { faultInstancesOf } from '../../../checkers/core/exercise/faults.js';
 import type { History } from '../../history/history.js';
-import { isTrafficPattern, type TrafficPattern } from '../../runtime/faults/fault.js';
 import { findSendOutcome, kindNameAt } from './messages.js';
 
 /** The time that a fault kept a message in the network. */
@@ -18,8 +17,7 @@ const delayFaultsOf = oncePerHistory((history: History) =>
     .filter(({ kind }) => kind === 'delay' || kind === 'reorder')
     .map(({ begin, end, entry }) => {
       const { only, when } = (history.body(begin).entry ?? entry) as { only?: object; when?: object };
-      const isTriggeredBySend =
-        begin === end || (Object(when) === when && isTrafficPattern(when!) && !(when as TrafficPattern).arrived);
+      const isTriggeredBySend = begin === end || isSendTrigger(when);
       // The message that triggers a fault is recorded before the fault begins.
       const first = isTriggeredBySend ? history.kind.lastIndexOf(history.kindOf('relay', 'send'), begin) : begin;
       return { first, end, pattern: begin === end ? history.body(begin) : (only ?? undefined) };

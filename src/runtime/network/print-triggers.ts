@@ -1,7 +1,6 @@
+import { matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../support/bounded-match.js';
 import { getOrCreate } from '../../support/collections.js';
 import { compilePrintPattern } from '../members/api/prints.js';
-import { matchWithinLimit, SLOW_PATTERN_ADVICE } from '../members/terminal/bounded-match.js';
-import { MAX_TERMINAL_LINE } from '../members/terminal/terminal-lines.js';
 import type { KeyedFault } from './fault-decisions.js';
 
 /** Matches what programs print against the patterns of `when.prints`. */
@@ -14,6 +13,8 @@ export interface PrintTriggers {
 
 /** Such a pattern needs no time limit, which costs more than a match. */
 const PLAIN_TEXT = /^[\w ]+$/;
+/** The rest of a longer line is ignored. */
+const MAX_LINE_LENGTH = 4096;
 
 /** `missed` is called once for a fault whose pattern does not finish. It is not tried again. */
 export function createPrintTriggers(missed: (plan: KeyedFault, why: string) => void): PrintTriggers {
@@ -22,7 +23,7 @@ export function createPrintTriggers(missed: (plan: KeyedFault, why: string) => v
   const abandoned = new Set<KeyedFault>();
   return {
     split(output, text) {
-      const lines = ((unfinished.get(output) ?? '') + text).split('\n').map((line) => line.slice(0, MAX_TERMINAL_LINE));
+      const lines = ((unfinished.get(output) ?? '') + text).split('\n').map((line) => line.slice(0, MAX_LINE_LENGTH));
       unfinished.set(output, lines.pop()!);
       return lines.map((line) => line.trimEnd());
     },

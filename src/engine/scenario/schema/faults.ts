@@ -13,6 +13,11 @@ const pattern: Record<string, GrammarSchema> = {
 
 /** The keys of a fault's `when` that an `until` step does not have. */
 const conditionKeys: Record<string, GrammarSchema> = {
+  node: {
+    title: 'node',
+    type: 'string',
+    description: 'The node that reports the event, calls its disk, prints or stalls. Default: any node.',
+  },
   disk: {
     title: 'disk call',
     enum: [...DISK_CALLS],
@@ -72,7 +77,7 @@ export function triggerPatternSchema(byDefault: string, description: string, mor
       node: {
         title: 'node',
         type: 'string',
-        description: 'The node that reports the event, calls its disk, prints or stalls. Default: any node.',
+        description: 'The node that reports the event. Default: any node.',
       },
       nth: {
         description: `Triggers only on the nth match, counted from 1. Default: ${byDefault}.`,

@@ -1,8 +1,8 @@
 import type { UnmatchedPattern } from '../../../history/member-output.js';
+import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/bounded-match.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { MemberLine } from '../../hosts/member-host.js';
 import { compilePrintPattern, listPrintPatterns, type PrintPattern, type PrintsSection } from '../api/prints.js';
-import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from './bounded-match.js';
 import { listLineTexts, type TerminalLine } from './terminal-lines.js';
 
 /** Applies the `prints` of one group of members, over the whole run. */

@@ -1,8 +1,8 @@
+import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/bounded-match.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { Host } from '../../hosts/host.js';
 import type { ConsoleCall, ConsoleReply } from '../api/console-protocol.js';
-import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from './bounded-match.js';
 import { type LineSplitter, listLineTexts, type TerminalLine } from './terminal-lines.js';
 
 /**

@@ -1,4 +1,4 @@
-import { runInterruptibly } from '../../../support/user-code-guards.js';
+import { runInterruptibly } from './user-code-guards.js';
 
 /** A sound pattern needs microseconds for a line. */
 const MATCH_TIMEOUT_MS = 2000;
