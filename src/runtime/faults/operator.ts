@@ -31,7 +31,7 @@ export const replace = createRestartingFault(
 
 export const wipe = createRestartingFault(
   'wipe',
-  'kills the given members (n2, [n1, n2] or a role), and restarts them with a newly installed folder when the fault ends. The others are not told',
+  'kills the given members (n2, [n1, n2] or a role), and restarts them with a newly installed folder when the fault ends. The others are not notified',
 );
 
 export const upgrade = createRestartingFault(

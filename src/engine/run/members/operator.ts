@@ -130,7 +130,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
 
   function reinstall(member: string, isJoining: boolean, then: () => void): void {
     kill(member);
-    // Nobody would install the old release, which a cluster of upgraded members may refuse.
+    // An operator would not install the old release, which a cluster of upgraded members may refuse.
     if (isJoining && upgraded.size > 0 && !upgraded.has(member)) upgrade(member);
     host.reinstall(member, { isJoining, timeout }, (life) => {
       record({ member, step: 'wipe', life });

@@ -17,7 +17,7 @@ export function toleratesSchema(description: string, { hasDefaults = false } = {
   ]);
   const wipe = {
     description:
-      'A minority of the members may restart with an empty folder, without the others being told. With "alone", there is no other fault until then.',
+      'A minority of the members may restart with an empty folder, without notice to the others. With "alone", there is no other fault until then.',
     enum: [true, false, 'alone'],
     ...(hasDefaults && { default: false }),
   };
