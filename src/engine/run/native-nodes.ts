@@ -17,7 +17,7 @@ export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 
   return scenario.members !== undefined || scenario.nodes.some(({ run }) => runsNatively(scenario, run));
 }
 
-/** Returns whether some node reads its messages from a socket, so that the simulator cannot tell which one it is handling. */
+/** Returns whether some node reads its messages from a socket, so that the simulator cannot see which one it is handling. */
 export function hidesHandlers(scenario: Pick<Scenario, 'simulator' | 'nodes'>): boolean {
   return scenario.nodes.some(({ run }) => 'command' in run && run.transport !== 'stdio' && runsNatively(scenario, run));
 }

@@ -55,7 +55,7 @@ export function findFaultUnsupportedBy(
 export function findHiddenHandler(scenario: Pick<Scenario, 'faults' | 'nodes' | 'simulator'>): string | undefined {
   const plan = scenario.faults.find(({ trigger }) => hasTriggerKey(trigger, 'handling'));
   if (plan === undefined || !hidesHandlers(scenario)) return undefined;
-  return `fault ${plan.number} (${plan.fault}) has "handling", but the native simulator cannot tell which message a node on NATS is handling. Use when: {message: TYPE, arrived: true, after: DURATION} instead.`;
+  return `fault ${plan.number} (${plan.fault}) has "handling", but the native simulator cannot see which message a node on NATS is handling. Use when: {message: TYPE, arrived: true, after: DURATION} instead.`;
 }
 
 function hasTriggerKey(trigger: FaultTrigger, key: string): boolean {
