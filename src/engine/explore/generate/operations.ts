@@ -1,7 +1,7 @@
 import { FAULT_KINDS, type FaultKind, listFaultKinds } from '../../../history/fault-kinds.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { createDraws, toDuration } from './draws.js';
-import { cutOff, drawTimes, hasPeers, restart } from './fault-entries.js';
+import { cut, cutOff, drawTimes, hasPeers, restart } from './fault-entries.js';
 import { isAllowedFault, labelFaultKinds } from './fault-model.js';
 import type { FaultContext, FaultEntry } from './ingredient.js';
 
@@ -104,6 +104,8 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
     const victims = drawVictims(run);
     return inSomeEpisodes(episodes, (context) => {
       const [subject, at] = [draw.pick(victims), drawStart(context)];
+      if (profile.operator!.wipesAmidFaults && listServers(run).length > 2 && draw.chance(0.3))
+        return wipeBesideLaggards(context, at, subject);
       if (profile.operator!.wipesAmidFaults)
         return disturb(context, at, { wipe: subject }, subject, context.scale * draw.magnitude(0.02, 3));
       // The others must have time to elect a leader, and to pass on what only one of them shared with the wiped member.
@@ -173,6 +175,20 @@ function disturb(context: FaultContext, at: number, entry: FaultEntry, subject: 
     faults.push({ at: toDuration(drawHalf() + delay), ...drawInterruption(context, target) });
   }
   return faults;
+}
+
+/** A minority misses some writes, and then forms a majority with a member that has forgotten them. */
+function wipeBesideLaggards(context: FaultContext, at: number, subject: string): FaultEntry[] {
+  const { draw, scale, start } = context;
+  const others = listServers(context).filter((member) => member !== subject);
+  const laggards = draw.sample(others, Math.floor(others.length / 2));
+  const informed = others.filter((member) => !laggards.includes(member));
+  const from = Math.max(start, at - scale * draw.between(1, 3));
+  return [
+    { at: toDuration(from), ...cut(context, [laggards, [subject, ...informed]], at - from) },
+    { at: toDuration(at), for: toDuration(scale * draw.magnitude(0.02, 0.3)), wipe: subject },
+    { at: toDuration(at), ...cut(context, [[subject, ...laggards], informed], scale * draw.between(2, 4)) },
+  ];
 }
 
 function drawInterruption(context: FaultContext, target: string): FaultEntry {
