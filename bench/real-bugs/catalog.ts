@@ -18,8 +18,8 @@ export interface RealBug {
 }
 
 const pysyncobj = (version: string): Release => ({ registry: 'pypi', name: 'pysyncobj', version });
-const etcd = (version: string): Release => ({
-  ...{ registry: 'go', name: 'etcd', version },
+const etcd = (version: string, next?: string): Release => ({
+  ...{ registry: 'go', name: 'etcd', version, ...(next && { next }) },
   module: 'go.etcd.io/etcd/server/v3',
 });
 const nats = (version: string): Release => ({
@@ -55,6 +55,19 @@ const ASYNC_RAFT = {
   // The fixes are only in this fork. Its releases 0.6.3 and 0.6.4 have them too, but need a nightly compiler.
   fixed: raftCrate('openraft', '0.6.8'),
 };
+const HASHICORP_FOLDER = 'examples/libraries/hashicorp-raft';
+const HASHICORP: Pick<RealBug, 'system' | 'affected'> = {
+  system: `${HASHICORP_FOLDER}/system.yaml`,
+  affected: {
+    registry: 'go',
+    name: 'hashicorp-raft',
+    version: '1.8.0',
+    server: HASHICORP_FOLDER,
+    program: 'hashicorp-kv',
+  },
+};
+/** With a short log, most runs end early with hashicorp-raft/697. */
+const LONG_LOG = { config: ['trailingLogs=10240'] };
 const ETCD = { system: 'examples/databases/etcd/system.yaml', fixed: etcd('3.7.4') };
 const NATS = { system: 'examples/databases/nats/system.yaml', fixed: nats('2.15.3') };
 const NOT_LINEARIZABLE = /^linearizability\//;
@@ -77,8 +90,28 @@ export const REAL_BUGS: readonly RealBug[] = [
   { id: 'raftos/26', ...RAFTOS, finding: /^invariants\/monotonic "commit"/ },
   { id: 'async-raft/read-quorum', ...ASYNC_RAFT, finding: NOT_LINEARIZABLE },
   { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\/assert.*not deleted/ },
+  { id: 'hashicorp-raft/695', ...HASHICORP, flags: LONG_LOG, finding: /^invariants\/agree/ },
+  { id: 'hashicorp-raft/696', ...HASHICORP, flags: LONG_LOG, finding: /^progress\//, summary: /transfer in progress/ },
+  { id: 'hashicorp-raft/697', ...HASHICORP, finding: /^invariants\/assert.*follow a snapshot/ },
   { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/14370', ...ETCD, flags: { nodes: '1' }, affected: etcd('3.5.4'), finding: NOT_LINEARIZABLE },
+  {
+    id: 'etcd/19557',
+    ...ETCD,
+    flags: { config: ['upgradeTo=etcd-next'] },
+    affected: etcd('3.5.2', '3.6.0'),
+    fixed: etcd('3.5.21', '3.6.4'),
+    finding: /^(progress|protocol)\//,
+    summary: /learner/,
+  },
+  {
+    id: 'etcd/20340',
+    ...ETCD,
+    affected: etcd('3.6.0'),
+    fixed: etcd('3.6.4'),
+    finding: /^protocol\/died/,
+    summary: /learner|nil pointer/,
+  },
   { id: 'etcd/20418', ...ETCD, affected: etcd('3.6.0'), finding: NOT_LINEARIZABLE },
   // Under faults, a deposed leader answers stale reads, and unsynced writes are lost.
   { id: 'nats/4320', ...NATS, flags: { withoutFaults: ['all'] }, affected: nats('2.9.10'), finding: NOT_LINEARIZABLE },

@@ -1,13 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** One release of a project, from its language's package registry. One that needs an old Python names it as `python`. */
 export type Release = { name: string; version: string } & (
   | { registry: 'pypi'; dependencies?: string[]; python?: string }
-  /** `module` has the main package of the program `name`. */
-  | { registry: 'go'; module: string }
+  /** `module` has the main package of the program `name`. The version `next`, for an upgrade, is the program `NAME-next`. */
+  | { registry: 'go'; module: string; next?: string }
+  /** The Go module in the folder `server` builds `program`, and pins the release. */
+  | { registry: 'go'; server: string; program: string }
   /** One jar without dependencies. */
   | { registry: 'maven'; group: string }
   /** The crate in the folder `server` builds `program`. It pins the release, and selects it with the feature `name`. */
@@ -18,16 +20,22 @@ const RELEASES_FOLDER = join(PACKAGE_ROOT, 'bench', 'results', 'releases');
 /** Holds a release's own Python, inside the release's folder. */
 const PYTHON_FOLDER = '.python';
 
-export function formatRelease({ name, version }: Release): string {
-  return `${name} ${version}`;
+export function formatRelease(release: Release): string {
+  return `${release.name} ${release.version}${'next' in release ? ` to ${release.next}` : ''}`;
+}
+
+function folderOf({ name, version }: Release): string {
+  return join(RELEASES_FOLDER, `${name}-${version}`);
 }
 
 /** Installs a release unless it is there already. Returns the variables with which a system file finds it. */
 export function installRelease(release: Release): Record<string, string> {
-  const folder = join(RELEASES_FOLDER, `${release.name}-${release.version}`);
+  const folder = folderOf(release);
   const marker = join(folder, 'installed');
-  // A crate includes our server, which may have changed. Cargo knows whether it has.
+  // These include our server, which may have changed. Cargo and Go know whether it has.
   if (release.registry === 'crates.io') buildCrate(release, folder);
+  else if ('server' in release)
+    execute(join(PACKAGE_ROOT, release.server), 'go', 'build', '-buildvcs=false', '-o', join(folder, release.program));
   else if (!existsSync(marker)) {
     console.error(`  installing ${formatRelease(release)}`);
     rmSync(folder, { recursive: true, force: true });
@@ -39,11 +47,23 @@ export function installRelease(release: Release): Record<string, string> {
   }
   const prependPath = (programs: string) => ({ PATH: `${programs}${delimiter}${process.env.PATH}` });
   if (release.registry === 'maven') return { CLASSPATH: join(folder, `${release.name}-${release.version}.jar`) };
+  if ('next' in release) return prependPath(`${folder}${delimiter}${installNext(release)}`);
   if (release.registry !== 'pypi') return prependPath(folder);
   return { PYTHONPATH: folder, ...(release.python && prependPath(join(folder, PYTHON_FOLDER, 'bin'))) };
 }
 
 type From<Registry> = Extract<Release, { registry: Registry }>;
+type GoProgram = Extract<Release, { module: string }>;
+
+/** Returns a folder that has only the program `NAME-next`. */
+function installNext({ next, ...current }: GoProgram): string {
+  const release = { ...current, version: next! };
+  installRelease(release);
+  const link = join(folderOf(release), 'next', `${release.name}-next`);
+  mkdirSync(dirname(link), { recursive: true });
+  if (!existsSync(link)) symlinkSync(join('..', release.name), link);
+  return dirname(link);
+}
 
 function installPackage({ name, version, dependencies = [], python }: From<'pypi'>, folder: string): void {
   const prefix = join(folder, PYTHON_FOLDER);
@@ -65,7 +85,7 @@ function copyJar({ group, name, version }: From<'maven'>, folder: string): void 
 }
 
 /** `go install` refuses a module with `replace` directives, such as etcd's, so this builds it as a dependency. */
-function buildModule({ name, version, module }: From<'go'>, folder: string): void {
+function buildModule({ name, version, module }: GoProgram, folder: string): void {
   execute(folder, 'go', 'mod', 'init', 'release');
   execute(folder, 'go', 'get', `${module}@v${version}`);
   execute(folder, 'go', 'build', '-buildvcs=false', '-o', name, module);
