@@ -15,6 +15,8 @@ export interface RealBug {
   finding: RegExp;
   /** Matches the violation's summary, where the ID alone would fit many bugs. */
   summary?: RegExp;
+  /** Matches the history, where only a member's last output tells the bug from others. */
+  history?: RegExp;
 }
 
 const pysyncobj = (version: string): Release => ({ registry: 'pypi', name: 'pysyncobj', version });
@@ -105,12 +107,12 @@ export const REAL_BUGS: readonly RealBug[] = [
     summary: /learner/,
   },
   {
-    id: 'etcd/20340',
+    id: 'etcd/20387',
     ...ETCD,
     affected: etcd('3.6.0'),
     fixed: etcd('3.6.4'),
     finding: /^protocol\/died/,
-    summary: /learner|nil pointer/,
+    history: /membership\.\(\*RaftCluster\)\.PromoteMember/,
   },
   { id: 'etcd/20418', ...ETCD, affected: etcd('3.6.0'), finding: NOT_LINEARIZABLE },
   // Under faults, a deposed leader answers stale reads, and unsynced writes are lost.
