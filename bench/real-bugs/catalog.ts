@@ -93,7 +93,9 @@ export const REAL_BUGS: readonly RealBug[] = [
   { id: 'async-raft/read-quorum', ...ASYNC_RAFT, finding: NOT_LINEARIZABLE },
   { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\/assert.*not deleted/ },
   { id: 'hashicorp-raft/695', ...HASHICORP, flags: LONG_LOG, finding: /^invariants\/agree/ },
-  { id: 'hashicorp-raft/696', ...HASHICORP, flags: LONG_LOG, finding: /^progress\//, summary: /transfer in progress/ },
+  { id: 'hashicorp-raft/696', ...HASHICORP, 
+// A restart ends the deadlock.
+flags: { ...LONG_LOG, withoutFaults: ['crash', 'power-loss', 'replace'] }, finding: /^progress\//, summary: /transfer in progress/ },
   { id: 'hashicorp-raft/697', ...HASHICORP, finding: /^invariants\/assert.*follow a snapshot/ },
   { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/14370', ...ETCD, flags: { nodes: '1' }, affected: etcd('3.5.4'), finding: NOT_LINEARIZABLE },
