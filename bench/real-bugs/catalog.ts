@@ -102,7 +102,7 @@ flags: { ...LONG_LOG, withoutFaults: ['crash', 'power-loss', 'replace'] }, findi
   {
     id: 'etcd/19557',
     ...ETCD,
-    flags: { config: ['upgradeTo=etcd-next'] },
+    flags: { withoutFaults: ['action'], config: ['upgradeTo=etcd-next', 'snapshotCount=20'] },
     affected: etcd('3.5.2', '3.6.0'),
     fixed: etcd('3.5.21', '3.6.4'),
     finding: /^(progress|protocol)\//,
