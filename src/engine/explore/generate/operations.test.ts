@@ -47,3 +47,12 @@ test('a wipe that must be alone overlaps no other fault', () => {
     expect(faults.filter((one) => !('wipe' in one) && isInside(one))).toEqual([]);
   }
 });
+
+test('an action is retried on a member that is cut off, and outlasted by the partition', () => {
+  const isAbandoned = (faults: FaultEntry[]) =>
+    faults.some(({ at, partition, for: length }, i) => {
+      const tries = faults.slice(i + 1, i + 3).filter(({ on }) => on && on === Object(partition).isolate);
+      return tries.length === 2 && parseDuration(tries[1]!.at)! < parseDuration(at)! + parseDuration(length)!;
+    });
+  expect(generate(DECLARED, { replace: false, wipe: false, upgrade: false }).some(isAbandoned)).toBe(true);
+});

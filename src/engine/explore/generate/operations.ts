@@ -147,6 +147,8 @@ function drawStart({ draw, start, end }: FaultContext): number {
 function drawActions(context: FaultContext): FaultEntry[] {
   const { draw, scale, profile, leaders } = context;
   const names = draw.sample(profile.operator!.actions, draw.pick([1, 2, Infinity]));
+  if (draw.chance(0.2)) return drawRollingAction(context, draw.pick(names));
+  if (hasPeers(context) && draw.chance(0.3)) return drawAbandonedAction(context, draw.pick(names));
   return [drawStart(context), ...drawTimes(context, 0.7)].flatMap((at) => {
     const subject = draw.pick(draw.chance(0.3) ? leaders : listServers(context));
     const entry = { action: draw.pick(names), on: subject };
@@ -155,6 +157,27 @@ function drawActions(context: FaultContext): FaultEntry[] {
     const retries = Array.from({ length: draw.pick([0, 0, 0, 1, 3]) }, (_, i) => at + (i + 1) * gap);
     return [...disturb(context, at, entry, subject), ...retries.map((time) => ({ at: toDuration(time), ...entry }))];
   });
+}
+
+/** Performs an action on each member in turn, as in maintenance. */
+function drawRollingAction(context: FaultContext, action: string): FaultEntry[] {
+  const { draw, end } = context;
+  const [at, order] = [drawStart(context), draw.sample(listServers(context), Infinity)];
+  const gap = ((end - at) / order.length) * draw.between(0.3, 1);
+  return order.map((on, i) => ({ at: toDuration(at + i * gap), action, on }));
+}
+
+/** Retries an action on a member that is cut off, until the leader is cut off too and must abandon it. */
+function drawAbandonedAction(context: FaultContext, action: string): FaultEntry[] {
+  const { draw, scale, leaders } = context;
+  const [from, on, gap] = [drawStart(context), draw.pick(listServers(context)), scale * draw.between(0.2, 0.8)];
+  const tries = Array.from({ length: draw.integer(1, 4) }, (_, i) => from + (i + 1) * gap);
+  const failover = tries.at(-1)! + gap * draw.between(0, 1);
+  return [
+    { at: toDuration(from), ...cutOff(context, on, failover - from + draw.magnitude(1, scale)) },
+    ...tries.map((at) => ({ at: toDuration(at), action, on })),
+    { at: toDuration(failover), ...cutOff(context, draw.pick(leaders)) },
+  ];
 }
 
 /** Returns an operation, possibly with a member that lags before it, and with a fault that cuts off its first or second half. */
