@@ -80,7 +80,9 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
         Object.entries(tally.rules).find(
           ([id, { summary }]) => bug.finding.test(id) && (bug.summary?.test(summary) ?? true),
         ) ?? [];
-      return finding === undefined || bug.history?.test(Buffer.from(result.serialize()).toString()) === false ? [] : [{ bug, finding }];
+      return finding === undefined || bug.history?.test(Buffer.from(result.serialize()).toString()) === false
+        ? []
+        : [{ bug, finding }];
     });
     if (shown.length > 0 && repeatRun(scenario, result.serialize())) throw new Error(`seed ${seed} did not repeat`);
     for (const { bug, finding } of shown) {

@@ -15,7 +15,7 @@ export interface RealBug {
   finding: RegExp;
   /** Matches the violation's summary, where the ID alone would fit many bugs. */
   summary?: RegExp;
-  /** Matches the history, where only a member's last output tells the bug from others. */
+  /** Matches the history, where only a member's last output identifies the bug. */
   history?: RegExp;
 }
 
@@ -68,7 +68,7 @@ const HASHICORP: Pick<RealBug, 'system' | 'affected'> = {
     program: 'hashicorp-kv',
   },
 };
-/** With a short log, most runs end early with hashicorp-raft/697. */
+/** With a short log, runs may end early with hashicorp-raft/697. */
 const LONG_LOG = { config: ['trailingLogs=10240'] };
 const ETCD = { system: 'examples/databases/etcd/system.yaml', fixed: etcd('3.7.4') };
 const NATS = { system: 'examples/databases/nats/system.yaml', fixed: nats('2.15.3') };
@@ -93,10 +93,20 @@ export const REAL_BUGS: readonly RealBug[] = [
   { id: 'async-raft/read-quorum', ...ASYNC_RAFT, finding: NOT_LINEARIZABLE },
   { id: 'async-raft/deleted-entries', ...ASYNC_RAFT, finding: /^invariants\/assert.*not deleted/ },
   { id: 'hashicorp-raft/695', ...HASHICORP, flags: LONG_LOG, finding: /^invariants\/agree/ },
-  { id: 'hashicorp-raft/696', ...HASHICORP, 
-// A restart ends the deadlock.
-flags: { ...LONG_LOG, withoutFaults: ['crash', 'power-loss', 'replace'] }, finding: /^progress\//, summary: /transfer in progress/ },
-  { id: 'hashicorp-raft/697', ...HASHICORP, finding: /^invariants\/assert.*follow a snapshot/ },
+  {
+    id: 'hashicorp-raft/696',
+    ...HASHICORP,
+    // A restart ends the deadlock.
+    flags: { ...LONG_LOG, withoutFaults: ['crash', 'power-loss', 'replace'] },
+    finding: /^progress\//,
+    summary: /transfer in progress/,
+  },
+  {
+    id: 'hashicorp-raft/697',
+    ...HASHICORP,
+    flags: { config: ['snapshotThreshold=5', 'trailingLogs=2'] },
+    finding: /^invariants\/assert.*follow a snapshot/,
+  },
   { id: 'etcd/13766', ...ETCD, affected: etcd('3.5.2'), finding: NOT_LINEARIZABLE },
   { id: 'etcd/14370', ...ETCD, flags: { nodes: '1' }, affected: etcd('3.5.4'), finding: NOT_LINEARIZABLE },
   {
