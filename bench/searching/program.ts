@@ -37,7 +37,11 @@ export function prepareProgram({ system, release }: ProgramChoice, folder: strin
 }
 
 /** Older releases know no operator, and both checkouts must search for the same things. */
-function removeOperator(document: { adapter: string; members: { command: string; upgrade?: object } }, folder: string) {
+function removeOperator(
+  document: { adapter: string; members?: { command: string; upgrade?: object } },
+  folder: string,
+) {
+  if (document.members === undefined) return document;
   const { upgrade, command, ...members } = document.members;
   if (upgrade === undefined) return document;
   const adapter = join(folder, 'adapter.mjs');
