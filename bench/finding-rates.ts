@@ -12,17 +12,16 @@ import { getOrCreate } from '../src/support/collections.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
 export interface MeasuredRun {
-  seed: number;
   ingredients: readonly string[];
   hasFailed: boolean;
   cpu: number;
 }
 
-/** Runs seeds in one worker, as a search does, but goes on after a failure. `seeds` may depend on the runs so far. */
+/** Runs seeds in one worker, as a search does, but goes on after a failure. */
 export async function measureRuns(
   pilot: Scenario,
   generator: GeneratorInputs,
-  nextSeed: (runs: readonly MeasuredRun[]) => number | undefined,
+  seeds: readonly number[],
 ): Promise<MeasuredRun[]> {
   const source = { ...pilot, generator };
   const history = hasHostablePrograms(source) ? runFirstSeed(source, 1).history : undefined;
@@ -45,14 +44,14 @@ export async function measureRuns(
     next() {
       before = treeCpuSeconds();
       if (queued.length > 0) return queued.shift();
-      const first = nextSeed(runs);
+      const first = seeds[runs.length];
       return first === undefined ? undefined : { ...common, first, count: 1 };
     },
     onResult({ tally }, { first: seed, count }) {
       if (count === 0) return;
       const cpu = treeCpuSeconds() - before;
       const { ingredients } = generateWithIngredients({ pilot, ...generator }, seed);
-      runs.push({ seed, ingredients, hasFailed: listViolatedRules(tally).length > 0, cpu });
+      runs.push({ ingredients, hasFailed: listViolatedRules(tally).length > 0, cpu });
       mergeTally(earlier, tally);
     },
     onTaskError: retry,

@@ -79,7 +79,7 @@ async function printRates(bugs: PlantedBug[], first: number, count: number, want
         !wanted ||
         generateWithIngredients({ pilot, ...generator }, seed).ingredients.some((name) => wanted.includes(name)),
     );
-    const runs = await measureRuns(pilot, generator, () => seeds.shift());
+    const runs = await measureRuns(pilot, generator, seeds);
     discardPooledProcesses();
     console.log(`${bug.name.padEnd(46)} ${summarize(runs).text}`);
     all.push(...runs);
