@@ -91,6 +91,17 @@ for (const [bug, faults, expected] of BUGS)
     expect(await run(['run', '--sim'], { config: { bug }, faults })).toMatch(expected);
   });
 
+testNatively('the bug blank-vote is found if the wiped member is left with one that lags', async () => {
+  const faults = [
+    { at: '0ms', for: '2s', partition: [['n2'], ['n0', 'n1']] },
+    { at: '2s', for: '10ms', wipe: 'n1' },
+    { at: '2s', for: '1500ms', partition: [['n1', 'n2'], ['n0']] },
+  ];
+  expect(await run(['run', '--sim'], { config: { bug: 'blank-vote' }, faults }, '3500ms')).toMatch(
+    /^FAIL invariants\/agree.*n1 gets a newly installed folder/,
+  );
+});
+
 testNatively('shrinking keeps only the upgrade, and pins it to its member', async () => {
   const faults = [EVERYTHING[0], { at: '1500ms', upgrade: 'follower' }];
   const search = ['explore', '--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
@@ -140,7 +151,7 @@ test.each([
   expect(await run(['run', '--sim'], fields)).toMatch(expected);
 });
 
-test('a search refuses an action that is not a function', async () => {
+testNatively('a search refuses an action that is not a function', async () => {
   const output = await touchstone('explore', withAdapter('actions: { compact: true },'), '--sim');
   expect(output).toContain('action "compact" is not a function. Correct that, or add --without-faults action');
 });
