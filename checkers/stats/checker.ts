@@ -41,7 +41,7 @@ function check(history: History): Findings {
   const effects = operationEffectsOf(history);
   const kinds = new Map<
     string,
-    { attempts: number; ok: number; declined: number; undisturbed: number; last: number }
+    { attempts: number; ok: number; declined: number; undisturbed: number; unexplained: number; last: number }
   >();
   const isDisturbed = createFaultLookup(history);
   let operations = 0;
@@ -52,21 +52,25 @@ function check(history: History): Findings {
       ok: 0,
       declined: 0,
       undisturbed: 0,
+      unexplained: 0,
       last: i,
     }));
     operations++;
     kind.attempts++;
     kind.ok += Number(ending[i] === ENDED_OK);
     kind.declined += Number(effects[i] === DECLINED);
-    kind.undisturbed += Number(!isDisturbed(invoke[i], end[i]));
+    const isUndisturbed = !isDisturbed(invoke[i], end[i]);
+    kind.undisturbed += Number(isUndisturbed);
+    kind.unexplained += Number(isUndisturbed && effects[i] !== DECLINED);
     kind.last = i;
   }
   const { unsettled } = runMilestonesOf(history);
   const mayBeAdapter =
     traitsOf(history.header.spec).hasAdapterErrors && unsettled >= 0 && history.why(unsettled) !== '';
   const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
-  for (const [name, { attempts, ok, declined, undisturbed, last }] of kinds) {
-    if (ok > 0 || (declined === attempts && (attempts < MIN_FAILED_COMPARISONS || !hasWritten))) continue;
+  for (const [name, { attempts, ok, declined, undisturbed, unexplained, last }] of kinds) {
+    const wasOnlyDeclined = declined > 0 && unexplained === 0;
+    if (ok > 0 || (wasOnlyDeclined && (declined < MIN_FAILED_COMPARISONS || !hasWritten))) continue;
     if (history.header.patience !== undefined && declined > 0 && declined < MIN_FAILED_COMPARISONS_IN_SEARCH) continue;
     if (declined < attempts && undisturbed < MIN_UNDISTURBED_FAILURES && isDisturbed(-1, end[last])) {
       findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but faults may be the cause`);

@@ -265,6 +265,18 @@ test.each([
   expect(await runScenario({ system: 'lin-kv', nodes, workload: { mix }, checks }, '--sim')).toMatchObject(expected);
 });
 
+test('a few rejected compare-and-sets are no violation because a crash has cut off another', async () => {
+  const node = saveNode('const on = { cas: () => error(22), write: () => ({}), read: () => error(20) };');
+  const scenario = {
+    system: 'lin-kv',
+    nodes: { count: 1, run: { command: ['node', node] } },
+    workload: { clients: 1, operations: 40, think: '100ms', mix: { cas: 4, write: 1 } },
+    faults: [{ when: { message: 'cas', nth: 2 }, for: '5ms', crash: 'n0' }],
+    checks: ['stats', 'protocol'],
+  };
+  expect(await runScenario(scenario, '--sim')).toMatchObject({ code: 3 });
+});
+
 test('a node that passes on the failed compare-and-set of its own store is not available', async () => {
   const code = 'let count = 0; const on = { generate: () => (++count % 2 ? error(22) : { id: count }) };';
   const run = await maelstromTest(code, '-w unique-ids --node-count 1 --time-limit 4 --availability total');
