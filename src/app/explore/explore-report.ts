@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { parseFindingId } from '../../../checkers/core/finding-id.js';
+import { parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
 import { type ExplorationOutcome, isMostlyStarved } from '../../engine/explore/outcome.js';
 import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
@@ -58,8 +58,6 @@ export interface ExploreReport {
 /** Formats the progress line. */
 export function formatExploreProgress({ generator, definition }: ScenarioSource, exploration: Exploration): string {
   const { tally, received, seeds, seconds, durationMs } = exploration;
-  const failed = Object.keys(tally.rules).length;
-  const rules = failed === 0 ? 'nothing failed' : `${pluralize(failed, 'rule')} violated`;
   const done =
     durationMs === undefined
       ? `${formatThousands(received)} of ${pluralize(seeds, 'seed')}`
@@ -67,7 +65,15 @@ export function formatExploreProgress({ generator, definition }: ScenarioSource,
   // Nearly every generated scenario has a delivery order of its own, and the messages between members are not recorded.
   const hasOrders = generator === undefined && traitsOf(definition.spec).recordsPeerMessages;
   const variety = hasOrders ? formatOrders(exploration) : formatBriefProgress(exploration);
-  return `${done}, ${formatRate(received, seconds)}, ${variety}, ${rules}`;
+  return `${done}, ${formatRate(received, seconds)}, ${variety}, ${formatViolationsSoFar(tally)}`;
+}
+
+/** Names the newest finding, so that a mistake in a system file shows before a long search has ended. */
+function formatViolationsSoFar({ rules }: SeedTally): string {
+  const findings = Object.entries(rules).sort(([, a], [, b]) => b.seeds[0]! - a.seeds[0]!);
+  if (findings.length === 0) return 'nothing failed';
+  const [id, { seeds }] = findings[0]!;
+  return `${pluralize(findings.length, 'rule')} violated (${ruleOfFinding(id)} on seed ${seeds[0]})`;
 }
 
 /** Formats the outcome and its warnings. */

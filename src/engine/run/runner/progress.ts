@@ -28,7 +28,7 @@ export function formatRunProgress({ phase, completed, open, planned, stage, awai
   switch (phase) {
     case 'starting':
       // The members of a cluster start before any node.
-      if (nodes === '') return 'starting the members. Simulating a large program takes minutes the first time';
+      if (nodes === '') return 'starting the members';
       return `waiting for ${nodes} to start`;
     case 'working':
       return `${operations}${stage === undefined ? '' : ` (${stage})`}${nodes === '' ? '' : `, waiting for ${nodes}`}`;
