@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { readOperatorStep } from '../../src/history/operator-steps.js';
+import { readExitStatus } from '../../src/history/recorded-why.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { summarizeExit } from '../protocol/exit-summary.js';
@@ -10,16 +11,25 @@ export function listActionCalls(history: History): ReadonlyMap<string, number[]>
   return groupByKey(rows, (row) => readOperatorStep(history, row).name);
 }
 
-/** Warns of the actions that never succeeded, and of the first exit that was excused although its member had joined. */
+/** Warns of the actions that never succeeded, and of the exits that a replacement has excused. */
 export function warnAboutOperator(history: History): { text: string; group: string }[] {
   const warnings = [...listActionCalls(history)].flatMap(([name, rows]) => {
     const group = `the action ${name} never succeeded`;
     const errors = rows.map((row) => history.why(row));
     return errors.includes('') ? [] : { text: `${group}. It last failed ${errors.at(-1)}`, group };
   });
-  const exit = rowsOfKind(history, 'run', 'operator').find((row) => readOperatorStep(history, row).hasJoined);
-  if (exit === undefined) return warnings;
-  const { member } = readOperatorStep(history, exit);
-  const text = `${member} exited after it had joined (event ${exit}, ${summarizeExit(history.why(exit))}). Its replacement may explain that, so it was restarted`;
-  return [...warnings, { text, group: 'a member exited after it had joined' }];
+  return [...warnings, ...warnAboutExits(history)];
+}
+
+/** A crash in the code for membership looks like a server that refuses to start, so only the user can tell them apart. */
+function warnAboutExits(history: History): { text: string; group: string }[] {
+  const exits = [...rowsOfKind(history, 'run', 'operator')].flatMap((row) => {
+    const { member, step, hasJoined } = readOperatorStep(history, row);
+    const status = readExitStatus(history.why(row));
+    if (step !== 'exit' || (status === 'code 0' && !hasJoined)) return [];
+    const when = hasJoined ? 'after it had joined' : 'during its replacement';
+    const text = `${member} exited ${when} (event ${row}, ${summarizeExit(history.why(row))}). That was excused, so check its log`;
+    return { text, group: `a member exited with ${status} ${when}` };
+  });
+  return [...groupByKey(exits, ({ group }) => group).values()].map(([first]) => first!);
 }

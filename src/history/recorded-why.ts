@@ -35,6 +35,11 @@ export function isOutputLineWhy(why: string): boolean {
   return why.startsWith(formatOutputLineWhy(''));
 }
 
+/** Returns the status with which an exit's `why` begins, such as `code 1` or `SIGSEGV`. */
+export function readExitStatus(why: string): string {
+  return /^(code \d+|SIG\w+)/.exec(why)?.[0] ?? 'an unknown status';
+}
+
 /** Splits the first line of an exit's `why` into the status and the first line of the node's output, if it has both. */
 export function splitExitWhy(line: string): [status?: string, output?: string] {
   const [, status, output] = /^(code \d+|SIG\w+): (.*)$/.exec(line) ?? [];

@@ -98,7 +98,15 @@ function warnMisspelledTriggers(history: History): string[] {
     entry.when?.message,
     entry.when?.handling,
   ]);
-  return [...new Set(triggers)].flatMap((type) => {
+  const declared = Object.keys(history.header.spec.events);
+  const events = scenarioFaultsOf(history).map(({ entry }: { entry: Trigger }) => entry.when?.event);
+  const ofEvents = [...new Set(events)].flatMap((kind) => {
+    const similar = typeof kind === 'string' && !declared.includes(kind) ? didYouMean(kind, declared) : undefined;
+    return similar === undefined
+      ? []
+      : `the system has no event "${kind}", but has "${similar}". Check the fault's spelling`;
+  });
+  const ofMessages = [...new Set(triggers)].flatMap((type) => {
     if (typeof type !== 'string' || history.typeOf(type) >= 0 || history.header.spec.messages?.[type] !== undefined)
       return [];
     const similar = didYouMean(type, history.types);
@@ -106,6 +114,7 @@ function warnMisspelledTriggers(history: History): string[] {
       ? []
       : [`no "${type}" message was sent, but "${similar}" was. Check the fault's spelling`];
   });
+  return [...ofMessages, ...ofEvents];
 }
 
 /** `row` is an event of the fault. One that can also act on machines has a `name` only if it acts on a proxy. */

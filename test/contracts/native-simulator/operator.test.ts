@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { load } from 'js-yaml';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { whyNoNamespaces } from '../../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
@@ -51,6 +52,7 @@ testNatively(
   async () => {
     const output = await run(['run', '--sim'], { faults: EVERYTHING }, '4500ms');
     expect(output).toMatch(/^PASS.*4 of 4 faults hit/);
+    expect(output).toMatch(/exited during its replacement \(event \d+, code 1: removed from the cluster/);
     const history = readFileSync(historyOf(output), 'utf8');
     expect(history).toContain('"why":"code 1: removed from the cluster"');
     expect(history.match(/clean shutdown/g)).toHaveLength(3);
@@ -125,6 +127,8 @@ testNatively('a leave that a partition cuts off is repeated, and a failed action
 
 for (const [properties, fault, expected] of [
   ['', { action: 'transfr' }, /fault 1 \(action\) is not possible: .*no action "transfr".*"transfer"/],
+  ['action: { a() {} }, actions: undefined,', { action: 'a' }, /has "action", which must be named "actions"/],
+  ["actions: { a: () => ({ error: 'failed' }) },", { action: 'a' }, /the action a never succeeded/],
   ['join: undefined,', { replace: 'n1' }, /has no function "join", but a replacement needs both/],
   [
     'actions: { a: (cluster) => cluster.first.host },',
@@ -136,6 +140,16 @@ for (const [properties, fault, expected] of [
     const fields = { system: withAdapter(properties), faults: [{ at: '0ms', ...fault }] };
     expect(await run(['run', '--sim'], fields, '200ms')).toMatch(expected);
   });
+
+testNatively('an upgrade to a program that does not exist breaks the run, and accuses no one', async () => {
+  const copy = withAdapter('');
+  const document = load(readFileSync(copy, 'utf8')) as { config: object; members: { command: string } };
+  const members = { ...document.members, upgrade: { env: 'no-such-program' } };
+  members.command = `{config.env} ${members.command}`;
+  writeFileSync(copy, JSON.stringify({ ...document, config: { ...document.config, env: 'env' }, members }));
+  const output = await run(['run', '--sim'], { system: copy, faults: [{ at: '0ms', upgrade: 'n1' }] }, '200ms');
+  expect(output).toMatch(/^BROKEN.*the upgrade of n1 exited with code 127/);
+});
 
 test.each([
   [

@@ -106,7 +106,7 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
   const timeout = isPatient ? undefined : Math.max(scale, profile.scaleMs) * draw.pick([2, 4]);
   const names = [...new Set([...(prelude ? [prelude.name] : []), ...storms.flatMap((storm) => storm.names)])];
   const scenario = deriveScenario(pilot, setup.nodes, {
-    scenario: `${pilot.definition.name} with ${formatIngredients(names)}`,
+    scenario: `${formatDeployment(pilot, setup)} with ${formatIngredients(names)}`,
     seed,
     config: setup.config,
     workload: { ...workload, ...timing, ...(periods.length > 0 && { periods }) },
@@ -122,6 +122,12 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
 /** The later faults of an ingredient may fall after the end of its storm. */
 function beginsBefore({ at, when }: FaultEntry, ms: number): boolean {
   return (parseDuration(at ?? (when as FaultEntry | undefined)?.since) ?? 0) < parseDuration(toDuration(ms))!;
+}
+
+/** A failure may be due to a size that the system file only claims to allow. */
+function formatDeployment({ definition: { name, cluster }, nodes }: Scenario, setup: SearchSetup): string {
+  const isOtherSize = cluster?.members.otherCounts !== undefined && setup.nodes !== nodes.length;
+  return isOtherSize ? `${name} on ${setup.nodes} members (otherCounts)` : name;
 }
 
 function formatIngredients(names: readonly string[]): string {
@@ -223,7 +229,7 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
   const workload = restrictSerialOperations({ ...load, clients }, setup, false);
   const think = thinkTimeFor((workload.clients * duration) / CONTENTION_OPERATIONS);
   return deriveScenario(pilot, setup.nodes, {
-    scenario: `${pilot.definition.name} with concurrent requests`,
+    scenario: `${formatDeployment(pilot, setup)} with concurrent requests`,
     seed,
     config: setup.config,
     workload: { ...workload, think, operations: CONTENTION_OPERATIONS },

@@ -1,4 +1,5 @@
 import { predatesRevision } from '../../../history/header.js';
+import { readExitStatus } from '../../../history/recorded-why.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import { ADAPTER_LOAD_TIMEOUT, type AdapterFeatures } from '../../../runtime/members/api/adapter-protocol.js';
@@ -46,6 +47,8 @@ const WATCH_INTERVAL = 200e6;
  */
 const INTERVALS_PER_ROUTINE_CHECK = 10;
 const INTERVALS_AFTER_CHANGE = 2;
+/** How a shell exits if it cannot start the program. */
+const CANNOT_EXECUTE = ['code 126', 'code 127'];
 
 export function createMemberSupervisor(
   run: RunContext,
@@ -209,6 +212,8 @@ export function createMemberSupervisor(
     if (!hasStarted && !hasHadFault)
       return run.abort(`the member ${member} exited with ${why}${host.explainEarlyExit?.(why) ?? ''}`);
     pollEvents();
+    if (operator.isUpgraded(member) && CANNOT_EXECUTE.includes(readExitStatus(why)))
+      return run.abort(`the upgrade of ${member} exited with ${why}\nCheck the settings under members.upgrade.`);
     if (operator.excuseExit(member, why)) return;
     hasExit = true;
     states.exited(member);

@@ -1,3 +1,4 @@
+import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import type { FaultKindOn } from '../../../history/fault-kinds.js';
 import type { OperatorStep } from '../../../history/operator-steps.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
@@ -25,6 +26,7 @@ export interface Operator {
   begin(fault: MemberFault, onBegun: () => void): OperatorProcedure;
   /** Returns whether a replacement explains this exit. The member then restarts, unless it has left. */
   excuseExit(member: string, why: string): boolean;
+  isUpgraded(member: string): boolean;
   /** Returns what an unfinished replacement waits for, as a sentence. */
   findUnfinished(): { member: string; observed: string } | undefined;
   /** Called when the cluster serves requests again, with all its members. */
@@ -74,6 +76,7 @@ interface Replacement {
   firstStart?: number;
   refusedAt?: number;
   lastError?: string | undefined;
+  lastExit?: string;
   /** The later replacements of the member. */
   queue: (() => void)[];
 }
@@ -258,6 +261,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
       const replacement = replacements.get(member);
       if (replacement === undefined || (replacement.phase === 'over' && !replacement.mayLeaveLater)) return false;
       record({ member, step: 'exit', hasJoined: hasJoined(replacement) }, why);
+      replacement.lastExit = why;
       if (states.countStarts(member) === replacement.firstStart) replacement.refusedAt = run.host.now();
       const restart = () => {
         const current = replacements.get(member)!;
@@ -267,11 +271,13 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
       states.stop(member, () => after(replacement.phase === 'left' ? 0 : RESTART_DELAY, restart));
       return true;
     },
+    isUpgraded: (member) => upgraded.has(member),
     findUnfinished() {
       const [member, replacement] = [...replacements].find(([, one]) => !hasJoined(one) || one.queue.length > 0) ?? [];
       if (member === undefined) return undefined;
-      const { lastError } = replacement!;
-      return { member, observed: lastError ? `The adapter last failed ${lastError}` : 'Its replacement is not over' };
+      const { lastError, lastExit } = replacement!;
+      const call = lastError ? `The adapter last failed ${lastError}` : 'Its replacement is not over';
+      return { member, observed: lastExit ? `It last exited with ${summarizeExit(lastExit)}. ${call}` : call };
     },
     noteRecovery() {
       for (const replacement of replacements.values()) if (replacement.phase === 'joined') replacement.phase = 'over';

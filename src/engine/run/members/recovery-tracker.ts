@@ -49,7 +49,7 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
     if (mistake !== undefined) return ports.blameAdapter(mistake);
     if (ports.operator.isUnproven())
       return run.abort(
-        `${member} could not be replaced ${problem}\nThere was no other fault, so check the adapter's "leave" and "join" first.`,
+        `${member} could not be replaced ${problem}. There was no other fault, so check the member's log, and the adapter's "leave" and "join"`,
       );
     const why = `${member} did not recover from a fault ${problem}`;
     const isChecked = run.header.checks.some(({ name }) => name === 'progress');

@@ -136,11 +136,9 @@ function checkQualifiers(document: ScenarioDocument, { traits }: KnownNames, whe
     );
   if (!hasPackets) reject('packet', 'only members exchange packets', 'a message, such as when: {message: TYPE}');
   if (when.packet !== 'data') reject('silence', '"silence" selects packets with data', 'packet: data next to it');
-  if (
-    !isTrafficPattern(when) ||
-    when.packet !== undefined ||
-    (hasPackets && ['tcp', 'udp'].includes(when.message as string))
-  )
+  if (when.packet !== undefined || (hasPackets && ['tcp', 'udp'].includes(when.message as string)))
+    reject('arrived', 'the arrival of a packet cannot trigger a fault', '"after" instead, such as after: 2ms');
+  else if (!isTrafficPattern(when))
     reject('arrived', '"arrived" applies only to messages', 'message: TYPE next to it, or "after" instead');
 }
 

@@ -125,7 +125,8 @@ function compileDate(source: SystemFileSource, date: string): string | undefined
   return resolved;
 }
 
-function validateUpgrade(source: SystemFileSource, { upgrade = {} }: MembersSection, configSchema: object): void {
+function validateUpgrade(source: SystemFileSource, section: MembersSection, configSchema: object): void {
+  const { upgrade = {}, ...templates } = section;
   const { properties } = configSchema as { properties: Record<string, GrammarSchema> };
   for (const [key, value] of Object.entries(upgrade)) {
     const path = ['members', 'upgrade', key];
@@ -138,6 +139,13 @@ function validateUpgrade(source: SystemFileSource, { upgrade = {} }: MembersSect
         message: `there is no setting "${unknown}"`,
         expected: 'a key that has a default under "config"',
         ...suggestionField(unknown, Object.keys(properties)),
+      });
+    else if (!JSON.stringify(templates).includes(`{config.${key}}`))
+      source.report({
+        path,
+        key: true,
+        message: `the members do not use the setting "${key}", so an upgrade would change nothing`,
+        expected: `{config.${key}} in "command", "env" or "files"`,
       });
     else if (other === undefined) source.validate(properties[key]!, value, path);
   }

@@ -45,7 +45,10 @@ export async function callAdapterHook(
   async function operate({ hook, name, member: subject }: OperatorCall): Promise<AdapterReply> {
     const member = [cluster.members, ...Object.values(cluster.groups)].flat().find((one) => one.name === subject)!;
     try {
-      await (hook === 'action' ? adapter.actions![name!]!(cluster, member) : adapter[hook]!(cluster, member));
+      const result = hook === 'action' ? adapter.actions![name!]!(cluster, member) : adapter[hook]!(cluster, member);
+      // This is how `invoke` reports a failure.
+      const { error, text = error } = Object(await result);
+      if (error === 'failed' || error === 'unknown') throw new Error(String(text));
       return {};
     } catch (error) {
       if (isAdapterMistake(error)) throw error;
@@ -95,7 +98,8 @@ export async function callAdapterHook(
   }
 }
 
-function listFeatures({ leader, recovered, actions, leave, join }: Adapter): AdapterFeatures {
+function listFeatures(adapter: Adapter): AdapterFeatures {
+  const { leader, recovered, actions, leave, join } = adapter;
   const features: AdapterFeatures = { leader: leader !== undefined, recovered: recovered !== undefined };
   const addMistake = (kind: string, text: string) => (features.mistakes = { ...features.mistakes, [kind]: text });
   const findNonFunction = (functions: object) =>
@@ -113,6 +117,14 @@ function listFeatures({ leader, recovered, actions, leave, join }: Adapter): Ada
     else
       addMistake('replace', `the adapter has no function "${wrong}", but a replacement needs both "leave" and "join"`);
   }
+  // A misspelled name would switch the fault off in silence.
+  const findKey = (pattern: RegExp) =>
+    Object.keys(adapter).find((key) => pattern.test(key) && Reflect.get(adapter, key));
+  const [actionsKey, leaveKey, joinKey] = [/^actions?$/i, /^leave$/i, /^join$/i].map(findKey);
+  if (actions === undefined && actionsKey && typeof Reflect.get(adapter, actionsKey) === 'object')
+    addMistake('action', `the adapter has "${actionsKey}", which must be named "actions"`);
+  if (leave === undefined && join === undefined && leaveKey && joinKey)
+    addMistake('replace', `the adapter has "${leaveKey}" and "${joinKey}", which must be named "leave" and "join"`);
   return features;
 }
 
