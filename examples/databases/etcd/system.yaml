@@ -20,5 +20,6 @@ members:
     --listen-peer-urls http://{listen.peer} --initial-advertise-peer-urls http://{address.peer}
     --initial-cluster {each:{name}=http://{address.peer}} --snapshot-count {config.snapshotCount} {config.flags}
     {if joining:--initial-cluster-state existing}
+  timeout: 60s # a member may notice a peer's power loss only by TCP keepalive, after 30 s
   stopSignal: SIGTERM
   upgrade: {program: "{config.upgradeTo}"}
