@@ -88,7 +88,7 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
     ...(prelude && { earliest: prelude.end, start: prelude.end, end: prelude.end + length / 2 }),
     ...(hasLongStalls
       ? { themes: [CRASHES_IN_STALLS], themeShare: 1 }
-      : { themes: THEMES, themeShare: prelude ? 0 : profile.shape.themeShare }),
+      : { themes: THEMES, themeShare: prelude ? 0 : chooseThemeShare(profile) }),
   };
   const first = drawStorm(context, (purpose) => createDraws(seed, purpose));
   const later = first.faults.length > 0 || hasOperator(context) ? drawLaterStorms(context, seed) : [];
@@ -117,6 +117,11 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
     ...chooseRequirements(space, duration, timeout),
   });
   return { scenario, ingredients: names };
+}
+
+/** On nodes that fail over, the themes find fewer bugs per CPU second than the usual outages, although other ones. */
+function chooseThemeShare({ shape, failoverMessages }: SystemProfile): number {
+  return failoverMessages.length > 0 ? shape.themeShare / 3 : shape.themeShare;
 }
 
 /** The later faults of an ingredient may fall after the end of its storm. */

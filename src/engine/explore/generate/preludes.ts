@@ -40,7 +40,7 @@ function createHeavyLoad(context: FaultContext): Prelude {
   const length = Math.min((3 * latency * operations) / clients.length, 2 * affordableMs(profile, 0));
   const end = start + length;
   const faults: FaultEntry[] = [];
-  if (hasPeers(context) && length < affordableMs(profile, operations / 2) * MAX_OVERSPENDING && draw.chance(0.5))
+  if (hasPeers(context) && length < affordableMs(profile, operations / 2) * MAX_OVERSPENDING && draw.chance(0.25))
     faults.push({ at: toDuration(start), ...cut(context, { isolate: draw.pick(nodes) }, length) });
   if (allows('crash') && draw.chance(0.7))
     faults.push({ at: toDuration(end), ...restart(context, draw.pick([nodes, nodes, draw.pick(nodes)])) });
