@@ -1,7 +1,9 @@
+import { predatesRevision } from '../../../history/header.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { AdapterCall, AdapterReply } from '../../../runtime/members/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { listTerminalMembers } from '../../../runtime/members/cluster-layout.js';
+import { groupByKey } from '../../../support/collections.js';
 import type { RunContext } from '../runner/run-context.js';
 import type { LeaderWatch, LeaderWatchPorts } from './leader-watch.js';
 import type { MemberStates } from './member-states.js';
@@ -118,24 +120,33 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     });
   };
 
+  /** The last error may have a passing cause, such as a stall. */
+  function formatUsualError(errors: readonly string[]): string {
+    const [usual] = [...groupByKey(errors, String)].find(([, { length }]) => 2 * length > errors.length) ?? [];
+    const isNew = usual !== undefined && usual !== errors.at(-1) && !predatesRevision(run.scenario, 4);
+    return isNew ? `. Most attempts failed ${usual}` : '';
+  }
+
   /** Waits for each condition in turn, for `members.timeout` each. */
   function waitFor([condition, ...rest]: readonly Condition[], isPointless: () => boolean, then: OnWaited): void {
     if (condition === undefined) return then();
     let deadline = now() - lagTime() + timeout;
     const latest = deadline + MAX_EXTENSIONS * timeout;
+    const errors: string[] = [];
     const attempt = (): void => {
       if (isPointless()) return then();
       if (hasStarted() && hasActiveFault()) deadline = Math.min(latest, now() - lagTime() + timeout);
       const remaining = deadline - (now() - lagTime());
       condition(remaining, ({ error, observed, member }) => {
         if (isOver()) return;
+        if (error !== undefined && !hasActiveFault()) errors.push(error);
         if ((error ?? observed) === undefined) waitFor(rest, isPointless, then);
         else if (remaining > 0 || isPointless()) after(pauseAfter(timeout - remaining), attempt);
         // Faults have used up all extensions, so the members have not had a whole timeout without one.
         else if (deadline === latest) then();
         else
           then(
-            `within ${timeout / 1e9} s (members.timeout). ${observed ?? `The adapter last failed ${error}`}`,
+            `within ${timeout / 1e9} s (members.timeout). ${observed ?? `The adapter last failed ${error}${formatUsualError(errors)}`}`,
             member,
           );
       });
