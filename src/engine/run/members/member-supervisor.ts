@@ -1,3 +1,4 @@
+import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import { predatesRevision } from '../../../history/header.js';
 import { readExitStatus } from '../../../history/recorded-why.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
@@ -213,7 +214,9 @@ export function createMemberSupervisor(
       return run.abort(`the member ${member} exited with ${why}${host.explainEarlyExit?.(why) ?? ''}`);
     pollEvents();
     if (operator.isUpgraded(member) && CANNOT_EXECUTE.includes(readExitStatus(why)))
-      return run.abort(`the upgrade of ${member} exited with ${why}\nCheck the settings under members.upgrade.`);
+      return run.abort(
+        `the upgrade of ${member} exited with ${summarizeExit(why)}. Check the settings under members.upgrade`,
+      );
     if (operator.excuseExit(member, why)) return;
     hasExit = true;
     states.exited(member);

@@ -126,7 +126,10 @@ function compileDate(source: SystemFileSource, date: string): string | undefined
 }
 
 function validateUpgrade(source: SystemFileSource, section: MembersSection, configSchema: object): void {
-  const { upgrade = {}, ...templates } = section;
+  const { upgrade = {} } = section;
+  const templates = JSON.stringify(
+    listMemberGroups(section).map(({ group }) => [group.command, group.env, group.files]),
+  );
   const { properties } = configSchema as { properties: Record<string, GrammarSchema> };
   for (const [key, value] of Object.entries(upgrade)) {
     const path = ['members', 'upgrade', key];
@@ -140,7 +143,7 @@ function validateUpgrade(source: SystemFileSource, section: MembersSection, conf
         expected: 'a key that has a default under "config"',
         ...suggestionField(unknown, Object.keys(properties)),
       });
-    else if (!JSON.stringify(templates).includes(`{config.${key}}`))
+    else if (!templates.includes(`{config.${key}}`))
       source.report({
         path,
         key: true,

@@ -1,4 +1,5 @@
 import { ERROR_CODES } from '../../../history/error-codes.js';
+import { didYouMean } from '../../../support/did-you-mean.js';
 import type { Body } from '../../node-api/message.js';
 import type { AdapterCall, AdapterFeatures, AdapterReply, OperatorCall } from '../api/adapter-protocol.js';
 import {
@@ -48,7 +49,7 @@ export async function callAdapterHook(
       const result = hook === 'action' ? adapter.actions![name!]!(cluster, member) : adapter[hook]!(cluster, member);
       // This is how `invoke` reports a failure.
       const { error, text = error } = Object(await result);
-      if (error === 'failed' || error === 'unknown') throw new Error(String(text));
+      if (error) throw new Error(typeof text === 'string' ? text : JSON.stringify(text));
       return {};
     } catch (error) {
       if (isAdapterMistake(error)) throw error;
@@ -118,10 +119,10 @@ function listFeatures(adapter: Adapter): AdapterFeatures {
       addMistake('replace', `the adapter has no function "${wrong}", but a replacement needs both "leave" and "join"`);
   }
   // A misspelled name would switch the fault off in silence.
-  const findKey = (pattern: RegExp) =>
-    Object.keys(adapter).find((key) => pattern.test(key) && Reflect.get(adapter, key));
-  const [actionsKey, leaveKey, joinKey] = [/^actions?$/i, /^leave$/i, /^join$/i].map(findKey);
-  if (actions === undefined && actionsKey && typeof Reflect.get(adapter, actionsKey) === 'object')
+  const keys = Object.keys(adapter).filter((key) => Reflect.get(adapter, key) && key !== 'leader');
+  const [actionsKey, leaveKey, joinKey] = ['actions', 'leave', 'join'].map((name) => didYouMean(name, keys));
+  const similar = actionsKey === undefined ? [] : Object.values(Reflect.get(adapter, actionsKey));
+  if (actions === undefined && similar.length > 0 && similar.every((value) => typeof value === 'function'))
     addMistake('action', `the adapter has "${actionsKey}", which must be named "actions"`);
   if (leave === undefined && join === undefined && leaveKey && joinKey)
     addMistake('replace', `the adapter has "${leaveKey}" and "${joinKey}", which must be named "leave" and "join"`);
