@@ -15,12 +15,11 @@ import {
   drawLargeAmounts,
   drawWorkload,
   hasFinalRead,
-  type PeriodEntry,
   restrictSerialOperations,
   thinkTimeFor,
 } from './load.js';
 import { LOST_REPLIES, shareOfLostReplies } from './lost-replies.js';
-import { addOperations, hasOperator } from './operations.js';
+import { addOperations, hasOperator, type Storm } from './operations.js';
 import { OUTAGES } from './outages.js';
 import { drawPrelude } from './preludes.js';
 import { isFragile, type SystemProfile } from './profile.js';
@@ -148,14 +147,6 @@ function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): num
 
 /** A share of the storms has one of `themes` instead of the usual outages. */
 type StormContext = FaultContext & { themes: readonly Theme[]; themeShare: number };
-
-/** `end` is the time after which none of its faults begins. */
-interface Storm {
-  names: string[];
-  faults: FaultEntry[];
-  periods: PeriodEntry[];
-  end: number;
-}
 
 /** Draws the episodes after the first. Each has ingredients of its own. */
 function drawLaterStorms(first: StormContext, seed: number): Storm[] {

@@ -4,15 +4,18 @@ import { createDraws, toDuration } from './draws.js';
 import { cut, cutOff, drawTimes, hasPeers, restart } from './fault-entries.js';
 import { isAllowedFault, labelFaultKinds } from './fault-model.js';
 import type { FaultContext, FaultEntry } from './ingredient.js';
+import type { PeriodEntry } from './load.js';
 
 /**
  * Adds what an operator does to the storms of a run. It has draws of its own, so the other faults of a seed do not depend on
  * what a system declares. An episode ends only when the cluster has recovered, which limits what overlaps.
  */
 
-interface Storm {
+/** `end` is the time after which none of its faults begins. */
+export interface Storm {
   names: string[];
   faults: FaultEntry[];
+  periods: PeriodEntry[];
   end: number;
 }
 
@@ -30,7 +33,7 @@ export function hasOperator(context: FaultContext): boolean {
   return listKinds(context).length > 0;
 }
 
-export function addOperations<Own extends Storm>(storms: Own[], base: FaultContext, seed: number): Own[] {
+export function addOperations(storms: Storm[], base: FaultContext, seed: number): Storm[] {
   const draw = createDraws(seed, 'operator');
   const isWanted = storms.every(({ faults }) => faults.length === 0) || draw.chance(SHARE_OF_RUNS);
   if (!hasOperator(base) || !isWanted) return storms;
@@ -222,7 +225,7 @@ function drawInterruption(context: FaultContext, target: string): FaultEntry {
 }
 
 /** Removes the faults that could begin between the start of a wipe's episode and the member's restart. */
-function isolateWipes<Own extends Storm>(storms: Own[], episodes: readonly FaultContext[]): Own[] {
+function isolateWipes(storms: Storm[], episodes: readonly FaultContext[]): Storm[] {
   const toMs = (duration: unknown) => (parseDuration(duration) ?? 0) / 1e6;
   const windows = storms.flatMap(({ faults }, i) =>
     faults
