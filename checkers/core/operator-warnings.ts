@@ -21,7 +21,7 @@ export function warnAboutOperator(history: History): { text: string; group: stri
   return [...warnings, ...warnAboutExits(history)];
 }
 
-/** A crash in the code for membership looks like a server that refuses to start, so only the user can tell them apart. */
+/** The history cannot distinguish a crash in membership code from a server that refuses to start, so these exits are warnings. */
 function warnAboutExits(history: History): { text: string; group: string }[] {
   const exits = [...rowsOfKind(history, 'run', 'operator')].flatMap((row) => {
     const { member, step, hasJoined } = readOperatorStep(history, row);

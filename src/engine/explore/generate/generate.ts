@@ -118,7 +118,7 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
   return { scenario, ingredients: names };
 }
 
-/** On nodes that fail over, the themes find fewer bugs per CPU second than the usual outages, although other ones. */
+/** On nodes that fail over, themes have found fewer planted bugs per CPU second than the usual outages. */
 function chooseThemeShare({ shape, failoverMessages }: SystemProfile): number {
   return failoverMessages.length > 0 ? shape.themeShare / 3 : shape.themeShare;
 }
