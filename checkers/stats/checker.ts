@@ -69,10 +69,11 @@ function check(history: History): Findings {
     traitsOf(history.header.spec).hasAdapterErrors && unsettled >= 0 && history.why(unsettled) !== '';
   const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
   for (const [name, { attempts, ok, declined, undisturbed, unexplained, last }] of kinds) {
-    const wasOnlyDeclined = declined > 0 && unexplained === 0;
-    if (ok > 0 || (wasOnlyDeclined && (declined < MIN_FAILED_COMPARISONS || !hasWritten))) continue;
+    const mayDeclineByChance = declined < MIN_FAILED_COMPARISONS || !hasWritten;
+    if (ok > 0 || (declined === attempts && mayDeclineByChance)) continue;
     if (history.header.patience !== undefined && declined > 0 && declined < MIN_FAILED_COMPARISONS_IN_SEARCH) continue;
-    if (declined < attempts && undisturbed < MIN_UNDISTURBED_FAILURES && isDisturbed(-1, end[last])) {
+    const failures = mayDeclineByChance ? unexplained : undisturbed;
+    if (declined < attempts && failures < MIN_UNDISTURBED_FAILURES && isDisturbed(-1, end[last])) {
       findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but faults may be the cause`);
       continue;
     }

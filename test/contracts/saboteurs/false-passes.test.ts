@@ -265,8 +265,13 @@ test.each([
   expect(await runScenario({ system: 'lin-kv', nodes, workload: { mix }, checks }, '--sim')).toMatchObject(expected);
 });
 
-test('a few rejected compare-and-sets are no violation because a crash has cut off another', async () => {
-  const node = saveNode('const on = { cas: () => error(22), write: () => ({}), read: () => error(20) };');
+test.each([
+  ['a crash has cut off another', '22'],
+  ['another has failed soon after a crash', '++count === 3 ? 11 : 22'],
+])('a few rejected compare-and-sets are no violation because %s', async (_, code) => {
+  const node = saveNode(
+    `let count = 0; const on = { cas: () => error(${code}), write: () => ({}), read: () => error(20) };`,
+  );
   const scenario = {
     system: 'lin-kv',
     nodes: { count: 1, run: { command: ['node', node] } },
