@@ -1,10 +1,12 @@
+import { INVARIANT_KINDS } from '../../../src/history/event.js';
 import { FAULT_KINDS, type FaultTarget, findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
+import { MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
-import { faultImpactOf, type ScenarioFault, scenarioFaultsOf } from './faults.js';
+import { faultImpactOf, listTriggerEvents, type ScenarioFault, scenarioFaultsOf } from './faults.js';
 
 /** A warning about faults. `groups` has each fault by itself, for a summary of many runs. */
 export interface FaultWarning {
@@ -98,10 +100,10 @@ function warnMisspelledTriggers(history: History): string[] {
     entry.when?.message,
     entry.when?.handling,
   ]);
-  const declared = Object.keys(history.header.spec.events);
-  const events = scenarioFaultsOf(history).map(({ entry }: { entry: Trigger }) => entry.when?.event);
-  const ofEvents = [...new Set(events)].flatMap((kind) => {
-    const similar = typeof kind === 'string' && !declared.includes(kind) ? didYouMean(kind, declared) : undefined;
+  const known = [...Object.keys(history.header.spec.events), ...INVARIANT_KINDS, ...MEMBER_MESSAGE_KINDS];
+  const ofEvents = listTriggerEvents(history).flatMap((kind) => {
+    if (known.includes(kind) || history.kindOf('node', kind) >= 0) return [];
+    const similar = didYouMean(kind, known);
     return similar === undefined
       ? []
       : `the system has no event "${kind}", but has "${similar}". Check the fault's spelling`;

@@ -40,6 +40,12 @@ export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
   ];
 }
 
+/** Returns the distinct kinds of event that trigger the scenario's faults. */
+export function listTriggerEvents(history: History): string[] {
+  const kinds = scenarioFaultsOf(history).map(({ entry }) => Object(entry.when).event);
+  return [...new Set(kinds)].filter((kind) => typeof kind === 'string');
+}
+
 /**
  * Returns what each fault did. Of the faults that touched the system, `firstEnd` is the event at which the first one
  * ended, and `lastEnd` that at which the last one ended or a node last restarted. Both are -1 if there are none.

@@ -1,6 +1,6 @@
 import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
-import { historyFromEvents } from '../../../src/history/io/hand-written.js';
+import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
 import { measureExercise } from './exercise.js';
 import { findExerciseGaps } from './gaps.js';
 
@@ -69,6 +69,22 @@ test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>
 ])('%s', (_, fault, lines, warnings) => {
   const header = { host: 'sim' as const, nodes: ['n1', 'n2'], scenario: { faults: [fault] } };
   expect(runWarningsOf(historyFromEvents(header, lines)).map(({ text }) => text)).toEqual(warnings);
+});
+
+test.each<[event: string, lines: EventLine[], hint?: string]>([
+  ['commit', [], 'committed'],
+  ['reachd', [], 'reached'],
+  ['commit', [{ v: 'node', k: 'commit', node: 'n1' }]],
+  ['committed', []],
+  ['assert', []],
+])('a trigger on the event %s, after %j, gets the hint %s', (...[event, lines, hint]) => {
+  const declared = { says: '', fields: {} };
+  const spec = { ...minimalHeader().spec, events: { committed: declared, asserted: declared } };
+  const history = historyFromEvents({ spec, scenario: { faults: [{ when: { event }, crash: 'n1' }] } }, lines);
+  expect(runWarningsOf(history).map(({ text }) => text)).toEqual([
+    'fault 1 (crash) of the scenario never fired',
+    ...(hint ? [`the system has no event "${event}", but has "${hint}". Check the fault's spelling`] : []),
+  ]);
 });
 
 test('warns that the system never settled, but only if it had operations', () => {
