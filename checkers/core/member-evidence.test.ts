@@ -333,9 +333,15 @@ test.each([
 test('names the events that no check reads', () => {
   const history = historyOf([...section('n1', 0, 1), [2, 'n1', 'other']]);
   expect(warnUnusedMemberEvents(history, [CHECKERS['mutual-exclusion']])).toEqual([
-    expect.stringContaining('events "other". '),
+    expect.stringContaining('events "other", so they can only trigger faults'),
   ]);
   expect(warnUnusedMemberEvents(history, [])).toEqual([expect.stringContaining('"enter", "leave", "other"')]);
+});
+
+test('does not name an event that triggers a fault', () => {
+  const history = historyOf([...section('n1', 0, 1), [2, 'n1', 'other']]);
+  history.header.scenario = { faults: [{ when: { event: 'other' }, crash: 'n1' }] };
+  expect(warnUnusedMemberEvents(history, [])).toEqual([expect.stringContaining('events "enter", "leave", so')]);
 });
 
 test.each<[string, sent: object, received: object, printed: number | undefined, expected?: string]>([

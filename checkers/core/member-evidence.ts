@@ -10,6 +10,7 @@ import { memberViewOf } from '../analysis/member-view.js';
 import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { findBodyProblem, isUnreadableBody } from '../protocol/body-schema.js';
 import type { Checker, Findings } from './checker.js';
+import { listTriggerEvents } from './exercise/faults.js';
 import { createFindings, uncheckedFindings } from './findings.js';
 import { warnUnreadMemberFields } from './unread-member-fields.js';
 
@@ -138,7 +139,7 @@ function createProblemFinder(history: History) {
   };
 }
 
-/** Returns warnings that name the kinds of event and the fields which members reported and no check looked for. */
+/** Returns warnings that name the kinds of event and the fields which members reported and no check or trigger looked for. */
 export function warnUnusedMemberEvents(history: History, checkers: readonly (Checker | undefined)[]): string[] {
   const events = [...(memberViewOf(history)?.memberEvidence.events.values() ?? [])];
   if (events.length === 0 || checkers.some((checker) => checker?.isCustom)) return [];
@@ -155,7 +156,10 @@ export function warnUnusedMemberEvents(history: History, checkers: readonly (Che
       ? readsClocks || /"(messages?|marker)":/.test(named)
       : named.includes(`"${kind}"`));
   const used = new Set(events.filter(({ body }) => isUsed(body!)).map(({ body }) => body!.kind));
-  const unused = [...new Set(events.map(({ body }) => body!.kind))].filter((kind) => !used.has(kind));
+  const triggers = listTriggerEvents(history);
+  const unused = [...new Set(events.map(({ body }) => String(body!.kind)))].filter(
+    (kind) => !used.has(kind) && !triggers.includes(kind),
+  );
   const fields = warnUnreadMemberFields(
     history,
     events.filter(({ body }) => used.has(body!.kind)),
@@ -163,7 +167,7 @@ export function warnUnusedMemberEvents(history: History, checkers: readonly (Che
   if (unused.length === 0) return fields;
   const kinds = unused.map((kind) => `"${kind}"`).join(', ');
   return [
-    `no check reads the members' events ${kinds}. Name them in a section of the system file, and list its check`,
+    `no check reads the members' events ${kinds}, so they can only trigger faults. To check them, name them in a section of the system file, and list its check`,
     ...fields,
   ];
 }
