@@ -104,6 +104,11 @@ for (const [habit, expected] of [
     expect(await run(habit)).toMatch(expected);
   });
 
+testNatively('a memory limit that is not a number is refused', async () => {
+  process.env.TOUCHSTONE_MEMORY_LIMIT = '8G';
+  expect(await run('plain')).toContain('TOUCHSTONE_MEMORY_LIMIT is "8G", but must be a positive number of MiB');
+});
+
 // This compiles the link twice.
 sample(test.skip, testNatively)('a run rebuilds a damaged cache', async () => {
   await run('plain', { steps: [ADD] });
