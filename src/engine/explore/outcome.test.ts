@@ -92,3 +92,8 @@ test('merging tallies sums the counts and keeps the lowest seeds and the first s
     firstNonPass: { seed: 1, because: 'early' },
   });
 });
+
+test('an action that never succeeded is named as one kind of fault', () => {
+  const tally = { ...pass, fired: { action: 0, 'action compact': 0 } };
+  expect(evaluateExploration({ verdict: 'pass' }, tally).because).toMatch(/^no action fault had an effect/);
+});

@@ -93,5 +93,7 @@ function whyFaultsMissed({ fired, talkingRuns }: SeedTally): string | undefined 
     (kinds) => kinds.length > 0 && kinds.every((kind) => fired[kind] === 0),
   );
   if (missed === undefined) return undefined;
-  return `no ${missed.join(' or ')} fault had an effect in any run, so the search did not test that. Run more seeds, or write a scenario whose faults last until the nodes act`;
+  // `fired` also counts each of an operator's actions by itself, as `action NAME`.
+  const kinds = missed.filter((kind) => !kind.startsWith('action '));
+  return `no ${kinds.join(' or ')} fault had an effect in any run, so the search did not test that. Run more seeds, or write a scenario whose faults last until the nodes act`;
 }
