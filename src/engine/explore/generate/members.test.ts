@@ -23,3 +23,18 @@ test.each([
     expect(workload!.duration ?? 0).toBeLessThan(20e9);
   }
 });
+
+test('a title names the number of members only if it is one of otherCounts', () => {
+  const system = openSystemFile(join(PACKAGE_ROOT, 'examples/databases/etcd/system.yaml'));
+  system.cluster!.members.otherCounts = [5];
+  const setups = [{ nodes: 3 }, { nodes: 5 }];
+  const space = {
+    pilot: createPilotScenario(system, setups[0]!),
+    setups,
+    profile: assumeMemberProfile(true, ['crash']),
+  };
+  const scenarios = Array.from({ length: 12 }, (_, seed) => generateScenario(space, seed));
+  expect(new Set(scenarios.map(({ nodes, name }) => `${nodes.length}: ${name.split(' with ')[0]}`))).toEqual(
+    new Set(['3: etcd', '5: etcd on 5 members (otherCounts)']),
+  );
+});
