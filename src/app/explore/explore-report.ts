@@ -13,6 +13,7 @@ import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import { VERSION } from '../../support/package-root.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
@@ -127,7 +128,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     ...formatSeedsNotRun(exploration).flatMap((text) => wrapText('not run  ', 9, text, layout)),
     ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
   ];
-  const addFinding = (title: string, { runs, seeds: [first], summary }: SeedFinding): void => {
+  const addFinding = (title: string, { runs, seeds: [first], summary, otherMessages = [] }: SeedFinding): void => {
     lines.push('', `${palette.bad(escapeTerminal(title))}  on ${pluralize(runs, 'seed')}, first on seed ${first}`);
     // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
     const [sentence, ...output] = splitMessageLines(summary);
@@ -136,10 +137,14 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
       lines.push(...wrapText('  under    ', 11, scenarioOfSeed(scenario, first!).name, layout));
     lines.push(`  rerun    ${rerunSeedCommand(report, first!)}`);
     const history = histories.get(first!);
-    if (history === undefined) return;
-    lines.push(`  history  ${escapeTerminal(history)}`);
-    if (hasUserPrograms(scenario) && !report.hasRemoteHistories)
+    if (history !== undefined) lines.push(`  history  ${escapeTerminal(history)}`);
+    if (history !== undefined && hasUserPrograms(scenario) && !report.hasRemoteHistories)
       lines.push(`  output   ${escapeTerminal(dirname(history))}/*.log`);
+    for (const other of otherMessages)
+      lines.push(
+        ...wrapText('  also     ', 11, `on seed ${other.seed}: ${splitMessageLines(other.summary)[0]}`, layout),
+        `  rerun    ${rerunSeedCommand(report, other.seed)}`,
+      );
   };
   for (const [rule, finding] of findingsByRule(tally)) addFinding(rule, finding);
   for (const [where, finding] of sortByRunCount(tally.unmet)) addFinding(`unmet expectation at ${where}`, finding);
@@ -202,7 +207,7 @@ export function explorationToJson(report: ExploreReport): object {
   const { scenario, hostChoice, flags, program, exploration, outcome, histories, shrunk, notShrunk, shard } = report;
   const { tally, stop, firstSeed, seeds, orders, seconds, interrupted, ran, notRun, durationMs } = exploration;
   const groups = (findings: [string, SeedFinding][], key: string) =>
-    findings.map(([name, { runs, seeds, summary }]) => ({
+    findings.map(([name, { runs, seeds, summary, otherMessages }]) => ({
       ...(key === 'rule' ? parseFindingId(name) : { [key]: name }),
       runs,
       seeds,
@@ -211,6 +216,9 @@ export function explorationToJson(report: ExploreReport): object {
       ...(generatesScenarios(scenario) && { scenarios: seeds.flatMap((seed) => report.scenarioFiles.get(seed) ?? []) }),
       ...(report.needs?.has(name) && { needs: report.needs.get(name) }),
       again: rerunSeedCommand(report, seeds[0]!),
+      ...(otherMessages && {
+        otherMessages: otherMessages.map((other) => ({ ...other, again: rerunSeedCommand(report, other.seed) })),
+      }),
     }));
   return {
     version: VERSION,
@@ -300,6 +308,14 @@ export function listUndecided(tally: SeedTally): [string, SeedFinding][] {
 export function listReportedFindings(tally: SeedTally): SeedFinding[] {
   const { rules, unmet, broken } = tally;
   return [...[rules, unmet, broken].flatMap(Object.values), ...listUndecided(tally).map(([, finding]) => finding)];
+}
+
+/** Points to the seeds on which a rule may have another cause, if there are any. */
+export function formatOtherMessages(rule: string, { otherMessages }: SeedFinding): string[] {
+  if (otherMessages === undefined) return [];
+  const seeds = otherMessages.map(({ seed }) => String(seed));
+  const what = seeds.length === 1 ? 'another message on seed' : 'other messages on seeds';
+  return [`${rule} with ${what} ${joinWithAnd(seeds)} (try --first-seed ${seeds[0]} --seeds 1)`];
 }
 
 export function sortByRunCount(findings: Readonly<Record<string, SeedFinding>>): [string, SeedFinding][] {

@@ -27,6 +27,7 @@ import { describeHostChoice } from '../run/host-choice.js';
 import {
   type ExploreReport,
   formatExploreReport,
+  formatOtherMessages,
   listUndecided,
   rerunSeedCommand,
   sortByRunCount,
@@ -167,6 +168,9 @@ function listOtherFindings({ exploration: { tally }, shrunk, needs }: ExploreRep
     });
   return [
     ...rules,
+    ...listViolatedRules(tally).flatMap((rule) =>
+      formatOtherMessages(rule, tally.rules[rule]!).map((name) => ({ name })),
+    ),
     ...sortByRunCount(tally.unmet).map(([where, finding]) => describe(`unmet expectation at ${where}`, finding)),
     ...sortByRunCount(tally.broken).map(([, finding]) => describe('broken', finding)),
     ...listUndecided(tally).map(([, finding]) => describe('undecided', finding)),

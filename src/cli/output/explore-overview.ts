@@ -4,6 +4,7 @@ import {
   formatExploreCoverage,
   formatExploreTitle,
   formatExploreWarnings,
+  formatOtherMessages,
   formatSeedsNotRun,
   listUndecided,
   rerunRangeCommand,
@@ -144,6 +145,9 @@ export function buildExploreOverview(
       ...formatSearchProgress(exploration, scenario).map(
         ([label, text]) => `${label[0]!.toUpperCase()}${label.slice(1)}: ${text}`,
       ),
+      ...listViolatedRules(tally)
+        .flatMap((rule) => formatOtherMessages(rule, tally.rules[rule]!))
+        .map((text) => `Also: ${text}`),
       ...formatSeedsNotRun(exploration).map((text) => `Not run: ${text}`),
       ...(durationMs === undefined ? [] : ran).map((range) => `Rerun: ${rerunRangeCommand(report, range)}`),
       ...formatExploreWarnings(exploration).map((warning) => `Note: ${warning}`),

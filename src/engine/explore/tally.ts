@@ -15,6 +15,7 @@ import {
   hasMessageBetweenNodes,
   measureRunCoverage,
 } from './coverage.js';
+import { listOtherMessages, type SeedMessage, SYMPTOM_RULES } from './other-messages.js';
 
 /** Aggregated results of many runs of one scenario. `mergeTally` combines two tallies. */
 export interface SeedTally {
@@ -58,6 +59,8 @@ export interface SeedFinding {
   seeds: number[];
   /** The summary from the run with the lowest seed. */
   summary: string;
+  /** For one of SYMPTOM_RULES: the first seeds whose summaries differ from that one and from each other. */
+  otherMessages?: SeedMessage[];
   /** For a violated rule: its position in the report of that run. */
   position?: number;
   /** For a violated rule: true if its violation in that run only restates the effect of another one. */
@@ -280,6 +283,18 @@ function mergeFindings(into: Record<string, SeedFinding>, from: Readonly<Record<
     }
     const lowest = [...existing.seeds, ...seeds].sort((a, b) => a - b).slice(0, MAX_SEEDS_PER_FINDING);
     const first = seeds[0]! < existing.seeds[0]! ? finding : existing;
-    setFinding(into, key, { ...first, runs: existing.runs + runs, seeds: lowest });
+    const otherMessages = SYMPTOM_RULES.includes(key)
+      ? listOtherMessages([existing, finding].flatMap(listMessages))
+      : [];
+    setFinding(into, key, {
+      ...first,
+      runs: existing.runs + runs,
+      seeds: lowest,
+      ...(otherMessages.length > 0 && { otherMessages }),
+    });
   }
+}
+
+function listMessages({ seeds, summary, otherMessages = [] }: SeedFinding): SeedMessage[] {
+  return [{ seed: seeds[0]!, summary }, ...otherMessages];
 }

@@ -17,7 +17,13 @@ const COUNTS = { type: 'object', additionalProperties: COUNT };
 
 const FINDING = closedRecord(
   { runs: COUNT, seeds: { type: 'array', items: COUNT, minItems: 1 }, summary: TEXT },
-  { position: COUNT, isConsequence: FLAG, diedAtStart: FLAG, needsAllRuns: FLAG },
+  {
+    position: COUNT,
+    isConsequence: FLAG,
+    diedAtStart: FLAG,
+    needsAllRuns: FLAG,
+    otherMessages: { type: 'array', items: closedRecord({ seed: COUNT, summary: TEXT }) },
+  },
 );
 
 const TALLY = closedRecord(
