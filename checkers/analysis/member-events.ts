@@ -45,7 +45,7 @@ export function countWipes(history: History, before = Infinity): WipeCounter {
   return wipes;
 }
 
-/** Returns the distinct files that the members executed when the workload began. */
+/** Returns the distinct files that the members executed when the workload began, or after an upgrade. */
 export function memberExecutablesOf(history: History): string[] {
   const files = [...rowsOfKind(history, 'run', 'member-ready')].flatMap((row) => history.body(row).executables);
   return [...new Set(files)].filter((file) => typeof file === 'string');

@@ -48,8 +48,10 @@ export interface MemberHost {
   exchanges?: Pick<PacketExchanges, 'restart' | 'startOf'>;
   /** Returns the members that listen on one of their TCP ports, as far as that can be seen without connecting. */
   listListening(): string[];
-  /** Returns the files that each member executed at `finishStartup`. */
+  /** Returns the files that each member has been seen to execute. */
   executables(): Record<string, string[]>;
+  /** Adds the files that a member executes now. Only a host that does not see each start of a program has this. */
+  noteExecutables?(member: string): void;
   /** Returns sentences about why the members may not serve requests, such as the end of a log. */
   explainNoService(): string;
   /** Returns advice, on a line of its own, for a member that has exited during the startup. */

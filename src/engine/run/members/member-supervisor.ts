@@ -69,6 +69,7 @@ export function createMemberSupervisor(
   let hasHadFault = false;
   /** When a fault last began or ended. */
   let changedAt = 0;
+  const executableCounts = new Map<string, number>();
 
   const isOver = () => !isPhaseBefore(run.phase(), 'stopping');
   const after = (delay: number, action: () => void) =>
@@ -202,11 +203,20 @@ export function createMemberSupervisor(
       host.finishStartup(isLegacy);
       whenApplied(() => {
         hasStarted = true;
-        for (const [member, executables] of Object.entries(host.executables()))
-          run.record({ v: 'run', k: 'member-ready', body: JSON.stringify({ member, executables }) });
+        recordExecutables();
         then();
       });
     });
+  }
+
+  /** Records what each member has executed. Later calls record only the members to which an upgrade has added a file. */
+  function recordExecutables(): void {
+    for (const [member, executables] of Object.entries(host.executables())) {
+      const count = executableCounts.get(member);
+      if (count !== undefined && !(operator.isUpgraded(member) && executables.length > count)) continue;
+      executableCounts.set(member, executables.length);
+      run.record({ v: 'run', k: 'member-ready', body: JSON.stringify({ member, executables }) });
+    }
   }
 
   function exited(member: string, why: string): void {
@@ -280,6 +290,7 @@ export function createMemberSupervisor(
       pollEvents();
       // The second poll records the receipts that still wait for their sends.
       pollEvents();
+      if (hasStarted) recordExecutables();
       const gaps = hasReviewed || !hasStarted ? undefined : host.findOutputGaps();
       hasReviewed = true;
       if (isLegacy) delete gaps?.repeatedErrors;

@@ -281,6 +281,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     },
     noteRecovery() {
       for (const replacement of replacements.values()) if (replacement.phase === 'joined') replacement.phase = 'over';
+      for (const member of upgraded) host.noteExecutables?.(member);
     },
     findPersistentError() {
       const [name, text] = [...suspects].find(([one]) => !worked.has(one)) ?? [];

@@ -65,6 +65,11 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
     change([NETWORK, ...machines.servers.map(({ name }) => name)], work);
   }
 
+  async function noteExecutables(member: string): Promise<void> {
+    const current = await serverOf(member).listExecutables();
+    executables[member] = [...new Set([...(executables[member] ?? []), ...current])];
+  }
+
   function* readEvents(printed: readonly MemberLine[]): Iterable<MemberLine> {
     yield* printed;
     for (const server of machines.servers) yield* server.readEvents();
@@ -138,9 +143,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       finishStartup: (hasLegacyDisks) =>
         changeAll(async () => {
           for (const disk of disks.values()) await disk.finishStartup(hasLegacyDisks);
-          await Promise.all(
-            machines.servers.map(async (server) => (executables[server.name] = await server.listExecutables())),
-          );
+          await Promise.all(machines.servers.map(({ name }) => noteExecutables(name)));
           await options.onServing();
         }),
       whenApplied: (then) => changeAll(() => dispatch(then)),
@@ -161,6 +164,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
       executables: () => executables,
+      noteExecutables: (member) => change([member], () => noteExecutables(member)),
       sendToAdapter: (line) => adapter.send(line),
       pollAdapters: machines.readAdapterNotices,
       explainNoService: () => explainSilentServers(machines.servers),
