@@ -1,5 +1,10 @@
 import type { History } from '../../src/history/history.js';
-import type { EmptyEventFile, MemberOutputGaps, UnmatchedPattern } from '../../src/history/member-output.js';
+import type {
+  EmptyEventFile,
+  MemberOutputGaps,
+  MisspelledExport,
+  UnmatchedPattern,
+} from '../../src/history/member-output.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -7,12 +12,21 @@ import { rowsOfKind } from '../analysis/event-index.js';
 /** `group` is the text without what varies between seeds. */
 type Warning = { text: string; group: string };
 
-/** Returns warnings about patterns that never matched, and about event files that stayed empty. */
+/** Returns warnings about patterns that never matched, event files that stayed empty, and misspelled exports of the adapter. */
 export function warnMemberOutputGaps(history: History): Warning[] {
-  return listOutputReviews(history).flatMap(({ unmatched, emptyFiles }) => {
+  return listOutputReviews(history).flatMap(({ unmatched, emptyFiles, misspelledExports }) => {
     const byVariable = groupByKey(listObjects(emptyFiles), ({ variable }) => variable);
-    return [...listObjects(unmatched).map(warnUnmatched), ...[...byVariable.values()].map(warnEmptyFiles)];
+    return [
+      ...listObjects(unmatched).map(warnUnmatched),
+      ...[...byVariable.values()].map(warnEmptyFiles),
+      ...listObjects(misspelledExports).map(warnMisspelledExport),
+    ];
   });
+}
+
+export function warnMisspelledExport({ name, intended }: MisspelledExport): Warning {
+  const text = `Touchstone does not call the adapter's "${name}". If it is meant to be "${intended}", rename it`;
+  return { text, group: text };
 }
 
 /** Quotes the exception or error that most probably explains a failure. */

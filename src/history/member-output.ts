@@ -6,6 +6,13 @@ export interface MemberOutputGaps {
   exceptions: PrintedException[];
   /** Likewise. */
   repeatedErrors?: RepeatedError[];
+  misspelledExports?: MisspelledExport[];
+}
+
+/** An export of the adapter that is never called, and the missing optional one that it resembles. */
+export interface MisspelledExport {
+  name: string;
+  intended: string;
 }
 
 /** An error that a member printed again and again. `line` is its last occurrence. */

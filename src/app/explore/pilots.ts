@@ -1,3 +1,4 @@
+import { warnMisspelledExport } from '../../../checkers/core/member-output.js';
 import type { FaultChoice } from '../../engine/explore/generate/fault-model.js';
 import { measureMemberProfile } from '../../engine/explore/generate/member-pilot.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
@@ -59,6 +60,8 @@ export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, requ
       throw new UsageError(`${error.message}.`);
     })
     .finally(endLoading);
+  // The report of a failed search has no warnings, although a missing function may be the cause.
+  for (const one of features.misspellings ?? []) context.onNotice(`Note: ${warnMisspelledExport(one).text}.`);
   const isSimulated = hostChoice.kind === 'sim';
   const declared = selectDeclaredFaults(pilot, features, kinds, faults);
   const assumed = { ...assumeMemberProfile(features.leader, kinds, isSimulated), ...declared };

@@ -127,7 +127,7 @@ testNatively('a leave that a partition cuts off is repeated, and a failed action
 
 for (const [properties, fault, expected] of [
   ['', { action: 'transfr' }, /fault 1 \(action\) is not possible: .*no action "transfr".*"transfer"/],
-  ['action: { a() {} }, actions: undefined,', { action: 'a' }, /has "action", which must be named "actions"/],
+  ['action: { a() {} }, actions: undefined,', { action: 'a' }, /has no actions\. Add "actions: /],
   ["actions: { a: () => ({ error: 'failed' }) },", { action: 'a' }, /the action a never succeeded/],
   ['join: undefined,', { replace: 'n1' }, /has no function "join", but a replacement needs both/],
   [
@@ -141,15 +141,37 @@ for (const [properties, fault, expected] of [
     expect(await run(['run', '--sim'], fields, '200ms')).toMatch(expected);
   });
 
-testNatively('an upgrade to a program that does not exist breaks the run, and accuses no one', async () => {
+testNatively('a misspelled export gets a warning', async () => {
+  const fields = { system: withAdapter('recoverd() {}, recovered: undefined,') };
+  expect(await run(['run', '--sim'], fields)).toMatch(/^PASS.*"recoverd"\. If it is meant to be "recovered"/);
+});
+
+testNatively('a failed wait names the usual error beside the last one', async () => {
+  const recovered =
+    'recovered() { throw new Error(Date.now() < (this.end ??= Date.now() + 7000) ? "usual" : "last"); },';
+  expect(await run(['run', '--sim'], { system: withAdapter(recovered) })).toContain(
+    'last failed in "recovered": last. Most attempts failed in "recovered": usual',
+  );
+});
+
+/** Runs an upgrade of n1, after which `launcher` starts its command. */
+function runUpgrade(launcher: string, args = ['run', '--sim']): Promise<string> {
   const copy = withAdapter('');
   const document = load(readFileSync(copy, 'utf8')) as { config: object; members: { command: string } };
-  const members = { ...document.members, upgrade: { env: 'no-such-program' } };
+  const members = { ...document.members, upgrade: { env: launcher } };
   members.command = `{config.env} ${members.command}`;
   writeFileSync(copy, JSON.stringify({ ...document, config: { ...document.config, env: 'env' }, members }));
-  const output = await run(['run', '--sim'], { system: copy, faults: [{ at: '0ms', upgrade: 'n1' }] }, '200ms');
-  expect(output).toMatch(/^BROKEN.*the upgrade of n1 exited with code 127/);
+  return run(args, { system: copy, faults: [{ at: '0ms', upgrade: 'n1' }] }, '200ms');
+}
+
+testNatively('an upgrade to a program that does not exist breaks the run, and accuses no one', async () => {
+  expect(await runUpgrade('no-such-program')).toMatch(/^BROKEN.*the upgrade of n1 exited with code 127/);
 });
+
+for (const args of sample([['run', '--sim']], [['run', '--sim'], ['run']]))
+  testNatively(`the report of ${args.join(' ')} lists the executable of an upgrade`, async () => {
+    expect(await runUpgrade('bash -c \'"$@" & wait\' -', [...args, '--verbose'])).toMatch(/members ran: [^:]*\/bash/);
+  });
 
 test.each([
   [
@@ -166,7 +188,8 @@ test.each([
 });
 
 testNatively('a search refuses an action that is not a function', async () => {
-  const output = await touchstone('explore', withAdapter('actions: { compact: true },'), '--sim');
+  const output = await touchstone('explore', withAdapter('actions: { compact: true }, prepar() {},'), '--sim');
+  expect(output).toContain(`Note: Touchstone does not call the adapter's "prepar"`);
   expect(output).toContain('action "compact" is not a function. Correct that, or add --without-faults action');
 });
 

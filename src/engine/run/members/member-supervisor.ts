@@ -294,6 +294,7 @@ export function createMemberSupervisor(
       const gaps = hasReviewed || !hasStarted ? undefined : host.findOutputGaps();
       hasReviewed = true;
       if (isLegacy) delete gaps?.repeatedErrors;
+      else if (gaps && hooks.misspellings) gaps.misspelledExports = hooks.misspellings;
       if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
         run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
       pollAdapters();

@@ -1,4 +1,5 @@
 import { ERROR_CODES } from '../../../history/error-codes.js';
+import type { MisspelledExport } from '../../../history/member-output.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import type { Body } from '../../node-api/message.js';
 import type { AdapterCall, AdapterFeatures, AdapterReply, OperatorCall } from '../api/adapter-protocol.js';
@@ -118,15 +119,30 @@ function listFeatures(adapter: Adapter): AdapterFeatures {
     else
       addMistake('replace', `the adapter has no function "${wrong}", but a replacement needs both "leave" and "join"`);
   }
-  // A misspelled name would switch the fault off in silence.
-  const keys = Object.keys(adapter).filter((key) => Reflect.get(adapter, key) && key !== 'leader');
-  const [actionsKey, leaveKey, joinKey] = ['actions', 'leave', 'join'].map((name) => didYouMean(name, keys));
-  const similar = actionsKey === undefined ? [] : Object.values(Reflect.get(adapter, actionsKey));
-  if (actions === undefined && similar.length > 0 && similar.every((value) => typeof value === 'function'))
-    addMistake('action', `the adapter has "${actionsKey}", which must be named "actions"`);
-  if (leave === undefined && join === undefined && leaveKey && joinKey)
-    addMistake('replace', `the adapter has "${leaveKey}" and "${joinKey}", which must be named "leave" and "join"`);
-  return features;
+  const misspellings = findMisspellings(adapter);
+  return misspellings.length > 0 ? { ...features, misspellings } : features;
+}
+
+const OPTIONAL_EXPORTS = ['close', 'prepare', 'recovered', 'leader', 'actions', 'leave', 'join'] as const;
+
+/** Finds the exports that resemble a missing optional one. They may be the adapter's own helpers, so this proves nothing. */
+function findMisspellings(adapter: Adapter): MisspelledExport[] {
+  const known: readonly string[] = ['open', 'invoke', ...OPTIONAL_EXPORTS];
+  const names = Object.keys(adapter).filter((name) => !known.includes(name));
+  const found = OPTIONAL_EXPORTS.filter((intended) => adapter[intended] === undefined).flatMap((intended) => {
+    const name = names
+      .filter((one) => didYouMean(one, [intended]) ?? didYouMean(intended, [one]))
+      .find((one) => canServeAs(intended, Object.getOwnPropertyDescriptor(adapter, one)?.value));
+    return name === undefined ? [] : { name, intended };
+  });
+  // A helper such as `lease` or `joinPath` comes alone, but a replacement needs both functions.
+  const replacing = found.filter(({ intended }) => intended === 'leave' || intended === 'join');
+  return found.filter((one) => replacing.length === 2 || !replacing.includes(one));
+}
+
+function canServeAs(intended: string, value: unknown): boolean {
+  const functions = intended === 'actions' ? Object.values(value ?? {}) : [value];
+  return functions.length > 0 && functions.every((one) => typeof one === 'function');
 }
 
 const NO_ROUTE: AdapterRoute = { asks() {} };

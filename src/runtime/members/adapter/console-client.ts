@@ -149,6 +149,11 @@ export function createConsoleClient(options: ConsoleClientOptions): ConsoleClien
     receive,
     withSessions: (adapter) =>
       new Proxy({} as Adapter, {
+        ownKeys: () => Object.keys(adapter),
+        getOwnPropertyDescriptor: (_, key) => ({
+          ...Object.getOwnPropertyDescriptor(adapter, key),
+          configurable: true,
+        }),
         get(_, hook: string) {
           const value = Reflect.get(adapter, hook);
           if (hook !== 'actions' || value?.constructor !== Object) return inSession(hook, adapter, value);

@@ -1,3 +1,4 @@
+import type { MisspelledExport } from '../../../history/member-output.js';
 import type { Body } from '../../node-api/message.js';
 
 /** The JSON lines between a run and a process of its adapter, other than the clients' messages. */
@@ -28,6 +29,7 @@ export interface AdapterFeatures {
   replaces?: true;
   /** What is wrong with `actions`, or with `leave` and `join`. That matters only to a run that needs them. */
   mistakes?: Partial<Record<'action' | 'replace', string>>;
+  misspellings?: MisspelledExport[];
 }
 
 /** Returns why the adapter cannot perform a kind of fault, as a clause followed by the remedy. */
