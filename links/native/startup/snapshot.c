@@ -109,12 +109,14 @@ static void save_pages(Thread *thread, const Region *region) {
   }
 }
 
-// Unlike other ways to write, this file ignores a page's protection, and extends the stack.
 static void restore_pages(const char **image) {
   SCOPED_FD memory = open_proc_file(threads, "mem", O_RDWR);
   SavedPages pages;
-  for (; TAKE(image, pages), pages.size > 0; *image += pages.size)
+  for (; TAKE(image, pages), pages.size > 0; *image += pages.size) {
+    if (write_memory(threads, pages.start, *image, pages.size)) continue;
+    // The file is slower, but it ignores a page's protection, and extends the stack.
     if (pwrite(memory, *image, pages.size, pages.start) != pages.size) refuse("internal", "restoring memory: %m");
+  }
 }
 
 static void shift_times(Thread *thread, long by) {

@@ -31,6 +31,8 @@ let usesSnapshots = false;
 let hasUsedSnapshots = false;
 /** By the digest of their settings. `answer` is the path of the file, or START_NORMALLY. */
 const snapshots = new Map<string, { block: number; size: number; answer: string }>();
+/** The digests of the settings with which a start-up could not be saved, or was too short. Another seed would not change that. */
+const unsaved = new Set<string>();
 let folder: string | undefined;
 
 /**
@@ -48,6 +50,7 @@ export function withSnapshots<Result>(work: () => Result): { result: Result; isE
 
 export function discardSnapshots(): void {
   snapshots.clear();
+  unsaved.clear();
   if (folder !== undefined) removeGuardedFolder(folder);
   folder = undefined;
 }
@@ -61,7 +64,7 @@ function keepSnapshot(key: string, block: number, image: Uint8Array): void {
     rmSync(old.answer, { force: true });
   }
   snapshots.set(key, { block, size: 0, answer: START_NORMALLY });
-  if (image.length === 0 || !fits()) return;
+  if (!fits()) return;
   try {
     if (folder === undefined) guardFolder((folder = mkdtempSync(join(tmpdir(), 'touchstone-snapshots-'))));
     writeFileSync(join(folder, key), image);
@@ -87,20 +90,23 @@ export function planStartup(
     `uptime=${uptime}000000`,
     ...(usesSnapshots && allowsSnapshot ? ['snapshots=1'] : []),
   ];
-  const keyOf = () =>
-    createHash('sha256')
-      .update([...settings, ...records].join('\0'))
-      .digest('hex');
   return {
     records,
     answer({ words, payload }) {
+      const program = digest(settings);
+      const key = digest([program, ...records]);
       if (words[1] === 'snapshot') {
-        const { size = 0, answer = RECORD } = snapshots.get(keyOf()) ?? {};
+        const { size = 0, answer = unsaved.has(program) ? START_NORMALLY : RECORD } = snapshots.get(key) ?? {};
         hasUsedSnapshots ||= size > 0;
         return Buffer.from(answer);
       }
-      keepSnapshot(keyOf(), block, payload);
+      if (payload.length === 0) unsaved.add(program);
+      else keepSnapshot(key, block, payload);
       return Buffer.alloc(0);
     },
   };
+}
+
+function digest(records: readonly string[]): string {
+  return createHash('sha256').update(records.join('\0')).digest('hex');
 }
