@@ -22,7 +22,7 @@ export function warnAboutOperator(history: History): { text: string; group: stri
 }
 
 /** The history cannot distinguish a crash in membership code from a server that refuses to start, so these exits are warnings. */
-function warnAboutExits(history: History): { text: string; group: string }[] {
+export function warnAboutExits(history: History): { text: string; group: string }[] {
   const exits = [...rowsOfKind(history, 'run', 'operator')].flatMap((row) => {
     const { member, step, hasJoined } = readOperatorStep(history, row);
     const status = readExitStatus(history.why(row));

@@ -263,11 +263,11 @@ export function explorationToJson(report: ExploreReport): object {
   };
 }
 
-/** Returns the warnings that occurred on more than half of the seeds, or for some kinds on all that were completed. */
+/** Returns the warnings that occurred on more than half of the seeds, or for some kinds on one or on all that were completed. */
 function commonWarnings({ tally }: Exploration): [string, SeedFinding][] {
   const completed = Object.values(tally.broken).reduce((rest, { runs }) => rest - runs, tally.runs);
-  return sortByRunCount(tally.warnings).filter(([, { runs, needsAllRuns }]) =>
-    needsAllRuns ? runs >= completed : runs * 2 > tally.runs,
+  return sortByRunCount(tally.warnings).filter(([, { runs, needsAllRuns, needsOneRun }]) =>
+    needsAllRuns ? runs >= completed : needsOneRun || runs * 2 > tally.runs,
   );
 }
 

@@ -2,7 +2,7 @@ import { lastingOutagesOf } from '../../../checkers/analysis/recovery.js';
 import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
 import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { warnMemberOutputGaps } from '../../../checkers/core/member-output.js';
-import { listActionCalls } from '../../../checkers/core/operator-warnings.js';
+import { listActionCalls, warnAboutExits } from '../../../checkers/core/operator-warnings.js';
 import type { UnknownReason } from '../../../checkers/core/verdict.js';
 import { rankOfRule, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { probeHitsOf } from '../../../checkers/invariants/events.js';
@@ -69,6 +69,8 @@ export interface SeedFinding {
   diedAtStart?: boolean;
   /** For a warning: true if it matters only if every run has it. One run need not print every line, for example. */
   needsAllRuns?: boolean;
+  /** For a warning: true if it matters even if only one run has it, as it may be a rare crash. */
+  needsOneRun?: boolean;
 }
 
 export const MAX_SEEDS_PER_FINDING = 3;
@@ -141,6 +143,10 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   const noise = isGenerated ? listScheduleWarnings(run) : [];
   for (const { text, group } of log === undefined ? [] : warnMemberOutputGaps(log)) {
     setFinding(tally.warnings, group, { ...finding(text), needsAllRuns: true });
+    noise.push(text);
+  }
+  for (const { text, group } of log === undefined ? [] : warnAboutExits(log)) {
+    setFinding(tally.warnings, group, { ...finding(text), needsOneRun: true });
     noise.push(text);
   }
   // What a run has not exercised only distracts from the reason why it never began.

@@ -22,6 +22,7 @@ const FINDING = closedRecord(
     isConsequence: FLAG,
     diedAtStart: FLAG,
     needsAllRuns: FLAG,
+    needsOneRun: FLAG,
     otherMessages: { type: 'array', items: closedRecord({ seed: COUNT, summary: TEXT }) },
   },
 );

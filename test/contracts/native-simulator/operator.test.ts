@@ -2,6 +2,10 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
+import { formatExploreWarnings } from '../../../src/app/explore/explore-report.js';
+import type { Exploration } from '../../../src/engine/explore/exploration.js';
+import { tallyRun } from '../../../src/engine/explore/tally.js';
+import { readHistoryFile } from '../../../src/history/io/read.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { whyNoNamespaces } from '../../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
@@ -59,8 +63,18 @@ testNatively(
     expect(await touchstone('replay', historyOf(output), '--system', system, '--out', folder)).toMatch(
       /lines matched PASS/,
     );
+    expect(listSearchWarnings(historyOf(output), 100)).toEqual([
+      expect.stringMatching(/^on 1 of 100 seeds: a member exited with code 1 during/),
+    ]);
   },
 );
+
+/** Returns the warnings of a search in which only the run in this file had any. */
+function listSearchWarnings(file: string, runs: number): string[] {
+  const verdict = { verdict: 'pass' as const, because: '', remarks: ['an ordinary warning'] };
+  const tally = tallyRun({ seed: 1, checks: [], verdict, unmet: [], asExpected: true, log: readHistoryFile(file) });
+  return formatExploreWarnings({ tally: { ...tally, runs } } as Exploration);
+}
 
 for (const _ of sample([], [1]))
   testUnlessMissing(whyNoNamespaces({}))('it also passes them in real time', async () => {
