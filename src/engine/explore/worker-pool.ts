@@ -62,6 +62,8 @@ export const SIMULATION_V8_FLAGS = [
  */
 const HOSTING_V8_FLAGS = ['--no-compilation-cache', '--min-semi-space-size=16', '--max-semi-space-size=16'];
 
+/** A check for a hang reads the state of every process, and most tasks are over after this many intervals. */
+const UNCHECKED_TICKS = 6;
 /** A hosted program may leave a handle behind that keeps its worker from exiting. */
 const EXIT_GRACE_MS = 5000;
 /** How long an interrupted worker gets to end its run. If it is killed, its reaper still runs the teardown. */
@@ -199,5 +201,7 @@ function killWhenHung(child: ChildProcess, limitMs: number): NodeJS.Timeout {
     const tree = sampleProcessTree(child.pid!);
     return tree && { cpuMs: tree.rootCpuMs, isRunnable: tree.isRunnable };
   });
-  return setInterval(() => check() === undefined || child.kill('SIGKILL'), HANG_CHECK_MS).unref();
+  let ticks = 0;
+  const isHung = () => ++ticks > UNCHECKED_TICKS && check() !== undefined;
+  return setInterval(() => isHung() && child.kill('SIGKILL'), HANG_CHECK_MS).unref();
 }
