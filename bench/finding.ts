@@ -4,9 +4,10 @@ import { resolveSystemArgument } from '../src/app/system-argument.js';
 import { SYSTEMS } from '../src/engine/catalog/registry.js';
 import { explore } from '../src/engine/explore/explore.js';
 import { generateWithIngredients } from '../src/engine/explore/generate/generate.js';
-import { measureProfile } from '../src/engine/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../src/engine/explore/generate/setups.js';
+import { measureNodes } from '../src/engine/explore/measure-nodes.js';
 import { listViolatedRules } from '../src/engine/explore/tally.js';
+import { discardSpareWorker } from '../src/engine/explore/worker-pool.js';
 import { withNodeCommand } from '../src/engine/scenario/overrides.js';
 import type { Scenario } from '../src/engine/scenario/scenario.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
@@ -57,6 +58,7 @@ export async function benchFinding({
     const before = treeCpuSeconds();
     const { runs, finding } = await search(bug, seed, seeds);
     const cpu = treeCpuSeconds() - before;
+    discardSpareWorker();
     discardPooledProcesses();
     const cost = `${String(runs).padStart(5)} seeds ${cpu.toFixed(1).padStart(6)} CPU s`;
     console.log(`${bug.name.padEnd(46)} ${cost}  ${finding ?? 'not found'}`);
@@ -73,13 +75,14 @@ export async function benchFinding({
 async function printRates(bugs: PlantedBug[], first: number, count: number, wanted?: readonly string[]): Promise<void> {
   const all: MeasuredRun[] = [];
   for (const bug of bugs) {
-    const { pilot, generator } = prepare(bug);
+    const { pilot, generator } = await prepare(bug);
     const seeds = Array.from({ length: count }, (_, i) => first + i).filter(
       (seed) =>
         !wanted ||
         generateWithIngredients({ pilot, ...generator }, seed).ingredients.some((name) => wanted.includes(name)),
     );
     const runs = await measureRuns(pilot, generator, seeds);
+    discardSpareWorker();
     discardPooledProcesses();
     console.log(`${bug.name.padEnd(46)} ${summarize(runs).text}`);
     all.push(...runs);
@@ -87,14 +90,14 @@ async function printRates(bugs: PlantedBug[], first: number, count: number, want
   console.log([`${'all, and by ingredient'.padEnd(46)} ${summarize(all).text}`, ...formatRates(all)].join('\n'));
 }
 
-function prepare({ system, plant }: PlantedBug) {
+async function prepare({ system, plant }: PlantedBug) {
   const setups = searchSetupsOf(system);
   const pilot = plant(createPilotScenario(system, setups[0]!));
-  return { pilot, generator: { setups, profile: measureProfile(pilot) } };
+  return { pilot, generator: { setups, profile: (await measureNodes(pilot)).profile } };
 }
 
 async function search(bug: PlantedBug, firstSeed: number, seeds: number) {
-  const { pilot, generator } = prepare(bug);
+  const { pilot, generator } = await prepare(bug);
   const { tally } = await explore({ ...pilot, generator }, { firstSeed, seeds, jobs: 1, failFast: true });
   return { runs: tally.runs, finding: listViolatedRules(tally)[0] };
 }

@@ -1,6 +1,8 @@
 import { createExplorationCollector } from '../../engine/explore/collector.js';
+import { measureProfile } from '../../engine/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../../engine/explore/generate/setups.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
+import { discardSpareWorker } from '../../engine/explore/worker-pool.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -39,7 +41,9 @@ export async function exploreSystem(
   hooks: ExploreHooks = {},
 ): Promise<ExploredScenario> {
   const system = resolveSystemArgument(nameOrPath);
-  return withNativeFallback(given, context, (request) => exploreGenerated(system, nameOrPath, request, context, hooks));
+  return withNativeFallback(given, context, (request) =>
+    exploreGenerated(system, nameOrPath, request, context, hooks).finally(discardSpareWorker),
+  );
 }
 
 async function exploreGenerated(
@@ -73,7 +77,10 @@ async function exploreGenerated(
       const small = restrictSetups(system, { ...request, nodes: '1' });
       const run = runNodePilotOnce(createPilot(small[0]!), faults, request, createSilentContext(context));
       if (run.first?.batch.stop !== undefined || faults.partition) return undefined;
-      return { ...run.pilot, generator: { setups: small, profile: run.measure(), faults } };
+      return {
+        ...run.pilot,
+        generator: { setups: small, profile: measureProfile(run.pilot, faults, run.runs), faults },
+      };
     } catch (error) {
       if ([UsageError, ScenarioError, NotSimulableError].some((type) => error instanceof type)) return undefined;
       throw error;
@@ -99,19 +106,20 @@ async function exploreGenerated(
     throw stop.runsInRealTime === false ? new UsageError(stop.message) : notSimulableError(stop.message);
   if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure'))
     return reportPilot(confirmPilot(pilot, first!));
-  const profile = measure();
+  const measurement = await measure();
+  const { profile } = measurement;
   if (Object.keys(profile.diskCalls).length === 0)
     refuseFaultKinds(faults, DISK_KINDS, 'the nodes did not use their disks in the pilot runs');
   // Where seeds are fast, they go first, so that a search still reports its lowest failing seed.
   const reportsPilotFirst = defaults.failFast && hasNativeNodes(pilot);
-  const early = reportsPilotFirst ? findFailedPilot(piloted) : undefined;
+  const early = reportsPilotFirst ? findFailedPilot(measurement, request) : undefined;
   if (early !== undefined) return reportPilot(early);
   const source = { ...pilot, generator: { setups, profile, faults } };
   const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks, findNeeds);
   const mayHideFailure =
     (explored.code === EXIT.asExpected || explored.code === EXIT.undecided) && explored.error === undefined;
   if (!mayHideFailure || reportsPilotFirst) return explored;
-  const late = stop === undefined ? findFailedPilot(piloted) : confirmPilot(pilot, first!);
+  const late = stop === undefined ? findFailedPilot(measurement, request) : confirmPilot(pilot, first!);
   return late === undefined ? explored : reportPilot(late);
 }
 

@@ -1,9 +1,8 @@
 import { warnMisspelledExport } from '../../../checkers/core/member-output.js';
 import type { FaultChoice } from '../../engine/explore/generate/fault-model.js';
 import { measureMemberProfile } from '../../engine/explore/generate/member-pilot.js';
-import { measureProfile } from '../../engine/explore/generate/pilot.js';
-import type { SystemProfile } from '../../engine/explore/generate/profile.js';
 import { assumeMemberProfile } from '../../engine/explore/generate/profile.js';
+import { type Measurement, measureNodes } from '../../engine/explore/measure-nodes.js';
 import { createPilotRuns, PILOT_LABEL, type PilotRuns } from '../../engine/explore/pilot-runs.js';
 import { type FirstSeed, runFirstSeed, type SeedBatchResult } from '../../engine/explore/try-seeds.js';
 import { checkRecording } from '../../engine/run/simulate.js';
@@ -37,12 +36,12 @@ interface PilotRun {
   request: RunRequest;
   /** The run without faults, if it has been checked. */
   first?: FirstSeed;
-  runs: PilotRuns;
   /** Measures the system, which may take further runs. */
-  measure(): SystemProfile;
+  measure(): Promise<Measurement>;
 }
 
 interface NodePilotRun extends PilotRun {
+  runs: PilotRuns;
   hasStarted: boolean;
 }
 
@@ -66,8 +65,11 @@ export const runMemberPilot: Pilot = async (unplanned, { faults, isAlone }, requ
   const declared = selectDeclaredFaults(pilot, features, kinds, faults);
   const assumed = { ...assumeMemberProfile(features.leader, kinds, isSimulated), ...declared };
   const runs = createPilotRuns();
-  const measure = () => (isSimulated ? measureMemberProfile(pilot, assumed, context.onNotice, runs) : assumed);
-  return { pilot, hostChoice, request, runs, measure };
+  const measure = async () => ({
+    profile: isSimulated ? measureMemberProfile(pilot, assumed, context.onNotice, runs) : assumed,
+    findViolation: () => runs.findViolation(pilot),
+  });
+  return { pilot, hostChoice, request, measure };
 };
 
 /** Runs the pilot. A program that cannot start on NATS may be written for stdio, so that is tried unless the user has chosen. */
@@ -133,7 +135,7 @@ export function runNodePilotOnce(
   const { stop, tally } = first.batch;
   if (stop?.reason === 'not-simulable' && stop.linkLimit !== undefined && isAutomaticSimulator(pilot))
     throw new LinkLimitError(stop.message, stop.linkLimit);
-  const measure = () => measureProfile(pilot, faults, runs);
+  const measure = () => measureNodes(pilot, faults, runs);
   return { pilot, hostChoice, request, first, runs, measure, hasStarted: tally.covered.operations > 0 };
 }
 
@@ -147,8 +149,8 @@ export interface FailedPilot {
 }
 
 /** Returns the first of the runs that only measured and yet violated a rule, if it also does so when it runs to its end. */
-export function findFailedPilot({ pilot, runs, request }: PilotRun): FailedPilot | undefined {
-  const { scenario, rules } = runs.findViolation(pilot) ?? {};
+export function findFailedPilot(measurement: Measurement, request: RunRequest): FailedPilot | undefined {
+  const { scenario, rules } = measurement.findViolation() ?? {};
   if (scenario === undefined) return undefined;
   const first = withActivity(PILOT_LABEL, 'completing a run that violated a rule', () =>
     runPilotAsSeed(scenario, request),

@@ -11,10 +11,14 @@ import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { digestRun } from './determinism.js';
 import { explore } from './explore.js';
+import { measureProfile } from './generate/pilot.js';
+import { createPilotScenario, searchSetupsOf } from './generate/setups.js';
+import { measureNodes } from './measure-nodes.js';
+import { createPilotRuns } from './pilot-runs.js';
 import { createSeedTally } from './tally.js';
 import { runFirstSeed, type SeedBatchResult, trySeeds } from './try-seeds.js';
 import type { ExploreTask } from './worker.js';
-import { runWorkerPool } from './worker-pool.js';
+import { discardSpareWorker, runWorkerPool } from './worker-pool.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-hosting-'));
 afterAll(() => {
@@ -165,6 +169,34 @@ test.each([
 test('an exploration repeats in processes what cannot be hosted', async () => {
   const scenario = echoScenario('', 'if ((globalThis.me ??= dest) !== dest) echo = 0;');
   expect((await explore(scenario, { firstSeed: 1, seeds: 4, jobs: 1 })).tally).toMatchObject({ runs: 4, pass: 4 });
+});
+
+/** Returns what the pilot runs of an echo node show, and how many of them were asked of this process. */
+async function measureEcho(onMessage: string) {
+  const { definition, nodes } = echoScenario('', onMessage);
+  const { command } = nodes[0]!.run as { command: string[] };
+  const unplanned = createPilotScenario(definition, searchSetupsOf(definition)[0]!);
+  const pilot = withNodeCommand(unplanned, command, undefined, 'stdio');
+  const runs = createPilotRuns();
+  const observe = jest.fn(runs.observe);
+  const { profile, findViolation } = await measureNodes(pilot, {}, { ...runs, observe }).finally(discardSpareWorker);
+  expect(profile).toEqual(measureProfile(pilot, {}, runs));
+  expect(findViolation()).toEqual(runs.findViolation(pilot));
+  return { observed: observe.mock.calls.length, rules: findViolation()?.rules };
+}
+
+test('hosted pilot runs give the same profile and the same violation', async () => {
+  expect(await measureEcho('if (performance.now() > 2500) echo = 0;')).toEqual({
+    observed: 1,
+    rules: ['echo/mismatch'],
+  });
+});
+
+test('pilot runs that cannot be hosted are repeated in processes', async () => {
+  const { observed, rules } = await measureEcho(
+    'if (performance.now() > 2500 && (globalThis.me ??= dest) !== dest) echo = 0;',
+  );
+  expect([observed > 1, rules]).toEqual([true, undefined]);
 });
 
 test('an exploration of a node that is not deterministic stops at its first seed', async () => {

@@ -1,4 +1,5 @@
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
+import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import { withActivity } from '../../support/activity.js';
 import { checkRecording, type Recording, recordInSimulation } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -19,7 +20,12 @@ export interface PilotRuns {
    */
   observe(scenario: Scenario, maxSteps?: number): PilotObservation;
   /** Checks the runs that had `maxSteps`. Returns the first that violates a rule, as a scenario that runs to its end. */
-  findViolation(pilot: Scenario): { scenario: Scenario; rules: string[] } | undefined;
+  findViolation(pilot: Scenario): PilotViolation | undefined;
+}
+
+export interface PilotViolation {
+  scenario: Scenario;
+  rules: string[];
 }
 
 export const PILOT_LABEL = 'pilot runs';
@@ -30,15 +36,9 @@ export function createPilotRuns(): PilotRuns {
     observe(scenario, maxSteps) {
       const key = JSON.stringify([scenario.source, scenario.seed, scenario.stalls, maxSteps]);
       if (!runs.has(key)) {
-        const timers: number[] = [];
-        const isPartial = maxSteps !== undefined;
-        const options = {
-          ...(isPartial && { skipsSettling: true, cutAt: { steps: maxSteps } }),
-          onTimer: (ns: number) => timers.push(ns / 1e6),
-        };
         const text = `run ${runs.size + 1}, which measures the system before the first seed`;
-        const recording = withActivity(PILOT_LABEL, text, () => recordInSimulation(scenario, Infinity, options));
-        runs.set(key, { scenario, isPartial, observation: { ...recording, timers } });
+        const observation = withActivity(PILOT_LABEL, text, () => withHostedNodes(() => record(scenario, maxSteps)));
+        runs.set(key, { scenario, isPartial: maxSteps !== undefined, observation });
       }
       return runs.get(key)!.observation;
     },
@@ -53,6 +53,15 @@ export function createPilotRuns(): PilotRuns {
       return undefined;
     },
   };
+}
+
+function record(scenario: Scenario, maxSteps: number | undefined): PilotObservation {
+  const timers: number[] = [];
+  const recording = recordInSimulation(scenario, Infinity, {
+    ...(maxSteps !== undefined && { skipsSettling: true, cutAt: { steps: maxSteps } }),
+    onTimer: (ns) => timers.push(ns / 1e6),
+  });
+  return { ...recording, timers };
 }
 
 /** Keeps the short timeouts of a measuring run from being held against the system. */

@@ -18,6 +18,8 @@ export interface WorkerPoolOptions<Task, TaskResult> {
   jobs?: number;
   /** Whether the workers may host Node.js programs. */
   isHosting?: boolean;
+  /** Leaves a worker running for the next pool with the same `entry` and `isHosting`. See `discardSpareWorker`. */
+  leavesSpareWorker?: boolean;
   /** Returns the next task, or undefined if none is left. A promise must resolve when `signal` is aborted. */
   next(): Task | undefined | Promise<Task | undefined>;
   onResult(result: TaskResult, task: Task): void;
@@ -69,6 +71,8 @@ const EXIT_GRACE_MS = 5000;
 /** How long an interrupted worker gets to end its run. If it is killed, its reaper still runs the teardown. */
 const INTERRUPT_GRACE_MS = 60_000;
 
+type WorkerSettings = Pick<WorkerPoolOptions<unknown, unknown>, 'entry' | 'isHosting' | 'killSignal'>;
+
 /** A worker's result for a task, or the error that the task threw. */
 type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
 /** Before its reply, a worker may report that an activity has begun, or with undefined that the latest one has ended. */
@@ -96,9 +100,41 @@ function sendToParent(message: WorkerMessage<unknown>): void {
   if (process.connected) process.send!(message, undefined, undefined, () => {});
 }
 
+let spare: { kind: string; child: ChildProcess } | undefined;
+
+/** Ends the worker that a pool has left running, unless another pool has taken it. */
+export function discardSpareWorker(): void {
+  spare?.child.kill('SIGKILL');
+  spare = undefined;
+}
+
+function takeSpareWorker(kind: string): ChildProcess | undefined {
+  const child = spare?.kind === kind && spare.child.connected ? spare.child : undefined;
+  if (child !== undefined) spare = undefined;
+  return child;
+}
+
+function forkWorker({ entry, isHosting, killSignal }: WorkerSettings): ChildProcess {
+  // A worker in its own process group does not receive the terminal's Ctrl-C, so only the parent decides how to react.
+  const child = fork(compiledEntry(entry), {
+    serialization: 'advanced',
+    detached: true,
+    // Under Jest, the default would lack the changes that a test has made.
+    env: process.env,
+    execArgv: [...SIMULATION_V8_FLAGS, ...(isHosting ? HOSTING_V8_FLAGS : []), ...NODE_LINK_FLAGS],
+  });
+  // A simulation blocks its event loop, so the worker would not notice that its parent was killed.
+  if (killSignal === undefined && child.pid !== undefined) {
+    guardGroup(child.pid);
+    child.on('exit', () => releaseGroup(child.pid!));
+  }
+  return child;
+}
+
 /** Distributes tasks over worker processes, one task per worker at a time. */
 export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions<Task, TaskResult>): Promise<void> {
   const { signal, killSignal } = options;
+  const kind = `${options.entry} ${options.isHosting === true}`;
   const children = new Set<ChildProcess>();
   let isClosed = false;
   const isStopped = (): boolean => isClosed || signal?.aborted === true;
@@ -107,21 +143,9 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
   };
 
   function startWorker(): ChildProcess {
-    // A worker in its own process group does not receive the terminal's Ctrl-C, so only the parent decides how to react.
-    const child = fork(compiledEntry(options.entry), {
-      serialization: 'advanced',
-      detached: true,
-      // Under Jest, the default would lack the changes that a test has made.
-      env: process.env,
-      execArgv: [...SIMULATION_V8_FLAGS, ...(options.isHosting ? HOSTING_V8_FLAGS : []), ...NODE_LINK_FLAGS],
-    });
+    const child = takeSpareWorker(kind) ?? forkWorker(options);
     children.add(child);
     child.on('exit', () => children.delete(child));
-    // A simulation blocks its event loop, so the worker would not notice that its parent was killed.
-    if (killSignal === undefined && child.pid !== undefined) {
-      guardGroup(child.pid);
-      child.on('exit', () => releaseGroup(child.pid!));
-    }
     return child;
   }
 
@@ -142,7 +166,10 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
       } else if (options.onWorkerExit !== undefined) options.onWorkerExit(task, reply.cause);
       else throw new Error(`a worker process that runs scenarios exited with ${reply.cause}`);
     }
-    if (child !== undefined) await dismiss(child);
+    if (child === undefined) return;
+    if (!options.leavesSpareWorker || !children.delete(child)) return dismiss(child);
+    discardSpareWorker();
+    spare = { kind, child };
   }
 
   async function dismiss(child: ChildProcess): Promise<void> {

@@ -1,8 +1,13 @@
 import { gzipSync } from 'node:zlib';
-import { HostingError } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import { enableHosting, HostingError } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
-import { fromPortableScenario, type PortableScenario } from '../run/open-system.js';
+import { fromPortableScenario, type PortableScenario, toPortableScenario } from '../run/open-system.js';
+import { digestRun } from './determinism.js';
+import type { FaultChoice } from './generate/fault-model.js';
+import { measureProfile, observeCalmRun } from './generate/pilot.js';
+import type { SystemProfile } from './generate/profile.js';
 import { performHosted } from './hosted-work.js';
+import { createPilotRuns } from './pilot-runs.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SeedTally } from './tally.js';
 import { runFirstSeed, type SeedBatchResult, searchPolicyOf, trySeeds } from './try-seeds.js';
@@ -35,13 +40,34 @@ export interface ExploreTaskResult extends SeedBatchResult {
   histories?: Map<number, Uint8Array>;
 }
 
-// Worker process: runs one batch of seeds at a time.
-serveTasks((task: ExploreTask) => {
+/** The pilot runs of a search, with hosted programs. `digest` is that of the first run, in their own processes. */
+export interface PilotTask {
+  pilot: PortableScenario;
+  faults: FaultChoice;
+  digest: string;
+}
+
+export interface PilotTaskResult {
+  profile: SystemProfile;
+  violation: { scenario: PortableScenario; rules: string[] } | undefined;
+}
+
+// Worker process: runs one batch of seeds at a time, and possibly the pilot runs before them.
+serveTasks<ExploreTask | PilotTask, ExploreTaskResult | PilotTaskResult>((task) => {
+  if ('pilot' in task) return enableHosting(() => runPilots(task));
   if (task.hosting === undefined) return runTask(task);
   const { seed, digest } = task.hosting;
   const openKnown = () => scenarioOfSeed(sourceOf(task), seed);
   return performHosted(openKnown, digest, () => runHosted(task));
 });
+
+function runPilots({ faults, digest, ...task }: PilotTask): PilotTaskResult {
+  const [pilot, runs] = [fromPortableScenario(task.pilot), createPilotRuns()];
+  if (digestRun(observeCalmRun(pilot, runs).serialize()) !== digest) throw new HostingError('hosting changes the run');
+  const profile = measureProfile(pilot, faults, runs);
+  const violation = runs.findViolation(pilot);
+  return { profile, violation: violation && { ...violation, scenario: toPortableScenario(violation.scenario) } };
+}
 
 function runHosted(task: ExploreTask): ExploreTaskResult {
   const result = runTask(task);

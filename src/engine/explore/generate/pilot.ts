@@ -2,7 +2,7 @@ import type { History } from '../../../history/history.js';
 import { traitsOf } from '../../../history/traits.js';
 import { hasNativeNodes } from '../../run/native-nodes.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { createPilotRuns, type PilotObservation } from '../pilot-runs.js';
+import { createPilotRuns, type PilotObservation, type PilotRuns } from '../pilot-runs.js';
 import type { PlannedOperation } from '../shrink/candidate.js';
 import { extractOperations } from '../shrink/freeze.js';
 import { toDuration } from './draws.js';
@@ -45,6 +45,9 @@ const MAX_STEPS = { portable: { probe: 60_000, storm: 30_000 }, native: { probe:
 /** Runs a scenario up to the end of its workload, or to its limit in `MAX_STEPS`. */
 type Observe = (scenario: Scenario, options?: { isStorm?: boolean; needsStalls?: boolean }) => PilotObservation;
 
+/** Returns the first pilot run, which has no faults. */
+export const observeCalmRun = (pilot: Scenario, runs: PilotRuns) => runs.observe({ ...pilot, seed: 1 });
+
 /**
  * Measures a system's nodes with a few simulated runs: some without faults, one in which the leader is isolated, and some
  * under generated faults. It does not check them. Throws NotSimulableError.
@@ -57,7 +60,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
       isNative && !needsStalls ? { ...scenario, stalls: [] } : scenario,
       MAX_STEPS[isNative ? 'native' : 'portable'][isStorm ? 'storm' : 'probe'],
     );
-  const calm = runs.observe({ ...pilot, seed: 1 });
+  const calm = observeCalmRun(pilot, runs);
   const triggers = countTriggers([calm.log]);
   const unscaled: SystemProfile = {
     ...measureOperations(calm.log),

@@ -1,0 +1,59 @@
+import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
+import { fromPortableScenario, toPortableScenario } from '../run/open-system.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { digestRun } from './determinism.js';
+import type { FaultChoice } from './generate/fault-model.js';
+import { measureProfile, observeCalmRun } from './generate/pilot.js';
+import type { SystemProfile } from './generate/profile.js';
+import { createPilotRuns, type PilotViolation } from './pilot-runs.js';
+import { hasHostablePrograms } from './user-programs.js';
+import type { PilotTask, PilotTaskResult } from './worker.js';
+import { runWorkerPool } from './worker-pool.js';
+
+/** What the pilot runs have shown. */
+export interface Measurement {
+  profile: SystemProfile;
+  /** See `PilotRuns`. */
+  findViolation(): PilotViolation | undefined;
+}
+
+/**
+ * Performs the pilot runs of nodes. After the first, a worker hosts them if it can, and then waits for the search with its code
+ * already compiled. The caller must discard that worker unless it searches. Throws NotSimulableError.
+ */
+export async function measureNodes(
+  pilot: Scenario,
+  faults: FaultChoice = {},
+  runs = createPilotRuns(),
+): Promise<Measurement> {
+  const calm = observeCalmRun(pilot, runs);
+  const isHostable = hasHostablePrograms(pilot) && calm.broken === undefined;
+  const hosted = isHostable
+    ? await measureInWorker({ pilot: toPortableScenario(pilot), faults, digest: digestRun(calm.serialize()) })
+    : undefined;
+  if (hosted === undefined)
+    return { profile: measureProfile(pilot, faults, runs), findViolation: () => runs.findViolation(pilot) };
+  const { profile, violation } = hosted;
+  return {
+    profile,
+    findViolation: () => violation && { ...violation, scenario: fromPortableScenario(violation.scenario) },
+  };
+}
+
+/** Returns undefined if hosting has failed in any way. The programs' own processes then give the diagnosis. */
+async function measureInWorker(task: PilotTask): Promise<PilotTaskResult | undefined> {
+  const tasks = [task];
+  let measured: PilotTaskResult | undefined;
+  await runWorkerPool<PilotTask, PilotTaskResult>({
+    entry: 'src/engine/explore/worker.ts',
+    jobs: 1,
+    isHosting: true,
+    leavesSpareWorker: true,
+    next: () => tasks.shift(),
+    onResult: (result) => (measured = result),
+    onTaskError() {},
+    onWorkerExit() {},
+    hangLimitMs: () => 1000 * stepLimitSeconds(),
+  });
+  return measured;
+}
