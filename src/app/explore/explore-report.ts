@@ -98,7 +98,7 @@ function formatExploreOutcome({ exploration, outcome }: ExploreReport, layout: T
 }
 
 export function formatExploreWarnings(exploration: Exploration): string[] {
-  return commonWarnings(exploration).map(([warning, { runs, seeds, summary }]) => {
+  return listReportedWarnings(exploration).map(([warning, { runs, seeds, summary }]) => {
     const example = summary === warning ? '' : ` (seed ${seeds[0]}: ${summary})`;
     return `on ${formatThousands(runs)} of ${pluralize(exploration.tally.runs, 'seed')}: ${warning}${example}`;
   });
@@ -257,14 +257,14 @@ export function explorationToJson(report: ExploreReport): object {
     unmet: groups(sortByRunCount(tally.unmet), 'where'),
     undecided: groups(listUndecided(tally), 'reason'),
     broken: groups(sortByRunCount(tally.broken), 'reason'),
-    remarks: commonWarnings(exploration).map(([warning, finding]) => ({ remark: warning, ...finding })),
+    remarks: listReportedWarnings(exploration).map(([remark, { needsOneRun, ...finding }]) => ({ remark, ...finding })),
     shrunk: shrunk.map((file) => shrunkFileToJson(file, flags, program)),
     ...(notShrunk !== undefined && { notShrunk }),
   };
 }
 
-/** Returns the warnings that occurred on more than half of the seeds, or for some kinds on one or on all that were completed. */
-function commonWarnings({ tally }: Exploration): [string, SeedFinding][] {
+/** Returns the warnings that occurred often enough to report. For most kinds, that is on more than half of the seeds. */
+function listReportedWarnings({ tally }: Exploration): [string, SeedFinding][] {
   const completed = Object.values(tally.broken).reduce((rest, { runs }) => rest - runs, tally.runs);
   return sortByRunCount(tally.warnings).filter(([, { runs, needsAllRuns, needsOneRun }]) =>
     needsAllRuns ? runs >= completed : needsOneRun || runs * 2 > tally.runs,

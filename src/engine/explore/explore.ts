@@ -12,7 +12,7 @@ import type { ScenarioSource } from './scenario-source.js';
 import { runFirstSeed, type SeedBatchResult } from './try-seeds.js';
 import { hasHostablePrograms, hasUserPrograms, userCommandsOf } from './user-programs.js';
 import type { ExploreTask } from './worker.js';
-import { runWorkerPool } from './worker-pool.js';
+import { discardSpareWorker, runWorkerPool } from './worker-pool.js';
 
 /** Batches make messages to the workers rare. A user's program is so much slower that it gets one seed at a time. */
 const MAX_BATCH_SIZE = 10;
@@ -99,6 +99,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
     onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
     hangLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
   });
+  discardSpareWorker();
   if (!signal?.aborted) confirmFirstSeed();
   return collector.finish();
 }

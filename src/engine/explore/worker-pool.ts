@@ -18,7 +18,7 @@ export interface WorkerPoolOptions<Task, TaskResult> {
   jobs?: number;
   /** Whether the workers may host Node.js programs. */
   isHosting?: boolean;
-  /** Leaves a worker running for the next pool with the same `entry` and `isHosting`. See `discardSpareWorker`. */
+  /** Leaves a worker running for the next pool that would start the same process. See `discardSpareWorker`. */
   leavesSpareWorker?: boolean;
   /** Returns the next task, or undefined if none is left. A promise must resolve when `signal` is aborted. */
   next(): Task | undefined | Promise<Task | undefined>;
@@ -64,8 +64,8 @@ export const SIMULATION_V8_FLAGS = [
  */
 const HOSTING_V8_FLAGS = ['--no-compilation-cache', '--min-semi-space-size=16', '--max-semi-space-size=16'];
 
-/** A check for a hang reads the state of every process, and most tasks are over after this many intervals. */
-const UNCHECKED_TICKS = 6;
+/** A check for a hang reads all of /proc, and most tasks are over within this share of their limit, which then counts as spent. */
+const UNCHECKED_SHARE = 0.15;
 /** A hosted program may leave a handle behind that keeps its worker from exiting. */
 const EXIT_GRACE_MS = 5000;
 /** How long an interrupted worker gets to end its run. If it is killed, its reaper still runs the teardown. */
@@ -134,7 +134,7 @@ function forkWorker({ entry, isHosting, killSignal }: WorkerSettings): ChildProc
 /** Distributes tasks over worker processes, one task per worker at a time. */
 export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions<Task, TaskResult>): Promise<void> {
   const { signal, killSignal } = options;
-  const kind = `${options.entry} ${options.isHosting === true}`;
+  const kind = JSON.stringify([options.entry, options.isHosting === true, killSignal, process.cwd(), process.env]);
   const children = new Set<ChildProcess>();
   let isClosed = false;
   const isStopped = (): boolean => isClosed || signal?.aborted === true;
@@ -201,12 +201,18 @@ function sendTask<TaskResult>(
   limitMs: number | undefined,
 ): Promise<WorkerReply<TaskResult> | { cause: string }> {
   return new Promise((resolve, reject) => {
-    const timer = limitMs === undefined ? undefined : killWhenHung(child, limitMs);
+    const startTimer = () => (limitMs === undefined ? undefined : killWhenHung(child, limitMs));
+    let timer = startTimer();
     const activityEnds: (() => void)[] = [];
     const onMessage = (message: WorkerMessage<TaskResult>): void => {
       if (!('activity' in message)) finish(message);
       else if (message.activity === undefined) activityEnds.pop()?.();
-      else activityEnds.push(beginActivity(message.activity));
+      else {
+        activityEnds.push(beginActivity(message.activity));
+        // A task may have many runs, and one that begins shows that the earlier ones did not hang.
+        clearInterval(timer);
+        timer = startTimer();
+      }
     };
     const finish = (outcome: WorkerReply<TaskResult> | { cause: string }): void => {
       // A reply can arrive after the exit event. Its task is about to be reported as lost, so it must not count twice.
@@ -224,11 +230,12 @@ function sendTask<TaskResult>(
 
 /** The processes that a worker starts have hang detectors of their own, so their work counts neither as computing nor as sleeping. */
 function killWhenHung(child: ChildProcess, limitMs: number): NodeJS.Timeout {
-  const check = createHangDetector(limitMs, false, () => {
+  const uncheckedTicks = Math.floor((UNCHECKED_SHARE * limitMs) / HANG_CHECK_MS);
+  const check = createHangDetector(limitMs - uncheckedTicks * HANG_CHECK_MS, false, () => {
     const tree = sampleProcessTree(child.pid!);
     return tree && { cpuMs: tree.rootCpuMs, isRunnable: tree.isRunnable };
   });
   let ticks = 0;
-  const isHung = () => ++ticks > UNCHECKED_TICKS && check() !== undefined;
+  const isHung = () => ++ticks > uncheckedTicks && check() !== undefined;
   return setInterval(() => isHung() && child.kill('SIGKILL'), HANG_CHECK_MS).unref();
 }

@@ -65,6 +65,7 @@ function runPilots({ faults, digest, ...task }: PilotTask): PilotTaskResult {
   const [pilot, runs] = [fromPortableScenario(task.pilot), createPilotRuns()];
   if (digestRun(observeCalmRun(pilot, runs).serialize()) !== digest) throw new HostingError('hosting changes the run');
   const profile = measureProfile(pilot, faults, runs);
+  // Few searches need this, but sending the runs to the parent would cost more than checking them.
   const violation = runs.findViolation(pilot);
   return { profile, violation: violation && { ...violation, scenario: toPortableScenario(violation.scenario) } };
 }

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 import { createStallSites } from '../../../runtime/node-api/stall-sites.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { countFailoverLines } from './failover-lines.js';
 import { generateWithIngredients } from './generate.js';
+import { measureProfile } from './pilot.js';
 import { assumeMemberProfile, type SystemProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 import { CRASHES_IN_STALLS, THEMES } from './themes.js';
@@ -29,9 +31,27 @@ const KINDS = ['crash', 'pause', 'partition', 'delay'];
 test('members get every theme that needs no message type, and triggers on what they show', () => {
   const runs = generate(KINDS, { themeShare: 1, longStallShare: 0.2 });
   const used = runs.flatMap(({ ingredients }) => ingredients);
-  expect(themeNames.filter((name) => !used.includes(name))).toEqual(['a blocked message type']);
+  expect(themeNames.filter((name) => !used.includes(name))).toEqual(['a blocked message type', 'outdated nodes']);
   const faults = JSON.stringify(runs.map(({ scenario }) => scenario.faults));
   for (const key of ['prints', 'silence', 'connect', 'stall']) expect(faults).toContain(`"${key}"`);
+});
+
+test('nodes without a failover are cut off under load, while the others restart or their messages are late', () => {
+  const setups = searchSetupsOf(SYSTEMS.bank!);
+  const pilot = createPilotScenario(SYSTEMS.bank!, setups[0]!);
+  const measured = measureProfile(pilot);
+  const listSources = (failoverMessages: string[]) => {
+    const shape = { ...measured.shape, themeShare: 1, hasPreludes: false };
+    const profile = { ...measured, messages: { grant: 1 }, failoverMessages, shape };
+    return Array.from({ length: 30 }, (_, seed) => generateWithIngredients({ pilot, setups, profile }, seed))
+      .filter(({ ingredients }) => ingredients.includes('outdated nodes'))
+      .map(({ scenario }) => JSON.stringify(scenario.source));
+  };
+  const sources = listSources([]).join();
+  expect(sources).toMatch(/"isolate":"(n\d)"},"drop":\w+},{"at":"\w+","for":"[\w.]+","crash":\[(?![^\]]*\1)/);
+  expect(sources).toMatch(/"oneWay":\[\["(n\d)"\][^}]*}[^}]*},{[^}]*"only":{"from":"n\d","to":"\1"}/);
+  expect(sources).toContain('"contend":true');
+  expect(listSources(['vote'])).toEqual([]);
 });
 
 test('a theme adds no kind of fault that is off', () => {

@@ -9,6 +9,9 @@ export interface Theme extends Ingredient {
   drawLoad?(context: FaultContext, faults: readonly FaultEntry[]): PeriodEntry[];
 }
 
+/** A node may be wrong only briefly, and an update and a read must both fall into that time. */
+const OPERATIONS_WHILE_OUTDATED = 40;
+
 export const THEMES: readonly Theme[] = [
   {
     // One end of a step of the failover is cut off just after that step, and the other end may forget it.
@@ -74,6 +77,44 @@ export const THEMES: readonly Theme[] = [
           overtake: true,
           only: { message, to: draw.pick(nodes) },
         };
+      });
+    },
+  },
+  {
+    // Without a failover there is no leader to aim at, but any node may hold a lease or a cached view. The others move on without
+    // it, either after they have forgotten what they granted, or while their last grants are still on their way.
+    name: 'outdated nodes',
+    needs: ['partition'],
+    applies: (context) => context.nodes.length > 2 && isNonEmpty(context.profile.messages) && !canFailOver(context),
+    create(context) {
+      const { draw, scale, nodes, allows } = context;
+      return drawTimes(context, 1.4).flatMap((time) => {
+        const [at, node, length] = [toDuration(time), draw.pick(nodes), scale * draw.between(2, 5)];
+        const others = nodes.filter((other) => other !== node);
+        if (allows('crash') && draw.chance(0.5))
+          return [
+            { at, ...cut(context, { isolate: node }, length) },
+            { at, ...restart(context, others) },
+          ];
+        const late = {
+          at: toDuration(Math.max(context.start, time - scale)),
+          for: toDuration(length),
+          delay: toDuration(length * draw.between(0.5, 1)),
+        };
+        return [
+          { at, ...cut(context, { oneWay: [[node], others] }, length) },
+          ...others.map((from) => ({ ...late, only: { from, to: node } })),
+        ];
+      });
+    },
+    drawLoad({ draw, scale, clients }, faults) {
+      const cuts = faults.filter((fault) => 'partition' in fault);
+      return cuts.map((fault) => {
+        const { from, to } = readPeriod(fault);
+        // A node that hears nothing soon stops trusting what it knows, so only the start of its isolation matters.
+        const length = 'isolate' in Object(fault.partition) ? scale * draw.between(0.5, 1.5) : to - from;
+        const think = thinkTimeFor((clients.length * length) / OPERATIONS_WHILE_OUTDATED);
+        return { at: toDuration(from), for: toDuration(length), think, contend: true };
       });
     },
   },

@@ -31,7 +31,7 @@ let usesSnapshots = false;
 let hasUsedSnapshots = false;
 /** By the digest of their settings. `answer` is the path of the file, or START_NORMALLY. */
 const snapshots = new Map<string, { block: number; size: number; answer: string }>();
-/** The digests of the settings with which a start-up could not be saved, or was too short. Another seed would not change that. */
+/** The digests of the settings with which a start-up could not be saved, or was too short. Another seed is unlikely to change that. */
 const unsaved = new Set<string>();
 let folder: string | undefined;
 
