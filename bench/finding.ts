@@ -58,7 +58,6 @@ export async function benchFinding({
     const before = treeCpuSeconds();
     const { runs, finding } = await search(bug, seed, seeds);
     const cpu = treeCpuSeconds() - before;
-    discardSpareWorker();
     discardPooledProcesses();
     const cost = `${String(runs).padStart(5)} seeds ${cpu.toFixed(1).padStart(6)} CPU s`;
     console.log(`${bug.name.padEnd(46)} ${cost}  ${finding ?? 'not found'}`);
