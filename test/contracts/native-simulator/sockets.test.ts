@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { findNeededFaults } from '../../../src/engine/explore/shrink/needed-faults.js';
+import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
@@ -77,6 +79,12 @@ testNatively('a search finds a missing frame, and shrinks it to one request', as
   );
 });
 
+testNatively('split writes are not blamed for a failure that no other seed shows', async () => {
+  await run('plain', SPLIT);
+  const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
+  expect(await findNeededFaults(openScenario(scenario), 'protocol/died', limits, ['split'])).toEqual([]);
+});
+
 testNatively('a search splits nothing on localhost', async () => {
   expect(await search(writeSystem('unframed', { network: 'shared' }))).toMatch(
     /^AS EXPECTED.*split writes.*--with-faults \S*split/,
@@ -104,10 +112,14 @@ for (const [habit, expected] of [
     expect(await run(habit)).toMatch(expected);
   });
 
-testNatively('a memory limit that is not a number is refused', async () => {
-  process.env.TOUCHSTONE_MEMORY_LIMIT = '8G';
-  expect(await run('plain')).toContain('TOUCHSTONE_MEMORY_LIMIT is "8G", but must be a positive number of MiB');
-});
+for (const [variable, value, unit] of [
+  ['TOUCHSTONE_MEMORY_LIMIT', '8G', 'MiB'],
+  ['TOUCHSTONE_STEP_LIMIT', '30s', 'seconds'],
+] as const)
+  testNatively(`a ${variable} that is not a number is refused`, async () => {
+    process.env[variable] = value;
+    expect(await run('plain')).toContain(`${variable} is "${value}", but must be a positive number of ${unit}`);
+  });
 
 // This compiles the link twice.
 sample(test.skip, testNatively)('a run rebuilds a damaged cache', async () => {

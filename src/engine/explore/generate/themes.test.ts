@@ -54,6 +54,14 @@ test('nodes without a failover are cut off under load, while the others restart 
   expect(listSources(['vote'])).toEqual([]);
 });
 
+test('a run with long stalls has restarts even if no thread stalls', () => {
+  const runs = generate(KINDS, { longStallShare: 1 }).filter(({ scenario }) => scenario.faults.length > 0);
+  const untriggered = runs.map(({ scenario }) =>
+    scenario.faults.filter(({ fault, trigger }) => fault === 'crash' && 'at' in trigger),
+  );
+  expect(Math.min(...untriggered.map(({ length }) => length))).toBeGreaterThan(2);
+});
+
 test('a theme adds no kind of fault that is off', () => {
   const runs = generate(['partition'], { themeShare: 1, longStallShare: 1 });
   const kinds = runs.flatMap(({ scenario }) => scenario.faults.map(({ fault }) => fault));

@@ -218,11 +218,16 @@ export const THEMES: readonly Theme[] = [
 /** The theme of every storm in a run with long stalls. The rest of the node has gone on working, and may have saved a half-made change. */
 export const CRASHES_IN_STALLS: Theme = {
   name: 'crashes during long stalls',
-  create: (context) =>
-    context.nodes.map((node) => ({
-      when: { stall: true, node, after: toDuration(longStallMs(context) * context.draw.between(0.5, 0.95)) },
+  create(context) {
+    const { draw, nodes } = context;
+    const inStalls = nodes.map((node) => ({
+      when: { stall: true, node, after: toDuration(longStallMs(context) * draw.between(0.5, 0.95)) },
       ...restart(context, 'sender'),
-    })),
+    }));
+    // An incarnation stalls only at some places. One that passes none of them would never be replaced.
+    const atTimes = drawTimes(context, 1).map((at) => ({ at: toDuration(at), ...restart(context, draw.pick(nodes)) }));
+    return [...inStalls, ...atTimes];
+  },
 };
 
 /** Returns the scenario's `stalls` for that theme. */

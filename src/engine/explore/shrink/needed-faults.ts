@@ -18,6 +18,8 @@ export interface NeededFault {
 interface Removal {
   kind: FaultKind;
   changesTiming?(scenario: Scenario): boolean;
+  /** Most generated runs have this fault and few failures need it, so it is tried only if the failure recurs on another seed. */
+  isUsuallyHarmless?: true;
   isPresent(scenario: Scenario): boolean;
   remove(scenario: Scenario): Scenario;
 }
@@ -58,6 +60,7 @@ const REMOVALS: readonly Removal[] = [
   {
     kind: 'split',
     changesTiming: () => true,
+    isUsuallyHarmless: true,
     isPresent: ({ faults }) => faults.some(({ fault }) => fault === 'split'),
     remove: (scenario) => withoutKind(scenario, 'split'),
   },
@@ -85,24 +88,25 @@ export async function findNeededFaults(
     if (limits.isOutOfTime()) return 'not-run';
     return (await runTrial(() => withSeed(scenario, failing.seed + offset), rule, limits)).result;
   }
-  async function runOtherSeeds(scenario: Scenario) {
-    const results = [];
-    for (let offset = 1; offset <= OTHER_SEEDS; offset++) results.push(await run(scenario, offset));
+  async function runOtherSeeds(scenario: Scenario, results: string[] = [], count = OTHER_SEEDS) {
+    while (results.length < count) results.push(await run(scenario, results.length + 1));
     return results;
   }
+  const unchanged: string[] = [];
+  const countRecurrences = async (seeds: number) =>
+    (await runOtherSeeds(failing, unchanged, seeds)).filter((result) => result === 'fail').length;
 
   const needed: NeededFault[] = [];
-  let otherFailures: number | undefined;
-  for (const { kind, changesTiming, isPresent, remove } of REMOVALS) {
+  for (const { kind, changesTiming, isUsuallyHarmless, isPresent, remove } of REMOVALS) {
     if (hostKinds?.includes(kind) === false || !isPresent(failing)) continue;
+    if (isUsuallyHarmless && (await countRecurrences(OTHER_SEEDS / 2)) === 0) continue;
     const without = remove(failing);
     if ((await run(without, 0)) !== 'pass') continue;
     const others = await runOtherSeeds(without);
     if (others.includes('fail')) continue;
     const isRetimed = changesTiming?.(failing) === true;
-    if (isRetimed) otherFailures ??= (await runOtherSeeds(failing)).filter((result) => result === 'fail').length;
     const reruns = 1 + others.filter((result) => result === 'pass').length;
-    const isConclusive = !isRetimed || 2 * otherFailures! >= OTHER_SEEDS;
+    const isConclusive = !isRetimed || 2 * (await countRecurrences(OTHER_SEEDS)) >= OTHER_SEEDS;
     needed.push({ kind, reruns, isConclusive, ranOutOfTime: limits.isOutOfTime() });
   }
   return needed;

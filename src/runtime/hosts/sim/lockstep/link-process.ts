@@ -6,6 +6,7 @@ import { openUnnamedFile } from '../../../../support/unnamed-file.js';
 import { MAX_LOG_BYTES } from '../../process/bounded-log.js';
 import { createFifos } from '../../process/pipes.js';
 import { findSharedCore, moveToSharedCore } from '../native/shared-core.js';
+import { NotSimulableError } from '../not-simulable-error.js';
 import { createScratchFolder } from './data-folder.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';
@@ -49,6 +50,7 @@ const DEFAULT_STEP_LIMIT_SECONDS = 10;
 
 /** Starts a process without waiting for its link, so that several can start in parallel. Throws NotSimulableError. */
 export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor): LinkProcess {
+  const stepLimitMs = 1000 * stepLimitSeconds();
   const folder = createScratchFolder();
   const [dataFolder, inPath, outPath] = [join(folder, 'data'), join(folder, 'in'), join(folder, 'out')];
   mkdirSync(dataFolder);
@@ -69,7 +71,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
     output,
     inPath,
     outPath,
-    stepLimitMs: 1000 * stepLimitSeconds(),
+    stepLimitMs,
   });
   closeSync(toLink.reader);
   closeSync(fromLink.writer);
@@ -218,8 +220,15 @@ function readStep(readFrame: () => Frame | undefined, frames: Frame[]): Frame | 
 }
 
 export function stepLimitSeconds(): number {
-  const seconds = Number(process.env.TOUCHSTONE_STEP_LIMIT);
-  return seconds > 0 ? seconds : DEFAULT_STEP_LIMIT_SECONDS;
+  return readLimitVariable('TOUCHSTONE_STEP_LIMIT', 'seconds, such as 60') ?? DEFAULT_STEP_LIMIT_SECONDS;
+}
+
+/** Returns undefined if the variable is not set. Throws NotSimulableError. */
+export function readLimitVariable(name: string, unit: string): number | undefined {
+  const text = process.env[name];
+  if (!text) return undefined;
+  if (Number(text) > 0) return Number(text);
+  throw new NotSimulableError(`${name} is ${JSON.stringify(text)}, but must be a positive number of ${unit}.`, false);
 }
 
 function drainFile(file: number): string {
