@@ -122,6 +122,8 @@ export interface WorkloadPeriod {
   think: DurationDistribution;
   /** Whether most operations get the same keys and values. */
   contend: boolean;
+  /** How many clients, from the first on, only read, if the mix has reads. */
+  readers: number;
 }
 
 export type ScenarioStep =

@@ -113,6 +113,11 @@ export function readPeriod(fault: FaultEntry): { from: number; to: number } {
   return { from: from!, to: from! + length! };
 }
 
+/** No client starts a request in this period. */
+export function lullAt(at: number, length: number): PeriodEntry {
+  return { at: toDuration(at), for: toDuration(length), think: toDuration(2 * length) };
+}
+
 /** Every idle client sends a request within a few round trips of `at`, so that a fault catches them at every stage. */
 export function burstAt({ draw, hop }: FaultContext, at: number): PeriodEntry {
   return {

@@ -1,7 +1,7 @@
 import { toDuration } from './draws.js';
 import { cut, cutOff, drawTimes, hasPeers, listDependencies, restart } from './fault-entries.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare, usesDisk } from './ingredient.js';
-import { burstAt, type PeriodEntry, readPeriod, thinkTimeFor } from './load.js';
+import { burstAt, lullAt, type PeriodEntry, readPeriod, thinkTimeFor } from './load.js';
 
 /** An ingredient that is the only outage of its storm, because it needs nodes that are otherwise healthy. */
 export interface Theme extends Ingredient {
@@ -11,6 +11,7 @@ export interface Theme extends Ingredient {
 
 /** A node may be wrong only briefly, and an update and a read must both fall into that time. */
 const OPERATIONS_WHILE_OUTDATED = 40;
+const REQUESTS_PER_CLIENT_TO_TWO_LEADERS = 4;
 
 export const THEMES: readonly Theme[] = [
   {
@@ -169,8 +170,38 @@ export const THEMES: readonly Theme[] = [
         if (draw.chance(0.5)) return [burstAt(context, from + 5 * hop)];
         // A client that waited for the old leader from the start could not ask it once it has a successor.
         const quiet = (to - from) * draw.between(0.5, 0.8);
-        const lull = { at: toDuration(from), for: toDuration(quiet), think: toDuration(2 * quiet) };
-        return [burstAt(context, from + quiet + 5 * hop), lull, burstAt(context, to)];
+        return [burstAt(context, from + quiet + 5 * hop), lullAt(from, quiet), burstAt(context, to)];
+      });
+    },
+  },
+  {
+    // In a storm, the clients of servers soon all wait for the old leader, and the next fault comes before they give up.
+    name: 'requests to two leaders',
+    weight: 5,
+    applies: (context) => canFailOver(context) && !context.profile.shape.scalesTimeouts,
+    create(context) {
+      const { draw, start, end, leaders, profile } = context;
+      const faults: FaultEntry[] = [];
+      // The outage must outlast a failover, even if the run's time scale is shorter.
+      for (let time = start + profile.scaleMs * draw.between(1, 2); time < end; ) {
+        const [at, leader, length] = [toDuration(time), draw.pick(leaders), profile.scaleMs * draw.between(2.5, 5)];
+        faults.push({ at, ...cutOff(context, leader, length) });
+        // A leader that would step down in time must first sleep through the election.
+        if (draw.chance(0.3)) faults.push({ at, for: toDuration(0.7 * length), pause: leader });
+        time += length + profile.scaleMs * draw.between(1.5, 2.5);
+      }
+      return faults;
+    },
+    drawLoad({ draw, profile, nodes, backends }, faults) {
+      const periods = faults.filter((fault) => 'partition' in fault).map(readPeriod);
+      return periods.flatMap(({ from, to }) => {
+        const half = (to - from) / 2;
+        const think = thinkTimeFor(half / REQUESTS_PER_CLIENT_TO_TWO_LEADERS);
+        // The lull begins early, so that no request is still under way at the cut.
+        const lead = profile.scaleMs * 0.75;
+        const busy = { at: toDuration(from + half), for: toDuration(half), think, contend: draw.chance(0.5) };
+        // Any other client of the old leader stops at its first update.
+        return [lullAt(from - lead, lead + half), { ...busy, readers: nodes.length - backends.length }];
       });
     },
   },

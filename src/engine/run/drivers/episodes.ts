@@ -16,6 +16,8 @@ export type EpisodePorts = Pick<
 export interface RunningEpisodes {
   /** Returns the position in the schedule, in ns. */
   position(): number;
+  /** Returns the least think time, in ns. Requests to a system that stays down only cost time, so they become rarer. */
+  shortestPause(): number;
   /** Call when an operation that began at the time `since` has completed. */
   observe(request: OperationRequest, completion: OperationCompletion, since: number): void;
   stage(): string;
@@ -24,6 +26,7 @@ export interface RunningEpisodes {
 /** Episodes begin at whole milliseconds, so that the times of a shrunk scenario are readable. */
 const TIME_UNIT = 1e6;
 const VIOLATION_CHECK_INTERVAL = 100e6;
+const PAUSES_PER_WAIT = 4;
 
 /** Calls `done` after the last episode, or after one that the system has not recovered from. */
 export function runEpisodes(
@@ -80,6 +83,11 @@ export function runEpisodes(
   begin();
   return {
     position: () => Math.min(ports.now() - origin, ends[index]! - 1),
+    shortestPause() {
+      const length = ends[index]! - (ends[index - 1] ?? 0);
+      const overdue = ports.now() - (origin + ends[index]!) - length / 2;
+      return Math.max(0, Math.floor(Math.min(overdue, length) / PAUSES_PER_WAIT));
+    },
     stage: () => `episode ${index + 1} of ${ends.length}`,
     observe({ at, name }, { kind, timedOut, errorCode }, since) {
       // A node may answer reads from its own state, whether or not it has recovered.

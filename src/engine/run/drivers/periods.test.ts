@@ -3,8 +3,8 @@ import { sampleThinkTime } from './periods.js';
 const workload = {
   think: { constant: 100 },
   periods: [
-    { from: 150, to: 170, think: { constant: 5 }, contend: false },
-    { from: 400, to: 9000, think: { constant: 50_000 }, contend: false },
+    { from: 150, to: 170, think: { constant: 5 }, contend: false, readers: 0 },
+    { from: 400, to: 9000, think: { constant: 50_000 }, contend: false, readers: 0 },
   ],
 };
 

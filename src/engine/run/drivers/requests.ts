@@ -62,6 +62,10 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   /** For each kind of operation, the node that served it last. It is usually the leader. */
   const servers = new Map<string, string>();
   const start = context.now();
+  const reads = Object.entries(mix).filter(
+    ([name, weight]) => weight > 0 && !isUpdate({ do: name }, operations[name]!.readOnly),
+  );
+  const readerMix = reads.length > 0 ? Object.fromEntries(reads) : mix;
 
   function generate(
     client: string,
@@ -80,7 +84,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     const drawArgument = period?.contend ? shareDraws(draw, seed, period.from) : draw;
     // Draws are keyed, so a transfer that samples its pair gets this node as the sender.
     const at = nodeSampler?.pair(drawArgument)[0] ?? pickNode(nodes);
-    const name = target?.name ?? pickWeighted(draw('mix'), mix);
+    const name = target?.name ?? pickWeighted(draw('mix'), clientIndex < (period?.readers ?? 0) ? readerMix : mix);
     const operation = operations[name]!;
     const args = operation.draw({
       at,

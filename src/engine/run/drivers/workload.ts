@@ -101,9 +101,10 @@ export function runWorkload(
   }
 
   function think(client: WorkloadClient, wasInstant: boolean): void {
-    const pause = sampleThinkTime(workload, position(), () =>
+    const usual = sampleThinkTime(workload, position(), () =>
       keyedRandom(ports.seed, 'think', client.name)(client.ordinal),
     );
+    const pause = Math.max(usual, episodes?.shortestPause() ?? 0);
     const time = ports.now() + (pause === 0 && wasInstant && isTimedWorkload(workload) ? MIN_PAUSE : pause);
     if (time >= end) return;
     busy++;

@@ -23,7 +23,7 @@ interface WorkloadFields
   episodes?: string[];
   warmup?: string;
   think?: unknown;
-  periods?: { at: string; for: string; think?: unknown; contend?: boolean }[];
+  periods?: { at: string; for: string; think?: unknown; contend?: boolean; readers?: number }[];
   reshard?: ReshardFields & { at?: number | string };
   reads?: Share;
   crossShard?: Share;
@@ -129,6 +129,7 @@ function resolvePeriods(document: ScenarioDocument, periods: NonNullable<Workloa
       to,
       think: resolveSpan(document, [...path, 'think'], period.think),
       contend: period.contend === true,
+      readers: period.readers ?? 0,
     };
   });
 }

@@ -62,6 +62,12 @@ const period = recordSchema(
       type: 'boolean',
       default: false,
     },
+    readers: {
+      description: 'How many clients, from the first on, only read. They go on while the others wait for their updates.',
+      type: 'integer',
+      minimum: 0,
+      default: 0,
+    },
   },
   ['at', 'for'],
 );
