@@ -15,6 +15,7 @@ import {
   drawLargeAmounts,
   drawWorkload,
   hasFinalRead,
+  readPeriod,
   restrictSerialOperations,
   thinkTimeFor,
 } from './load.js';
@@ -53,11 +54,11 @@ export function generateWithIngredients(space: ScenarioSpace, seed: number): Gen
     : generateStorm(space, seed);
 }
 
-function isContentionSeed({ profile }: ScenarioSpace, seed: number): boolean {
+function isContentionSeed({ pilot, profile }: ScenarioSpace, seed: number): boolean {
   const { contention } = profile.shape;
-  return 'every' in contention
-    ? seed % contention.every === 1
-    : createDraws(seed, 'contention').chance(contention.share);
+  if ('share' in contention) return createDraws(seed, 'contention').chance(contention.share);
+  const failsOver = 'lead' in profile.events && pilot.nodes.length > 2;
+  return seed % (failsOver ? contention.everyWithFailover : contention.every) === 1;
 }
 
 /** Generates a run with faults: possibly a prelude, then one or several storms of short faults, and then the calm phase. */
@@ -202,7 +203,10 @@ function drawStorm(context: StormContext, drawsFor: (purpose: string) => Draws):
   const load = theme?.drawLoad?.(loadContext, parts[chosen.length - 1]!.faults);
   const bursts = load ? [] : drawBursts(loadContext, faults);
   const names = [...parts.flatMap((part) => part.names), ...(bursts.length > 0 ? ['bursts'] : [])];
-  return { names, faults, periods: load ?? bursts, end: context.end };
+  const periods = load ?? bursts;
+  // The schedule stands still at the end of an episode, where a period would be cut short and then last until the recovery.
+  const ends = profile.shape.episodes ? periods.map((period) => readPeriod(period).to + PERIOD_MARGIN_MS) : [];
+  return { names, faults, periods, end: Math.max(context.end, ...ends) };
 }
 
 function mayLoseRequests(fault: FaultEntry): boolean {
@@ -300,6 +304,7 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
 const CONTENTION_OPERATIONS = 200;
 /** A title has at most 200 characters. */
 const MAX_LISTED_INGREDIENTS = 7;
+const PERIOD_MARGIN_MS = 2;
 const FRAGILE_SPARSENESS = 1.7;
 
 /** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */

@@ -107,7 +107,7 @@ export function drawBursts(context: FaultContext, faults: readonly FaultEntry[])
   return draw.sample(times, MAX_BURSTS).map((at) => burstAt(context, at));
 }
 
-/** Returns when a fault with `at` and `for` begins and ends, in ms. */
+/** Returns when a fault or a period with `at` and `for` begins and ends, in ms. */
 export function readPeriod(fault: FaultEntry): { from: number; to: number } {
   const [from, length] = [fault.at, fault.for].map((duration) => parseDuration(duration)! / 1e6);
   return { from: from!, to: from! + length! };

@@ -11,6 +11,8 @@ export interface Theme extends Ingredient {
 
 /** A node may be wrong only briefly, and an update and a read must both fall into that time. */
 const OPERATIONS_WHILE_OUTDATED = 40;
+/** It outlasts an exchange of messages, but not a client's timeout. */
+const SLOW_SYNC_MS = 200;
 const REQUESTS_PER_CLIENT_TO_TWO_LEADERS = 4;
 
 export const THEMES: readonly Theme[] = [
@@ -219,6 +221,33 @@ export const THEMES: readonly Theme[] = [
         { at: toDuration(draw.between(start, end - length)), ...cut(context, shape, length) },
         ...drawTimes(context, 1.2).map((at) => ({ at: toDuration(at), ...disturb() })),
       ];
+    },
+  },
+  {
+    // A server that replies before its sync has finished is wrong only for as long as that takes. Nodes have a checker for this.
+    name: 'power losses during slow syncs',
+    weight: 1.5,
+    needs: ['power-loss', 'slow-sync'],
+    applies: (context) => context.crashKeepsWrites && usesDisk(context),
+    create(context) {
+      const { draw, scale, nodes, leaders } = context;
+      return drawTimes(context, 1.4).flatMap((time) => {
+        const length = toDuration(SLOW_SYNC_MS);
+        const loss = { at: toDuration(time + SLOW_SYNC_MS * draw.between(0.3, 0.9)), for: toDuration(scale / 20) };
+        return [
+          { at: toDuration(time), for: length, 'slow-sync': nodes, by: length },
+          { ...loss, 'power-loss': draw.pick([nodes, draw.pick(leaders)]) },
+        ];
+      });
+    },
+    drawLoad({ scale, clients }, faults) {
+      const periods = faults.filter((fault) => 'slow-sync' in fault).map(readPeriod);
+      return periods.flatMap(({ from, to }) => [
+        // An earlier update would keep the server busy with its own sync, and a later one would overwrite the loss.
+        lullAt(Math.max(0, from - SLOW_SYNC_MS), SLOW_SYNC_MS),
+        { at: toDuration(from), for: toDuration(to - from), think: thinkTimeFor(SLOW_SYNC_MS / 4) },
+        { at: toDuration(to), for: toDuration(1.5 * scale), think: thinkTimeFor(scale / 2), readers: clients.length },
+      ]);
     },
   },
   {

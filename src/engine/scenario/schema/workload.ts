@@ -63,7 +63,8 @@ const period = recordSchema(
       default: false,
     },
     readers: {
-      description: 'How many clients, from the first on, only read. They go on while the others wait for their updates.',
+      description:
+        'How many clients, from the first on, only read. They go on while the others wait for their updates.',
       type: 'integer',
       minimum: 0,
       default: 0,
