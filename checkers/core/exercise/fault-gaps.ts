@@ -28,6 +28,9 @@ const MEMBER_MISSES: Readonly<Record<string, string>> = Object.fromEntries(
   ),
 );
 
+/** A run that ends after its first episode may leave dozens of faults unused. */
+const MAX_NAMED_FAULTS = 5;
+
 export function warnAboutFaults(history: History): FaultWarning[] {
   const faults = findUntouchedFaults(history);
   const never = faults.filter(({ hasFired }) => !hasFired);
@@ -91,7 +94,8 @@ function nameInOneWarning(faults: readonly { name: string }[], outcome: string):
   if (faults.length === 0) return [];
   const names = faults.map(({ name }) => name);
   const groups = Object.fromEntries(names.map((name) => [`${name} ${outcome}`, `${name} ${outcome}`]));
-  return [{ text: `${names.join(', ')} of the scenario ${outcome}`, groups }];
+  const more = names.length > MAX_NAMED_FAULTS ? ` and ${names.length - MAX_NAMED_FAULTS} more` : '';
+  return [{ text: `${names.slice(0, MAX_NAMED_FAULTS).join(', ')}${more} of the scenario ${outcome}`, groups }];
 }
 
 /** A system with its own messages accepts any type in a trigger, so a typo shows only after the run. */

@@ -71,6 +71,13 @@ test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>
   expect(runWarningsOf(historyFromEvents(header, lines)).map(({ text }) => text)).toEqual(warnings);
 });
 
+test('a warning names only the first faults that never fired', () => {
+  const history = historyFromEvents({ scenario: { faults: Array(40).fill(PARTITION) } }, []);
+  expect(runWarningsOf(history)[0]!.text).toMatch(
+    /^fault 1 .*fault 5 \(partition\) and 35 more of the scenario never fired$/,
+  );
+});
+
 test.each<[event: string, lines: EventLine[], hint?: string]>([
   ['commit', [], 'committed'],
   ['reachd', [], 'reached'],
@@ -97,6 +104,9 @@ test('warns that the system never settled, but only if it had operations', () =>
     runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines)).map(({ text }) => text);
   expect(warningsFor(...operation, unsettled)).toEqual([
     'the system never settled, so its final state could not be fully checked',
+  ]);
+  expect(warningsFor(...operation, { ...unsettled, why: 'aborted' })).toEqual([
+    'the run ended early, so its final state could not be fully checked',
   ]);
   expect(warningsFor(unsettled)).toEqual([]);
   expect(warningsFor(...operation)).toEqual([]);

@@ -313,9 +313,11 @@ function findUnobservedWait({ afterRecovery, finalReads }: RunExercise): Exercis
 const FINAL_READ_ADVICE = 'A "finalRead" in the system file would show lost data';
 
 function findUnreadState(history: History, { afterRecovery, finalReads, operations }: RunExercise): ExerciseGap[] {
-  const isUnsettled = runMilestonesOf(history).unsettled >= 0 && operations.due > operations.neverStarted;
+  const { unsettled } = runMilestonesOf(history);
+  const isUnsettled = unsettled >= 0 && operations.due > operations.neverStarted;
+  const cause = isUnsettled && history.why(unsettled) !== '' ? 'the run ended early' : 'the system never settled';
   const gaps = isUnsettled
-    ? [gap('final-state', false, 'the system never settled, so its final state could not be fully checked')]
+    ? [gap('final-state', false, `${cause}, so its final state could not be fully checked`)]
     : [];
   if (finalReads === undefined || finalReads.read === finalReads.total) return gaps;
   const { unit, by, total, read, firstUnread } = finalReads;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { createStallSites } from '../../../runtime/node-api/stall-sites.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { SYSTEMS } from '../../catalog/registry.js';
+import { periodAt } from '../../run/drivers/periods.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { countFailoverLines } from './failover-lines.js';
 import { generateWithIngredients } from './generate.js';
@@ -10,7 +11,7 @@ import { assumeMemberProfile, type SystemProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 import { CRASHES_IN_STALLS, THEMES } from './themes.js';
 
-const system = openSystemFile(join(PACKAGE_ROOT, 'examples', 'libraries', 'pysyncobj', 'system.yaml'));
+const system = openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', 'etcd', 'system.yaml'));
 const setups = searchSetupsOf(system);
 const pilot = createPilotScenario(system, setups[0]!, {}, true);
 const themeNames = [...THEMES, CRASHES_IN_STALLS].map(({ name }) => name);
@@ -26,7 +27,7 @@ function generate(kinds: string[], shape: Partial<SystemProfile['shape']> = {}) 
   return Array.from({ length: 40 }, (_, seed) => generateWithIngredients({ pilot, setups, profile }, seed));
 }
 
-const KINDS = ['crash', 'pause', 'partition', 'delay'];
+const KINDS = ['crash', 'pause', 'partition', 'delay', 'power-loss', 'slow-sync'];
 
 test('members get every theme that needs no message type, and triggers on what they show', () => {
   const runs = generate(KINDS, { themeShare: 1, longStallShare: 0.2 });
@@ -54,10 +55,27 @@ test('nodes without a failover are cut off under load, while the others restart 
   expect(listSources(['vote'])).toEqual([]);
 });
 
+test('no period lasts until the end of an episode', () => {
+  const workloads = generate(KINDS, { themeShare: 0.7 }).map(({ scenario }) => scenario.workload!);
+  expect(workloads.some(({ periods = [] }) => periods.some(({ readers }) => readers > 0))).toBe(true);
+  for (const workload of workloads)
+    for (const end of workload.episodes ?? []) expect(periodAt(workload, end - 1)).toBeUndefined();
+});
+
+test('members that fail over get fewer seeds without faults', () => {
+  const listCalmSeeds = (hasLeader: boolean) =>
+    Array.from({ length: 10 }, (_, seed) => seed).filter((seed) => {
+      const profile = assumeMemberProfile(hasLeader, KINDS, true);
+      return generateWithIngredients({ pilot, setups, profile }, seed).ingredients.includes('concurrent requests');
+    });
+  expect(listCalmSeeds(true)).toEqual([1, 9]);
+  expect(listCalmSeeds(false)).toEqual([1, 5, 9]);
+});
+
 test('a run with long stalls has restarts even if no thread stalls', () => {
   const runs = generate(KINDS, { longStallShare: 1 }).filter(({ scenario }) => scenario.faults.length > 0);
   const untriggered = runs.map(({ scenario }) =>
-    scenario.faults.filter(({ fault, trigger }) => fault === 'crash' && 'at' in trigger),
+    scenario.faults.filter(({ fault, trigger }) => ['crash', 'power-loss'].includes(fault) && 'at' in trigger),
   );
   expect(Math.min(...untriggered.map(({ length }) => length))).toBeGreaterThan(2);
 });

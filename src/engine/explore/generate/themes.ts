@@ -240,11 +240,11 @@ export const THEMES: readonly Theme[] = [
         ];
       });
     },
-    drawLoad({ scale, clients }, faults) {
+    drawLoad({ scale, start, clients }, faults) {
       const periods = faults.filter((fault) => 'slow-sync' in fault).map(readPeriod);
       return periods.flatMap(({ from, to }) => [
         // An earlier update would keep the server busy with its own sync, and a later one would overwrite the loss.
-        lullAt(Math.max(0, from - SLOW_SYNC_MS), SLOW_SYNC_MS),
+        lullAt(Math.max(start, from - SLOW_SYNC_MS), Math.min(from - start, SLOW_SYNC_MS)),
         { at: toDuration(from), for: toDuration(to - from), think: thinkTimeFor(SLOW_SYNC_MS / 4) },
         { at: toDuration(to), for: toDuration(1.5 * scale), think: thinkTimeFor(scale / 2), readers: clients.length },
       ]);

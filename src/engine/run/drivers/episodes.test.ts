@@ -50,6 +50,15 @@ test('the workload ends if the system does not recover within the length of the 
   expect(readEpisodes(log)).toHaveLength(1);
 });
 
+test('clients ask less often while the system stays down after an episode', () => {
+  const log = simulate({ episodes: ['4s', '8s'] }, [{ at: '0s', for: '20s', pause: 'all' }]);
+  const times = [...rowsOfKind(log, 'client', 'invoke')].map((row) => (log.time[row]! - workloadStartTime(log)) / 1e9);
+  const countIn = (from: number) => times.filter((time) => from <= time && time < from + 4).length;
+  expect(countIn(15)).toBeGreaterThan(0);
+  expect(countIn(15)).toBeLessThan(countIn(0) / 2);
+  expect(readEpisodes(log)).toHaveLength(2);
+});
+
 test('with redirect, a client that gets no reply tries another node at once', () => {
   const countNodesOf = (redirect: boolean) => {
     const log = simulate({ clients: 1, duration: '3s', redirect }, [{ at: '1s', pause: 'n1' }]);

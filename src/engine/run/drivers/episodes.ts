@@ -84,6 +84,8 @@ export function runEpisodes(
   return {
     position: () => Math.min(ports.now() - origin, ends[index]! - 1),
     shortestPause() {
+      // Once the faults are over, only requests can show the recovery.
+      if (recovery !== undefined) return 0;
       const length = ends[index]! - (ends[index - 1] ?? 0);
       const overdue = ports.now() - (origin + ends[index]!) - length / 2;
       return Math.max(0, Math.floor(Math.min(overdue, length) / PAUSES_PER_WAIT));

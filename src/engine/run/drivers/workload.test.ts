@@ -77,6 +77,22 @@ test('generates each operation from only its client and ordinal', () => {
   expect(new Set(alone.map(({ name }) => name))).toEqual(new Set(['pay', 'look']));
 });
 
+test.each([
+  [{ pay: 3, look: 1 }, ['look']],
+  [{ pay: 3, look: 0 }, ['pay']],
+])('with the mix %j, the readers of a period send %j', (mix, names) => {
+  const { context } = setup();
+  const operations = { pay: operation('pay'), look: { ...operation('look'), readOnly: true } };
+  const periods = [{ from: 10, to: 20, think: loop.think, contend: false, readers: 1 }];
+  const { generate } = createRequestGenerator({ ...loop, mix, periods }, { ...context, operations });
+  const namesAt = (index: number, time: number) => [
+    ...new Set(Array.from({ length: 20 }, (_, n) => generate(`c${index + 1}`, index, n, time).name)),
+  ];
+  expect(namesAt(0, 10)).toEqual(names);
+  expect(namesAt(1, 10)).toContain('pay');
+  expect(namesAt(0, 20)).toContain('pay');
+});
+
 test("contacts a holder of the operation's first account", () => {
   const { context } = setup();
   const move: ClientOperation = {
