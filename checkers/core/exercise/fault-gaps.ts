@@ -94,7 +94,7 @@ function nameInOneWarning(faults: readonly { name: string }[], outcome: string):
   if (faults.length === 0) return [];
   const names = faults.map(({ name }) => name);
   const groups = Object.fromEntries(names.map((name) => [`${name} ${outcome}`, `${name} ${outcome}`]));
-  const more = names.length > MAX_NAMED_FAULTS ? ` and ${names.length - MAX_NAMED_FAULTS} more` : '';
+  const more = names.length > MAX_NAMED_FAULTS ? ` and ${names.length - MAX_NAMED_FAULTS} more faults` : '';
   return [{ text: `${names.slice(0, MAX_NAMED_FAULTS).join(', ')}${more} of the scenario ${outcome}`, groups }];
 }
 

@@ -74,7 +74,7 @@ test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>
 test('a warning names only the first faults that never fired', () => {
   const history = historyFromEvents({ scenario: { faults: Array(40).fill(PARTITION) } }, []);
   expect(runWarningsOf(history)[0]!.text).toMatch(
-    /^fault 1 .*fault 5 \(partition\) and 35 more of the scenario never fired$/,
+    /^fault 1 .*fault 5 \(partition\) and 35 more faults of the scenario never fired$/,
   );
 });
 

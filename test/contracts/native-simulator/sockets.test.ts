@@ -79,7 +79,7 @@ testNatively('a search finds a missing frame, and shrinks it to one request', as
   );
 });
 
-testNatively('split writes are not blamed for a failure that no other seed shows', async () => {
+testNatively('split writes are not blamed if other seeds pass with them', async () => {
   await run('plain', SPLIT);
   const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
   expect(await findNeededFaults(openScenario(scenario), 'protocol/died', limits, ['split'])).toEqual([]);

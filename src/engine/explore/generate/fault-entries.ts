@@ -8,6 +8,11 @@ export function hasPeers({ nodes }: Pick<FaultContext, 'nodes'>): boolean {
   return nodes.length > 1;
 }
 
+/** Returns the nodes that serve clients. */
+export function listServers({ nodes, backends }: FaultContext): string[] {
+  return nodes.filter((node) => !backends.includes(node));
+}
+
 /** Returns the pairs of members of which the first has connected to the second. */
 export function listDependencies({ profile: { connections = [] }, nodes }: FaultContext): [string, string][] {
   return connections.filter((pair) => pair.every((machine) => nodes.includes(machine)));

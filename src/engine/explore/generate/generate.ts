@@ -57,8 +57,8 @@ export function generateWithIngredients(space: ScenarioSpace, seed: number): Gen
 function isContentionSeed({ pilot, profile }: ScenarioSpace, seed: number): boolean {
   const { contention } = profile.shape;
   if ('share' in contention) return createDraws(seed, 'contention').chance(contention.share);
-  const failsOver = 'lead' in profile.events && pilot.nodes.length > 2;
-  return seed % (failsOver ? contention.everyWithFailover : contention.every) === 1;
+  const hasLeader = 'lead' in profile.events && pilot.nodes.length > 2;
+  return seed % (hasLeader ? contention.everyWithLeader : contention.every) === 1;
 }
 
 /** Generates a run with faults: possibly a prelude, then one or several storms of short faults, and then the calm phase. */
@@ -91,7 +91,7 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
       : { themes: THEMES, themeShare: prelude ? 0 : chooseThemeShare(profile) }),
   };
   const first = drawStorm(context, (purpose) => createDraws(seed, purpose));
-  const later = first.faults.length > 0 || hasOperator(context) ? drawLaterStorms(context, seed) : [];
+  const later = first.faults.length > 0 || hasOperator(context) ? drawLaterStorms(context, first.end, seed) : [];
   const storms = addOperations([first, ...later], context, seed);
   const periods = [prelude ?? [], storms].flat().flatMap((part) => part.periods);
   const ends = storms.map(({ end }) => end);
@@ -150,15 +150,15 @@ function chooseRecoveryMs({ pilot, profile }: ScenarioSpace, scale: number): num
 type StormContext = FaultContext & { themes: readonly Theme[]; themeShare: number };
 
 /** Draws the episodes after the first. Each has ingredients of its own. */
-function drawLaterStorms(first: StormContext, seed: number): Storm[] {
-  const { scale, profile } = first;
+function drawLaterStorms(context: StormContext, firstEnd: number, seed: number): Storm[] {
+  const { scale, profile } = context;
   const count = createDraws(seed, 'episodes').pick(profile.shape.episodes ?? [1]);
   const storms: Storm[] = [];
   for (let episode = 2; episode <= count; episode++) {
     const drawsFor = (purpose: string) => createDraws(seed, `${purpose} in episode ${episode}`);
-    const [draw, start] = [drawsFor('plan'), (storms.at(-1) ?? first).end];
+    const [draw, start] = [drawsFor('plan'), storms.at(-1)?.end ?? firstEnd];
     const end = start + drawStormLength(draw, scale, profile);
-    const storm = drawStorm({ ...first, draw, earliest: start, start, end, isLaterEpisode: true }, drawsFor);
+    const storm = drawStorm({ ...context, draw, earliest: start, start, end, isLaterEpisode: true }, drawsFor);
     // A trigger belongs to the episode that includes its `since`.
     const faults = storm.faults.map((fault) =>
       fault.when ? { ...fault, when: { since: toDuration(start), ...fault.when } } : fault,
@@ -204,8 +204,8 @@ function drawStorm(context: StormContext, drawsFor: (purpose: string) => Draws):
   const bursts = load ? [] : drawBursts(loadContext, faults);
   const names = [...parts.flatMap((part) => part.names), ...(bursts.length > 0 ? ['bursts'] : [])];
   const periods = load ?? bursts;
-  // The schedule stands still at the end of an episode, where a period would be cut short and then last until the recovery.
-  const ends = profile.shape.episodes ? periods.map((period) => readPeriod(period).to + PERIOD_MARGIN_MS) : [];
+  // The rest of a period would otherwise begin only after the recovery, when its fault is over.
+  const ends = profile.shape.episodes ? periods.map((period) => readPeriod(period).to) : [];
   return { names, faults, periods, end: Math.max(context.end, ...ends) };
 }
 
@@ -304,7 +304,6 @@ function chooseRequirements({ pilot, profile }: ScenarioSpace, durationMs: numbe
 const CONTENTION_OPERATIONS = 200;
 /** A title has at most 200 characters. */
 const MAX_LISTED_INGREDIENTS = 7;
-const PERIOD_MARGIN_MS = 2;
 const FRAGILE_SPARSENESS = 1.7;
 
 /** The workload outlasts the storm by this many time scales if only it can show the damage, or if the storm stops all work. */

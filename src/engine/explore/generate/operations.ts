@@ -1,7 +1,7 @@
 import { FAULT_KINDS, type FaultKind, listFaultKinds } from '../../../history/fault-kinds.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { createDraws, toDuration } from './draws.js';
-import { cut, cutOff, drawTimes, hasPeers, restart } from './fault-entries.js';
+import { cut, cutOff, drawTimes, hasPeers, listServers, restart } from './fault-entries.js';
 import { isAllowedFault, labelFaultKinds } from './fault-model.js';
 import type { FaultContext, FaultEntry } from './ingredient.js';
 import type { PeriodEntry } from './load.js';
@@ -54,7 +54,7 @@ export function addOperations(storms: Storm[], base: FaultContext, seed: number)
     if (own.length === 0) return storm;
     const names = OPERATOR_KINDS.flatMap((kind) => (has(own, kind) ? FAULT_KINDS[kind].label : []));
     return draw.chance(SHARE_OF_CALM_EPISODES)
-      ? { ...storm, names: [...new Set([...names, ...labelFaultKinds(own)])], faults: own }
+      ? { ...storm, names: [...new Set([...names, ...labelFaultKinds(own)])], faults: own, periods: [] }
       : { ...storm, names: [...names, ...storm.names], faults: [...storm.faults, ...own] };
   });
   return base.profile.operator?.wipesAmidFaults ? changed : isolateWipes(changed, episodes);
@@ -79,10 +79,6 @@ function losesData(kind: FaultKind): boolean {
 function countSpare(context: FaultContext): number {
   const size = context.profile.operator?.shardSize ?? listServers(context).length;
   return size === 2 ? 1 : Math.floor((size - 1) / 2);
-}
-
-function listServers({ nodes, backends }: FaultContext): string[] {
-  return nodes.filter((node) => !backends.includes(node));
 }
 
 const OPERATIONS: Partial<Record<FaultKind, Operations>> = {

@@ -15,8 +15,8 @@ export interface RunShape {
   episodes?: number[];
   /** The time between two faults, relative to the usual one. The default is 1. */
   faultGap?: number;
-  /** The seeds that have concurrent requests instead of faults: a random share, or every nth. */
-  contention: { share: number } | { every: number; everyWithFailover: number };
+  /** The seeds that have concurrent requests instead of faults: a random share, or every nth, which is rarer for three or more members with a leader. */
+  contention: { share: number } | { every: number; everyWithLeader: number };
   /** The share of the storms that ask for stalls, as all runs of concurrent requests then do. By default no scenario mentions them. */
   stallShare?: number;
   /** The share of the runs with faults that have long stalls, each followed by a crash. The default is 0. */
@@ -99,7 +99,7 @@ export function shapeSimulatedServerRuns(): RunShape {
     // The servers get time to recover between episodes.
     faultGap: 0.7,
     // A search of servers has few seeds, and chance could leave it without any. Failovers leave far more to try with faults.
-    contention: { every: 4, everyWithFailover: 8 },
+    contention: { every: 4, everyWithLeader: 8 },
     stallShare: 0.1,
     longStallShare: 0.08,
     // An operation costs several ms. So does idle time, so slow servers still get several per second.

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { createStallSites } from '../../../runtime/node-api/stall-sites.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { SYSTEMS } from '../../catalog/registry.js';
-import { periodAt } from '../../run/drivers/periods.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { countFailoverLines } from './failover-lines.js';
 import { generateWithIngredients } from './generate.js';
@@ -16,10 +15,11 @@ const setups = searchSetupsOf(system);
 const pilot = createPilotScenario(system, setups[0]!, {}, true);
 const themeNames = [...THEMES, CRASHES_IN_STALLS].map(({ name }) => name);
 
-function generate(kinds: string[], shape: Partial<SystemProfile['shape']> = {}) {
+function generate(kinds: string[], shape: Partial<SystemProfile['shape']> = {}, scaleMs = 2000) {
   const assumed = assumeMemberProfile(true, kinds, true);
   const profile: SystemProfile = {
     ...assumed,
+    scaleMs,
     connections: [['n0', 'n1']],
     failoverLines: { 'became candidate': 1 },
     shape: { ...assumed.shape, ...shape },
@@ -55,12 +55,25 @@ test('nodes without a failover are cut off under load, while the others restart 
   expect(listSources(['vote'])).toEqual([]);
 });
 
-test('no period lasts until the end of an episode', () => {
-  const workloads = generate(KINDS, { themeShare: 0.7 }).map(({ scenario }) => scenario.workload!);
-  expect(workloads.some(({ periods = [] }) => periods.some(({ readers }) => readers > 0))).toBe(true);
-  for (const workload of workloads)
-    for (const end of workload.episodes ?? []) expect(periodAt(workload, end - 1)).toBeUndefined();
-});
+test.each([250, 60_000])(
+  'with failovers of %d ms, an episode includes the load and the faults of its theme',
+  (scaleMs) => {
+    const runs = generate(['partition'], { themeShare: 1 }, scaleMs).filter(
+      ({ scenario }) => scenario.workload!.episodes,
+    );
+    expect(runs.filter(({ ingredients }) => ingredients.includes('requests to two leaders'))).not.toEqual([]);
+    for (const { workload, faults } of runs.map(({ scenario }) => scenario)) {
+      const episodeOf = (time: number) => workload!.episodes!.findIndex((end) => time < end);
+      const lulls = workload!.periods?.filter((_, i, periods) => periods[i + 1]?.readers) ?? [];
+      for (const { from } of lulls)
+        expect(episodeOf(from)).toBe(
+          episodeOf(workload!.periods!.find((next) => next.readers && next.from > from)!.to - 1),
+        );
+      const starts = faults.flatMap(({ trigger }) => ('at' in trigger ? trigger.at : []));
+      for (const { from, to } of lulls) expect(starts.filter((at) => from <= at && at < to)).toHaveLength(1);
+    }
+  },
+);
 
 test('members that fail over get fewer seeds without faults', () => {
   const listCalmSeeds = (hasLeader: boolean) =>

@@ -1,5 +1,5 @@
 import { toDuration } from './draws.js';
-import { cut, cutOff, drawTimes, hasPeers, listDependencies, restart } from './fault-entries.js';
+import { cut, cutOff, drawTimes, hasPeers, listDependencies, listServers, restart } from './fault-entries.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare, usesDisk } from './ingredient.js';
 import { burstAt, lullAt, type PeriodEntry, readPeriod, thinkTimeFor } from './load.js';
 
@@ -11,7 +11,7 @@ export interface Theme extends Ingredient {
 
 /** A node may be wrong only briefly, and an update and a read must both fall into that time. */
 const OPERATIONS_WHILE_OUTDATED = 40;
-/** It outlasts an exchange of messages, but not a client's timeout. */
+/** A slow sync must outlast an exchange of messages, but not a client's timeout. */
 const SLOW_SYNC_MS = 200;
 const REQUESTS_PER_CLIENT_TO_TWO_LEADERS = 4;
 
@@ -177,10 +177,13 @@ export const THEMES: readonly Theme[] = [
     },
   },
   {
-    // In a storm, the clients of servers soon all wait for the old leader, and the next fault comes before they give up.
+    // A stale read needs free clients on both sides of a failover. In other storms, all soon wait for the old leader.
     name: 'requests to two leaders',
     weight: 5,
-    applies: (context) => canFailOver(context) && !context.profile.shape.scalesTimeouts,
+    applies: (context) =>
+      canFailOver(context) &&
+      context.profile.shape.episodes !== undefined &&
+      context.clients.length > listServers(context).length,
     create(context) {
       const { draw, start, end, leaders, profile } = context;
       const faults: FaultEntry[] = [];
@@ -194,16 +197,17 @@ export const THEMES: readonly Theme[] = [
       }
       return faults;
     },
-    drawLoad({ draw, profile, nodes, backends }, faults) {
+    drawLoad(context, faults) {
+      const { draw, profile } = context;
       const periods = faults.filter((fault) => 'partition' in fault).map(readPeriod);
       return periods.flatMap(({ from, to }) => {
         const half = (to - from) / 2;
         const think = thinkTimeFor(half / REQUESTS_PER_CLIENT_TO_TWO_LEADERS);
         // The lull begins early, so that no request is still under way at the cut.
-        const lead = profile.scaleMs * 0.75;
+        const early = profile.scaleMs * 0.75;
         const busy = { at: toDuration(from + half), for: toDuration(half), think, contend: draw.chance(0.5) };
-        // Any other client of the old leader stops at its first update.
-        return [lullAt(from - lead, lead + half), { ...busy, readers: nodes.length - backends.length }];
+        // A client of the old leader gets no reply to an update, so each server has one that only reads.
+        return [lullAt(from - early, early + half), { ...busy, readers: listServers(context).length }];
       });
     },
   },
@@ -284,7 +288,7 @@ export const CRASHES_IN_STALLS: Theme = {
       when: { stall: true, node, after: toDuration(longStallMs(context) * draw.between(0.5, 0.95)) },
       ...restart(context, 'sender'),
     }));
-    // An incarnation stalls only at some places. One that passes none of them would never be replaced.
+    // An incarnation stalls only at some places. One that passes none of them would never be restarted.
     const atTimes = drawTimes(context, 1).map((at) => ({ at: toDuration(at), ...restart(context, draw.pick(nodes)) }));
     return [...inStalls, ...atTimes];
   },

@@ -1,5 +1,6 @@
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import type { PlannedFault } from '../../../runtime/faults/fault.js';
+import { getOrCreate } from '../../../support/collections.js';
 import { conditionsOf, faultModelOf } from '../../scenario/conditions.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -88,25 +89,31 @@ export async function findNeededFaults(
     if (limits.isOutOfTime()) return 'not-run';
     return (await runTrial(() => withSeed(scenario, failing.seed + offset), rule, limits)).result;
   }
-  async function runOtherSeeds(scenario: Scenario, results: string[] = [], count = OTHER_SEEDS) {
-    while (results.length < count) results.push(await run(scenario, results.length + 1));
+  async function runOtherSeeds(scenario: Scenario) {
+    const results = [];
+    for (let offset = 1; offset <= OTHER_SEEDS; offset++) results.push(await run(scenario, offset));
     return results;
   }
-  const unchanged: string[] = [];
-  const countRecurrences = async (seeds: number) =>
-    (await runOtherSeeds(failing, unchanged, seeds)).filter((result) => result === 'fail').length;
+  const unchangedRuns = new Map<number, Promise<string>>();
+  const recursAt = async (offset: number) =>
+    (await getOrCreate(unchangedRuns, offset, () => run(failing, offset))) === 'fail';
+  async function countRecurrences() {
+    let count = 0;
+    for (let offset = 1; offset <= OTHER_SEEDS; offset++) if (await recursAt(offset)) count++;
+    return count;
+  }
 
   const needed: NeededFault[] = [];
   for (const { kind, changesTiming, isUsuallyHarmless, isPresent, remove } of REMOVALS) {
     if (hostKinds?.includes(kind) === false || !isPresent(failing)) continue;
-    if (isUsuallyHarmless && (await countRecurrences(OTHER_SEEDS / 2)) === 0) continue;
+    if (isUsuallyHarmless && !(await recursAt(1)) && !(await recursAt(2))) continue;
     const without = remove(failing);
     if ((await run(without, 0)) !== 'pass') continue;
     const others = await runOtherSeeds(without);
     if (others.includes('fail')) continue;
     const isRetimed = changesTiming?.(failing) === true;
     const reruns = 1 + others.filter((result) => result === 'pass').length;
-    const isConclusive = !isRetimed || 2 * (await countRecurrences(OTHER_SEEDS)) >= OTHER_SEEDS;
+    const isConclusive = !isRetimed || 2 * (await countRecurrences()) >= OTHER_SEEDS;
     needed.push({ kind, reruns, isConclusive, ranOutOfTime: limits.isOutOfTime() });
   }
   return needed;

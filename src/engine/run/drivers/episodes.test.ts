@@ -56,7 +56,8 @@ test('clients ask less often while the system stays down after an episode', () =
   const countIn = (from: number) => times.filter((time) => from <= time && time < from + 4).length;
   expect(countIn(15)).toBeGreaterThan(0);
   expect(countIn(15)).toBeLessThan(countIn(0) / 2);
-  expect(readEpisodes(log)).toHaveLength(2);
+  const [, second] = readEpisodes(log);
+  expect(times.filter((time) => time > second!.start / 1e9 && time < second!.start / 1e9 + 0.2)).not.toEqual([]);
 });
 
 test('with redirect, a client that gets no reply tries another node at once', () => {

@@ -14,7 +14,7 @@ export type EpisodePorts = Pick<
  * the system serves requests again. Faults are cheapest while it is down, but they find nothing then.
  */
 export interface RunningEpisodes {
-  /** Returns the position in the schedule, in ns. */
+  /** Returns the position in the schedule, in ns, or BETWEEN_EPISODES while the schedule stands still. */
   position(): number;
   /** Returns the least think time, in ns. Requests to a system that stays down only cost time, so they become rarer. */
   shortestPause(): number;
@@ -22,6 +22,9 @@ export interface RunningEpisodes {
   observe(request: OperationRequest, completion: OperationCompletion, since: number): void;
   stage(): string;
 }
+
+/** No period includes this position. */
+export const BETWEEN_EPISODES = -1;
 
 /** Episodes begin at whole milliseconds, so that the times of a shrunk scenario are readable. */
 const TIME_UNIT = 1e6;
@@ -42,12 +45,14 @@ export function runEpisodes(
   let index = 0;
   /** The time at which the schedule would have begun, had it never stood still. */
   let origin = start;
+  let areFaultsOver = false;
   /** Set between the end of an episode's faults and the recovery from them. */
   let recovery: { since: number; unanswered: Set<string>; isServed: boolean; finish(): void } | undefined;
 
   function begin(): void {
     const [from, to] = [ends[index - 1] ?? 0, ends[index]!];
     origin = ports.now() - from;
+    areFaultsOver = false;
     ports.beginEpisode({ from, to });
     ports.schedule(origin + to, () => {
       ports.endEpisode(() => awaitRecovery(to - from));
@@ -62,6 +67,7 @@ export function runEpisodes(
   }
 
   function awaitRecovery(limit: number): void {
+    areFaultsOver = true;
     const timeout = ports.schedule(ports.now() + limit, () => {
       recovery = undefined;
       done();
@@ -82,10 +88,10 @@ export function runEpisodes(
 
   begin();
   return {
-    position: () => Math.min(ports.now() - origin, ends[index]! - 1),
+    position: () => (ports.now() - origin < ends[index]! ? ports.now() - origin : BETWEEN_EPISODES),
     shortestPause() {
       // Once the faults are over, only requests can show the recovery.
-      if (recovery !== undefined) return 0;
+      if (areFaultsOver) return 0;
       const length = ends[index]! - (ends[index - 1] ?? 0);
       const overdue = ports.now() - (origin + ends[index]!) - length / 2;
       return Math.max(0, Math.floor(Math.min(overdue, length) / PAUSES_PER_WAIT));

@@ -3,7 +3,7 @@ import type { Timer } from '../../../runtime/node-api/program.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { DriverContext, WorkloadContext } from './driver.js';
-import { type EpisodePorts, type RunningEpisodes, runEpisodes } from './episodes.js';
+import { BETWEEN_EPISODES, type EpisodePorts, type RunningEpisodes, runEpisodes } from './episodes.js';
 import { createRandomPace, evenPace } from './pace.js';
 import { sampleThinkTime } from './periods.js';
 import { createRequestGenerator } from './requests.js';
@@ -101,7 +101,8 @@ export function runWorkload(
   }
 
   function think(client: WorkloadClient, wasInstant: boolean): void {
-    const usual = sampleThinkTime(workload, position(), () =>
+    const load = position() === BETWEEN_EPISODES ? { think: workload.think } : workload;
+    const usual = sampleThinkTime(load, position(), () =>
       keyedRandom(ports.seed, 'think', client.name)(client.ordinal),
     );
     const pause = Math.max(usual, episodes?.shortestPause() ?? 0);

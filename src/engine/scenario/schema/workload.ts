@@ -63,8 +63,7 @@ const period = recordSchema(
       default: false,
     },
     readers: {
-      description:
-        'How many clients, from the first on, only read. They go on while the others wait for their updates.',
+      description: 'This many of the first clients send only reads, if the mix has any. They never wait for an update.',
       type: 'integer',
       minimum: 0,
       default: 0,
