@@ -9,7 +9,7 @@ export function hasPeers({ nodes }: Pick<FaultContext, 'nodes'>): boolean {
 }
 
 /** Returns the nodes that serve clients. */
-export function listServers({ nodes, backends }: FaultContext): string[] {
+export function listServingNodes({ nodes, backends }: FaultContext): string[] {
   return nodes.filter((node) => !backends.includes(node));
 }
 

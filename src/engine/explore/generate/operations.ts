@@ -1,7 +1,7 @@
 import { FAULT_KINDS, type FaultKind, listFaultKinds } from '../../../history/fault-kinds.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { createDraws, toDuration } from './draws.js';
-import { cut, cutOff, drawTimes, hasPeers, listServers, restart } from './fault-entries.js';
+import { cut, cutOff, drawTimes, hasPeers, listServingNodes, restart } from './fault-entries.js';
 import { isAllowedFault, labelFaultKinds } from './fault-model.js';
 import type { FaultContext, FaultEntry } from './ingredient.js';
 import type { PeriodEntry } from './load.js';
@@ -77,7 +77,7 @@ function losesData(kind: FaultKind): boolean {
 
 /** Returns how many members may be without their data at once: a minority, or one of two. */
 function countSpare(context: FaultContext): number {
-  const size = context.profile.operator?.shardSize ?? listServers(context).length;
+  const size = context.profile.operator?.shardSize ?? listServingNodes(context).length;
   return size === 2 ? 1 : Math.floor((size - 1) / 2);
 }
 
@@ -88,7 +88,7 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
     const victims = drawVictims(run);
     // Only one member is away at a time, because the command of a joining one usually lists all others.
     return inSomeEpisodes(episodes, (context) => {
-      const targets = profile.operator!.confirmsRecovery ? listServers(run) : victims;
+      const targets = profile.operator!.confirmsRecovery ? listServingNodes(run) : victims;
       const isLeader = hasLeader && profile.operator!.confirmsRecovery && draw.chance(0.35);
       const subject = draw.pick(isLeader ? leaders : targets);
       const count = isLeader ? 1 : draw.pick([1, 1, 1, 2]);
@@ -103,7 +103,7 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
     const victims = drawVictims(run);
     return inSomeEpisodes(episodes, (context) => {
       const [subject, at] = [draw.pick(victims), drawStart(context)];
-      if (profile.operator!.wipesAmidFaults && listServers(run).length > 2 && draw.chance(0.3))
+      if (profile.operator!.wipesAmidFaults && listServingNodes(run).length > 2 && draw.chance(0.3))
         return wipeBesideLaggards(context, at, subject);
       if (profile.operator!.wipesAmidFaults)
         return disturb(context, at, { wipe: subject }, subject, context.scale * draw.magnitude(0.02, 3));
@@ -135,7 +135,7 @@ function inSomeEpisodes(episodes: readonly FaultContext[], create: (context: Fau
 }
 
 function drawVictims(run: FaultContext): string[] {
-  return run.draw.sample(listServers(run), run.draw.integer(1, countSpare(run)));
+  return run.draw.sample(listServingNodes(run), run.draw.integer(1, countSpare(run)));
 }
 
 /** The rest of the episode shows what an operation has done. */
@@ -149,7 +149,7 @@ function drawActions(context: FaultContext): FaultEntry[] {
   if (draw.chance(0.2)) return drawRollingAction(context, draw.pick(names));
   if (hasPeers(context) && draw.chance(0.3)) return drawAbandonedAction(context, draw.pick(names));
   return [drawStart(context), ...drawTimes(context, 0.7)].flatMap((at) => {
-    const subject = draw.pick(draw.chance(0.3) ? leaders : listServers(context));
+    const subject = draw.pick(draw.chance(0.3) ? leaders : listServingNodes(context));
     const entry = { action: draw.pick(names), on: subject };
     // An operator who gets no answer tries again.
     const gap = scale * draw.magnitude(0.02, 1);
@@ -161,7 +161,7 @@ function drawActions(context: FaultContext): FaultEntry[] {
 /** Performs an action on each member in turn, as in maintenance. */
 function drawRollingAction(context: FaultContext, action: string): FaultEntry[] {
   const { draw, end } = context;
-  const [at, order] = [drawStart(context), draw.sample(listServers(context), Infinity)];
+  const [at, order] = [drawStart(context), draw.sample(listServingNodes(context), Infinity)];
   const gap = ((end - at) / order.length) * draw.between(0.3, 1);
   return order.map((on, i) => ({ at: toDuration(at + i * gap), action, on }));
 }
@@ -169,7 +169,7 @@ function drawRollingAction(context: FaultContext, action: string): FaultEntry[] 
 /** Retries an action on a member that is cut off, until the leader is cut off too and must abandon it. */
 function drawAbandonedAction(context: FaultContext, action: string): FaultEntry[] {
   const { draw, scale, leaders } = context;
-  const [from, on, gap] = [drawStart(context), draw.pick(listServers(context)), scale * draw.between(0.2, 0.8)];
+  const [from, on, gap] = [drawStart(context), draw.pick(listServingNodes(context)), scale * draw.between(0.2, 0.8)];
   const tries = Array.from({ length: draw.integer(1, 4) }, (_, i) => from + (i + 1) * gap);
   const failover = tries.at(-1)! + gap * draw.between(0, 1);
   return [
@@ -185,7 +185,7 @@ function disturb(context: FaultContext, at: number, entry: FaultEntry, subject: 
   const faults: FaultEntry[] = [{ at: toDuration(at), ...(length && { for: toDuration(length) }), ...entry }];
   const drawHalf = () => at + (length !== undefined && draw.chance(0.5) ? length : 0);
   if (hasPeers(context) && draw.chance(0.4)) {
-    const laggard = 'action' in entry && draw.chance(0.7) ? subject : draw.pick(listServers(context));
+    const laggard = 'action' in entry && draw.chance(0.7) ? subject : draw.pick(listServingNodes(context));
     const from = Math.max(start, at - scale * draw.magnitude(0.1, 2));
     // It returns just in time, or is still away.
     const until = drawHalf() + draw.pick([-1, 1]) * draw.magnitude(1, scale);
@@ -202,7 +202,7 @@ function disturb(context: FaultContext, at: number, entry: FaultEntry, subject: 
 /** A minority misses some writes, and then forms a majority with a member that has forgotten them. */
 function wipeBesideLaggards(context: FaultContext, at: number, subject: string): FaultEntry[] {
   const { draw, scale, start } = context;
-  const others = listServers(context).filter((member) => member !== subject);
+  const others = listServingNodes(context).filter((member) => member !== subject);
   const laggards = draw.sample(others, Math.floor(others.length / 2));
   const informed = others.filter((member) => !laggards.includes(member));
   const from = Math.max(start, at - scale * draw.between(1, 3));

@@ -1,5 +1,5 @@
 import { toDuration } from './draws.js';
-import { cut, cutOff, drawTimes, hasPeers, listDependencies, listServers, restart } from './fault-entries.js';
+import { cut, cutOff, drawTimes, hasPeers, listDependencies, listServingNodes, restart } from './fault-entries.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare, usesDisk } from './ingredient.js';
 import { burstAt, lullAt, type PeriodEntry, readPeriod, thinkTimeFor } from './load.js';
 
@@ -183,7 +183,7 @@ export const THEMES: readonly Theme[] = [
     applies: (context) =>
       canFailOver(context) &&
       context.profile.shape.episodes !== undefined &&
-      context.clients.length > listServers(context).length,
+      context.clients.length > listServingNodes(context).length,
     create(context) {
       const { draw, start, end, leaders, profile } = context;
       const faults: FaultEntry[] = [];
@@ -207,7 +207,7 @@ export const THEMES: readonly Theme[] = [
         const early = profile.scaleMs * 0.75;
         const busy = { at: toDuration(from + half), for: toDuration(half), think, contend: draw.chance(0.5) };
         // A client of the old leader gets no reply to an update, so each server has one that only reads.
-        return [lullAt(from - early, early + half), { ...busy, readers: listServers(context).length }];
+        return [lullAt(from - early, early + half), { ...busy, readers: listServingNodes(context).length }];
       });
     },
   },
