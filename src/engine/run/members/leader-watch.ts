@@ -67,3 +67,27 @@ export function createLeaderWatch(
     },
   };
 }
+
+/** What has happened since the adapter last answered who leads. */
+interface LeaderSituation {
+  /** How often a query has been considered, including this time. */
+  intervals: number;
+  isInDoubt: boolean;
+  /** The number of operations that are in progress or have completed, and of those that have succeeded. */
+  requests: number;
+  successes: number;
+  /** Whether a fault has begun or ended. */
+  hasHadChange: boolean;
+}
+
+const INTERVALS_PER_QUERY = { routine: 10, disturbed: 3 };
+
+/**
+ * A query costs as much as several operations, so a simulation asks in every interval only while a new leader is likely. That
+ * does not depend on the faults still to come, so a run stays the same when the shrinker removes them.
+ */
+export function isLeaderQueryDue(situation: LeaderSituation): boolean {
+  const { intervals, isInDoubt, requests, successes, hasHadChange } = situation;
+  if (isInDoubt && (requests === 0 || successes > 0)) return true;
+  return intervals >= INTERVALS_PER_QUERY[isInDoubt || hasHadChange ? 'disturbed' : 'routine'];
+}

@@ -6,12 +6,13 @@ import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import { ADAPTER_LOAD_TIMEOUT, type AdapterFeatures } from '../../../runtime/members/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
+import type { RunClients } from '../runner/clients.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { createAdapterCalls } from './adapter-calls.js';
 import { createEventOrder } from './event-order.js';
 import { createEventTiming, type EventTiming } from './event-timing.js';
-import { createLeaderWatch, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
+import { createLeaderWatch, isLeaderQueryDue, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { createOperator, type Operator } from './operator.js';
@@ -40,24 +41,19 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   reviewAdapter(): void;
 }
 
+interface SupervisorPorts extends Pick<LeaderWatchPorts, 'report'> {
+  /** Whether a fault is active, including one such as `delay` that acts on no member. */
+  hasActiveFault(): boolean;
+  clients(): Pick<RunClients, 'openCount' | 'completedCount' | 'successCount'>;
+}
+
 const EVENT_INTERVAL = 50e6;
 const WATCH_INTERVAL = 200e6;
-/**
- * Asking costs as much as several operations, so a simulation asks only in one interval of this many while no fault threatens
- * the leader. That does not depend on the faults still to come, so a run stays the same when the shrinker removes them.
- */
-const INTERVALS_PER_ROUTINE_CHECK = 10;
-const INTERVALS_AFTER_CHANGE = 2;
 /** How a shell exits if it cannot start the program. */
 const CANNOT_EXECUTE = ['code 126', 'code 127'];
 
-export function createMemberSupervisor(
-  run: RunContext,
-  host: MemberHost,
-  report: LeaderWatchPorts['report'],
-  /** Whether a fault is active, including one such as `delay` that acts on no member. */
-  hasActiveFault: () => boolean,
-): MemberSupervisor {
+export function createMemberSupervisor(run: RunContext, host: MemberHost, ports: SupervisorPorts): MemberSupervisor {
+  const { report, hasActiveFault } = ports;
   const plan = run.scenario.members!;
   const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
@@ -68,7 +64,7 @@ export function createMemberSupervisor(
   let hasReviewed = false;
   let hasHadFault = false;
   /** When a fault last began or ended. */
-  let changedAt = 0;
+  let changedAt = -Infinity;
   const executableCounts = new Map<string, number>();
 
   const isOver = () => !isPhaseBefore(run.phase(), 'stopping');
@@ -176,16 +172,26 @@ export function createMemberSupervisor(
 
   function keepWatching(leader: LeaderWatch): void {
     leader.report();
-    if (hooks.leader) after(WATCH_INTERVAL, () => askIfDue(leader, 1));
+    if (hooks.leader) askWhenDue(leader);
     else after(EVENT_INTERVAL, () => keepWatching(leader));
   }
 
-  function askIfDue(leader: LeaderWatch, intervals: number): void {
-    // A member that returns from a fault may force an election.
-    const hasJustChanged = now() - changedAt <= INTERVALS_AFTER_CHANGE * WATCH_INTERVAL;
-    if (alwaysAsks || hasJustChanged || leader.isInDoubt() || intervals === INTERVALS_PER_ROUTINE_CHECK)
-      leader.ask(() => keepWatching(leader));
-    else after(WATCH_INTERVAL, () => askIfDue(leader, intervals + 1));
+  function askWhenDue(leader: LeaderWatch): void {
+    const clients = ports.clients();
+    const [since, completed, successes] = [now(), clients.completedCount(), clients.successCount()];
+    function check(intervals: number): void {
+      const situation = {
+        intervals,
+        isInDoubt: leader.isInDoubt(),
+        requests: clients.openCount() + clients.completedCount() - completed,
+        successes: clients.successCount() - successes,
+        // A member that returns from a fault may force an election a little later.
+        hasHadChange: changedAt > since - WATCH_INTERVAL,
+      };
+      if (alwaysAsks || isLeaderQueryDue(situation)) leader.ask(() => keepWatching(leader));
+      else after(WATCH_INTERVAL, () => check(intervals + 1));
+    }
+    after(WATCH_INTERVAL, () => check(1));
   }
 
   function startServers(needsLeader: boolean, then: () => void): void {

@@ -31,6 +31,8 @@ export interface RunClients {
   openCount(): number;
   /** Returns the number of operations that the scenario's clients have completed. */
   completedCount(): number;
+  /** Returns how many of those have succeeded. */
+  successCount(): number;
   /** Returns the node that the harness's client contacted last. */
   harnessTarget(): string | undefined;
   /** Returns whether an operation is in progress, or the program of one that timed out is still running. */
@@ -59,6 +61,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const keepsEnded = (isComplete ?? mayLag ?? createCatchUpReader ?? requestsFor) !== undefined || hasRules(run.system);
   let openCount = 0;
   let completedCount = 0;
+  let successCount = 0;
   let harnessTarget: string | undefined;
 
   function noteAcknowledged({ operation, arguments: args }: OperationRequest, legs: unknown): void {
@@ -88,6 +91,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         session.perform(timed, (completion) => {
           openCount--;
           if (!isHarness && !isAdmin) completedCount++;
+          if (!isHarness && !isAdmin && completion?.kind === 'ok') successCount++;
           // The harness repeats a query that timed out. After an unusable reply, it would get the same one forever.
           if (completion?.kind === 'info' && completion.tx !== undefined && (!isHarness || completion.timedOut)) {
             unresolved.push({ tx: completion.tx, nodes: () => migrations.nodesInvolved(request) });
@@ -122,6 +126,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
     migrations,
     openCount: () => openCount,
     completedCount: () => completedCount,
+    successCount: () => successCount,
     harnessTarget: () => harnessTarget,
     isBusy: () => openCount > 0 || [...sessions.values()].some((session) => session.isBusy()),
   };

@@ -42,7 +42,13 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     stdioNodes.size > 0 || traits.defaultTransport === 'stdio' ? STDIO_INIT_MSG_ID + 1 : 1,
   );
 
-  const members = host.members && createMemberSupervisor(run, host.members, reportRole, () => relay.hasActiveFault());
+  const members =
+    host.members &&
+    createMemberSupervisor(run, host.members, {
+      report: reportRole,
+      hasActiveFault: () => relay.hasActiveFault(),
+      clients: () => clients,
+    });
   function reportRole(node: string, kind: string): void {
     if (supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
       relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
