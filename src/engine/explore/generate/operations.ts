@@ -25,7 +25,6 @@ type Operations = (episodes: readonly FaultContext[], run: FaultContext) => Faul
 const OPERATOR_KINDS = listFaultKinds(({ target }) => target === 'operator');
 /** The other runs find the bugs that need no operator as fast as ever. */
 const SHARE_OF_RUNS = 0.7;
-const SHARE_OF_EPISODES = 0.75;
 /** Most operations fail without a quorum, so this share of their episodes has only the faults that aim at them. */
 const SHARE_OF_CALM_EPISODES = 0.5;
 
@@ -42,9 +41,11 @@ export function addOperations(storms: Storm[], base: FaultContext, seed: number)
   const kinds = drawn.filter((kind) => !losesData(kind) || kind === drawn.find(losesData));
   const run = { ...base, draw };
   const episodes = storms.map(({ end }, i) => ({ ...run, start: storms[i - 1]?.end ?? base.start, end }));
-  const byKind = kinds.map((kind) => OPERATIONS[kind]!(episodes, run));
+  // Only the first episode tests a cluster that has just been set up. An operation has more data to lose in a later one.
+  const first = storms.length > 1 && storms[0]!.faults.length > 0 ? 1 : 0;
+  const byKind = kinds.map((kind) => OPERATIONS[kind]!(episodes.slice(first), run));
   const changed = storms.map((storm, i) => {
-    const parts = byKind.map((faults) => faults[i]!);
+    const parts = byKind.map((faults) => faults[i - first] ?? []);
     // If the last old member is away, the others may move on to a version that it cannot join.
     const isCompatible = (part: FaultEntry[]) => !has(part, 'replace') || !has(parts.flat(), 'upgrade');
     const own = parts
@@ -82,12 +83,12 @@ function countSpare(context: FaultContext): number {
 }
 
 const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
-  action: (episodes) => inSomeEpisodes(episodes, drawActions),
+  action: (episodes) => episodes.map(drawActions),
   replace(episodes, run) {
     const { draw, profile, leaders, hasLeader } = run;
     const victims = drawVictims(run);
     // Only one member is away at a time, because the command of a joining one usually lists all others.
-    return inSomeEpisodes(episodes, (context) => {
+    return episodes.map((context) => {
       const targets = profile.operator!.confirmsRecovery ? listServingNodes(run) : victims;
       const isLeader = hasLeader && profile.operator!.confirmsRecovery && draw.chance(0.35);
       const subject = draw.pick(isLeader ? leaders : targets);
@@ -101,7 +102,7 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
     const { draw, profile } = run;
     // `recovered` need not show that a member has caught up, so a run always wipes the same ones.
     const victims = drawVictims(run);
-    return inSomeEpisodes(episodes, (context) => {
+    return episodes.map((context) => {
       const [subject, at] = [draw.pick(victims), drawStart(context)];
       if (profile.operator!.wipesAmidFaults && listServingNodes(run).length > 2 && draw.chance(0.3))
         return wipeBesideLaggards(context, at, subject);
@@ -113,8 +114,8 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
     });
   },
   upgrade(episodes, run) {
-    const { draw, nodes, scale, start } = run;
-    const end = episodes.at(-1)!.end;
+    const { draw, nodes, scale } = run;
+    const [{ start }, { end }] = [episodes[0]!, episodes.at(-1)!];
     const order = draw.sample(nodes, draw.chance(0.6) ? nodes.length : draw.integer(1, nodes.length));
     // The first member must have written something, and versions stay mixed for a part of the run or for most of it.
     let at = draw.between(start + scale, (start + end) / 2);
@@ -128,11 +129,6 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
     return faults;
   },
 };
-
-function inSomeEpisodes(episodes: readonly FaultContext[], create: (context: FaultContext) => FaultEntry[]) {
-  const certain = episodes[0]!.draw.pick(episodes);
-  return episodes.map((one) => (one === certain || one.draw.chance(SHARE_OF_EPISODES) ? create(one) : []));
-}
 
 function drawVictims(run: FaultContext): string[] {
   return run.draw.sample(listServingNodes(run), run.draw.integer(1, countSpare(run)));
