@@ -15,6 +15,8 @@ export type SingleNodePlanner = () => ScenarioSource | undefined;
 const CPU_LIMIT_MS = 60_000;
 const MAX_EVENTS_PER_RUN = 500_000;
 const SINGLE_NODE_SEEDS = 5;
+/** A program that cannot handle a fault which most runs have fails in a larger share of them than this. */
+const RARE_SHARE = 0.2;
 
 /** Reruns the first failure of each rule under stronger assumptions, and returns by rule those under which it passes. */
 export async function findFailureNeeds(
@@ -37,10 +39,11 @@ export async function findFailureNeeds(
     const [seed] = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], exploration.stop);
     if (seed === undefined || isOutOfTime()) continue;
     const file = shrunk.find((one) => one.rule === rule);
-    const failing = file && 'shrunk' in file ? file.shrunk.evidence.scenario : scenarioOfSeed(scenario, seed);
-    const found = (await findNeededFaults(failing, rule, limits, scenario.generator?.profile.faultKinds)).map(
-      describeNeededFault,
-    );
+    const isShrunk = file !== undefined && 'shrunk' in file;
+    const failing = isShrunk ? file.shrunk.evidence.scenario : scenarioOfSeed(scenario, seed);
+    const isRare = !isShrunk && exploration.tally.rules[rule]!.runs < RARE_SHARE * exploration.tally.runs;
+    const hostKinds = scenario.generator?.profile.faultKinds;
+    const found = (await findNeededFaults(failing, rule, limits, { hostKinds, isRare })).map(describeNeededFault);
     if (failing.nodes.length > 1 && !isOutOfTime()) {
       singleNode ??= await trySingleNode(planSingleNode(), seed, rule, limits);
       found.push(...singleNode);

@@ -75,15 +75,19 @@ const REMOVALS: readonly Removal[] = [
 
 const OTHER_SEEDS = 4;
 
-/**
- * Reruns a generated or shrunk scenario that violates `rule` without each kind of fault in `REMOVALS`. `hostKinds` are the
- * only kinds that the host can inject, and the default is all.
- */
+interface NeedOptions {
+  /** The only kinds that the host can inject. The default is all. */
+  hostKinds?: readonly string[] | undefined;
+  /** Whether the failure is too rare to be worth reruns for a fault that is usually harmless. */
+  isRare?: boolean;
+}
+
+/** Reruns a generated or shrunk scenario that violates `rule` without each kind of fault in `REMOVALS`. */
 export async function findNeededFaults(
   failing: Scenario,
   rule: string,
   limits: TrialLimits,
-  hostKinds?: readonly string[],
+  { hostKinds, isRare }: NeedOptions = {},
 ): Promise<NeededFault[]> {
   async function run(scenario: Scenario, offset: number) {
     if (limits.isOutOfTime()) return 'not-run';
@@ -106,7 +110,7 @@ export async function findNeededFaults(
   const needed: NeededFault[] = [];
   for (const { kind, changesTiming, isUsuallyHarmless, isPresent, remove } of REMOVALS) {
     if (hostKinds?.includes(kind) === false || !isPresent(failing)) continue;
-    if (isUsuallyHarmless && !(await recursAt(1)) && !(await recursAt(2))) continue;
+    if (isUsuallyHarmless && (isRare || !((await recursAt(1)) || (await recursAt(2))))) continue;
     const without = remove(failing);
     if ((await run(without, 0)) !== 'pass') continue;
     const others = await runOtherSeeds(without);
