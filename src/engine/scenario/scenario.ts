@@ -111,6 +111,8 @@ export interface ScenarioWorkload {
   route: 'own' | 'any' | 'sticky';
   /** Whether a client whose node is unavailable tries the others at once. */
   redirect?: boolean;
+  /** Whether the generators of operations learn from the results of earlier ones. */
+  adaptive?: boolean;
   /** Reshards while the clients keep running: `after` ns from the end of the warm-up, or after that many operations. */
   reshard?: ReshardRequest & { at: { after: number } | { operations: number } };
 }

@@ -27,6 +27,16 @@ interface OperationBase {
   requestType?: string;
   /** Generates random arguments for a workload. */
   draw(context: GenerationContext): Record<string, unknown>;
+  /** In an `adaptive` workload, notes in the generators' `state` what a completed operation has shown. Built-in systems only. */
+  learn?(operation: ObservedOperation, context: Pick<GenerationContext, 'state'>): void;
+}
+
+export interface ObservedOperation {
+  arguments: Record<string, unknown>;
+  /** Absent unless the operation succeeded. */
+  result?: Record<string, unknown> | undefined;
+  /** Whether the node was unavailable, and the operation neither changed nor saw anything. */
+  wasUnavailable: boolean;
 }
 
 export interface SingleRequestOperation extends OperationBase {

@@ -1,7 +1,11 @@
 import type { GenerationContext } from '../../runtime/clients/operation.js';
 
 /** Returns the generator state with this name. The first call in a run creates it. */
-export function generatorState<State>({ state = {} }: GenerationContext, name: string, create: () => State): State {
+export function generatorState<State>(
+  { state = {} }: Pick<GenerationContext, 'state'>,
+  name: string,
+  create: () => State,
+): State {
   state[name] ??= create();
   return state[name] as State;
 }

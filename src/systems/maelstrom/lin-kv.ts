@@ -1,4 +1,9 @@
-import type { ClientProgram, GenerationContext, OperationCoroutine } from '../../runtime/clients/operation.js';
+import type {
+  ClientProgram,
+  GenerationContext,
+  ObservedOperation,
+  OperationCoroutine,
+} from '../../runtime/clients/operation.js';
 import { integerIn } from '../../runtime/node-api/random.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 import { generatorState, nextInSequence } from './generator-state.js';
@@ -13,6 +18,8 @@ const MAX_SESSIONS_PER_KEY = 20;
 const MAX_OPERATIONS_PER_KEY = 40;
 /** In a large group, a key stays long enough for each client to use it this often. */
 const MIN_OPERATIONS_PER_CLIENT = 4;
+/** In an adaptive workload, this share of the `cas` expects the last known value. The others test that a wrong one fails. */
+const INFORMED_SHARE = 0.7;
 
 const RPCS = {
   read: { says: 'return the value of a key, or error 20', request: { key: {} }, reply: { value: {} } },
@@ -25,13 +32,12 @@ export const linKvSystem = defineMaelstromSystem({
   says: "Maelstrom's key-value store: every key is a linearizable register",
   rpcs: RPCS,
   operations: {
-    read: readOperation(),
-    write: rpcOperation('write', RPCS.write, (context) => ({ key: keyOf(context), value: drawValue(context, 'to') })),
-    cas: rpcOperation('cas', RPCS.cas, (context) => ({
-      key: keyOf(context),
-      from: drawValue(context, 'from'),
-      to: drawValue(context, 'to'),
-    })),
+    read: { ...readOperation(), learn: learnValue(({ result }) => result!.value) },
+    write: {
+      ...rpcOperation('write', RPCS.write, (context) => ({ key: keyOf(context), value: drawValue(context, 'to') })),
+      learn: learnValue(({ arguments: { value } }) => value),
+    },
+    cas: { ...rpcOperation('cas', RPCS.cas, drawCas), learn: learnValue(({ arguments: { to } }) => to) },
   },
   defaultMix: { read: 3, write: 1, cas: 2 },
   standardMix: { read: 'read', others: { write: 1, cas: 2 } },
@@ -67,6 +73,27 @@ function readOperation(): ClientProgram {
   };
 }
 
+/** What an adaptive workload has seen of a key. */
+function knowledgeOf(context: Pick<GenerationContext, 'state'>, key: unknown) {
+  return generatorState(context, `key ${key}`, () => ({ value: undefined as unknown, unserved: 0 }));
+}
+
+/** `valueAfter` returns what the key holds after a successful operation. */
+function learnValue(valueAfter: (operation: ObservedOperation) => unknown): NonNullable<ClientProgram['learn']> {
+  return (operation, context) => {
+    const known = knowledgeOf(context, operation.arguments.key);
+    if (operation.wasUnavailable) known.unserved++;
+    if (operation.result !== undefined) known.value = valueAfter(operation);
+  };
+}
+
+function drawCas(context: GenerationContext) {
+  const key = keyOf(context);
+  const { value } = knowledgeOf(context, key);
+  const isInformed = typeof value === 'number' && context.draw('informed') < INFORMED_SHARE;
+  return { key, from: isInformed ? value : drawValue(context, 'from'), to: drawValue(context, 'to') };
+}
+
 function drawValue({ draw }: GenerationContext, purpose: string): number {
   return integerIn(draw(purpose), 0, MAX_VALUE);
 }
@@ -79,9 +106,9 @@ function keyOf(context: GenerationContext): number {
   const group = generatorState(context, `group ${Math.floor(clientIndex / groupSize)}`, freshKey);
   const session = `${client} ${indefinite}`;
   const isFull = group.sessions.size >= Math.max(MAX_SESSIONS_PER_KEY, groupSize);
+  const served = group.operations - knowledgeOf(context, group.key).unserved;
   const isUsedUp =
-    workloadRevision !== 1 &&
-    group.operations >= Math.max(MAX_OPERATIONS_PER_KEY, MIN_OPERATIONS_PER_CLIENT * groupSize);
+    workloadRevision !== 1 && served >= Math.max(MAX_OPERATIONS_PER_KEY, MIN_OPERATIONS_PER_CLIENT * groupSize);
   if (isUsedUp || (isFull && !group.sessions.has(session))) Object.assign(group, freshKey());
   group.operations++;
   group.sessions.add(session);

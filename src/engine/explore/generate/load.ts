@@ -47,8 +47,13 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
     ...(setup.amount && { amount: setup.amount }),
     route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
     ...(redirect && { redirect }),
+    ...(profile.shape.load.isAdaptive && canLearn(pilot) && { adaptive: true }),
     calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
   };
+}
+
+function canLearn({ definition }: Scenario): boolean {
+  return Object.values(definition.operations).some(({ learn }) => learn !== undefined);
 }
 
 /** The largest amount of a run, as a multiple of the mean initial balance. */

@@ -13,6 +13,7 @@ const definition = openSystemFile(join(PACKAGE_ROOT, 'test/contracts/native-simu
 const setups = searchSetupsOf(definition);
 const pilot = createPilotScenario(definition, setups[0]!, {}, true);
 const DECLARED = { actions: ['transfer'], confirmsRecovery: true, wipesAmidFaults: true };
+const SHORTEST_EPISODE = 2e9;
 
 function generate(operator: OperatorProfile | undefined, faults: FaultChoice = {}): FaultEntry[][] {
   const assumed = assumeMemberProfile(true, listGeneratedKinds('simulatedMembers'), true);
@@ -35,6 +36,18 @@ test('with all four turned off, the scenarios are those of a system that declare
   expect(generate(DECLARED, { action: false, replace: false, wipe: false, upgrade: false })).toEqual(
     generate(undefined),
   );
+});
+
+test.each([true, false])('if members are simulated (%s), their workload of lin-kv is adaptive', (isSimulated) => {
+  const profile = assumeMemberProfile(true, listGeneratedKinds('simulatedMembers'), isSimulated);
+  expect(generateScenario({ pilot, setups, profile }, 2).workload!.adaptive === true).toBe(isSimulated);
+});
+
+test('the operator leaves the faults of the first episode alone', () => {
+  const earlyFaultsOf = (operator: OperatorProfile | undefined) =>
+    generate(operator).map((faults) => faults.filter(({ at }) => parseDuration(at)! < SHORTEST_EPISODE));
+  expect(earlyFaultsOf(DECLARED).flat().length).toBeGreaterThan(24);
+  expect(earlyFaultsOf(DECLARED)).toEqual(earlyFaultsOf(undefined));
 });
 
 test('a wipe that must be alone overlaps no other fault', () => {

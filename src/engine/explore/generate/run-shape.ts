@@ -45,6 +45,8 @@ export interface RunShape {
     assumesFailover: boolean;
     /** Whether a refused request goes on to other nodes. Otherwise clients send more requests if some nodes refuse them. */
     redirects?: boolean;
+    /** Whether the workloads are `adaptive`. */
+    isAdaptive?: boolean;
     /** The share of the runs whose amounts follow the initial balances, unless their setup has amounts. The default is 0. */
     largeAmountShare?: number;
   };
@@ -97,12 +99,18 @@ export function shapeSimulatedServerRuns(): RunShape {
     storm: { ...real.storm, choices: [8, 12], maxMs: 12_000 },
     episodes: [3, 4, 5],
     // The servers get time to recover between episodes.
-    faultGap: 0.7,
+    faultGap: 0.6,
     // A search of servers has few seeds, and chance could leave it without any. Failovers leave far more to try with faults.
     contention: { every: 4, everyWithLeader: 8 },
     stallShare: 0.1,
     longStallShare: 0.08,
-    // An operation costs several ms. So does idle time, so slow servers still get several per second.
-    load: { ...real.load, operationsPerScale: [8, 15, 30], longestScaleMs: 3000, backlog: [300, 600] },
+    // An operation costs several ms, so it should have an effect. Idle time costs too, so slow servers still get several per second.
+    load: {
+      ...real.load,
+      operationsPerScale: [10, 20, 30],
+      longestScaleMs: 3000,
+      backlog: [300, 600],
+      isAdaptive: true,
+    },
   };
 }

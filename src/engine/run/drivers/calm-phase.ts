@@ -1,10 +1,9 @@
 import { MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
-import { isUpdate } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { Patience } from '../patience.js';
 import type { DriverContext } from './driver.js';
-import type { RequestGenerator } from './requests.js';
+import { type RequestGenerator, splitMix } from './requests.js';
 
 export type CalmPorts = Pick<DriverContext, 'nodes' | 'operations' | 'clients' | 'now' | 'schedule' | 'beginCalm'>;
 
@@ -23,10 +22,10 @@ export function runCalmPhase(
   ports: CalmPorts,
   done: () => void,
 ): void {
-  const used = Object.keys(mix).filter((name) => mix[name]! > 0 && ports.operations[name]!.feature === undefined);
+  const { reads, updates } = splitMix(mix, ports.operations);
   // Reads come first, because an update may overwrite the damage that they would show.
-  const reads = used.filter((name) => !isUpdate({ do: name }, ports.operations[name]!.readOnly));
-  const names = calm === 'reads' ? reads : [...new Set([...reads, ...used])];
+  const ordered = calm === 'reads' ? reads : [...reads, ...updates];
+  const names = ordered.filter((name) => ports.operations[name]!.feature === undefined);
   const steps = probeInRounds(names, patience, requests, ports);
 
   function advance(completion?: OperationCompletion): void {

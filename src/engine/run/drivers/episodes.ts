@@ -1,8 +1,8 @@
 import { isFinalAnswerCode } from '../../../../checkers/analysis/recovery.js';
-import { isUpdate } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { DriverContext } from './driver.js';
+import { splitMix } from './requests.js';
 
 export type EpisodePorts = Pick<
   DriverContext,
@@ -38,9 +38,7 @@ export function runEpisodes(
   done: () => void,
 ): RunningEpisodes {
   const start = ports.now();
-  const updates = Object.keys(mix).filter(
-    (name) => mix[name]! > 0 && isUpdate({ do: name }, ports.operations[name]!.readOnly),
-  );
+  const { updates } = splitMix(mix, ports.operations);
   const contacted = new Set<string>();
   let index = 0;
   /** The time at which the schedule would have begun, had it never stood still. */

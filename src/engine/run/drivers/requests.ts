@@ -24,7 +24,7 @@ export interface RequestGenerator {
   ): OperationRequest;
   /** Returns a further operation of one kind for one node. If that kind can change the state, the operation tries to. */
   generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest;
-  /** Call when an operation has completed, so that `route: sticky` can leave a node that did not reply. */
+  /** Call when an operation has completed, so that later ones can depend on its node and its result. */
   observe(client: string, request: OperationRequest, completion: OperationCompletion): void;
   /** With `redirect`, returns what follows a refused operation at once, unless all nodes have been `tried`. */
   findRedirect(
@@ -62,10 +62,8 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   /** For each kind of operation, the node that served it last. It is usually the leader. */
   const servers = new Map<string, string>();
   const start = context.now();
-  const reads = Object.entries(mix).filter(
-    ([name, weight]) => weight > 0 && !isUpdate({ do: name }, operations[name]!.readOnly),
-  );
-  const readerMix = reads.length > 0 ? Object.fromEntries(reads) : mix;
+  const { reads } = splitMix(mix, operations);
+  const readerMix = reads.length > 0 ? Object.fromEntries(reads.map((name) => [name, mix[name]!])) : mix;
 
   function generate(
     client: string,
@@ -133,7 +131,11 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
       return next === undefined ? undefined : { at: next, name };
     },
 
-    observe(client, { at, name, operation, arguments: args }, { kind, repliers = [] }) {
+    observe(client, { at, name, operation, arguments: args }, { kind, result, errorCode, repliers = [] }) {
+      if (workload.adaptive) {
+        const wasUnavailable = kind === 'fail' && isUnavailableCode(errorCode);
+        operation.learn?.({ arguments: args, result: kind === 'ok' ? result : undefined, wasUnavailable }, { state });
+      }
       if (kind === 'ok') servers.set(name, at);
       if (kind === 'info') indefinite.set(client, (indefinite.get(client) ?? 0) + 1);
       if (route !== 'sticky') return;
@@ -147,6 +149,13 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
       }
     },
   };
+}
+
+/** Returns the names of the operations that a mix uses, by whether they may change the state. */
+export function splitMix(mix: ScenarioWorkload['mix'], operations: WorkloadContext['operations']) {
+  const used = Object.keys(mix).filter((name) => mix[name]! > 0);
+  const updates = used.filter((name) => isUpdate({ do: name }, operations[name]!.readOnly));
+  return { updates, reads: used.filter((name) => !updates.includes(name)) };
 }
 
 /** Replaces most draws with one number per purpose and period. Half of those numbers are at an end of the range. */

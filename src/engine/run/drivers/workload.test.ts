@@ -1,7 +1,8 @@
 import { createTestPlacement } from '../../../../test/support/run/placement.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
-import type { ClientSession, OperationRequest } from '../../../runtime/clients/session.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import { createEventQueue } from '../../../runtime/hosts/sim/event-queue.js';
+import { linKvSystem } from '../../../systems/maelstrom/lin-kv.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import { createRequestGenerator } from './requests.js';
 import { runWorkload, type WorkloadPorts } from './workload.js';
@@ -91,6 +92,42 @@ test.each([
   expect(namesAt(0, 10)).toEqual(names);
   expect(namesAt(1, 10)).toContain('pay');
   expect(namesAt(0, 20)).toContain('pay');
+});
+
+/** Generates 200 operations of lin-kv, which `complete` answers at once. */
+function runOnRegisters(adaptive: boolean, complete: (request: OperationRequest) => Partial<OperationCompletion>) {
+  const workload = { ...loop, mix: { read: 1, write: 1, cas: 4 }, adaptive };
+  const requests = createRequestGenerator(workload, { ...setup().context, operations: linKvSystem.operations });
+  return Array.from({ length: 200 }, (_, n) => {
+    const request = requests.generate('c1', 0, n);
+    const completion = { result: {}, ...complete(request) } as OperationCompletion;
+    requests.observe('c1', request, completion);
+    return { ...request, kind: completion.kind };
+  });
+}
+
+test.each([
+  [false, 0.1, 0.3],
+  [true, 0.6, 0.85],
+])('with adaptive: %s, between %d and %d of the cas succeed', (adaptive, least, most) => {
+  const store = new Map<unknown, unknown>();
+  const operations = runOnRegisters(adaptive, ({ name, arguments: { key, value, from, to } }) => {
+    if (name === 'cas' && store.get(key) !== from) return { kind: 'fail', errorCode: 22 };
+    if (name !== 'read') store.set(key, value ?? to);
+    return { kind: 'ok', result: name === 'read' ? { value: store.get(key) ?? null } : {} };
+  }).filter(({ name }) => name === 'cas');
+  const share = operations.filter(({ kind }) => kind === 'ok').length / operations.length;
+  expect(share).toBeGreaterThan(least);
+  expect(share).toBeLessThan(most);
+});
+
+test.each([
+  [true, 11, 1],
+  [true, 22, 5],
+  [false, 11, 5],
+])('with adaptive: %s, requests that fail with error %d use %d keys', (adaptive, errorCode, count) => {
+  const operations = runOnRegisters(adaptive, () => ({ kind: 'fail', errorCode }));
+  expect(new Set(operations.map(({ arguments: { key } }) => key)).size).toBe(count);
 });
 
 test("contacts a holder of the operation's first account", () => {

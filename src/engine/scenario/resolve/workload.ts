@@ -16,7 +16,7 @@ interface WorkloadFields
   extends Partial<
     Pick<
       ScenarioWorkload,
-      'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm' | 'redirect'
+      'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm' | 'redirect' | 'adaptive'
     >
   > {
   duration?: string;
@@ -94,6 +94,7 @@ export function resolveWorkload(
     route: raw.route ?? (isBenchmark && system?.groups !== undefined ? 'sticky' : 'own'),
     ...(raw.periods && { periods: resolvePeriods(document, raw.periods) }),
     ...(raw.redirect && { redirect: true }),
+    ...(raw.adaptive && { adaptive: true }),
     ...(raw.calm && { calm: raw.calm }),
   };
   if ((raw.keys ?? raw.crossShard) !== undefined) workload.keys = resolveKeys(document, raw.keys);

@@ -63,7 +63,8 @@ const period = recordSchema(
       default: false,
     },
     readers: {
-      description: 'This many of the first clients send only reads, if the mix has any. They never wait for an update.',
+      description:
+        'This many of the first clients send only reads, if the mix has any, so that they do not get stuck in updates.',
       type: 'integer',
       minimum: 0,
       default: 0,
@@ -178,6 +179,12 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
       redirect: {
         description:
           'If a node is unavailable or does not reply, the client sends an operation of the same kind to the node that last served one, and then to the others.',
+        type: 'boolean',
+        default: false,
+      },
+      adaptive: {
+        description:
+          'Chooses arguments from the results of earlier operations, so that more updates take effect. Only lin-kv makes use of it.',
         type: 'boolean',
         default: false,
       },

@@ -93,7 +93,8 @@ function validateFullSystem(source: SystemFileSource): void {
     requireKnownName(source, 'operation', read, Object.keys(system.operations), ['finalRead', 'operations', i]);
 }
 
-function guardOperation(file: string, name: string, operation: ClientOperation): ClientOperation {
+function guardOperation(file: string, name: string, given: ClientOperation): ClientOperation {
+  const { learn: _learn, ...operation } = given;
   const label = `operations.${name}`;
   const draw = guardUserFunction(file, `${label}.draw`, operation.draw, JSON_OBJECT);
   if ('program' in operation)
