@@ -1,12 +1,13 @@
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
+import { isUpdateIn } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { createFaultLookup } from '../analysis/fault-lookup.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
-import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
-import { isFinalAnswerCode } from '../analysis/recovery.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
+import { isFinalAnswerCode, isUnavailableCode } from '../analysis/recovery.js';
 import { lastRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
@@ -81,6 +82,10 @@ function check(history: History): Findings {
       findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but the system may only be slow`);
       continue;
     }
+    if (mayDeclineByChance && declined + countRefusalsByFollowers(history, name) === attempts) {
+      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but followers may have refused it`);
+      continue;
+    }
     if (mayBeAdapter) {
       findings.unjudged('never-succeeded', 'incomplete-history', `"${name}" never succeeded, but the run was aborted`);
       continue;
@@ -93,6 +98,20 @@ function check(history: History): Findings {
     );
   }
   return findings.done({ operations });
+}
+
+/** A follower is a node that serves no update while another does. It refuses by saying that it is unavailable. */
+function countRefusalsByFollowers(history: History, name: string): number {
+  const { count, at, end, ending, args, isHarness } = clientOperationsOf(history);
+  const [effects, replies] = [operationEffectsOf(history), lastRepliesOf(history)];
+  const addressed = Array.from({ length: count }, (_, i) => i).filter((i) => !isHarness(i) && at[i] >= 0);
+  const served = addressed.filter((i) => ending[i] === ENDED_OK || effects[i] === DECLINED);
+  const leaders = new Set(served.filter((i) => isUpdateIn(history.header.spec, args(i))).map((i) => at[i]));
+  if (leaders.size === 0) return 0;
+  return addressed.filter((i) => {
+    const reply = ending[i] === ENDED_FAIL && !leaders.has(at[i]) ? replies.get(end[i]) : undefined;
+    return reply !== undefined && args(i).do === name && isUnavailableCode(history.body(reply.row).code);
+  }).length;
 }
 
 /** Whether an operation failed in a way that more time may cure, before `limits.patience` had passed since the last fault. */
