@@ -100,18 +100,18 @@ function check(history: History): Findings {
   return findings.done({ operations });
 }
 
-/** A follower is a node that serves no update while another does. It refuses by saying that it is unavailable. */
+/** A node that serves no update and says that it is unavailable may be a follower, unless all nodes do that. */
 function countRefusalsByFollowers(history: History, name: string): number {
   const { count, at, end, ending, args, isHarness } = clientOperationsOf(history);
   const [effects, replies] = [operationEffectsOf(history), lastRepliesOf(history)];
   const addressed = Array.from({ length: count }, (_, i) => i).filter((i) => !isHarness(i) && at[i] >= 0);
   const served = addressed.filter((i) => ending[i] === ENDED_OK || effects[i] === DECLINED);
   const leaders = new Set(served.filter((i) => isUpdateIn(history.header.spec, args(i))).map((i) => at[i]));
-  if (leaders.size === 0) return 0;
-  return addressed.filter((i) => {
+  const refused = addressed.filter((i) => {
     const reply = ending[i] === ENDED_FAIL && !leaders.has(at[i]) ? replies.get(end[i]) : undefined;
     return reply !== undefined && args(i).do === name && isUnavailableCode(history.body(reply.row).code);
-  }).length;
+  });
+  return new Set(refused.map((i) => at[i])).size < history.header.nodes.length ? refused.length : 0;
 }
 
 /** Whether an operation failed in a way that more time may cure, before `limits.patience` had passed since the last fault. */
