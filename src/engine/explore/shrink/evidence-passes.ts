@@ -107,7 +107,7 @@ async function simplifyTimes(
   return roundTimes((run && (await moveToStart(candidate, run, cleaner))) ?? candidate, cleaner);
 }
 
-/** Removes the idle time at the start, and gives each fault its actual time and targets. */
+/** Gives each fault its actual time and targets, and removes the idle time at the start if that keeps the failure. */
 async function moveToStart(
   candidate: ShrinkCandidate,
   run: FailingRun,
@@ -115,8 +115,11 @@ async function moveToStart(
 ): Promise<ShrinkCandidate | undefined> {
   const evidence = readFailureEvidence(candidate, run);
   const moved = cutRun(evidence, candidate.operations, evidence.faults);
-  const isSimpler = countParts(moved) <= countParts(candidate) && JSON.stringify(moved) !== JSON.stringify(candidate);
-  return isSimpler ? findFailing([moved], tester) : undefined;
+  // A failure that depends on the time since the start may still survive fixed targets.
+  const pinned = { ...candidate, faults: evidence.faults.map(({ entry }) => entry) };
+  const isSimpler = (other: ShrinkCandidate) =>
+    countParts(other) <= countParts(candidate) && JSON.stringify(other) !== JSON.stringify(candidate);
+  return findFailing([moved, pinned].filter(isSimpler), tester);
 }
 
 async function roundTimes(small: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
