@@ -109,9 +109,10 @@ function countRefusalsByFollowers(history: History, name: string): number {
   const leaders = new Set(served.filter((i) => isUpdateIn(history.header.spec, args(i))).map((i) => at[i]));
   const refused = addressed.filter((i) => {
     const reply = ending[i] === ENDED_FAIL && !leaders.has(at[i]) ? replies.get(end[i]) : undefined;
-    return reply !== undefined && args(i).do === name && isUnavailableCode(history.body(reply.row).code);
+    return reply !== undefined && isUnavailableCode(history.body(reply.row).code);
   });
-  return new Set(refused.map((i) => at[i])).size < history.header.nodes.length ? refused.length : 0;
+  if (new Set(refused.map((i) => at[i])).size === history.header.nodes.length) return 0;
+  return refused.filter((i) => args(i).do === name).length;
 }
 
 /** Whether an operation failed in a way that more time may cure, before `limits.patience` had passed since the last fault. */
