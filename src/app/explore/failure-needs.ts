@@ -15,7 +15,7 @@ export type SingleNodePlanner = () => ScenarioSource | undefined;
 const CPU_LIMIT_MS = 60_000;
 const MAX_EVENTS_PER_RUN = 500_000;
 const SINGLE_NODE_SEEDS = 5;
-/** A program that cannot handle a fault which most runs have fails in a larger share of them than this. */
+/** Most runs have split writes, so a program that cannot handle them fails in more than this share of the runs. */
 const RARE_SHARE = 0.2;
 
 /** Reruns the first failure of each rule under stronger assumptions, and returns by rule those under which it passes. */
