@@ -71,3 +71,9 @@ export const CHECKERS: Readonly<Record<string, Checker>> = {
 export function isReservedCheckerName(name: string): boolean {
   return Object.hasOwn(CHECKERS, name) && name !== invariants.name;
 }
+
+/** These run for every system. They show that nodes respond, but not that the responses are right. */
+export const BASIC_CHECKS = ['protocol', 'progress'];
+
+/** These recognize operations by their names and fields. */
+export const OPERATION_CHECKS = ['linearizability', 'serializability', 'set', 'counter', 'unique-ids', 'message-log'];

@@ -1,17 +1,45 @@
+import { findFaultKind } from '../../src/history/fault-kinds.js';
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { type FaultExercise, faultImpactOf, scenarioFaultsOf } from '../core/exercise/faults.js';
+import { oncePerHistory } from './once-per-history.js';
 
-/** Returns a function that tests whether any fault was active or fired between two events. */
-export function createFaultLookup({ kinds, kind, seq, length }: History): (from: number, to: number) => boolean {
+/** Returns a function that tests whether a fault may have disturbed the system between two events. */
+export const faultLookupOf = oncePerHistory((history): ((from: number, to: number) => boolean) => {
+  const { kinds, kind, seq, length } = history;
+  const harmless = listHarmlessFaults(history);
   /** For each event: the latest event up to it at which a fault fired, or the event itself while a fault is active. */
   const last = new Int32Array(length);
   const active = new Set<number>();
   let latest = -1;
   for (let row = 0; row < length; row++) {
     const { v, k } = kinds[kind[row]];
-    if (v === 'fault' || (v === 'run' && (k === 'crash' || k === 'exit'))) latest = row;
-    if (v === 'fault' && k === 'begin') active.add(seq[row]);
-    else if (v === 'fault' && k === 'end') active.delete(seq[row]);
+    const isFault = v === 'fault' && !harmless.has(seq[row]);
+    if (isFault || (v === 'run' && (k === 'crash' || k === 'exit'))) latest = row;
+    if (isFault && k === 'begin') active.add(seq[row]);
+    else if (isFault && k === 'end') active.delete(seq[row]);
     last[row] = active.size > 0 ? row : latest;
   }
   return (from, to) => last[to] > from;
+});
+
+/** Returns the numbers of the scenario's faults that never fired, or certainly affected nothing. */
+function listHarmlessFaults(history: History): Set<number> {
+  const { spec, services = [] } = history.header;
+  const planned = scenarioFaultsOf(history);
+  const results = groupByKey(faultImpactOf(history).faults, ({ fault }) => fault);
+  const isHarmless = ({ fault, kind, fired, touched }: FaultExercise) => {
+    if (fired === 0 || touched > 0) return fired === 0;
+    const { target, cutsOffPeers } = findFaultKind(kind) ?? {};
+    // A history does not show all that is slow: a sync that has not ended, or a delayed packet or message to a service.
+    if (target === 'disk')
+      return (
+        kind !== 'slow-sync' || (history.kinds.every(({ v }) => v !== 'disk') && traitsOf(spec).recordsPeerMessages)
+      );
+    const { message } = Object(planned[fault - 1].entry.only);
+    const isVisible = cutsOffPeers || services.length === 0 || (message !== undefined && history.typeOf(message) < 0);
+    return target === 'message' && isVisible && (kind === 'partition' || traitsOf(spec).recordsPeerMessages);
+  };
+  return new Set(planned.map((_, i) => i + 1).filter((fault) => results.get(fault)!.every(isHarmless)));
 }

@@ -23,7 +23,7 @@ export interface FinalDisagreement {
 export const finalDisagreementsOf = oncePerHistory((history) => {
   const { header } = history;
   const { invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
-  const found = { compared: 0, disagreements: [] as FinalDisagreement[] };
+  const found = { uninterpreted: 0, compared: 0, disagreements: [] as FinalDisagreement[] };
   if (header.custom === undefined) return found;
   const { healed } = runMilestonesOf(history);
   const requestOf = (i: number) => canonicalJson({ ...args(i), at: null });
@@ -31,6 +31,7 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const last = finalReadsOf(history).operations.filter(
     (i) => ending[i] === ENDED_OK && invoke[i] > healed && !isInterpreted(history, String(args(i).do)),
   );
+  found.uninterpreted = last.length;
   const addressedRequestOf = (i: number) => canonicalJson(args(i));
   let rounds: ReadonlyMap<string, number[]> | undefined;
   const isUnchanged = (read: number) => {

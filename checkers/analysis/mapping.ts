@@ -90,17 +90,6 @@ export const SECTION_READERS: Partial<Record<keyof SystemSpec, readonly string[]
   changes: ['money-conservation', 'exactly-once', 'linearizability'],
 };
 
-/** Describes the sections of a system file that none of the run's checks reads. */
-export function describeUnusedSections({ spec, checks }: Header): string[] {
-  const isListed = (reader: string) => spec.checks.includes(reader) || checks.some(({ name }) => name === reader);
-  return Object.entries(SECTION_READERS)
-    .filter(([section, readers]) => spec.definedAt?.[section] !== undefined && !readers.some(isListed))
-    .map(
-      ([section, [reader]]) =>
-        `${spec.definedAt![section]}: no check reads the section "${section}", so it was not tested. Add ${reader} to "checks"`,
-    );
-}
-
 /** Finds an entry of `errors` whose result lacks the field that the checker needs. */
 function findIncompleteErrorResult(calls: readonly MappedCall[]): string | undefined {
   for (const call of calls) {

@@ -44,6 +44,18 @@ export function isFinalAnswerCode(code: unknown): boolean {
   return FINAL_ANSWERS.includes(code);
 }
 
+const DATA_ERRORS = codesOf('keyDoesNotExist', 'keyAlreadyExists', 'preconditionFailed', 'txnConflict');
+
+/** Whether an error shows that the node understood the request and consulted its data. */
+export function isDataErrorCode(code: unknown): boolean {
+  return DATA_ERRORS.includes(code);
+}
+
+/** From 1000 up, a system defines the meaning of a code, which may be "sold out". */
+export function isOwnErrorCode(code: unknown): boolean {
+  return Number(code) >= 1000;
+}
+
 /** Whether an error says only that the request was not served. An adapter reports its timeouts and exceptions so. */
 export function isUnavailableCode(code: unknown): boolean {
   return UNAVAILABLE.includes(code);
@@ -59,8 +71,6 @@ export function isUnconditional(spec: SystemSpec, name: string): boolean {
 
 /** What became of an operation, in ascending order of how much of the system must have worked. */
 const [NO_REPLY, WAS_UNAVAILABLE, OTHER_ERROR, OWN_ERROR, SERVED] = [0, 1, 2, 3, 4];
-/** From this code up, a system defines the meaning, which may be "sold out". */
-const FIRST_OWN_CODE = 1000;
 
 /** Returns the outages that lasted to the end of a run, however short. Silent nodes come first. */
 export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage[] => {
@@ -126,6 +136,6 @@ function classifyOutcomes(history: History): Uint8Array {
 
 function classifyError(code: unknown, mayDecline: boolean): number {
   if (mayDecline && isFinalAnswerCode(code)) return SERVED;
-  if (Number(code) >= FIRST_OWN_CODE) return OWN_ERROR;
+  if (isOwnErrorCode(code)) return OWN_ERROR;
   return isUnavailableCode(code) ? WAS_UNAVAILABLE : OTHER_ERROR;
 }

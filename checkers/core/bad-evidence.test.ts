@@ -11,8 +11,8 @@ import {
 } from '../../test/support/checkers/damaged-histories.js';
 import { adaptCustomChecker, type CustomChecker } from './custom-checker.js';
 import { violatedRules } from './expected-verdict.js';
+import { concludeRun } from './obligations/conclude.js';
 import { runChecker } from './run-checker.js';
-import { computeRunVerdict } from './run-verdict.js';
 
 const TWO_CLUSTERS = simulateHistory(`
 scenario: transfers that commit and abort
@@ -36,7 +36,7 @@ function reportOn(history: History, blackBox = false) {
   const { checks } = checkDamaged(history);
   const { promises } = SYSTEMS[history.header.system].spec;
   const unknown = checks.filter(({ reason }) => reason === 'bad-evidence').map(({ checker }) => checker);
-  const verdict = computeRunVerdict(checks, history.header.checks, history, { promises, blackBox });
+  const verdict = concludeRun(checks, history.header.checks, history, { promises, blackBox });
   return { ...verdict, checks, unknown, violated: violatedRules(checks) };
 }
 
@@ -150,7 +150,7 @@ steps:
   - {client: c1, at: n1, do: {send: {to: n2, amount: 1}}}`);
   const edited = editHistory(history, (editor) => editor.drop(rowsOf(history, 'credit')[0].id));
   const { checks } = checkDamaged(edited);
-  const { verdict, because } = computeRunVerdict(
+  const { verdict, because } = concludeRun(
     checks,
     checks.map(({ checker }) => ({ ...history.header.checks.find(({ name }) => name === checker)!, named: false })),
     edited,

@@ -2,6 +2,7 @@ import { harnessOf } from '../../src/history/event.js';
 import type { History, Kind } from '../../src/history/history.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
 import { missingEventsOf } from '../analysis/missing-events.js';
+import { hasOccurred } from '../analysis/observed-conditions.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
@@ -167,9 +168,9 @@ const NO_BYTES = new Uint8Array(0);
  */
 const soundPartOf = oncePerHistory((history): History => {
   const { messages, results, acknowledged, indefinite } = badEvidenceOf(history)!;
-  const { spec, config, conditions } = history.header;
+  const { spec, config } = history.header;
   // Without messages, nothing shows the money that was lost on the way or left unconsumed, so no state is final.
-  const mayEndInFlight = spec.transit !== undefined && (config.manual === true || conditions.loss);
+  const mayEndInFlight = spec.transit !== undefined && (config.manual === true || hasOccurred(history, 'loss'));
   const isHiddenKind = ({ v, k }: Kind) =>
     v === 'node' || (messages.size > 0 && (v === 'relay' || (k === 'settled' && mayEndInFlight)));
   const kinds = history.kinds.map((kind) => (isHiddenKind(kind) ? HIDDEN : kind));

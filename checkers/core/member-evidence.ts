@@ -8,6 +8,7 @@ import { type MemberEvent, memberEventsOf } from '../analysis/member-events.js';
 import { type MemberEvidence, memberEvidenceOf } from '../analysis/member-order.js';
 import { memberViewOf } from '../analysis/member-view.js';
 import type { EvidenceDefect } from '../analysis/missing-events.js';
+import { hasOccurred } from '../analysis/observed-conditions.js';
 import { findBodyProblem, isUnreadableBody } from '../protocol/body-schema.js';
 import type { Checker, Findings } from './checker.js';
 import { listTriggerEvents } from './exercise/faults.js';
@@ -57,7 +58,7 @@ export function findMemberDefects(history: History): EvidenceDefect[] {
     note(receipt, describeUnpaired(send), { messages: type === undefined ? messages : [String(type)] });
   }
   // Without an ID, a receipt means the oldest message. After a loss, that would shift all later pairs.
-  const mayLose = history.header.conditions.loss || history.header.conditions.crashes;
+  const mayLose = hasOccurred(history, 'loss', 'crashes');
   const unsure = mayLose ? findUnsurePair(history, evidence) : undefined;
   if (unsure !== undefined)
     note(unsure, 'reported a "recv" without an "id", although messages may be lost', { messages });

@@ -1,9 +1,9 @@
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import {
+  findUntoleratedFault,
   firstStateLoss,
   firstUntoleratedCrash,
   firstUntoleratedRestart,
-  whyFaultsNotTolerated,
   whyNoQuorum,
 } from './preconditions.js';
 
@@ -38,11 +38,12 @@ test.each<[string, HandWrittenEvent[], crash: number, restart: number, stateLoss
 
 test('names exactly the faults that the system does not tolerate', () => {
   const all = { loss: true, duplication: true, reordering: true, crashes: true };
-  expect(whyFaultsNotTolerated({ ...minimalHeader(), ...CRASH_TOLERANT, conditions: all })).toBe(
+  expect(findUntoleratedFault(historyFromEvents({ ...CRASH_TOLERANT, conditions: all }, []))?.why).toBe(
     'the scenario injects message loss, message duplication and message reordering, which test does not tolerate',
   );
   expect(
-    whyFaultsNotTolerated({ ...minimalHeader(), ...CRASH_TOLERANT, conditions: { ...conditions, crashes: true } }),
+    findUntoleratedFault(historyFromEvents({ ...CRASH_TOLERANT, conditions: { ...conditions, crashes: true } }, []))
+      ?.why,
   ).toBeUndefined();
 });
 

@@ -3,6 +3,7 @@ import type { Conditions, Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { isAlive, runMilestonesOf } from '../analysis/incarnations.js';
+import { findFirstOccurrence, hasOccurred } from '../analysis/observed-conditions.js';
 import type { UncheckedCode } from './verdict.js';
 
 /**
@@ -15,14 +16,22 @@ const FAULT_DESCRIPTIONS: Record<keyof Conditions, string> = {
   crashes: 'node crashes',
 };
 
-/** Describes the scenario's faults that the system does not tolerate. Returns undefined if it tolerates them all. */
-export function whyFaultsNotTolerated({ spec, conditions, system }: Header): string | undefined {
-  const untolerated = (Object.keys(FAULT_DESCRIPTIONS) as (keyof Conditions)[]).filter(
+/** Returns those of the `conditions` that the system does not tolerate. */
+export function listUntolerated({ spec, conditions }: Pick<Header, 'spec' | 'conditions'>): (keyof Conditions)[] {
+  return (Object.keys(FAULT_DESCRIPTIONS) as (keyof Conditions)[]).filter(
     (what) => conditions[what] && !spec.tolerates[what],
   );
+}
+
+/** Describes the faults that occurred and that the system does not tolerate, with the first event that shows one. */
+export function findUntoleratedFault(history: History): { row: number; why: string } | undefined {
+  const untolerated = listUntolerated(history.header).filter((what) => hasOccurred(history, what));
   if (untolerated.length === 0) return undefined;
   const faults = untolerated.map((what) => FAULT_DESCRIPTIONS[what]);
-  return `the scenario injects ${joinWithAnd(faults)}, which ${system} does not tolerate`;
+  return {
+    row: Math.min(...untolerated.map((what) => findFirstOccurrence(history, what))),
+    why: `the scenario injects ${joinWithAnd(faults)}, which ${history.header.system} does not tolerate`,
+  };
 }
 
 /** Formats the reason for not checking a rule after a fault that the system assumes never happens. */
@@ -36,7 +45,7 @@ export const NOT_SETTLED = 'the history does not show that the system settled';
 export function whyNoFinalState(
   history: History,
 ): [reason: 'precondition' | 'incomplete-history', why: string, code?: UncheckedCode] | undefined {
-  const untolerated = whyFaultsNotTolerated(history.header);
+  const untolerated = findUntoleratedFault(history)?.why;
   if (untolerated !== undefined) return ['precondition', untolerated];
   return runMilestonesOf(history).settled === -1 ? ['incomplete-history', NOT_SETTLED, 'not-settled'] : undefined;
 }

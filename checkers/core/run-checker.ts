@@ -40,7 +40,14 @@ export function runChecker(
     };
   const { reason, cause } = undecided;
   const remedy = remedyFor(cause, checker, history, findings);
-  return { ...base, verdict: 'unknown', reason, why: cause.why, ...(remedy !== undefined && { remedy }) };
+  return {
+    ...base,
+    verdict: 'unknown',
+    reason,
+    why: cause.why,
+    ...(remedy !== undefined && { remedy }),
+    ...(findings.misplaced && { misplaced: true }),
+  };
 }
 
 interface Undecided {

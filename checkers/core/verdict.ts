@@ -12,6 +12,8 @@ export interface Verdict {
   why?: string;
   /** If the verdict is unknown: how to get a verdict, as a clause. */
   remedy?: string;
+  /** If the verdict is unknown: true if the checker does not apply to this system at all. */
+  misplaced?: true;
   violations: Violation[];
   coverage: Coverage;
   /** A proof of the verdict that an independent verifier can check. Its format depends on the checker. */

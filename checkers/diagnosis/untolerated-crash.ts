@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { hasOccurred } from '../analysis/observed-conditions.js';
 import { endSentence, nameLikelyCause } from '../core/findings.js';
 import { firstUntoleratedRestart } from '../core/preconditions.js';
 import type { Violation } from '../core/verdict.js';
@@ -9,8 +10,8 @@ import type { Violation } from '../core/verdict.js';
  * guess, which assumes that no state was lost. The violations remain violations.
  */
 export function attributeToUntoleratedCrash(history: History, violations: Violation[]): Violation[] {
-  const { conditions, nodes, system } = history.header;
-  if (violations.length === 0 || !conditions.crashes) return violations;
+  const { nodes, system } = history.header;
+  if (violations.length === 0 || !hasOccurred(history, 'crashes')) return violations;
   const [restart] = nodes
     .map((node) => ({ node, row: firstUntoleratedRestart(history, node) }))
     .filter(({ row }) => row >= 0)

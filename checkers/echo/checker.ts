@@ -3,6 +3,7 @@ import { createTokenTable } from '../../src/history/transactions/tokens.js';
 import { truncateText } from '../../src/support/format-text.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
+import { hasOccurred } from '../analysis/observed-conditions.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { tokenOfJson } from '../analysis/workloads/recorded.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
@@ -55,5 +56,5 @@ function quote(value: unknown): string {
 /** Clients reach every node during a partition. */
 function hasFaultsBeyondPartitions(history: History): boolean {
   const begun = rowsOfKind(history, 'fault', 'begin');
-  return history.header.conditions.crashes || begun.some((row) => history.body(row).name !== 'partition');
+  return hasOccurred(history, 'crashes') || begun.some((row) => history.body(row).name !== 'partition');
 }

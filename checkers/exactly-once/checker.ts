@@ -6,6 +6,7 @@ import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, isAlive, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
+import { hasOccurred } from '../analysis/observed-conditions.js';
 import { reportingNodes } from '../analysis/omitted-events.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
@@ -295,7 +296,7 @@ function checkAcknowledged(
  */
 function checkDefiniteErrors({ history, lazyViolation }: FindingsBuilder, appliedByNode: AppliedByNode): void {
   const errors = clientRepliesOf(history).filter((reply) => isDefiniteErrorReply(history, reply));
-  if (errors.length === 0 || history.header.conditions.duplication) return;
+  if (errors.length === 0 || hasOccurred(history, 'duplication')) return;
   const errorTo = new Map(errors.map(({ request, row }) => [request, row]));
   const rejected = new Set(errors.map(({ request }) => history.tx[request]));
   const isRequest = (row: number) =>

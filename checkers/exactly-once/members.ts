@@ -1,5 +1,6 @@
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { warnStillActive } from '../analysis/member-order.js';
+import { hasOccurred } from '../analysis/observed-conditions.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
 import { isInvolvedNode } from '../analysis/transfer-groups.js';
 import { formatTransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
@@ -13,7 +14,7 @@ import type { AppliedByNode } from './outcomes.js';
  */
 export function checkAppliedByMembers(findings: FindingsBuilder, appliedByNode: AppliedByNode): void {
   const { history, unjudged, warn, lazyViolation } = findings;
-  const { conditions, groups, spec } = history.header;
+  const { groups, spec } = history.header;
   const { reporting, malformed } = reportedPostingsOf(history);
   const acknowledged = [...transferRequestsOf(history).values()].filter(({ applied }) => applied !== undefined);
   if (malformed >= 0) return;
@@ -27,8 +28,7 @@ export function checkAppliedByMembers(findings: FindingsBuilder, appliedByNode: 
   const isShared = (tx: string) => [...appliedByNode.values()].filter((applied) => applied.has(tx)).length > 1;
   const mustAllReport =
     acknowledged.some(({ tx }) => isShared(tx)) &&
-    !conditions.crashes &&
-    !conditions.loss &&
+    !hasOccurred(history, 'crashes', 'loss') &&
     (groups !== undefined || !spec.members?.shards);
   if (!mustAllReport)
     unjudged(

@@ -8,7 +8,7 @@ import { countWipes } from '../analysis/member-events.js';
 import { areReplicas } from '../analysis/ownership.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
 import { type FindingsBuilder, failingStep, step } from '../core/findings.js';
-import { whyFaultsNotTolerated } from '../core/preconditions.js';
+import { findUntoleratedFault } from '../core/preconditions.js';
 import { formatWait } from '../diagnosis/gave-up.js';
 import { type InvariantClaim as Claim, invariantClaimsOf } from './events.js';
 import { type createNameLimiter, nameOfInvariantKey } from './names.js';
@@ -57,7 +57,7 @@ export function checkConvergence(
   const { history, lazyViolation, unjudged, limitName } = findings;
   const converging = claims.filter(({ body }) => body.converges === true);
   if (converging.length === 0) return;
-  const untolerated = whyFaultsNotTolerated(history.header);
+  const untolerated = findUntoleratedFault(history)?.why;
   if (untolerated !== undefined) return unjudged('converges', 'precondition', untolerated);
   const { healed } = runMilestonesOf(history);
   const [end] = rowsOfKind(history, 'run', 'catch-up');

@@ -1,11 +1,12 @@
-import { INVARIANT_KINDS } from '../../src/history/event.js';
+import { INVARIANT_KINDS, NODE_KINDS } from '../../src/history/event.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { parseExactJson } from '../../src/history/json/exact-json.js';
+import { canonicalJson, parseExactJson } from '../../src/history/json/exact-json.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { didYouMean } from '../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { countWipes, memberEventsOf } from '../analysis/member-events.js';
-import { formatReported } from './values.js';
+import { compareOrdered, formatReported } from './values.js';
 
 export type InvariantKind = (typeof INVARIANT_KINDS)[number];
 
@@ -73,17 +74,30 @@ const INVARIANT_FIELDS: Readonly<Record<InvariantKind, readonly string[]>> = {
   reached: ['name'],
 };
 
-/** Returns a warning for each undeclared kind of event that resembles an invariant in both its spelling and its fields. */
-export function warnMisspelledInvariants(history: History): string[] {
+/** Finds each undeclared kind of event that resembles an invariant in both its spelling and its fields, and whether it holds. */
+export function findMisspelledInvariants(history: History): { text: string; isFalse: boolean }[] {
   const { spec } = history.header;
-  const kinds = history.kinds.flatMap(({ v, k }) => (v === 'node' ? k : []));
-  return kinds.flatMap((k) => {
-    if (Object.hasOwn(spec.events, k) || isInvariantKind(spec, k)) return [];
-    const meant = INVARIANT_KINDS.find((kind) => k.toLowerCase().startsWith(kind) || didYouMean(k, [kind]) === kind);
+  const ofMembers = groupByKey(memberEventsOf(history), ({ body }) => String(body?.kind));
+  const kinds = new Set([...history.kinds.flatMap(({ v, k }) => (v === 'node' ? k : [])), ...ofMembers.keys()]);
+  return [...kinds].flatMap((k) => {
+    if (Object.hasOwn(spec.events, k) || Object.hasOwn(NODE_KINDS, k) || isInvariantKind(spec, k)) return [];
+    const resembles = (word: string) => k.toLowerCase().startsWith(word) || didYouMean(k, [word]) === word;
+    const meant = resembles('invariant') ? 'assert' : INVARIANT_KINDS.find(resembles);
     if (meant === undefined) return [];
-    const [first] = rowsOfKind(history, 'node', k);
-    const example = first === undefined ? {} : history.body(first);
-    if (!INVARIANT_FIELDS[meant].every((field) => field in example)) return [];
-    return `nodes reported events of the kind ${formatReported(k)}, which are not checked as invariants. Did you mean "${meant}"?`;
+    const claims = [
+      ...Array.from(rowsOfKind(history, 'node', k), (row) => ({ by: history.process[row], body: history.body(row) })),
+      ...(ofMembers.get(k) ?? []).map(({ member, life, body }) => ({ by: `${member} ${life}`, body: body! })),
+    ].filter(({ body }) => INVARIANT_FIELDS[meant].every((field) => field in body));
+    if (claims.length === 0) return [];
+    const latest = new Map<string, unknown>();
+    const isFalse = claims.some(({ by, body: { ok, key, value } }) => {
+      const series = canonicalJson([key, meant === 'monotonic' && by]);
+      const before = latest.get(series) ?? value;
+      latest.set(series, value);
+      if (meant === 'agree') return canonicalJson(before) !== canonicalJson(value);
+      return meant === 'monotonic' ? compareOrdered(before, value)! > 0 : meant === 'assert' && !ok;
+    });
+    const text = `nodes reported events of the kind ${formatReported(k)}, which are not checked as invariants${isFalse ? ', and one is false' : ''}. Did you mean "${meant}"?`;
+    return { text: isFalse ? `${text} Otherwise declare the kind under "events"` : text, isFalse };
   });
 }

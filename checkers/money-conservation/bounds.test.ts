@@ -1,8 +1,8 @@
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { readSystemSpec } from '../../src/systems/spec-file.js';
+import { concludeRun } from '../core/obligations/conclude.js';
 import { runChecker } from '../core/run-checker.js';
-import { computeRunVerdict } from '../core/run-verdict.js';
 import { moneyConservation } from './checker.js';
 
 /** Checks a run with two clusters that report no local events. Accounts `a` and `b` start with 10 each. */
@@ -18,7 +18,7 @@ function checkRun(system: string, ...lines: (EventLine | EventLine[])[]) {
   const money = runChecker(moneyConservation, history);
   const checks = [money, { ...money, checker: 'protocol', verdict: 'pass' as const }];
   const requests = checks.map(({ checker }) => ({ name: checker, options: {}, named: false }));
-  const run = computeRunVerdict(checks, requests, history, { promises: spec.promises, blackBox: true });
+  const run = concludeRun(checks, requests, history, { promises: spec.promises, blackBox: true });
   return { run, violations: money.violations.map(({ rule, summary }) => `${rule}: ${summary}`) };
 }
 

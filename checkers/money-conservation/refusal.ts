@@ -2,7 +2,7 @@ import { addIfAbsent } from '../../src/support/collections.js';
 import { observedBalancesOf } from '../analysis/observed-balances.js';
 import { lastRepliesOf } from '../analysis/replies.js';
 import { step, withCause } from '../core/findings.js';
-import { firstStateLoss, whyFaultsNotTolerated } from '../core/preconditions.js';
+import { findUntoleratedFault, firstStateLoss } from '../core/preconditions.js';
 import { explainStaleRead } from '../diagnosis/stale-read.js';
 import { createRunningTotals } from './bounds.js';
 import { formatDecidingNode, type MoneyContext, type TransferDecision } from './context.js';
@@ -29,7 +29,7 @@ export function checkRefusal(bank: MoneyContext, { node, tx, account, amount, mi
 export function checkStaleRefusals(bank: MoneyContext): void {
   const { history, requests } = bank;
   const refusals = observedBalancesOf(history).filter(({ source }) => source === 'refused');
-  const brokenAssumption = whyFaultsNotTolerated(history.header) ?? firstStateLoss(history);
+  const brokenAssumption = findUntoleratedFault(history) ?? firstStateLoss(history);
   if (refusals.length === 0 || bank.suspects.size > 0 || brokenAssumption !== undefined) return;
   const credits = createRunningTotals(history, 1, ({ applied }) => applied);
   const debits = createRunningTotals(history, -1, ({ row }) => row);

@@ -1,7 +1,7 @@
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
 import { finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { observedBalancesOf } from '../analysis/observed-balances.js';
-import { firstStateLoss, whyFaultsNotTolerated } from '../core/preconditions.js';
+import { findUntoleratedFault, firstStateLoss } from '../core/preconditions.js';
 import { checkObservedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 import { createExpectedFromRequests } from './silent-nodes.js';
@@ -17,7 +17,7 @@ export function checkUnsettledBalances(bank: MoneyContext): void {
   if (dumps.length === 0)
     return bank.unjudged('balance', 'incomplete-history', 'the run ended before the final balances were read');
   // After a fault that the system does not tolerate, no final state is required, whether or not it settles.
-  if ((whyFaultsNotTolerated(history.header) ?? firstStateLoss(history)) !== undefined) return;
+  if ((findUntoleratedFault(history) ?? firstStateLoss(history)) !== undefined) return;
   // With money in flight, the acknowledged transfers do not determine the balances. `grand-total` is unknown then.
   if (history.header.spec.transit !== undefined) return;
 

@@ -2,14 +2,14 @@ import type { History } from '../../src/history/history.js';
 import { WHY_TIMEOUT } from '../../src/history/recorded-why.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { createFaultLookup } from '../analysis/fault-lookup.js';
+import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, runMilestonesOf } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_INFO, PENDING } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';
 import { createFindings, endSentence, type FindingsBuilder, step, withCause } from '../core/findings.js';
-import { whyFaultsNotTolerated } from '../core/preconditions.js';
+import { findUntoleratedFault } from '../core/preconditions.js';
 import type { UnknownReason } from '../core/verdict.js';
 import { formatWait } from '../diagnosis/gave-up.js';
 import { transactionNamedBy } from '../diagnosis/paxos-trace.js';
@@ -55,8 +55,8 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   const { count, session, invoke, end, ending, isHarness } = clientOperationsOf(history);
   const counts = { operations: 0, answered: 0, disturbed: 0, questions: 0 };
   const adapterErrors = findAdapterErrorReplies(history);
-  const untolerated = whyFaultsNotTolerated(history.header);
-  const isDisturbed = createFaultLookup(history);
+  const untolerated = findUntoleratedFault(history);
+  const isDisturbed = faultLookupOf(history);
   /** For each operation with an unknown outcome: the event at which its first reply was delivered. */
   const replyRows = new Map<number, number>();
   for (const { operation, delivered } of clientRepliesOf(history))
@@ -68,7 +68,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   const lastNodeEvent = wasAborted ? history.position.findLastIndex(isNodeEvent) : history.length;
   /** For each process that stopped responding: the event that records it. */
   const silent = new Map(Array.from(rowsOfKind(history, 'run', 'silent'), (row) => [history.process[row], row]));
-  const notChecked = whyNotChecked(history, untolerated, wasAborted);
+  const notChecked = whyNotChecked(history, untolerated?.why, wasAborted);
   // The run stops at this event, whatever its clients are waiting for.
   const [unrecovered] = rowsOfKind(history, 'run', 'unrecovered');
   /** Maelstrom lets any operation time out, so for its systems these cause only a warning. */
@@ -87,7 +87,8 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
     else if (history.time[end[i]] - history.time[invoke[i]] < patience) continue;
     else if (mayIgnoreRequests) timeouts.push(i);
-    else if (untolerated === undefined && end[i] < lastNodeEvent) reportUnanswered(findings, i, replyRows.get(i));
+    else if (end[i] < Math.min(lastNodeEvent, untolerated?.row ?? Infinity))
+      reportUnanswered(findings, i, replyRows.get(i));
   }
   if (timeouts.length > 0) warnOfTimeouts(findings, timeouts);
   if (notChecked === undefined && unrecovered !== undefined) reportUnrecoveredMembers(findings, unrecovered);

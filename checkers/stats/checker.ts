@@ -3,7 +3,7 @@ import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
-import { createFaultLookup } from '../analysis/fault-lookup.js';
+import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
@@ -44,7 +44,7 @@ function check(history: History): Findings {
     string,
     { attempts: number; ok: number; declined: number; undisturbed: number; unexplained: number; last: number }
   >();
-  const isDisturbed = createFaultLookup(history);
+  const isDisturbed = faultLookupOf(history);
   let operations = 0;
   for (let i = 0; i < count; i++) {
     if (isHarness(i) || end[i] < 0) continue;

@@ -1,5 +1,7 @@
 import { createRequire } from 'node:module';
 import { UsageError } from '../app/usage-error.js';
+import { escapeTerminal } from '../report/escape.js';
+import { caveatsOf } from '../report/report.js';
 import { check, type Log, type Property } from './exports.js';
 import { type Result, reportOfApiResult } from './result.js';
 import type { SearchSummary } from './search-result.js';
@@ -8,7 +10,8 @@ import { withTrimmedStack } from './trim-stack.js';
 /**
  * A matcher that checks a history. Without a property, it runs the checks that the history's header lists. The result of
  * `explore` or `conform` satisfies it if the search went as expected. If the verdict is unknown, or the search was
- * undecided, broken or interrupted, both `toSatisfy` and `not.toSatisfy` fail.
+ * undecided, broken or interrupted, both `toSatisfy` and `not.toSatisfy` fail. A run that missed its `expect` never
+ * satisfies it.
  *
  * @example
  * expect(operations).toSatisfy('serializable');
@@ -25,6 +28,9 @@ export function toSatisfy(
   if (typeof property === 'function')
     return { pass: Boolean(property(received)), message: () => `${call}\n\nReceived: ${String(received)}` };
   const result = withTrimmedStack(toSatisfy, () => evaluate(received, property));
+  // A test framework shows no message for a matcher that passes.
+  if (result.verdict === 'pass' && !isNot && result.notes?.length)
+    console.warn(result.notes.map((note) => escapeTerminal(note)).join('\n'));
   return {
     pass: result.verdict === 'unknown' ? isNot : result.verdict === 'pass',
     message: () => `${call}\n\n${result.explain()}`,
@@ -36,7 +42,10 @@ const SEARCH_VERDICTS: Partial<Record<SearchSummary['outcome'], Result['verdict'
   'not as expected': 'fail',
 };
 
-function evaluate(received: unknown, property: Property | undefined): Pick<Result, 'verdict' | 'explain'> {
+function evaluate(
+  received: unknown,
+  property: Property | undefined,
+): Pick<Result, 'verdict' | 'explain'> & { notes?: string[] } {
   if (isSearchResult(received)) {
     if (property !== undefined)
       throw new UsageError(
@@ -45,10 +54,11 @@ function evaluate(received: unknown, property: Property | undefined): Pick<Resul
     return { verdict: SEARCH_VERDICTS[received.outcome] ?? 'unknown', explain: received.explain };
   }
   const checked = check(received as Log, property);
-  if (property !== undefined || reportOfApiResult(received) === undefined) return checked;
-  // Only the run knows its command, and it may be undecided for a reason that its history does not show.
-  const own = received as Result;
-  return own.verdict === checked.verdict || (own.verdict === 'unknown' && checked.verdict === 'pass') ? own : checked;
+  const run = reportOfApiResult(received);
+  const hasMissed = run !== undefined && !run.asExpected && (run.expected !== 'pass' || run.unmet.length > 0);
+  // Without a violation, `not.toSatisfy` must fail too.
+  if (hasMissed && checked.verdict === 'pass') return { verdict: 'unknown', explain: (received as Result).explain };
+  return { ...checked, notes: caveatsOf(reportOfApiResult(checked)!) };
 }
 
 function isSearchResult(value: unknown): value is SearchSummary {

@@ -1,8 +1,9 @@
 import { reportedStatisticsOf } from '../../checkers/analysis/maelstrom-statistics.js';
 import type { TimeBudget } from '../../checkers/core/checker.js';
 import { endSentence } from '../../checkers/core/findings.js';
+import { concludeObligations, RUN_COMPLETES, type RunVerdict } from '../../checkers/core/obligations/conclude.js';
+import { decide } from '../../checkers/core/obligations/obligation.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
-import type { RunVerdict } from '../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { type CheckOverrides, decideVerdict } from '../engine/run/check-run.js';
 import { earlyStopReason } from '../engine/run/expectations.js';
@@ -67,7 +68,7 @@ export function buildHistoryReport(
     { history, requests, checks, scenario, stopped, isSelection },
     selection,
   );
-  const { verdict, because, notExercised, remarks, onTrust, exercise } = noteTruncation(
+  const { verdict, because, obligations, notExercised, remarks, onTrust, exercise } = noteTruncation(
     history,
     checkRecordedProgram(history, selection)?.verdict ?? decided,
   );
@@ -86,13 +87,14 @@ export function buildHistoryReport(
     }[header.host],
     history: file,
     expected: 'pass',
-    asExpected: verdict === 'pass' && unmet.length === 0,
+    asExpected: decide(obligations).verdict === 'pass',
     verdict,
     because: ruledOut.length === 0 ? because : [endSentence(because), ...ruledOut].join(' '),
     checks,
     ...(verdict === 'fail' && {
       explanations: explainChecks(history, checks, readNodeLogs(file, history), readTraffic(file, history)),
     }),
+    obligations,
     notExercised,
     remarks: [...remarks, ...(warning === undefined ? [] : [warning]), ...advice],
     onTrust,
@@ -116,7 +118,8 @@ function noteTruncation({ ending, length }: History, verdict: RunVerdict): RunVe
       remarks: [`${truncation}. The violation was found in that part, and the rest was not checked`],
     };
   const because = `${truncation}, so the run cannot pass. No violation was found in that part. Check a complete copy of the file, or run again`;
-  return { ...verdict, verdict: 'unknown', because, remarks: [], onTrust: [] };
+  const unmet = verdict.obligations.filter(({ state }) => state === 'violated');
+  return { ...verdict, ...concludeObligations([...unmet, RUN_COMPLETES.open(because)], [], verdict.notExercised) };
 }
 
 /** Returns advice if the default check fails a counter only because of stale reads. */

@@ -1,4 +1,4 @@
-import type { FaultModel } from './header.js';
+import type { Conditions, FaultModel } from './header.js';
 
 /** One row for each kind of fault. Checkers, reports, the search and the reference manual read their facts from here. */
 
@@ -59,6 +59,8 @@ export interface FaultKindRow {
   label: string;
   target: FaultTarget;
   hosts: Readonly<Record<FaultHost, HostSupport>>;
+  /** Returns the guarantees of the network and the nodes that it breaks with these options. By default there are none. */
+  breaks?(options: Record<string, unknown>): Partial<Conditions>;
   /** For the target `disk`: the disk event that shows its effect. */
   diskEvent?: string;
   /** Completes the warning "fault 1 of the scenario ...", for a fault whose hits on members are counted and were 0. */
@@ -128,6 +130,7 @@ const OPERATOR = {
 } as const;
 const RESTART_BY_OPERATOR = {
   ...OPERATOR,
+  breaks: () => ({ crashes: true }),
   memberMiss: 'did not succeed',
   losesRequests: true,
   search: { hosts: MEMBER_SEARCHES, isDefault: ({ tolerates }: SearchedSystem) => tolerates.crashes },
@@ -137,6 +140,7 @@ const RESTART_BY_OPERATOR = {
 const ROWS = {
   partition: {
     label: 'partitions',
+    breaks: ({ drop }) => ({ loss: drop === true }),
     target: 'message',
     hosts: EVERYWHERE,
     memberMiss: 'dropped no packet, because the separated members sent each other nothing',
@@ -155,12 +159,14 @@ const ROWS = {
   },
   delay: {
     label: 'delays',
+    breaks: ({ overtake }) => ({ reordering: overtake === true }),
     target: 'message',
     hosts: ON_MESSAGES,
     search: { hosts: SIMULATORS, isDefault: () => true, isAssumed: true },
   },
   loss: {
     label: 'message loss',
+    breaks: ({ probability }) => ({ loss: probability !== 0 }),
     target: 'message',
     hosts: ON_MESSAGES,
     cutsOffPeers: true,
@@ -169,6 +175,7 @@ const ROWS = {
   },
   reorder: {
     label: 'reordering',
+    breaks: ({ probability }) => ({ reordering: probability !== 0 }),
     target: 'message',
     hosts: ON_MESSAGES,
     search: {
@@ -180,6 +187,10 @@ const ROWS = {
   },
   duplicate: {
     label: 'duplicates',
+    breaks: ({ probability, by }) => ({
+      duplication: probability !== 0,
+      ...(Boolean(by) && { reordering: probability !== 0 }),
+    }),
     target: 'message',
     hosts: ON_MESSAGES,
     search: {
@@ -190,6 +201,7 @@ const ROWS = {
   },
   'reset-connections': {
     label: 'connection resets',
+    breaks: () => ({ loss: true }),
     target: 'machine',
     hosts: {
       ...onlySimulated('only simulated connections can be reset'),
@@ -217,6 +229,7 @@ const ROWS = {
   },
   crash: {
     label: 'crashes',
+    breaks: ({ nodes }) => ({ crashes: Object(nodes).length !== 0 }),
     target: 'process',
     hosts: EVERYWHERE,
     memberMiss: 'found no running member to kill',
@@ -232,6 +245,7 @@ const ROWS = {
   },
   'power-loss': {
     label: 'power loss',
+    breaks: () => ({ crashes: true }),
     target: 'process',
     hosts: {
       ...EVERYWHERE,
@@ -304,6 +318,7 @@ const ROWS = {
   'bit-flip': { label: 'bit flips', target: 'disk', hosts: ON_DISKS, diskEvent: 'flipped' },
   broker: {
     label: 'broker restarts',
+    breaks: () => ({ crashes: true }),
     target: 'process',
     hosts: { ...onlyReal('the simulator has no broker'), realMembers: 'adapters' },
   },
@@ -312,6 +327,7 @@ const ROWS = {
   stall: { label: 'stalled proxies', target: 'proxy', hosts: OUTSIDE },
   'lose-reply': {
     label: 'lost replies',
+    breaks: ({ name: proxy }) => ({ loss: proxy === undefined }),
     // In real time, it acts on a proxy instead.
     target: 'machine',
     hosts: { ...OUTSIDE, simulatedMembers: 'yes' },
@@ -336,8 +352,8 @@ const ROWS = {
     },
   },
   upgrade: { ...RESTART_BY_OPERATOR, label: 'upgrades', endsByItself: true },
-  random: { label: 'random faults', target: 'generator', hosts: EVERYWHERE },
-  nemesis: { label: 'nemesis faults', target: 'generator', hosts: EVERYWHERE },
+  random: { label: 'random faults', target: 'generator', hosts: EVERYWHERE, breaks: ({ breaks }) => Object(breaks) },
+  nemesis: { label: 'nemesis faults', target: 'generator', hosts: EVERYWHERE, breaks: ({ breaks }) => Object(breaks) },
 } satisfies Record<FaultKind, FaultKindRow>;
 
 export const FAULT_KINDS: Readonly<Record<FaultKind, FaultKindRow>> = ROWS;
@@ -350,6 +366,11 @@ export type FaultKindOn<Target extends FaultTarget> = {
 /** Returns the row of a name from a history or a scenario, which may be that of no fault. */
 export function findFaultKind(name: unknown): FaultKindRow | undefined {
   return typeof name === 'string' && Object.hasOwn(ROWS, name) ? FAULT_KINDS[name as FaultKind] : undefined;
+}
+
+/** Returns the classes of fault that a fault causes, given its resolved or recorded options. */
+export function conditionsOfFault(name: string, options: unknown): Partial<Conditions> {
+  return findFaultKind(name)?.breaks?.(Object(options)) ?? {};
 }
 
 export function listFaultKinds(matches: (row: FaultKindRow) => unknown = () => true): FaultKind[] {

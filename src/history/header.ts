@@ -63,7 +63,7 @@ export interface Header {
   seed: number;
   /** The checks to run on this history. */
   checks: CheckRequest[];
-  /** The fault classes that the scenario injects. Checkers use them to decide which guarantees still apply. */
+  /** The fault classes that the scenario can cause. Those that did occur decide which guarantees still apply. */
   conditions: Conditions;
   /** The fully resolved scenario, for `replay`. Null if the history did not come from a scenario. */
   scenario: unknown;
@@ -107,6 +107,8 @@ export interface CheckRequest {
   options: Record<string, unknown>;
   /** Whether the scenario requested this check by name. A named check must reach a verdict. */
   named: boolean;
+  /** If true, the run may pass although this check is undecided. */
+  optional?: boolean;
 }
 
 /** A set of fault classes: those that a scenario injects, or those that a system tolerates. */
@@ -160,9 +162,11 @@ export interface SystemSpec {
   tolerates: FaultModel;
   /** The names of the checkers that run by default. */
   checks: string[];
+  /** For a system file: those that it marks as optional. */
+  optionalChecks?: string[];
   /** The default options of checkers, by checker. A scenario's options override them one by one. */
   checkOptions?: Record<string, Record<string, unknown>>;
-  /** For a system file: the `FILE:LINE` of each section, operation (`operations.NAME`), `replyType.TYPE` and `setup`. */
+  /** For a system file: the `FILE:LINE` of each section, `operations.NAME`, `checks.NAME`, `replyType.TYPE`, and of some other keys. */
   definedAt?: Record<string, string>;
   /** For a system file: the `rename` of each operation that has one. */
   renames?: Record<string, Record<string, string>>;

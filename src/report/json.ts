@@ -1,3 +1,4 @@
+import { obligationToJson } from '../../checkers/core/obligations/obligation.js';
 import { withShortCertificate } from './certificate.js';
 import { stringifySafely } from './escape.js';
 import { deriveReportOutcome } from './outcome.js';
@@ -22,6 +23,7 @@ export function runToJson(report: Report): Record<string, unknown> {
     because: report.because,
     checks: report.checks.map(withShortCertificate),
     ...(report.explanations !== undefined && { explanations: report.explanations }),
+    obligations: (report.obligations ?? []).map(obligationToJson),
     notExercised: report.notExercised,
     unmet: report.unmet,
     remarks: report.remarks ?? [],

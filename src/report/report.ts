@@ -1,6 +1,7 @@
 import type { MaelstromStatistics } from '../../checkers/analysis/maelstrom-statistics.js';
 import type { RunExercise } from '../../checkers/core/exercise/exercise.js';
 import type { ExpectedVerdict } from '../../checkers/core/expected-verdict.js';
+import { isBlocking, type Obligation, sortObligations } from '../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { pluralize } from '../support/pluralize.js';
 import { quoteShellWord } from './escape.js';
@@ -46,9 +47,11 @@ export interface Report {
   checks: readonly Verdict[];
   /** What led to the first violations. Absent if there are none, or if there is no history. */
   explanations?: readonly ViolationExplanation[];
+  /** What was asked for, and what became of it. Absent if the input was unreadable. */
+  obligations?: readonly Obligation[];
   /** Names of the checkers that ran by default and found nothing to check. */
   notExercised: readonly string[];
-  /** Warnings that do not affect the verdict, such as a fault that never fired. */
+  /** Warnings that do not affect the verdict, such as a fault that affected nothing. */
   remarks?: readonly string[];
   /** Quotes an exception that a member printed, for a search, which omits the warnings of its failing run. */
   printedException?: string | undefined;
@@ -81,13 +84,27 @@ export interface Report {
 }
 
 /** Returns the sentences that qualify a result without changing it: its extent, assumed properties and warnings. */
-export function caveatsOf({ onTrust = [], remarks = [], valuesCompared, broken, exercise }: Report): string[] {
+export function caveatsOf(report: Report): string[] {
+  const { onTrust = [], remarks = [], obligations = [], valuesCompared, broken, exercise, verdict, where } = report;
   // What a run has not exercised only distracts from the reason why it never began.
   if (broken !== undefined && exercise && exercise.operations.due === exercise.operations.neverStarted) return [];
   const assumed = onTrust.length === 0 ? [] : [`Assumed, not checked: ${onTrust.join('; ')}.`];
   const compared =
     valuesCompared === undefined ? [] : [`Compared ${pluralize(valuesCompared, 'value')} of the output.`];
-  return [...compared, ...assumed, ...remarks.map((warning) => `Note: ${warning}.`)];
+  const isUndecided = verdict === 'unknown' && broken === undefined && where !== IMPORTED_WHERE;
+  const notes = remarks.map((text) => `Note: ${text}.`);
+  return [...(isUndecided ? formatOpenObligations(obligations) : []), ...compared, ...assumed, ...notes];
+}
+
+const MAX_OPEN_OBLIGATIONS = 3;
+
+/** Names the required obligations that are open, each with the line that asks for it. */
+export function formatOpenObligations(obligations: readonly Obligation[]): string[] {
+  const open = sortObligations(obligations.filter(isBlocking));
+  // A run that has not ended explains all others.
+  if (open.some(({ kind }) => kind === 'completion')) return [];
+  const lines = open.slice(0, MAX_OPEN_OBLIGATIONS).map(({ what, source }) => `No evidence that ${what} (${source}).`);
+  return open.length > lines.length ? [...lines, `--json lists ${open.length - lines.length} more.`] : lines;
 }
 
 export function formatExpectedVerdict(expected: ExpectedVerdict): string {

@@ -1,4 +1,4 @@
-import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
+import { concludeRun } from '../../checkers/core/obligations/conclude.js';
 import { runSelectedChecks } from '../../src/app/history-report.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../src/app/live/input-scenario.js';
 import { parseSnapshotScript } from '../../src/assignments/snapshot-bank/script.js';
@@ -44,7 +44,7 @@ export function checkAssignmentOutput(
   const lines = SYSTEMS[system]!.readOutput!({ file: 'input', text: input }, [{ file: 'output', text: output }], warn);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output');
   setRuledOutVerdicts(history, ruledOut);
-  return computeRunVerdict(runSelectedChecks(history, {}), history.header.checks, history);
+  return concludeRun(runSelectedChecks(history, {}), history.header.checks, history);
 }
 
 /**

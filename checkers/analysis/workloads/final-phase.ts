@@ -2,7 +2,7 @@ import { harnessOf } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
-import { whyFaultsNotTolerated, whyNoFinalState } from '../../core/preconditions.js';
+import { findUntoleratedFault, whyNoFinalState } from '../../core/preconditions.js';
 import type { UncheckedCode } from '../../core/verdict.js';
 import { askedNodeOf } from '../asked-members.js';
 import { nodeAt } from '../incarnations.js';
@@ -40,7 +40,7 @@ export function findFinalPhase(history: History, { log, operations, ofKey }: Wor
     candidates = candidates.filter(({ isMarkedFinal }) => isMarkedFinal);
     hadTime = 'yes';
   } else if (!traitsOf(history.header.spec).hasStandardFinalRead) {
-    const untolerated = whyFaultsNotTolerated(history.header);
+    const untolerated = findUntoleratedFault(history)?.why;
     if (untolerated !== undefined) return { reads: [], hadTime: 'no', gap: untolerated, gapCode: 'untolerated-fault' };
     // In a run of an open system, only the harness waits for convergence before it reads.
     const gap = whyNoFinalState(history)?.[1] ?? 'the system has no "finalRead", so its final state was not read';

@@ -5,8 +5,9 @@ import type { EventLine } from '../../../src/history/event.js';
 import type { Header } from '../../../src/history/header.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { FAULTS } from '../../../src/runtime/faults/registry.js';
+import { concludeRun } from '../obligations/conclude.js';
+import { isBlocking, isNote } from '../obligations/obligation.js';
 import { measureExercise } from './exercise.js';
-import { findExerciseGaps } from './gaps.js';
 
 const invoke = (node: string, args: object): EventLine => ({
   v: 'client',
@@ -35,8 +36,10 @@ function assess(lines: EventLine[], header: Partial<Header> = {}) {
     lines,
   );
   const exercise = measureExercise(history);
-  const gaps = findExerciseGaps(history, exercise);
-  return { ...exercise, gaps: gaps.map(({ about, isDecisive }) => `${about} ${isDecisive ? 'undecided' : 'warning'}`) };
+  const gaps = concludeRun([], [], history).obligations.filter(
+    (one) => !['safety', 'serving'].includes(one.kind) && (isNote(one) || isBlocking(one)),
+  );
+  return { ...exercise, gaps: gaps.map((one) => `${one.kind} ${isBlocking(one) ? 'undecided' : 'warning'}`) };
 }
 
 test('counts the operations that overlap another', () => {
@@ -51,7 +54,7 @@ test('warns about missing concurrency only if the scenario has a workload of sev
     assess(lines, { scenario }).gaps,
     assess(lines, { scenario, clients: ['c1'] }).gaps,
     assess(lines).gaps,
-  ]).toEqual([['concurrency warning'], [], []]);
+  ]).toEqual([['workload warning'], [], []]);
 });
 
 test.each([[{ ok: false }], [{ result: 'refused' }]])('the result %j is an answer, but no effect', (result) => {
@@ -59,17 +62,17 @@ test.each([[{ ok: false }], [{ result: 'refused' }]])('the result %j is an answe
   expect(gapsAfter(9)).toMatchObject({
     operations: { tookEffect: 1, declined: 9 },
     starved: false,
-    gaps: ['effects warning'],
+    gaps: ['effect warning'],
   });
-  expect(gapsAfter(10).gaps).toEqual(['effects undecided']);
-  expect(assess(perform(WRITE(0), 'ok', result)).gaps).toEqual(['effects undecided']);
+  expect(gapsAfter(10).gaps).toEqual(['effect undecided']);
+  expect(assess(perform(WRITE(0), 'ok', result)).gaps).toEqual(['effect undecided']);
 });
 
 test('a log is undecided only if no write took effect', () => {
   const failed = repeat(10, [...perform(READ(0)), ...perform({ f: 'cas' }, 'fail')]);
   const header = { host: 'import', scenario: null } as const;
-  expect(assess(failed, header).gaps).toEqual(['effects undecided']);
-  expect(assess([...failed, ...perform(WRITE(0))], header).gaps).toEqual(['effects warning']);
+  expect(assess(failed, header).gaps).toEqual(['effect undecided']);
+  expect(assess([...failed, ...perform(WRITE(0))], header).gaps).toEqual(['effect warning']);
   expect(assess([...repeat(150, failed), ...perform({ f: 'cas' })], header).gaps).toEqual([]);
 });
 
@@ -151,8 +154,8 @@ test.each([
   ['an omitted offset', COMMIT, list({}), list({ k: 3 })],
   ['an offset of 0', COMMIT, list({ k: 0 }), list({ k: 2 })],
 ])('reads of %s must see some write', (_, write, miss, hit) => {
-  expect(assess([...write, ...repeat(9, miss)]).gaps).toEqual(['effects warning']);
-  expect(assess([...write, ...repeat(10, miss)]).gaps).toEqual(['effects undecided']);
+  expect(assess([...write, ...repeat(9, miss)]).gaps).toEqual(['effect warning']);
+  expect(assess([...write, ...repeat(10, miss)]).gaps).toEqual(['effect undecided']);
   expect(assess([...write, ...repeat(10, miss), ...hit]).gaps).toEqual([]);
   expect(assess([...repeat(10, miss), ...write]).gaps).toEqual([]);
 });
@@ -163,7 +166,7 @@ test('warns if updates overlap only with reads', () => {
       scenario: { workload: {} },
     }).gaps;
   const others = [READ(0), { do: 'txn', ops: [['r', 0, null]] }, WRITE(0)];
-  expect(others.map(gapsWith)).toEqual([['concurrency warning'], ['concurrency warning'], []]);
+  expect(others.map(gapsWith)).toEqual([['workload warning'], ['workload warning'], []]);
 });
 
 test.each([
@@ -177,6 +180,6 @@ test.each([
   ],
 ])('%j changes nothing, so it is no effect', (empty, effective) => {
   const lines = [...perform(READ(0)), ...repeat(10, perform(empty))];
-  expect(assess(lines).gaps).toEqual(['effects undecided']);
+  expect(assess(lines).gaps).toEqual(['effect undecided']);
   expect(assess([...lines, ...perform(effective)]).gaps).toEqual([]);
 });

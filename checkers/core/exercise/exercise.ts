@@ -11,7 +11,7 @@ import { countLeaderChanges } from './leaders.js';
 import { observableEffectsOf } from './observable-effects.js';
 import { findUnseenWrites, type UnseenWrites } from './unseen-writes.js';
 
-/** What a run exercised. gaps.ts compares it with what the scenario asked for. */
+/** What a run exercised. Its obligations compare it with what the scenario asked for. */
 export interface RunExercise {
   /** The clients' operations, without setup and final reads. `due` is the sum of the other counts. */
   operations: Record<'due' | 'tookEffect' | 'declined' | 'unanswered' | 'neverStarted', number>;

@@ -139,3 +139,11 @@ export function isSendTrigger(when: unknown): boolean {
   const otherKeys = ['event', 'disk', 'prints', 'stall', 'arrived'];
   return Object(when) === when && !otherKeys.some((key) => (when as Record<string, unknown>)[key]);
 }
+
+export function hasMessageBetweenNodes(history: History): boolean {
+  const { header, process, processes, participants, to } = history;
+  return rowsOfKind(history, 'relay', 'send').some((row) => {
+    const [sender, receiver] = [processes[process[row]!]!, participants[to[row]!]!];
+    return sender.role === 'node' && receiver !== sender.participant && header.nodes.includes(receiver);
+  });
+}

@@ -2,7 +2,6 @@ import type { History } from '../../../src/history/history.js';
 import { listMemberShards } from '../../../src/history/member-lists.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { nodeAt } from '../../analysis/incarnations.js';
-import type { FaultWarning } from './fault-gaps.js';
 import { faultInstancesOf } from './faults.js';
 
 /** What happened to the leader of a cluster with `members`, as its adapter reported it. */
@@ -23,7 +22,7 @@ export function countLeaderChanges(history: History): number | undefined {
 }
 
 /** A partition that ends before the others elect a new leader tests no failover. */
-export function warnAboutUnreplacedLeaders(history: History): FaultWarning[] {
+export function warnAboutUnreplacedLeaders(history: History): { text: string; group: string }[] {
   const isolations = findNewLeaders(history).flatMap(({ voters, leaders }) =>
     faultInstancesOf(history).flatMap(({ kind, options, begin, end }) => {
       const elected = leaders.findLast((row) => row < begin);
@@ -38,5 +37,5 @@ export function warnAboutUnreplacedLeaders(history: History): FaultWarning[] {
   );
   if (isolations.length === 0 || isolations.some(({ isReplaced }) => isReplaced)) return [];
   const text = `the leader ${isolations[0].leader} was isolated but never replaced, so no failover was tested. Lengthen the partition, or shorten the servers' election timeout`;
-  return [{ text, groups: { 'an isolated leader was never replaced': text } }];
+  return [{ text, group: 'an isolated leader was never replaced' }];
 }

@@ -1,6 +1,8 @@
+import { decide } from '../../../checkers/core/obligations/obligation.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 import { hasStallableNodes } from '../../engine/explore/user-programs.js';
 import { systemReference } from '../../engine/run/open-system.js';
+import { violateExpectation } from '../../engine/run/scenario-obligations.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { withoutStalls } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -103,10 +105,12 @@ function observeBenchmark(gates: BenchGates, warmupNs: number, again: readonly s
       const unmet = broken === undefined ? findUnmetGates(gates, figures, log) : [];
       // Virtual times do not depend on the machine's load.
       const bottlenecks = host === 'sim' || load === undefined ? [] : findBottlenecks(...load);
+      const obligations = [...(report.obligations ?? []), ...unmet.map(violateExpectation)];
       return {
         ...report,
         again,
-        asExpected: report.asExpected && unmet.length === 0,
+        obligations,
+        asExpected: decide(obligations).verdict === 'pass',
         unmet: [...report.unmet, ...unmet],
         remarks: [...(report.remarks ?? []), ...bottlenecks, ...findMachineLag(log)],
         metrics: flattenBenchmarkFigures(figures),

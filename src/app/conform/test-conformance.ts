@@ -37,6 +37,7 @@ import {
   formatLongerSearch,
   searchAfterScenarios,
 } from './generated-search.js';
+import { createSeedMerger } from './seed-merger.js';
 import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
 import { createSimulationGuard, type MachineCheck, type SimulationGuard } from './simulation-guard.js';
 
@@ -190,6 +191,21 @@ async function runSuite(
   /** The optional feature that the programs lack, by the number of a scenario that needs it. */
   const unsupported = new Map<number, string>();
   const guard = createSimulationGuard(planned, remote?.checkMachine);
+  const seeds = createSeedMerger(plan.seeds, (finished) => {
+    const [run, history] = [toRun(finished), finished.coverage === undefined ? finished.loadHistory() : undefined];
+    const feature = history && missingFeatureOf(finished, history);
+    if (feature !== undefined) {
+      if (!unsupported.has(run.number)) hooks.onUnsupported?.(run, feature);
+      return void unsupported.set(run.number, feature);
+    }
+    if (finished.coverage !== undefined) run.coverage = finished.coverage;
+    else if (history !== undefined && run.report.broken === undefined && !run.interrupted)
+      run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
+    runs.push(run);
+    codes.push(finished.code);
+    // The guard explains the first stop at the end. Parallel runs that stopped too would only repeat it.
+    hooks.onRun?.(run, history, finished.stop === undefined ? finished.errorText : undefined);
+  });
   const { interrupted, isCutShort } = await executeRuns(planned, jobs, request, context, {
     review: guard.review,
     shouldStop: (finished) =>
@@ -197,22 +213,9 @@ async function runSuite(
       (request.failFast === true &&
         failsConformance(toRun(finished), baseline) &&
         missingFeatureOf(finished) === undefined),
-    onRun(finished) {
-      const [run, history] = [toRun(finished), finished.coverage === undefined ? finished.loadHistory() : undefined];
-      const feature = history && missingFeatureOf(finished, history);
-      if (feature !== undefined) {
-        if (!unsupported.has(run.number)) hooks.onUnsupported?.(run, feature);
-        return void unsupported.set(run.number, feature);
-      }
-      if (finished.coverage !== undefined) run.coverage = finished.coverage;
-      else if (history !== undefined && run.report.broken === undefined && !run.interrupted)
-        run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
-      runs.push(run);
-      codes.push(finished.code);
-      // The guard explains the first stop at the end. Parallel runs that stopped too would only repeat it.
-      hooks.onRun?.(run, history, finished.stop === undefined ? finished.errorText : undefined);
-    },
+    onRun: seeds.add,
   });
+  seeds.flush();
   const stoppedBy = interrupted ? 'interrupted' : (guard.stopReason() ?? (isCutShort ? 'workers' : 'fail-fast'));
   const summary = summarizeConformance(plan, runs, stoppedBy, unsupported);
   const skipped = [...unsupported].map(([number, feature]) => ({

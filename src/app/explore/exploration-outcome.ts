@@ -1,9 +1,11 @@
+import type { Obligation } from '../../../checkers/core/obligations/obligation.js';
 import { INTERRUPTED_REASON } from '../../engine/explore/collector.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
-import { type ExplorationOutcome, evaluateExploration } from '../../engine/explore/outcome.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
+import { type ExplorationOutcome, evaluateExploration, SEEDS_RUN } from '../../engine/explore/search-obligations.js';
 import type { ExplorationShard } from '../../engine/explore/seed-range.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
+import { locateObligations } from '../../engine/scenario/source-lines.js';
 import { EXIT } from '../exit-code.js';
 import { describeEarlyStop } from './early-stop.js';
 
@@ -15,24 +17,28 @@ export function concludeExploration(
   exploration: Exploration,
   shard: ExplorationShard | undefined,
 ): ExplorationOutcome {
-  const { tally, stop, notRun, interrupted } = exploration;
-  const isIncomplete = stop !== undefined || notRun.length > 0 || interrupted;
-  const outcome = evaluateExploration(scenario.expect, tally, {
-    isPart: isIncomplete || (shard?.count ?? 1) > 1,
+  const stop = explainMissingSeeds(scenario, exploration);
+  const outcome = evaluateExploration(scenario.expect, exploration.tally, {
+    isPart: (shard?.count ?? 1) > 1,
     isGenerated: scenario.generator !== undefined,
+    stop,
   });
-  // The run at which a search fails fast settles the outcome by itself.
-  if (!isIncomplete || (stop?.reason === 'failure' && notRun.length === 0)) return outcome;
-  if (stop?.reason === 'failure') return concludeExploration(scenario, { ...exploration, stop: undefined }, shard);
-  const because =
-    stop === undefined
-      ? `not all seeds ran, because ${listReasons(notRun)}`
-      : `stopped early, because ${describeEarlyStop(stop)}`;
+  return { ...outcome, obligations: locateObligations(outcome.obligations, scenario) };
+}
+
+function explainMissingSeeds(
+  scenario: ScenarioSource,
+  { stop, notRun, interrupted }: Exploration,
+): Obligation | undefined {
+  if (stop === undefined || stop.reason === 'failure') {
+    // The run at which a search fails fast settles the outcome by itself.
+    const isComplete = notRun.length === 0 && (stop !== undefined || !interrupted);
+    return isComplete ? undefined : SEEDS_RUN.open(`not all seeds ran, because ${listReasons(notRun)}`);
+  }
+  const why = `stopped early, because ${describeEarlyStop(stop)}`;
   // The native simulator answers for the determinism of any program.
-  if (stop?.reason === 'nondeterministic' && !hasNativeNodes(scenario)) return { kind: 'not as expected', because };
-  if (outcome.kind === 'not as expected' || (outcome.kind === 'broken' && stop === undefined))
-    return { ...outcome, because: `${outcome.because}; ${because}` };
-  return { kind: stop === undefined ? 'undecided' : 'broken', because };
+  if (stop.reason === 'nondeterministic' && !hasNativeNodes(scenario)) return SEEDS_RUN.violated(why);
+  return { ...SEEDS_RUN.open(why), kind: 'completion' };
 }
 
 function listReasons(notRun: Exploration['notRun']): string {

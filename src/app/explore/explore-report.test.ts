@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { createExplorationCollector } from '../../engine/explore/collector.js';
-import { evaluateExploration } from '../../engine/explore/outcome.js';
+import { evaluateExploration } from '../../engine/explore/search-obligations.js';
 import { createSeedTally, mergeTally } from '../../engine/explore/tally.js';
 import { validateSeedBatch } from '../../engine/explore/validate-batch.js';
 import { openScenario } from '../../engine/run/open-scenario.js';

@@ -1,8 +1,9 @@
 import { dirname } from 'node:path';
 import { parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { obligationToJson } from '../../../checkers/core/obligations/obligation.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
-import { type ExplorationOutcome, isMostlyStarved } from '../../engine/explore/outcome.js';
 import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
+import { type ExplorationOutcome, isMostlyStarved } from '../../engine/explore/search-obligations.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../engine/explore/seed-range.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
@@ -11,7 +12,7 @@ import { isSimulatedByDefault } from '../../engine/run/host-traits.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
-import type { Report } from '../../report/report.js';
+import { formatOpenObligations, type Report } from '../../report/report.js';
 import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
 import { joinWithAnd } from '../../support/format-text.js';
 import { VERSION } from '../../support/package-root.js';
@@ -94,7 +95,10 @@ function formatExploreOutcome({ exploration, outcome }: ExploreReport, layout: T
     layout,
     label.length + 2,
   );
-  return [...lines, ...formatExploreWarnings(exploration).flatMap((text) => wrapText('  ', 4, text, layout, 2))];
+  const ofRuns =
+    outcome.kind === 'undecided' && !interrupted ? outcome.obligations.filter(({ kind }) => kind !== 'search') : [];
+  const details = [...formatOpenObligations(ofRuns), ...formatExploreWarnings(exploration)];
+  return [...lines, ...details.flatMap((text) => wrapText('  ', 4, text, layout, 2))];
 }
 
 export function formatExploreWarnings(exploration: Exploration): string[] {
@@ -250,6 +254,7 @@ export function explorationToJson(report: ExploreReport): object {
     expected: 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict,
     outcome: outcome.kind,
     because: outcome.because,
+    obligations: outcome.obligations.map(obligationToJson),
     passed: tally.pass,
     covered: tally.covered,
     ...measureSearchProgress(exploration, scenario),

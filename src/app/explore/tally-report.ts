@@ -4,11 +4,11 @@ import type { Report } from '../../report/report.js';
 
 /** Returns the tally of the run that a report describes. Without the history, it has no coverage. */
 export function tallyReport(report: Report, log?: History): SeedTally {
-  const { verdict, because, remarks = [], checks, exercise } = report;
+  const { verdict, because, obligations = [], checks, exercise } = report;
   return tallyRun({
     ...report,
     checks: [...checks],
-    verdict: { verdict, because, remarks, ...(exercise && { exercise }) },
+    verdict: { verdict, because, obligations, ...(exercise && { exercise }) },
     log,
   });
 }

@@ -1,5 +1,7 @@
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
+import { isDefect, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { openNearbySchedule, tryNearbySchedules } from '../../engine/explore/kept/try-nearby.js';
 import { listFaultsHit } from '../../engine/explore/variants/variant.js';
 import type { RunResult } from '../../engine/run/result.js';
@@ -8,7 +10,7 @@ import { pluralize } from '../../support/pluralize.js';
 
 /**
  * Tries the nearby schedules of a kept failure whose exact schedule shows no violation. Returns the run that decides the
- * result: the first that fails or breaks, or else the first that passes.
+ * result: the first that fails, breaks or shows a defect, or else the first that passes.
  */
 export async function runNearbySchedules(
   exact: RunResult,
@@ -33,22 +35,22 @@ export async function runNearbySchedules(
   onProgress?.(`0 of ${pluralize(count, 'nearby schedule')}`);
   for await (const nearby of tryNearbySchedules(scenario, count, { jobs, signal, overrides })) {
     onProgress?.(`${nearby.index} of ${pluralize(count, 'nearby schedule')}`);
-    if (nearby.violated.length > 0 || nearby.end !== 'complete') {
+    if (nearby.violated.length > 0 || nearby.hasDefect || nearby.end !== 'complete') {
       const result = await runInstead(nearby.index);
       return result.asExpected
-        ? asUndecided(result, 'a nearby schedule failed, but passed when it was repeated')
+        ? leaveOpen(result, 'a nearby schedule failed, but passed when it was repeated')
         : result;
     }
     if (!nearby.asExpected) continue;
     for (const fault of nearby.faultsHit) faultsHit.add(fault);
     passed.push(nearby.index);
   }
-  if (signal?.aborted) return asUndecided(exact, 'the nearby schedules were interrupted');
+  if (signal?.aborted) return leaveOpen(exact, 'the nearby schedules were interrupted');
   const schedules = pluralize(count, 'nearby schedule');
   const missed = scenario.faults.filter(({ number }) => !faultsHit.has(number) && !idle.includes(number));
   if (missed.length > 0 && (exact.asExpected || passed.length > 0)) {
     const names = missed.map(({ number, fault }) => `fault ${number} (${fault})`).join(', ');
-    return asUndecided(
+    return leaveOpen(
       exact,
       `${names} hit nothing in any schedule that passed, so this file no longer tests its failure. Update it or delete it`,
     );
@@ -57,26 +59,19 @@ export async function runNearbySchedules(
   return withRemark(result, `${passed.length} of ${schedules} passed, and none failed`);
 }
 
-function needsNearbySchedules({
-  scenario: { kept, expect },
-  host,
-  verdict,
-  unmet,
-  broken,
-  checks,
-}: RunResult): boolean {
+function needsNearbySchedules({ scenario: { kept, expect }, host, verdict, unmet, broken }: RunResult): boolean {
   const expectsPass = 'verdict' in expect && expect.verdict === 'pass';
   const hasFailed = verdict.verdict === 'fail' || unmet.length > 0 || broken !== undefined;
-  const hasBrokenChecker = checks.some(({ coverage }) =>
-    coverage.unjudged.some(({ reason }) => reason === 'broken-checker'),
-  );
-  return Boolean(kept?.nearby) && host === 'sim' && expectsPass && !hasFailed && !hasBrokenChecker;
+  return Boolean(kept?.nearby) && host === 'sim' && expectsPass && !hasFailed && !verdict.obligations.some(isDefect);
 }
 
 function withRemark(result: RunResult, remark: string): RunResult {
   return { ...result, verdict: { ...result.verdict, remarks: [remark, ...result.verdict.remarks] } };
 }
 
-function asUndecided(result: RunResult, because: string): RunResult {
-  return { ...result, asExpected: false, verdict: { ...result.verdict, verdict: 'unknown', because, onTrust: [] } };
+function leaveOpen(result: RunResult, why: string): RunResult {
+  const { verdict, checks } = result;
+  const open = obligate('search', 'the nearby schedules test the kept failure', 'kept').open(why);
+  const concluded = concludeObligations([open, ...verdict.obligations], checks, verdict.notExercised);
+  return { ...result, asExpected: false, verdict: { ...verdict, ...concluded, remarks: verdict.remarks } };
 }

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
+import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { firstDivergence } from '../../engine/explore/determinism.js';
 import { traceDivergence } from '../../engine/explore/traced-runs.js';
@@ -136,8 +137,7 @@ async function confirmNativeFailure(
   const traced = traceDivergence(scenario, { seed: scenario.seed, ...divergence });
   onNotice(['Note: the run did not repeat.', ...formatCallDifference(traced)].join('\n'));
   const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
-  const unknown = { verdict: 'unknown' as const, because, notExercised: [], remarks: [], onTrust: [] };
-  return { ...result, checks: [], unmet: [], verdict: unknown, asExpected: false, broken: because };
+  return { ...result, checks: [], unmet: [], verdict: concludeIncomplete(because), asExpected: false, broken: because };
 }
 
 /** Builds the report of a run that took `seconds`, and writes verdict.json to the run's directory. */

@@ -6,6 +6,7 @@ import { findUntrustedSettings } from '../../engine/run/members/foreign-config.j
 import { systemReference } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { locateObligations } from '../../engine/scenario/source-lines.js';
 import { comparedValuesOf } from '../../history/import/warnings.js';
 import { traitsOf } from '../../history/traits.js';
 import { explainChecks } from '../../report/explanation/explain.js';
@@ -42,6 +43,7 @@ export function buildRunReport(
       log && {
         explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
       }),
+    obligations: locateObligations(verdict.obligations, scenario),
     notExercised: verdict.notExercised,
     remarks: [...verdict.remarks, ...listDateRemarks(result)],
     ...(verdict.verdict === 'fail' && log && { printedException: quoteMemberError(log)?.text }),

@@ -18,7 +18,7 @@ import { nodeLogsOfRun } from '../../app/reports/node-logs.js';
 import { describeHostChoice } from '../../app/run/host-choice.js';
 import { buildRunReport } from '../../app/run/run-report.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
-import type { ExplorationOutcome } from '../../engine/explore/outcome.js';
+import type { ExplorationOutcome } from '../../engine/explore/search-obligations.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding } from '../../engine/explore/tally.js';
 import { renderBehaviourChart } from '../../report/html/behaviour-chart.js';

@@ -6,7 +6,7 @@ import type { SeedBatchResult } from './try-seeds.js';
 import { validateSeedBatch } from './validate-batch.js';
 
 function run(seed: number, broken?: string): SeedBatchResult {
-  const verdict = { verdict: 'pass' as const, because: '', remarks: [] };
+  const verdict = { verdict: 'pass' as const, because: '', obligations: [] };
   const tally = tallyRun({ seed, checks: [], verdict, unmet: [], asExpected: true, ...(broken && { broken }) });
   return { first: seed, tally, orders: [seed % 3] };
 }

@@ -1,4 +1,3 @@
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { harnessOf } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 
@@ -50,14 +49,6 @@ export function hashDeliveryOrder(history: History): number {
     add(history.type[send]!);
   }
   return hash;
-}
-
-export function hasMessageBetweenNodes(history: History): boolean {
-  const { header, process, processes, participants, to } = history;
-  return rowsOfKind(history, 'relay', 'send').some((row) => {
-    const [sender, receiver] = [processes[process[row]!]!, participants[to[row]!]!];
-    return sender.role === 'node' && receiver !== sender.participant && header.nodes.includes(receiver);
-  });
 }
 
 function isClientEvent({ header, process, processes }: History, row: number): boolean {

@@ -1,29 +1,33 @@
-import { lastingOutagesOf } from '../../../checkers/analysis/recovery.js';
-import { findExerciseGaps } from '../../../checkers/core/exercise/gaps.js';
+import { hasMessageBetweenNodes } from '../../../checkers/core/exercise/fault-touch.js';
+import { scenarioFaultsOf } from '../../../checkers/core/exercise/faults.js';
 import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
-import { warnMemberOutputGaps } from '../../../checkers/core/member-output.js';
-import { listActionCalls, warnAboutExits } from '../../../checkers/core/operator-warnings.js';
-import type { UnknownReason } from '../../../checkers/core/verdict.js';
+import { quoteMemberError } from '../../../checkers/core/member-output.js';
+import type { RunVerdict } from '../../../checkers/core/obligations/conclude.js';
+import { listActionCalls } from '../../../checkers/core/obligations/faults.js';
+import { type MergedObligations, mergeObligations } from '../../../checkers/core/obligations/merge.js';
+import {
+  isBlocking,
+  isDefect,
+  isNote,
+  type Obligation,
+  sortObligations,
+} from '../../../checkers/core/obligations/obligation.js';
 import { rankOfRule, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { probeHitsOf } from '../../../checkers/invariants/events.js';
 import { createNameLimiter } from '../../../checkers/invariants/names.js';
 import type { History } from '../../history/history.js';
 import type { RunResult } from '../run/result.js';
-import {
-  EMPTY_EXPLORATION_COVERAGE,
-  type ExplorationCoverage,
-  hasMessageBetweenNodes,
-  measureRunCoverage,
-} from './coverage.js';
+import { EXPECTED_VERDICT } from '../run/scenario-obligations.js';
+import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
 import { listOtherMessages, type SeedMessage, SYMPTOM_RULES } from './other-messages.js';
 
 /** Aggregated results of many runs of one scenario. `mergeTally` combines two tallies. */
 export interface SeedTally {
   runs: number;
   pass: number;
-  /** Undecided runs, except those in `starved`. */
+  /** Undecided runs, except those in `starved` and those that lack only what another seed may supply. */
   unknown: number;
-  /** Runs that were starved, whatever their verdict. See `isStarved`. */
+  /** Runs in which few operations got an answer, or that are undecided only because they exercised too little. */
   starvedRuns: number;
   /** Runs in which a node sent a message to another one. */
   talkingRuns: number;
@@ -39,8 +43,10 @@ export interface SeedTally {
   unmet: Record<string, SeedFinding>;
   /** Runs that could not be completed and have no verdict, keyed by reason. */
   broken: Record<string, SeedFinding>;
-  /** Warnings, such as a fault that never fired. They do not affect verdicts. */
+  /** Warnings, such as a fault that affected nothing. They do not affect verdicts. */
   warnings: Record<string, SeedFinding>;
+  /** What the runs have met between them. */
+  obligations: MergedObligations;
   /** The lowest seed that did not pass, and the reason. */
   firstNonPass?: { seed: number; because: string };
   covered: ExplorationCoverage;
@@ -86,17 +92,19 @@ const MAX_FINDINGS_PER_GROUP = 1000;
 export function createSeedTally(): SeedTally {
   const findings = { rules: {}, undecided: {}, starved: {}, unmet: {}, broken: {}, warnings: {} };
   const counts = { runs: 0, pass: 0, unknown: 0, starvedRuns: 0, talkingRuns: 0, asExpected: 0 };
-  return { ...counts, ...findings, covered: { ...EMPTY_EXPLORATION_COVERAGE }, reached: {}, fired: {} };
+  return {
+    ...counts,
+    ...findings,
+    covered: { ...EMPTY_EXPLORATION_COVERAGE },
+    reached: {},
+    fired: {},
+    obligations: {},
+  };
 }
 
 /** The parts of a run's result that a tally needs. */
 type TalliedRun = Pick<RunResult, 'seed' | 'checks' | 'broken' | 'asExpected'> & {
-  verdict: Pick<
-    RunResult['verdict'],
-    'verdict' | 'because' | 'groupKey' | 'remarkGroups' | 'exercise' | 'lacksExercise'
-  > & {
-    remarks: readonly string[];
-  };
+  verdict: Pick<RunVerdict, 'verdict' | 'because' | 'obligations' | 'exercise'>;
   unmet: readonly { where: string; summary: string }[];
   log?: History | undefined;
 };
@@ -123,16 +131,17 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
       ...(isConsequence && { isConsequence }),
     };
   }
-  tally.starvedRuns = Number(isStarved(run));
-  if (verdict.verdict === 'unknown' && broken === undefined) {
-    const isExcused = (isGenerated || hasIdleRule(run)) && isStarved(run) && !hasDefect(run);
+  const open = verdict.verdict === 'unknown' ? sortObligations(verdict.obligations.filter(isBlocking)) : [];
+  const own = open.filter(({ cause }) => cause !== 'chance');
+  const lacksExercise = own.length > 0 && own.every(({ cause }) => cause === 'starvation');
+  tally.starvedRuns = Number(broken === undefined && (hasFewAnswers(run) || lacksExercise));
+  if (verdict.verdict === 'unknown' && broken === undefined && (own.length > 0 || open.length === 0)) {
+    const isExcused = (isGenerated || hasIdleRule(run)) && tally.starvedRuns > 0 && !own.some(isDefect);
     tally.unknown = Number(!isExcused);
-    setFinding(
-      isExcused ? tally.starved : tally.undecided,
-      verdict.groupKey ?? verdict.because,
-      finding(verdict.because),
-    );
+    const key = own[0]?.group ?? own[0]?.why ?? verdict.because;
+    setFinding(isExcused ? tally.starved : tally.undecided, key, finding(verdict.because));
   }
+  mergeObligations(tally.obligations, listSharedObligations(run, isGenerated, tally.unknown > 0));
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
   if (log !== undefined) {
@@ -140,21 +149,19 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
     tally.covered = measureRunCoverage(log);
     tally.reached = probeHitsOf(log);
   }
-  const noise = isGenerated ? listScheduleWarnings(run) : [];
-  for (const { text, group } of log === undefined ? [] : warnMemberOutputGaps(log)) {
-    setFinding(tally.warnings, group, { ...finding(text), needsAllRuns: true });
-    noise.push(text);
-  }
-  for (const { text, group } of log === undefined ? [] : warnAboutExits(log)) {
-    setFinding(tally.warnings, group, { ...finding(text), needsOneRun: true });
-    noise.push(text);
-  }
   // What a run has not exercised only distracts from the reason why it never began.
-  const remarks = broken !== undefined && tally.covered.operations === 0 ? [] : verdict.remarks;
-  for (const remark of remarks.filter((text) => !noise.includes(text)))
-    for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
-      setFinding(tally.warnings, key, finding(summary));
-  for (const { kind, touched } of verdict.exercise?.faults ?? []) tally.fired[kind] ||= Number(touched > 0);
+  const notes = broken !== undefined && tally.covered.operations === 0 ? [] : listSearchNotes(run, isGenerated);
+  for (const { kind, why, group = why!, cause } of notes)
+    setFinding(tally.warnings, group, {
+      ...finding(isAboutFaults({ kind }) ? group : why!),
+      ...(cause === 'chance' && !isAboutFaults({ kind }) && { needsAllRuns: true }),
+      ...(cause === 'defect' && { needsOneRun: true }),
+    });
+  const quoted = log !== undefined && verdict.verdict === 'fail' ? quoteMemberError(log) : undefined;
+  if (quoted !== undefined) setFinding(tally.warnings, quoted.group, finding(quoted.text));
+  const planned = log === undefined ? [] : scenarioFaultsOf(log);
+  for (const { fault, kind, touched } of verdict.exercise?.faults ?? [])
+    if (touched > 0 || planned[fault - 1]?.entry.optional !== true) tally.fired[kind] ||= Number(touched > 0);
   for (const [name, rows] of log === undefined ? [] : listActionCalls(log))
     tally.fired[`action ${name}`] = Number(rows.some((row) => log!.why(row) === ''));
   const diedAtStart = 'protocol/died' in tally.rules && tally.covered.operations === 0;
@@ -163,37 +170,39 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   return tally;
 }
 
-/** Returns the warnings about faults without effect and about unanswered load. A search counts both by itself. */
-function listScheduleWarnings({ log, verdict: { exercise } }: TalliedRun): string[] {
-  const gaps = log === undefined || exercise === undefined ? [] : findExerciseGaps(log, exercise);
-  return gaps.filter(({ about }) => about === 'faults' || about === 'load').map(({ text }) => text);
-}
-
 /** This many answers exercise a system, even if it rejects more requests, as the followers of some designs always do. */
 const ENOUGH_ANSWERS = 20;
 
-/** A run is starved if few of its operations got an answer, or if it is undecided only because it exercised too little. */
-function isStarved({ verdict: { exercise, lacksExercise }, broken }: TalliedRun): boolean {
-  const hasFewAnswers =
-    exercise?.starved === true && exercise.operations.tookEffect + exercise.operations.declined < ENOUGH_ANSWERS;
-  return broken === undefined && (hasFewAnswers || lacksExercise === true);
+function hasFewAnswers({ verdict: { exercise } }: TalliedRun): boolean {
+  return exercise?.starved === true && exercise.operations.tookEffect + exercise.operations.declined < ENOUGH_ANSWERS;
+}
+
+const isAboutFaults = ({ kind }: Pick<Obligation, 'kind'>) => kind === 'fault' || kind === 'fault-effect';
+
+/** A search counts by itself what became of generated faults and load. */
+function listSearchNotes({ verdict }: TalliedRun, isGenerated: boolean): Obligation[] {
+  return verdict.obligations.filter((one) =>
+    isGenerated
+      ? isNote(one) && !isAboutFaults(one) && one.kind !== 'load'
+      : isNote(one) || (one.kind === 'fault' && one.state === 'open'),
+  );
+}
+
+/** Returns the obligations of a run as they count for its search. What has made the run undecided stays open. */
+function listSharedObligations(run: TalliedRun, isGenerated: boolean, isUndecided: boolean): Obligation[] {
+  // Each generated scenario has faults of its own.
+  const isShared = (one: Obligation) => one.what !== EXPECTED_VERDICT && !(isGenerated && isAboutFaults(one));
+  return run.verdict.obligations.filter(isShared).map((one) => {
+    if (one.state !== 'open') return one;
+    if (isUndecided && one.required && one.cause !== 'chance') return { ...one, cause: 'defect' };
+    const isStarved = isGenerated && hasFewAnswers(run);
+    return { ...one, required: (one.required || one.isRequiredOnce === true) && !isStarved };
+  });
 }
 
 /** Whether a user's rule had nothing to examine. Other seeds may exercise it, also in a scenario that is not generated. */
 function hasIdleRule({ checks }: TalliedRun): boolean {
   return checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'idle-rule'));
-}
-
-/** The reasons for an undecided check that no fault can explain. */
-const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
-
-/** Whether a run is undecided for a reason that faults cannot explain, such as an outage that outlasts `limits.patience`. */
-function hasDefect({ checks, log, verdict: { exercise } }: TalliedRun): boolean {
-  if (checks.some(({ reason }) => DEFECTS.includes(reason))) return true;
-  if (log?.header.patience === undefined) return false;
-  const { by, read = 0, total = 0 } = exercise?.finalReads ?? {};
-  if (by === 'harness' && read < total) return true;
-  return lastingOutagesOf(log).some(({ outlastsPatience, mayBeDeclined }) => outlastsPatience && mayBeDeclined);
 }
 
 /** Returns the keys of `rules`, causes first. Those that share their first seed are ordered as in that run's report. */
@@ -244,6 +253,7 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
   into.talkingRuns += from.talkingRuns;
   into.asExpected += from.asExpected;
   for (const group of FINDING_GROUPS) mergeFindings(into[group], from[group]);
+  mergeObligations(into.obligations, Object.values(from.obligations));
   mergeCounts(into.reached, from.reached);
   mergeCounts(into.fired, from.fired);
   if (from.counts !== undefined) mergeCounts((into.counts ??= {}), from.counts);

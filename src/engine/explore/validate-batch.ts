@@ -1,3 +1,4 @@
+import { OBLIGATION_SCHEMA } from '../../../checkers/core/obligations/merge.js';
 import { describeSchemaError } from '../../history/io/schema-error.js';
 import { closedRecord } from '../../support/closed-record.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -37,6 +38,7 @@ const TALLY = closedRecord(
     asExpected: COUNT,
     reached: COUNTS,
     fired: COUNTS,
+    obligations: { type: 'object', additionalProperties: OBLIGATION_SCHEMA },
     ...Object.fromEntries(FINDING_GROUPS.map((group) => [group, { type: 'object', additionalProperties: FINDING }])),
     covered: closedRecord(Object.fromEntries(Object.keys(EMPTY_EXPLORATION_COVERAGE).map((key) => [key, COUNT]))),
   },

@@ -1,29 +1,32 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Checker, TimeBudget } from '../../../checkers/core/checker.js';
 import { measureExercise } from '../../../checkers/core/exercise/exercise.js';
-import { matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
+import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
+import { decide, type Obligation } from '../../../checkers/core/obligations/obligation.js';
 import {
   type CheckerRequest,
   createCheckerRequest,
   runCheckers,
   withInvariantsCheck,
 } from '../../../checkers/core/run-checkers.js';
-import { computeRunVerdict, type RunVerdict } from '../../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { History } from '../../history/history.js';
-import { findReshardings } from '../../history/reshardings.js';
-import { pluralize } from '../../support/pluralize.js';
 import { SYSTEMS } from '../catalog/registry.js';
+import { authorOf } from '../scenario/author.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
-import { earlyStopReason, findUnmetExpectations, stuckReason } from './expectations.js';
+import { earlyStopReason, findUnmetExpectations } from './expectations.js';
 import { hasAdminClient } from './header.js';
 import { ownCheckersOf } from './open-system.js';
 import { checkProgramRun } from './program/check-program.js';
 import type { RunResult, UnmetExpectation } from './result.js';
-import { warnUnreachedStalls } from './stall-plan.js';
-import { findUnsupportedFeature } from './unsupported-features.js';
+import {
+  listExpectations,
+  listPlanObligations,
+  requireCompletion,
+  requireExpectedVerdict,
+} from './scenario-obligations.js';
 
 /**
  * Runs the checkers on a recorded run and compares the result with the scenario's expectations. If the run was aborted or
@@ -41,10 +44,8 @@ export function checkRun(
   const { checks, verdict, unmet } = scenario.program
     ? { ...checkProgramRun(scenario, history, budget), unmet: [] }
     : checkOperations(scenario, history, stopped, overrides, onProgress, budget);
-  const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
-  // An `unknown` verdict caused by an aborted run does not satisfy a scenario that expects `unknown`.
-  const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
-  return { checks, unmet, verdict, asExpected };
+  const obligations = requireExpectedVerdict(verdict, expected, checks);
+  return { checks, unmet, verdict: { ...verdict, obligations }, asExpected: decide(obligations).verdict === 'pass' };
 }
 
 function checkOperations(
@@ -60,7 +61,7 @@ function checkOperations(
   const listed = [
     ...scenario.checks.map((check) => ({
       ...check,
-      named: check.named || checkers.includes(check.name),
+      ...(checkers.includes(check.name) && { named: true, optional: false }),
       ...(own.has(check.name) && { custom: own.get(check.name)! }),
     })),
     ...checkers
@@ -94,14 +95,21 @@ export function decideVerdict(
   const { spec, system } = history.header;
   const promises = spec.promises ?? SYSTEMS[system]?.spec.promises;
   const planned = scenario && stopped === undefined ? countDueOperations(scenario, history) : undefined;
-  const combined = computeRunVerdict(checks, requests, history, { promises, blackBox, planned });
-  const unmet = checkMinOk(history, minOk, planned);
-  if (isSelection) return { verdict: combined, unmet };
-
-  const verdict = downgradeIfStopped(stopped, combined, history);
-  if (scenario === undefined) return { verdict, unmet };
-  verdict.remarks.push(...warnUnmoved(scenario, history), ...warnUnreachedStalls(scenario, history));
-  return { verdict, unmet: [...findUnmetExpectations(scenario, history, stopped !== undefined), ...unmet] };
+  const author = authorOf(history.header);
+  const asked = isSelection ? undefined : scenario;
+  const unmet = [
+    ...(asked ? findUnmetExpectations(asked, history, stopped !== undefined) : []),
+    ...checkMinOk(history, minOk, planned),
+  ];
+  const amend = (obligations: Obligation[]) => [
+    ...(isSelection ? obligations : requireCompletion(obligations, history, stopped)),
+    ...(asked ? listPlanObligations(asked, history, author) : []),
+    ...listExpectations(asked ?? {}, unmet, stopped),
+  ];
+  return {
+    verdict: concludeRun(checks, requests, history, { promises, blackBox, planned, isSelection, author, amend }),
+    unmet,
+  };
 }
 
 /** Returns the number of operations of a scenario that ran to its end, unless that depends on timing. */
@@ -115,34 +123,6 @@ function countAdminOperations(scenario: Scenario, history: History): number {
   if (!hasAdminClient(scenario)) return 0;
   const invokes = rowsOfKind(history, 'client', 'invoke');
   return invokes.filter((row) => history.processes[history.process[row]!]!.participant === ADMIN_CLIENT).length;
-}
-
-function warnUnmoved(scenario: Scenario, history: History): string[] {
-  if (!hasAdminClient(scenario)) return [];
-  const unmoved = findReshardings(history).reduce((sum, { end }) => sum + (end?.unmoved ?? 0), 0);
-  return unmoved === 0
-    ? []
-    : [`the harness gave up on moving ${pluralize(unmoved, 'account')}, because their migrations failed or timed out`];
-}
-
-/** Turns a pass into `unknown` if the run was stopped early. `stopped` is the reason. */
-function downgradeIfStopped(stopped: string | undefined, verdict: RunVerdict, history: History): RunVerdict {
-  if (stopped === undefined || verdict.verdict === 'fail') return verdict;
-  // That nothing was exercised is only a consequence of the missing feature.
-  if (findUnsupportedFeature(history) !== undefined)
-    return {
-      ...verdict,
-      verdict: 'unknown',
-      because: stuckReason(history)!,
-      groupKey: undefined,
-      remarks: [],
-      onTrust: [],
-    };
-  // A step that has timed out also explains why the run exercised too little.
-  const isStuck = stopped === stuckReason(history);
-  if (verdict.verdict !== 'pass' && !(isStuck && verdict.lacksExercise)) return verdict;
-  const because = isStuck ? `${stopped} (limits.settle)` : stopped;
-  return { ...verdict, verdict: 'unknown', because, groupKey: undefined, onTrust: [] };
 }
 
 /** Options from the command line or the library, which apply regardless of the scenario. */

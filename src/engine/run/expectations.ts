@@ -48,7 +48,7 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
   const operations = operationsByClient(history);
   const counts = new Map<string, number>();
   const unmet: UnmetExpectation[] = [];
-  for (const step of (scenario.steps ?? []).flatMap(operationsOf)) {
+  for (const step of (scenario.steps ?? []).flatMap(listStepOperations)) {
     const nth = counts.get(step.client) ?? 0;
     counts.set(step.client, nth + 1);
     const allowed = step.expect;
@@ -108,7 +108,7 @@ function operationsByClient(history: History): Map<string, RecordedOperation[]> 
   return operations;
 }
 
-function operationsOf(step: NonNullable<Scenario['steps']>[number]): OperationStep[] {
+export function listStepOperations(step: NonNullable<Scenario['steps']>[number]): OperationStep[] {
   if ('together' in step) return step.together;
   return 'client' in step ? [step] : [];
 }

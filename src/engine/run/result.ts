@@ -1,4 +1,4 @@
-import type { RunVerdict } from '../../../checkers/core/run-verdict.js';
+import type { RunVerdict } from '../../../checkers/core/obligations/conclude.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';

@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { customAlphabet } from 'nanoid';
+import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
 import type { Header } from '../../history/header.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import { fileSink } from '../../history/io/recorder/sinks.js';
@@ -141,7 +142,7 @@ export async function runScenario(
     if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.live === undefined)
       rmSync(folder, { recursive: true, force: true });
     if (!(error instanceof RunNotStartedError)) throw error;
-    const verdict = { verdict: 'unknown' as const, because: error.message, notExercised: [], remarks: [], onTrust: [] };
+    const verdict = concludeIncomplete(error.message);
     return { ...base, stepRows: [], checks: [], unmet: [], verdict, asExpected: false, broken: error.message };
   } finally {
     for (const cleanup of cleanups) cleanup(!hasPassed && options.signal?.aborted !== true);

@@ -1,5 +1,5 @@
+import { conditionsOfFault } from '../../history/fault-kinds.js';
 import type { Conditions, FaultModel } from '../../history/header.js';
-import { FAULTS } from '../../runtime/faults/registry.js';
 import type { Scenario } from './scenario.js';
 
 /** Returns the faults that the system must tolerate in this scenario. */
@@ -18,7 +18,7 @@ export function conditionsOf({ network, faults, live }: Pick<Scenario, 'network'
     crashes: false,
   };
   for (const { fault, options } of faults) {
-    const broken = FAULTS[fault]!.breaks(options);
+    const broken = conditionsOfFault(fault, options);
     for (const [name, value] of Object.entries(broken)) if (value) conditions[name as keyof Conditions] = true;
   }
   return conditions;

@@ -19,6 +19,7 @@ export interface ScenarioDocument {
   isValid(path: FieldPath): boolean;
   /** `line:column` of a value, or of its key. */
   where(path: FieldPath, key?: true): string;
+  lineOf(path: FieldPath): number;
   /** Returns at most `max` errors in file order, one per position, followed by a count of the omitted ones. */
   problems(max: number): ScenarioProblem[];
 }
@@ -61,6 +62,7 @@ export function createScenarioDocument(
       const { line, column } = placeOf(offsetOf(root!, path, key));
       return `${line}:${column}`;
     },
+    lineOf: (path) => firstAbove(lineStarts, offsetOf(root!, path, true)),
     problems(max) {
       const places = new Set<number>();
       const first = found

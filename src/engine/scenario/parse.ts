@@ -8,6 +8,7 @@ import { resolveScenario } from './resolve/resolve.js';
 import type { Scenario } from './scenario.js';
 import { ScenarioError } from './scenario-error.js';
 import { schemaForSystem } from './schema/scenario.js';
+import { listSourceLines } from './source-lines.js';
 import { isSystemPath } from './system-file/load.js';
 import type { FieldError } from './validate/field-error.js';
 import { createSchemaValidator, type SchemaValidator } from './validate/validator.js';
@@ -56,7 +57,9 @@ export function parseScenario(
   for (const fieldError of correctable.length > 0 ? find(document.value, document.fractionAt) : first)
     document.report(withPathHint(fieldError));
   const scenario = resolveScenario(document, complete);
-  return document.problems(1).length > 0 ? reject(document) : scenario;
+  if (document.problems(1).length > 0) return reject(document);
+  // A scenario that Touchstone has built is one line of JSON.
+  return text.includes('\n') ? { ...scenario, lines: listSourceLines(document) } : scenario;
 }
 
 /** Whether YAML text defines a system rather than a scenario. */

@@ -1,4 +1,4 @@
-import type { FaultModel } from '../../history/header.js';
+import type { CheckRequest, FaultModel } from '../../history/header.js';
 import type { KeyDistribution } from '../../runtime/clients/account-sampler.js';
 import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
@@ -18,6 +18,8 @@ export interface Scenario {
   name: string;
   /** The source file, for messages. It is never written to a simulated history. */
   file: string;
+  /** The lines of the file, by key. Absent if the scenario was not read from a file. */
+  lines?: Record<string, number>;
   /** The system's name. */
   system: string;
   /** The system itself. It has functions, so a scenario goes to a worker through `toPortableScenario`. */
@@ -56,7 +58,7 @@ export interface Scenario {
   /** Set if the scenario was read from a history, which may come from anyone. Its commands are never executed. */
   isRecorded?: true;
   /** The checks to run. `named` is false for those that come from the spec's default list. */
-  checks: { name: string; options: Record<string, unknown>; named: boolean }[];
+  checks: CheckRequest[];
   expect: ScenarioExpectation;
   targets?: ScenarioTarget[];
   limits: ScenarioLimits;

@@ -1,7 +1,7 @@
 import { basename, extname } from 'node:path';
-import { findIneffectiveFaults } from '../../../checkers/core/exercise/fault-gaps.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { assessProperties, type PropertyCoverage } from '../../../checkers/core/run-verdict.js';
+import { findIneffectiveFaults } from '../../../checkers/core/obligations/faults.js';
+import { assessProperties, type PropertyCoverage } from '../../../checkers/core/obligations/properties.js';
 import type { PromiseSpec } from '../../history/header.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../report.js';

@@ -1,4 +1,4 @@
-import { listMissingEvidence } from '../../../checkers/core/run-verdict.js';
+import { listMissingEvidence } from '../../../checkers/core/obligations/checks.js';
 import type { UncheckedRule, Verdict } from '../../../checkers/core/verdict.js';
 import { formatFinalTotal } from '../../../checkers/money-conservation/total.js';
 import type { History } from '../../history/history.js';

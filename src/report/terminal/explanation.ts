@@ -8,8 +8,8 @@ import { formatEventList } from './event-list.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 import {
-  formatHeadline,
   formatHistoryPointers,
+  formatQualifiedHeadline,
   formatUnmetExpectations,
   isCutToScreen,
   renderTerminalReport,
@@ -26,7 +26,7 @@ export function formatExplanation(report: Report, history: History, layout: Text
   if (isCutToScreen(report, layout)) return renderTerminalReport(report, history, layout).trimEnd();
   const steps = report.explanations?.[0]?.steps ?? [];
   const parts = [
-    formatHeadline(report, layout),
+    formatQualifiedHeadline(report, layout),
     formatCheckTable(report, layout),
     ...firstViolationPerRule(report.checks)
       .slice(0, MAX_EXPLAINED_RULES)

@@ -58,7 +58,7 @@ export function renderTerminalReport(
 ): string {
   if (isCutToScreen(report, layout)) return formatFailureScreen(buildFailureScreen(report, history, layout), layout);
   const sections = [
-    formatResult(report, layout),
+    formatQualifiedHeadline(report, layout),
     formatHeading(report, layout),
     history === undefined || report.isWholeProgram
       ? []
@@ -107,7 +107,7 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
   ];
   return {
     head: [
-      ...formatResult(report, layout),
+      ...formatQualifiedHeadline(report, layout),
       ...evidence,
       ...wrapOnTerminal('found in ', 9, `${reportTitle(report)}: ${describeOrigin(report)}`, layout),
       ...(history === undefined ? [] : describeStalls(history)).flatMap((line) =>
@@ -143,7 +143,7 @@ function formatNextCommand(report: Report, hasTraffic: boolean): string[] {
 const RESULT_INDENT = 6;
 
 /** Formats the headline and everything that qualifies it. */
-function formatResult(report: Report, layout: TextLayout): string[] {
+export function formatQualifiedHeadline(report: Report, layout: TextLayout): string[] {
   const { broken, silent, blamesSilence } = report;
   // A run that a node ended by dying exercised little, and saying so would only bury the error.
   const hasDied = broken !== undefined && violatedRules(report.checks).includes('protocol/died');

@@ -11,5 +11,4 @@ export const brokerRestart: Fault<Record<string, never>> = {
   decide: () => undefined,
   actions: () => ({ begin: [{ do: 'cut' }], end: [] }),
   unsupported: () => ({ server: 'Touchstone can only restart its embedded broker' }),
-  breaks: () => ({ crashes: true }),
 };

@@ -31,5 +31,4 @@ export const crash: Fault<CrashOptions> = {
     begin: [...nodes, ...clients].map((node): NodeAction => ({ do: 'kill', node })),
     end: [...nodes, ...clients].map((node): NodeAction => ({ do: 'start', node })),
   }),
-  breaks: ({ nodes }) => ({ crashes: nodes.length > 0 }),
 };

@@ -22,5 +22,4 @@ export const delay: Fault<{ span: DurationDistribution; overtake: boolean }> = {
   },
   sample: () => ({ delay: { exponential: '20ms' } }),
   decide: ({ span, overtake }, _message, random) => ({ delay: sampleDuration(span, () => random('span')), overtake }),
-  breaks: ({ overtake }) => ({ reordering: overtake }),
 };

@@ -81,6 +81,5 @@ function createDiskFault(
       begin: nodes.map((node) => ({ do: 'disk', node, faults: ills })),
       end: nodes.map((node) => ({ do: 'disk', node, faults: healthy })),
     }),
-    breaks: () => ({}),
   };
 }

@@ -20,5 +20,4 @@ export const duplicate: Fault<{ probability: number; copies: number; by?: Durati
     if (random('duplicate') >= probability) return undefined;
     return by === undefined ? { copies } : { copies, copyDelay: sampleDuration(by, () => random('by')) };
   },
-  breaks: ({ probability, by }) => ({ duplication: probability > 0, ...(by && { reordering: probability > 0 }) }),
 };

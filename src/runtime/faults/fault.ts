@@ -77,8 +77,6 @@ export interface Fault<Options = unknown> {
   sample?(targets: FaultTargets, random: (purpose: string) => number): Record<string, unknown>;
   /** Set if the fault generates other faults while it is active. */
   generator?: FaultGenerator<Options>;
-  /** Returns the guarantees of the network and the nodes that the fault breaks. */
-  breaks(options: Options): BrokenGuarantees;
 }
 
 /**
@@ -86,13 +84,6 @@ export interface Fault<Options = unknown> {
  * is any broker other than the embedded one.
  */
 export type UnsupportedHosts = Partial<Record<'sim' | 'nats' | 'server', string>>;
-
-export interface BrokenGuarantees {
-  loss?: boolean;
-  duplication?: boolean;
-  reordering?: boolean;
-  crashes?: boolean;
-}
 
 /** What a fault can look up at the moment it begins. */
 export interface FaultStartContext {

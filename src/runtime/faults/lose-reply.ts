@@ -20,7 +20,7 @@ const name = 'lose-reply';
 const says =
   'lets a request take effect, but discards its reply and resets the connection. It names members of a simulated cluster (n2, [n1, n2], a group, all or a role), or in real time a proxy under outside.proxies';
 const onProxy = createOutsideFault(name, says);
-const onMembers = createMachineFault({ name, says, breaks: () => ({ loss: true }) });
+const onMembers = createMachineFault({ name, says });
 
 export const loseReply: Fault<Options> = {
   name,
@@ -78,7 +78,6 @@ export const loseReply: Fault<Options> = {
     isOnProxy(options)
       ? { sim: 'a proxy exists only in real time, so name a member instead' }
       : { nats: 'only a simulated member can lose a reply without a proxy under outside.proxies' },
-  breaks: (options) => (isOnProxy(options) ? onProxy.breaks(options) : onMembers.breaks(options)),
 };
 
 function isOnProxy(options: Options): options is OutsideAction {

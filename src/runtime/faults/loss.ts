@@ -9,7 +9,6 @@ export const loss: Fault<{ probability: number }> = {
   resolve: (value) => ({ probability: parseProbability(value, 'loss') }),
   sample: () => ({ loss: 0.3 }),
   decide: ({ probability }, _message, random) => (random('loss') < probability ? { drop: true } : undefined),
-  breaks: ({ probability }) => ({ loss: probability > 0 }),
 };
 
 /** Returns the value if it is a probability, and otherwise throws a FaultError that points at the key `name`. */

@@ -8,7 +8,6 @@ import { bindNodes, NODES_SCHEMA, parseNodeList, randomNode } from './node-list.
 export const resetConnections = createMachineFault({
   name: 'reset-connections',
   says: 'resets the TCP connections between the given members of a cluster (n2, [n1, n2], all or a role) and the other members when it begins, and discards the data in flight',
-  breaks: () => ({ loss: true }),
 });
 
 /** TCP carries a stream, so a program must not take what one read returns for a whole message. */
@@ -16,12 +15,11 @@ export const split = createMachineFault({
   name: 'split',
   says: 'delivers the TCP data from and to the given members of a cluster (n2, [n1, n2], all or a role) in parts, 1 ms apart; "probability" sets the chance that an arrival is split (default 1)',
   siblings: { probability: { type: 'number', minimum: 0, maximum: 1 } },
-  breaks: () => ({}),
 });
 
 /** The fault's value names the members. The values of its `siblings` are passed to its effect as `options`. */
 export function createMachineFault(
-  definition: Pick<Fault, 'says' | 'siblings' | 'breaks'> & { name: FaultKindOn<'machine'> },
+  definition: Pick<Fault, 'says' | 'siblings'> & { name: FaultKindOn<'machine'> },
 ): Fault<{ nodes: string[] }> {
   const { name } = definition;
   return {

@@ -1,3 +1,4 @@
+import { conditionsOfFault } from '../../history/fault-kinds.js';
 import { delay } from './delay.js';
 import { duplicate } from './duplicate.js';
 import { type Fault, FaultError, type MessageInfo } from './fault.js';
@@ -15,7 +16,8 @@ const decide = (
   random: number,
   m = message('n1', 'n2'),
 ) => fault.decide(fault.resolve(value, siblings, targets), m, () => random);
-const breaks = (fault: Fault, value: unknown, siblings = {}) => fault.breaks(fault.resolve(value, siblings, targets));
+const breaks = (fault: Fault, value: unknown, siblings = {}) =>
+  conditionsOfFault(fault.name, fault.resolve(value, siblings, targets));
 
 test('registers every fault under its own name', () => {
   expect(Object.entries(FAULTS).filter(([name, fault]) => fault.name !== name)).toEqual([]);

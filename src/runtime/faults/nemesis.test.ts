@@ -1,3 +1,4 @@
+import { conditionsOfFault } from '../../history/fault-kinds.js';
 import { keyedRandom } from '../node-api/random.js';
 import type { GeneratedFault } from './fault.js';
 import { FAULTS } from './registry.js';
@@ -46,7 +47,7 @@ test('crashes one node, a minority, a majority or all nodes', () => {
 });
 
 test('breaks the guarantees that its fault breaks', () => {
-  const breaks = (of: string) => nemesis.breaks(nemesis.resolve(of, {}, targetsOf(2)));
+  const breaks = (of: string) => conditionsOfFault(nemesis.name, nemesis.resolve(of, {}, targetsOf(2)));
   expect([breaks('partition'), breaks('duplicate')]).toEqual([{ loss: true }, { duplication: true }]);
 });
 

@@ -1,7 +1,8 @@
-import { FAULT_KINDS } from '../../history/fault-kinds.js';
+import { conditionsOfFault, FAULT_KINDS } from '../../history/fault-kinds.js';
+import type { Conditions } from '../../history/header.js';
 import { parseDuration } from '../node-api/duration.js';
 import { integerIn } from '../node-api/random.js';
-import { type BrokenGuarantees, type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
+import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from './host-support.js';
 import { lessThanAThird } from './partition-shapes.js';
 
@@ -10,7 +11,7 @@ interface NemesisOptions {
   of: string;
   /** The mean time between two changes, in ns. */
   interval: number;
-  breaks: BrokenGuarantees;
+  breaks: Partial<Conditions>;
   impossible: UnsupportedHosts;
 }
 
@@ -56,7 +57,7 @@ export function createNemesisFault(registry: Readonly<Record<string, Fault>>): F
       return {
         of: fault.name,
         interval,
-        breaks: fault.breaks(options),
+        breaks: conditionsOfFault(fault.name, options),
         impossible: findUnsupportedHosts(fault, options, targets),
       };
     },
@@ -71,7 +72,6 @@ export function createNemesisFault(registry: Readonly<Record<string, Fault>>): F
       },
     },
     unsupported: ({ impossible }) => impossible,
-    breaks: ({ breaks }) => breaks,
   };
 }
 

@@ -1,4 +1,4 @@
-import { FAULT_KINDS } from '../../history/fault-kinds.js';
+import { conditionsOfFault, FAULT_KINDS } from '../../history/fault-kinds.js';
 import { traitsOf } from '../../history/traits.js';
 import { keyedRandom, randomSequence } from '../node-api/random.js';
 import type { FaultStartContext, FaultTargets } from './fault.js';
@@ -84,7 +84,7 @@ test('every fault accepts its own random samples', () => {
   for (const fault of Object.values(FAULTS).filter(({ name }) => name !== 'action')) {
     for (let n = 0; fault.sample !== undefined && n < 100; n++) {
       const { [fault.name]: value, ...siblings } = fault.sample(targets, random);
-      expect(() => fault.breaks(fault.resolve(value, siblings, withMembers))).not.toThrow();
+      expect(() => conditionsOfFault(fault.name, fault.resolve(value, siblings, withMembers))).not.toThrow();
     }
   }
 });
@@ -146,7 +146,7 @@ describe('random faults', () => {
   });
 
   test('combine the broken guarantees and unsupported hosts of all faults with a positive weight', () => {
-    expect(random.breaks(options)).toEqual({ crashes: true, loss: true });
+    expect(conditionsOfFault(random.name, options)).toEqual({ crashes: true, loss: true });
     expect(random.unsupported!(options)).toEqual({});
     const skewed = random.resolve({ ...given, of: { skew: 1, broker: 1 } }, {}, targets);
     expect(Object.keys(random.unsupported!(skewed)).sort()).toEqual(['nats', 'server', 'sim']);

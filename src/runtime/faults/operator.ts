@@ -21,7 +21,6 @@ export const operatorAction: Fault<{ name: string; nodes: string[] }> = {
     throw new FaultError('an action needs a name. List it under "random", as in "of: [{action: NAME, on: leader}]"');
   },
   decide: () => undefined,
-  breaks: () => ({}),
 };
 
 export const replace = createRestartingFault(
@@ -49,6 +48,5 @@ function createRestartingFault(name: FaultKindOn<'operator'>, says: string): Fau
     bind: bindNodes,
     sample: (targets, random) => ({ [name]: randomNode(targets, random) }),
     decide: () => undefined,
-    breaks: () => ({ crashes: true }),
   };
 }

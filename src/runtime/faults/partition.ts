@@ -45,7 +45,6 @@ export const partition: Fault<PartitionOptions> = {
     return drop ? { drop: true } : { hold: true };
   },
   cuts: ({ form }, from, to) => isChannelCut(form, from, to, false),
-  breaks: ({ drop }) => ({ loss: drop }),
 };
 
 function isChannelCut(form: PartitionShape, from: string, to: string, includesClients: boolean): boolean {

@@ -15,5 +15,4 @@ export const pause: Fault<{ nodes: string[] }> = {
     begin: nodes.map((node) => ({ do: 'pause', node })),
     end: nodes.map((node) => ({ do: 'resume', node })),
   }),
-  breaks: () => ({}),
 };

@@ -15,5 +15,4 @@ export const powerLoss: Fault<{ nodes: string[] }> = {
     begin: nodes.map((node) => ({ do: 'kill', node, losesPower: true })),
     end: nodes.map((node) => ({ do: 'start', node })),
   }),
-  breaks: () => ({ crashes: true }),
 };

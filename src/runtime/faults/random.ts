@@ -1,3 +1,5 @@
+import { conditionsOfFault } from '../../history/fault-kinds.js';
+import type { Conditions } from '../../history/header.js';
 import {
   DISTRIBUTION_SCHEMA,
   type DurationDistribution,
@@ -6,14 +8,7 @@ import {
   sampleDuration,
 } from '../node-api/duration.js';
 import { pickWeighted } from '../node-api/random.js';
-import {
-  type BrokenGuarantees,
-  type Fault,
-  FaultError,
-  type FaultTargets,
-  type GeneratedFault,
-  type UnsupportedHosts,
-} from './fault.js';
+import { type Fault, FaultError, type FaultTargets, type GeneratedFault, type UnsupportedHosts } from './fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from './host-support.js';
 
 interface RandomOptions {
@@ -26,7 +21,7 @@ interface RandomOptions {
   /** Duration of each fault. */
   lasts: DurationDistribution;
   /** The union of `breaks` over the faults in `of`. */
-  breaks: BrokenGuarantees;
+  breaks: Partial<Conditions>;
   /** The union of the unsupported hosts of the faults in `of`. The history records it under this key. */
   impossible: UnsupportedHosts;
 }
@@ -87,7 +82,6 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
       },
     },
     unsupported: ({ impossible }) => impossible,
-    breaks: ({ breaks }) => breaks,
   };
 }
 
@@ -128,13 +122,13 @@ function resolve(
         );
   if (choices.length === 0) throw new FaultError('at least one weight must be greater than zero', ['random', 'of']);
   const of: Record<string, number> = {};
-  const breaks: BrokenGuarantees = {};
+  const breaks: Partial<Conditions> = {};
   const impossible: UnsupportedHosts = {};
   for (const { fault: name, options, weight } of choices) {
     const fault = registry[name]!;
     of[name] = (of[name] ?? 0) + weight;
-    for (const [what, broken] of Object.entries(fault.breaks(options)))
-      if (broken) breaks[what as keyof BrokenGuarantees] = true;
+    for (const [what, broken] of Object.entries(conditionsOfFault(fault.name, options)))
+      if (broken) breaks[what as keyof Conditions] = true;
     for (const [host, why] of Object.entries(findUnsupportedHosts(fault, options, targets)))
       impossible[host as 'sim'] ??= why;
   }

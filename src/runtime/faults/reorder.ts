@@ -23,7 +23,6 @@ export const reorder: Fault<{ probability: number; by: DurationDistribution }> =
     if (random('reorder') >= probability) return undefined;
     return { overtake: true, delay: sampleDuration(by, () => random('by')) };
   },
-  breaks: ({ probability }) => ({ reordering: probability > 0 }),
 };
 
 const DEFAULT_DELAY: DurationDistribution = { uniform: [0, 10e6] };

@@ -51,7 +51,6 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
     begin: nodes.map((node) => ({ do: 'clock', node, skew })),
     end: nodes.map((node) => ({ do: 'clock', node, skew: undefined })),
   }),
-  breaks: () => ({}),
 };
 
 const DAY = 86_400e9;

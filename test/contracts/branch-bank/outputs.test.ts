@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
 import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
@@ -23,7 +23,7 @@ function checkGolden(phase: 1 | 2 | 3, change: (output: string) => string = (out
   for (const check of checks) {
     for (const { rule, summary } of check.violations) violations[`${check.checker}/${rule}`] ??= summary;
   }
-  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, violations };
+  return { verdict: concludeRun(checks, history.header.checks, history).verdict, violations };
 }
 
 test.each([1, 2, 3] as const)("accepts the reference implementation's output for phase %d", (phase) => {

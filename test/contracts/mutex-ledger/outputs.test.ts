@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
 import { mutexLedger } from '../../../src/engine/catalog/mutex-ledger.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
@@ -15,11 +15,7 @@ function checkOutput(name: string, change: (output: string) => string = (output)
   const input = { file: 'script.txt', text: read(`${name}.txt`) };
   const lines = mutexLedger.readOutput!(input, [{ file: 'printed.txt', text: change(read(`${name}.out`)) }]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'printed.txt');
-  const { verdict, because } = computeRunVerdict(
-    runCheckers(history, history.header.checks),
-    history.header.checks,
-    history,
-  );
+  const { verdict, because } = concludeRun(runCheckers(history, history.header.checks), history.header.checks, history);
   return verdict === 'pass' ? verdict : because;
 }
 

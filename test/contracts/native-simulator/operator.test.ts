@@ -2,6 +2,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
+import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
+import { obligate } from '../../../checkers/core/obligations/obligation.js';
 import { formatExploreWarnings } from '../../../src/app/explore/explore-report.js';
 import type { Exploration } from '../../../src/engine/explore/exploration.js';
 import { tallyRun } from '../../../src/engine/explore/tally.js';
@@ -71,8 +73,10 @@ testNatively(
 
 /** Returns the warnings of a search in which only the run in this file had any. */
 function listSearchWarnings(file: string, runs: number): string[] {
-  const verdict = { verdict: 'pass' as const, because: '', remarks: ['an ordinary warning'] };
-  const tally = tallyRun({ seed: 1, checks: [], verdict, unmet: [], asExpected: true, log: readHistoryFile(file) });
+  const log = readHistoryFile(file);
+  const ordinary = obligate('load', 'all is well', 'workload').note('an ordinary warning');
+  const verdict = concludeRun([], [], log, { amend: (listed) => [...listed, ordinary] });
+  const tally = tallyRun({ seed: 1, checks: [], verdict, unmet: [], asExpected: true, log });
   return formatExploreWarnings({ tally: { ...tally, runs } } as Exploration);
 }
 

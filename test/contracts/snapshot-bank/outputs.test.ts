@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
 import { snapshotBank } from '../../../src/engine/catalog/snapshot-bank.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
@@ -51,7 +51,7 @@ function checkOutput(output: string, script = SCRIPT) {
   const violations = checks.flatMap((check) =>
     check.violations.map(({ rule, summary }) => `${check.checker}/${rule}: ${summary}`),
   );
-  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, violations };
+  return { verdict: concludeRun(checks, history.header.checks, history).verdict, violations };
 }
 
 function violationsAfter(change: (output: string) => string): string[] {

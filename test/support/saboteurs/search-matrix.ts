@@ -1,8 +1,8 @@
 import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
 import { measureProfile } from '../../../src/engine/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../../../src/engine/explore/generate/setups.js';
-import { evaluateExploration } from '../../../src/engine/explore/outcome.js';
 import { scenarioOfSeed } from '../../../src/engine/explore/scenario-source.js';
+import { evaluateExploration } from '../../../src/engine/explore/search-obligations.js';
 import type { SeedTally } from '../../../src/engine/explore/tally.js';
 import { searchPolicyOf, trySeeds } from '../../../src/engine/explore/try-seeds.js';
 import type { NodeProgram } from '../../../src/runtime/node-api/program.js';

@@ -1,5 +1,5 @@
+import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
 import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 
@@ -18,5 +18,5 @@ export function checkBranchOutputByChecker(input: unknown[], output: unknown[]) 
   const checks = runCheckers(history, history.header.checks);
   const violations = checks.flatMap((c) => c.violations.map(({ rule, summary }) => `${c.checker}/${rule}: ${summary}`));
   const byChecker = Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
-  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, byChecker, violations };
+  return { verdict: concludeRun(checks, history.header.checks, history).verdict, byChecker, violations };
 }

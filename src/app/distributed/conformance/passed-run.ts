@@ -1,4 +1,5 @@
 import { type MaelstromStatistics, reportedStatisticsOf } from '../../../../checkers/analysis/maelstrom-statistics.js';
+import { OBLIGATION_SCHEMA } from '../../../../checkers/core/obligations/merge.js';
 import { UNCHECKED_CODES, UNKNOWN_REASONS } from '../../../../checkers/core/verdict.js';
 import { checkRun } from '../../../engine/run/check-run.js';
 import type { RecordedSimulation } from '../../../engine/run/run.js';
@@ -55,7 +56,7 @@ const CHECK_SCHEMA = closedRecord(
       ),
     }),
   },
-  { reason: REASON, why: TEXT, remedy: TEXT, certificate: {} },
+  { reason: REASON, why: TEXT, remedy: TEXT, misplaced: { const: true }, certificate: {} },
 );
 
 const COUNT = { type: 'integer', minimum: 0 };
@@ -95,17 +96,15 @@ export const PASSED_RUN_SCHEMA = closedRecord(
       checks: listOf(CHECK_SCHEMA),
       unmet: EMPTY,
       asExpected: { const: true },
-      verdict: closedRecord(
-        {
-          verdict: { const: 'pass' },
-          because: TEXT,
-          notExercised: TEXTS,
-          remarks: TEXTS,
-          onTrust: TEXTS,
-          exercise: EXERCISE_SCHEMA,
-        },
-        { remarkGroups: recordOf(recordOf(TEXT)) },
-      ),
+      verdict: closedRecord({
+        verdict: { const: 'pass' },
+        because: TEXT,
+        obligations: listOf(OBLIGATION_SCHEMA),
+        notExercised: TEXTS,
+        remarks: TEXTS,
+        onTrust: TEXTS,
+        exercise: EXERCISE_SCHEMA,
+      }),
     }),
     coverage: closedRecord({
       faults: closedRecord({ never: TEXTS, idle: TEXTS }),

@@ -31,6 +31,7 @@ const FIELD_ORIGINS = {
   limits: 'job',
   // These are only printed or recorded, except for the seed, which each run replaces.
   file: 'label',
+  lines: 'label',
   source: 'label',
   seed: 'label',
   definition: 'worker',

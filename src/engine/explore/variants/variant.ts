@@ -1,5 +1,6 @@
 import { faultImpactOf } from '../../../../checkers/core/exercise/faults.js';
 import { findingIdOf, listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
+import { isDefect } from '../../../../checkers/core/obligations/obligation.js';
 import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { withHostedNodes } from '../../../runtime/hosts/sim/lockstep/hosted/hosting.js';
@@ -32,6 +33,8 @@ export interface VariantResult {
   events: number;
   restarts: number;
   asExpected: boolean;
+  /** Whether it is undecided for a reason that no other schedule can make up for. */
+  hasDefect?: boolean;
   /** Finding IDs. */
   violated: string[];
   /** The numbers of the faults that affected something. */
@@ -72,6 +75,7 @@ export function simulateVariant(variant: Variant): VariantResult {
       events: run.log!.length,
       restarts: Math.max(0, incarnations - scenario.nodes.length),
       asExpected: run.asExpected,
+      hasDefect: run.verdict.obligations.some(isDefect),
       violated: listFindingIds(run.checks),
       faultsHit: listFaultsHit(run.log!),
       hasCheckTimedOut,

@@ -1,8 +1,9 @@
-import { whyFaultsNotTolerated } from '../../../../checkers/core/preconditions.js';
+import { listUntolerated } from '../../../../checkers/core/preconditions.js';
 import { FAULT_KINDS, isOperatorKind } from '../../../history/fault-kinds.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { MemberFault } from '../../../runtime/members/api/members.js';
+import { conditionsOf } from '../../scenario/conditions.js';
 import type { RunContext } from '../runner/run-context.js';
 import type { Operator } from './operator.js';
 import type { MemberReadiness } from './readiness.js';
@@ -53,7 +54,9 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
       );
     const why = `${member} did not recover from a fault ${problem}`;
     const isChecked = run.header.checks.some(({ name }) => name === 'progress');
-    if (!isChecked || whyFaultsNotTolerated(run.header) !== undefined) return run.abort(why);
+    const faults = run.scenario.faults.filter(({ number }) => run.firedFaults.has(number));
+    const untolerated = listUntolerated({ ...run.header, conditions: conditionsOf({ ...run.scenario, faults }) });
+    if (!isChecked || untolerated.length > 0) return run.abort(why);
     run.record({ v: 'run', k: 'unrecovered', why });
     run.advanceTo('stopping');
   }

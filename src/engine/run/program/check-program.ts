@@ -1,7 +1,7 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
+import { concludeIncomplete, concludeRun, type RunVerdict } from '../../../../checkers/core/obligations/conclude.js';
 import { createCheckerRequest, runCheckers } from '../../../../checkers/core/run-checkers.js';
-import { computeRunVerdict, type RunVerdict } from '../../../../checkers/core/run-verdict.js';
 import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { comparedValuesOf, setComparedValues } from '../../../history/import/warnings.js';
@@ -30,7 +30,7 @@ export function checkProgramRun(scenario: Scenario, history: History, budget?: T
   const [protocol] = runCheckers(history, requests);
   if (protocol!.verdict === 'fail') {
     const checks = [{ ...protocol!, violations: protocol!.violations.map((one) => withLastLines(one, tail)) }];
-    return { checks, verdict: withoutExercise(computeRunVerdict(checks, requests, history), []) };
+    return { checks, verdict: withoutExercise(concludeRun(checks, requests, history), []) };
   }
   const stopped = earlyStopReason(history);
   if (stopped !== undefined || typeof text !== 'string') return undecided(stopped ?? 'the program did not finish');
@@ -58,7 +58,7 @@ function checkOutput(printed: History, text: string, row: number, budget: TimeBu
     ...check,
     violations: check.violations.map((violation) => withCitedLines(violation, printed, lines)),
   }));
-  const verdict = computeRunVerdict(checks, requests, printed);
+  const verdict = concludeRun(checks, requests, printed);
   const cite = ({ details: _details, steps, ...violation }: Violation): Violation => ({
     ...violation,
     events: [row],
@@ -101,5 +101,5 @@ function withLastLines(violation: Violation, tail: unknown): Violation {
 }
 
 function undecided(because: string): CheckedProgram {
-  return { checks: [], verdict: { verdict: 'unknown', because, notExercised: [], remarks: [], onTrust: [] } };
+  return { checks: [], verdict: concludeIncomplete(because) };
 }

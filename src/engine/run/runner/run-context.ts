@@ -17,6 +17,8 @@ export interface RunContext {
   /** Like `host.schedule`, but does not count the time for which the machine lags. */
   readonly scheduleTimeout: Host['schedule'];
   readonly placement: RunPlacement;
+  /** The numbers of the faults that have fired so far. */
+  readonly firedFaults: Set<number>;
   /** Appends an event to the history and returns its index. Once the run has finished, it does nothing and returns -1. */
   record(event: NewEvent): number;
   phase(): RunPhase;

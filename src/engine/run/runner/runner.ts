@@ -87,8 +87,10 @@ export function createRunner(options: RunnerOptions): Runner {
       outside: options.outside,
       scheduleTimeout: createTimeoutScheduler(host),
       placement: createRunPlacement(holdersOf(header), header.nodes),
+      firedFaults: new Set(),
       record(event) {
         if (phase === 'finished') return -1;
+        if (event.v === 'fault' && event.k !== 'missed') run.firedFaults.add(event.fault!);
         const row = recorder.record(event);
         invariants.observe(event, row);
         followRoles(event);

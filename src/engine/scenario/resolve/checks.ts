@@ -1,25 +1,38 @@
+import { BASIC_CHECKS } from '../../../../checkers/registry.js';
 import type { SystemSpec } from '../../../history/header.js';
+import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { Scenario, ScenarioExpectation } from '../scenario.js';
 import { describeChoices } from '../validate/phrases.js';
 
 type Checks = Scenario['checks'];
 
+/** An element of `checks`, in a scenario or a system file. */
+export type CheckEntry = string | Record<string, Record<string, unknown>>;
+
+export function parseCheckEntry(entry: CheckEntry) {
+  const [name, { optional, ...options }] = Object.entries(
+    typeof entry === 'string' ? ({ [entry]: {} } as Exclude<CheckEntry, string>) : entry,
+  )[0]!;
+  return { name, options, optional: optional === true };
+}
+
 /**
  * Returns the checks that the scenario lists. `default` stands for those of the system's checks that are not listed by
- * name, so a scenario can also set the options of a default check.
+ * name, so a scenario can also set the options of a default check. No list drops the basic checks or those that the user's
+ * system names. Only a scenario that expects exactly some violations does without them, because it cannot pass.
  */
 export function resolveChecks(
   document: ScenarioDocument,
-  system: { spec: SystemSpec } | undefined,
+  system: Pick<System, 'spec' | 'checkers'> | undefined,
   isRelevant: (check: string) => boolean,
   configuredOptions: SystemSpec['checkOptions'] = {},
 ): Checks {
-  const raw = (document.value.checks ?? ['default']) as (string | Record<string, Record<string, unknown>>)[];
+  const raw = (document.value.checks ?? ['default']) as CheckEntry[];
   const seen = new Set<string>();
   const defaultOptions = (name: string) => ({ ...system?.spec.checkOptions?.[name], ...configuredOptions[name] });
   const listed = raw.map((check, i) => {
-    const [name, options] = typeof check === 'string' ? [check, {}] : Object.entries(check)[0]!;
+    const { name, options, optional } = parseCheckEntry(check);
     if (seen.has(name))
       document.report({
         path: ['checks', i],
@@ -27,14 +40,25 @@ export function resolveChecks(
         expected: 'each check once',
       });
     seen.add(name);
-    return { name, options: { ...defaultOptions(name), ...options }, named: true };
+    return { name, options: { ...defaultOptions(name), ...options }, named: true, ...(optional && { optional }) };
   });
-  const defaults = (system?.spec.checks ?? []).filter((name) => !seen.has(name) && isRelevant(name));
-  return listed.flatMap((check) =>
-    check.name === 'default'
-      ? defaults.map((name) => ({ name, options: defaultOptions(name), named: false }))
-      : [check],
-  );
+  const { checks = [], optionalChecks = [], definedAt = {} } = system?.spec ?? {};
+  const defaults = checks
+    .filter((name) => !seen.has(name) && isRelevant(name))
+    .map((name) => ({
+      name,
+      options: defaultOptions(name),
+      named: false,
+      ...(optionalChecks.includes(name) && { optional: true }),
+    }));
+  if (seen.has('default')) return listed.flatMap((check) => (check.name === 'default' ? defaults : [check]));
+  const { fail } = Object(document.value.expect);
+  const isKept = (name: string) =>
+    (BASIC_CHECKS.includes(name) ||
+      `checks.${name}` in definedAt ||
+      system?.checkers?.some((own) => own.name === name)) &&
+    (!Array.isArray(fail) || fail.some((rule) => String(rule).startsWith(`${name}/`)));
+  return [...listed, ...defaults.filter(({ name }) => isKept(name))];
 }
 
 /** Resolves `expect`. Every expected violation must belong to one of the scenario's checks. */

@@ -120,7 +120,7 @@ function resolveFault(
     const message = `${name} is not supported on host: ${names.host}: ${why}`;
     document.report({ path: [...path, name], key: true, message, expected: 'another fault, or another host' });
   }
-  const { for: _for, when: _when, stream, ...withoutTiming } = entry;
+  const { for: _for, when: _when, optional: _optional, stream, ...withoutTiming } = entry;
   return {
     fault: name,
     options: options.value,

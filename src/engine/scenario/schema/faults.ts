@@ -106,6 +106,10 @@ const triggerKeys: Record<string, GrammarSchema> = {
 const scopeKeys: Record<string, GrammarSchema> = {
   for: { ...schemaRef('duration'), description: 'Ends the fault after this long. Default: when the workload ends.' },
   only: recordSchema(pattern, [], 'Restricts the fault to matching messages.'),
+  optional: {
+    description: 'Lets the run pass, with a note, if the fault never fires or has no effect.',
+    type: 'boolean',
+  },
   stream: {
     description:
       "Selects the fault's random choices, so that they stay the same when other faults are removed. Default: the fault's position, counted from 1.",

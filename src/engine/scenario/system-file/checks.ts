@@ -3,16 +3,18 @@ import { dirname, resolve } from 'node:path';
 import { SECTION_READERS } from '../../../../checkers/analysis/mapping.js';
 import { type Checker, CheckerError } from '../../../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../../checkers/core/custom-checker.js';
-import { CHECKERS, isReservedCheckerName } from '../../../../checkers/registry.js';
+import { BASIC_CHECKS, CHECKERS, isReservedCheckerName, OPERATION_CHECKS } from '../../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../../history/header.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
 import { listMemberGroups } from '../../../runtime/members/api/members.js';
 import { listPatternFields, listPrintPatterns } from '../../../runtime/members/api/prints.js';
 import type { System } from '../../../systems/api/system.js';
+import { type CheckEntry, parseCheckEntry } from '../resolve/checks.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
 import { isInlineChecker } from './functions.js';
 import { findUnmetRequirement } from './requirements.js';
+import { CHECKER_PATH_PATTERN } from './schema.js';
 import { requireKnownName } from './sections.js';
 import type { SystemFileSource } from './source.js';
 import { requireUserModule } from './user-code.js';
@@ -20,44 +22,56 @@ import { requireUserModule } from './user-code.js';
 type Options = Record<string, unknown>;
 type ListedChecker = Pick<Checker, 'name' | 'says' | 'rules' | 'needs' | 'evidence'>;
 
-/** These run for every system. They show that nodes respond, but not that the responses are right. */
-const BASIC_CHECKS = ['protocol', 'progress'];
-
 /** Compiles `checks` into the fields of a spec, and loads the system's own checkers. */
 export function compileChecks(
   source: SystemFileSource,
   document: SystemDocument,
   system: Pick<System, 'spec' | 'operations'>,
   base: System | undefined,
-): Pick<SystemSpec, 'checks' | 'checkOptions' | 'promises'> & { checkers: CustomChecker[]; listed: string[] } {
+): Pick<SystemSpec, 'checks' | 'checkOptions' | 'optionalChecks' | 'promises' | 'definedAt'> & {
+  checkers: CustomChecker[];
+  listed: string[];
+} {
   const { checks = ['default'] } = document;
   const listed = new Map<string, ListedChecker>();
   const checkOptions = { ...base?.spec.checkOptions };
   const checkers: CustomChecker[] = [];
+  const definedAt = { ...system.spec.definedAt };
+  const optionalChecks: string[] = [];
   for (const [i, check] of checks.entries()) {
     if (check === 'default') continue;
     const path = ['checks', i];
-    const isOwn = typeof check === 'string' ? /[/\\]|\.[cm]?[jt]s$/.test(check) : isInlineChecker(check);
-    const checker = isOwn
-      ? loadOwnChecker(source, check, path)
-      : findBuiltIn(check as string | Record<string, Options>, path);
+    const entry =
+      typeof check === 'object' && isInlineChecker(check) ? undefined : parseCheckEntry(check as CheckEntry);
+    const isOwn = entry === undefined || new RegExp(CHECKER_PATH_PATTERN).test(entry.name);
+    const checker = isOwn ? loadOwnChecker(source, entry?.name ?? check, path) : findBuiltIn(entry, path);
     if (checker === undefined) continue;
     if (listed.has(checker.name))
       source.report({ path, message: `the check "${checker.name}" is listed twice`, expected: 'each check once' });
     listed.set(checker.name, checker);
+    definedAt[`checks.${checker.name}`] = source.locate(path);
+    if (entry?.optional) optionalChecks.push(checker.name);
     if (isOwn) checkers.push(checker);
   }
 
-  function findBuiltIn(check: string | Record<string, Options>, path: FieldPath): Checker | undefined {
-    const [name, options] = typeof check === 'string' ? [check] : Object.entries(check)[0]!;
+  function findBuiltIn({ name, options }: { name: string; options: Options }, path: FieldPath): Checker | undefined {
     if (!requireKnownName(source, 'checker', name, Object.keys(CHECKERS), path)) return undefined;
-    if (options !== undefined) checkOptions[name] = { ...checkOptions[name], ...options };
+    if (Object.keys(options).length > 0) checkOptions[name] = { ...checkOptions[name], ...options };
     const unmet = findUnmetRequirement(name, checkOptions[name] ?? {}, system);
     if (unmet !== undefined) source.report({ path, message: `${name} cannot check this system`, expected: unmet });
     return CHECKERS[name];
   }
 
   const inherited = checks.includes('default') ? (base?.spec.checks ?? []) : [];
+  for (const [section, readers] of Object.entries(SECTION_READERS)) {
+    if (!(section in document) || readers.some((name) => listed.has(name))) continue;
+    const reader =
+      readers.find((name) => inherited.includes(name)) ??
+      readers.find((name) => findUnmetRequirement(name, {}, system) === undefined);
+    if (reader === undefined) continue;
+    definedAt[`checks.${reader}`] ??= source.locate([section]);
+    if (!inherited.includes(reader)) listed.set(reader, CHECKERS[reader]!);
+  }
   const names = [...new Set([...inherited, ...listed.keys(), ...BASIC_CHECKS])];
   const { evidence = {} } = system.spec;
   const implied = listImpliedChecks(document, system.spec).filter(
@@ -74,6 +88,8 @@ export function compileChecks(
   return {
     checks: document.members === undefined ? names : withMoneyFirst(names),
     checkOptions,
+    ...(optionalChecks.length > 0 && { optionalChecks }),
+    definedAt,
     promises: [...(base?.spec.promises ?? []), ...promises],
     checkers,
     listed: [...listed.keys()],
@@ -114,9 +130,6 @@ function promiseOf(checker: ListedChecker, operations: string[], needed: string 
     evidence: needed ?? describeEvidence(checker),
   };
 }
-
-/** These recognize operations by their names and fields. */
-const OPERATION_CHECKS = ['linearizability', 'serializability', 'set', 'counter', 'unique-ids', 'message-log'];
 
 /** Completes the sentence "This could be checked if". */
 function describeEvidence({ name, needs, evidence }: ListedChecker): string {

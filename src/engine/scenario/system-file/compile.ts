@@ -145,7 +145,9 @@ function compileSpec(
   const paths = [
     ...sections.map(([name]) => [name as string]),
     ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
-    ...(document.setup === undefined ? [] : [['setup']]),
+    ...(['setup', 'finalRead', 'members', 'adapter'] as const).flatMap((key) =>
+      document[key] === undefined ? [] : [[key]],
+    ),
   ];
   const replyPlaces = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
     one?.replyType ? [[`replyType.${one.replyType}`, source.locate(['operations', name, 'replyType'])]] : [],

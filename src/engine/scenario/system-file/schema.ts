@@ -2,14 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { CompleteRegistries } from '../registries.js';
-import {
-  embedSchema,
-  type GrammarSchema,
-  listSchema,
-  recordSchema,
-  SCHEMA_DEFINITIONS,
-  schemaRef,
-} from '../schema/definitions.js';
+import { checkOptionsSchema } from '../schema/checks.js';
+import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from '../schema/definitions.js';
 import { MEMBERS_SCHEMA } from '../schema/members.js';
 import { limitsSchema } from '../schema/network.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
@@ -67,15 +61,24 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
   return orEmpty(recordSchema(properties, []));
 }
 
+/** Tells the path of a user's checker from the name of a built-in one. */
+export const CHECKER_PATH_PATTERN = String.raw`[/\\]|\.[cm]?[jt]s$`;
+
 function checksSchema({ checkers }: Registries): GrammarSchema {
   const withOptions = Object.entries(checkers).map(([name, { options }]) =>
-    recordSchema({ [name]: options === undefined ? recordSchema({}, []) : embedSchema(options) }, [name]),
+    recordSchema({ [name]: checkOptionsSchema(options) }, [name]),
   );
+  const ownFile = {
+    ...recordSchema({}, []),
+    patternProperties: { [CHECKER_PATH_PATTERN]: checkOptionsSchema() },
+    minProperties: 1,
+    maxProperties: 1,
+  };
   const name = { type: 'string', examples: [...Object.keys(checkers), 'default', './my-checker.js'] };
   return {
     description:
       'The checks that run by default: a checker name, {name: options}, or the path of your own rules or checker. "default" stands for the checks of the system in "extends". protocol and progress always run.',
-    ...listSchema({ title: 'check', anyOf: [name, ...withOptions] }),
+    ...listSchema({ title: 'check', anyOf: [name, ...withOptions, ownFile] }),
     examples: ['[mutual-exclusion, {linearizability: {model: register}}, ./my-checker.js]'],
   };
 }

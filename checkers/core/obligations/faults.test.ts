@@ -1,11 +1,9 @@
 import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
-import { measureExercise } from './exercise.js';
-import { findExerciseGaps } from './gaps.js';
+import { concludeRun } from './conclude.js';
 
-const runWarningsOf = (history: History) =>
-  findExerciseGaps(history, measureExercise(history)).filter(({ isDecisive }) => !isDecisive);
+const runWarningsOf = (history: History) => concludeRun([], [], history, { author: 'touchstone' }).remarks;
 
 const SEND: EventLine = { v: 'relay', k: 'send', node: 'n1', seq: 1, to: 'n2', type: 'REQUEST' };
 const DELIVER: EventLine = { v: 'relay', k: 'deliver', node: 'n2', from: 'n1', fromSeq: 1 };
@@ -68,12 +66,12 @@ test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>
   ],
 ])('%s', (_, fault, lines, warnings) => {
   const header = { host: 'sim' as const, nodes: ['n1', 'n2'], scenario: { faults: [fault] } };
-  expect(runWarningsOf(historyFromEvents(header, lines)).map(({ text }) => text)).toEqual(warnings);
+  expect(runWarningsOf(historyFromEvents(header, lines))).toEqual(warnings);
 });
 
 test('a warning names only the first faults that never fired', () => {
   const history = historyFromEvents({ scenario: { faults: Array(40).fill(PARTITION) } }, []);
-  expect(runWarningsOf(history)[0]!.text).toMatch(
+  expect(runWarningsOf(history)[0]).toMatch(
     /^fault 1 .*fault 5 \(partition\) and 35 more faults of the scenario never fired$/,
   );
 });
@@ -88,7 +86,7 @@ test.each<[event: string, lines: EventLine[], hint?: string]>([
   const declared = { says: '', fields: {} };
   const spec = { ...minimalHeader().spec, events: { committed: declared, asserted: declared } };
   const history = historyFromEvents({ spec, scenario: { faults: [{ when: { event }, crash: 'n1' }] } }, lines);
-  expect(runWarningsOf(history).map(({ text }) => text)).toEqual([
+  expect(runWarningsOf(history)).toEqual([
     'fault 1 (crash) of the scenario never fired',
     ...(hint ? [`the system has no event "${event}", but has "${hint}". Check the fault's spelling`] : []),
   ]);
@@ -101,7 +99,7 @@ test('warns that the system never settled, but only if it had operations', () =>
   ];
   const unsettled: EventLine = { v: 'run', k: 'unsettled' };
   const warningsFor = (...lines: EventLine[]) =>
-    runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines)).map(({ text }) => text);
+    runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines));
   expect(warningsFor(...operation, unsettled)).toEqual([
     'the system never settled, so its final state could not be fully checked',
   ]);

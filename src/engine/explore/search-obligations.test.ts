@@ -1,8 +1,17 @@
-import { evaluateExploration } from './outcome.js';
+import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
+import { obligate } from '../../../checkers/core/obligations/obligation.js';
+import { evaluateExploration } from './search-obligations.js';
 import { createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
 
 const finding = (seed: number) => ({ runs: 1, seeds: [seed], summary: 'a summary' });
-const pass: SeedTally = { ...createSeedTally(), runs: 1, pass: 1, asExpected: 1 };
+const ANSWERS = obligate('answers', 'an operation succeeds', 'workload');
+const pass = tallyRun({
+  seed: 1,
+  checks: [],
+  verdict: concludeObligations([ANSWERS.met()]),
+  unmet: [],
+  asExpected: true,
+});
 const undecided: SeedTally = { ...createSeedTally(), runs: 1, unknown: 1, undecided: { why: finding(2) } };
 const fails = (...rules: string[]): SeedTally => ({
   ...createSeedTally(),
@@ -52,7 +61,7 @@ test.each([
 });
 
 const unknownRun = (lacksExercise: boolean, isGenerated: boolean): SeedTally => {
-  const verdict = { verdict: 'unknown' as const, because: 'why', remarks: [], lacksExercise };
+  const verdict = concludeObligations([ANSWERS.open('why', { cause: lacksExercise ? 'starvation' : undefined })]);
   return tallyRun({ seed: 6, checks: [], verdict, unmet: [], asExpected: false }, { isGenerated });
 };
 const starved = unknownRun(true, true);

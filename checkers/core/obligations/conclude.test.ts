@@ -1,8 +1,8 @@
-import type { CheckRequest, PromiseSpec } from '../../src/history/header.js';
-import { historyFromEvents } from '../../src/history/io/hand-written.js';
-import { measureExercise } from './exercise/exercise.js';
-import { computeRunVerdict } from './run-verdict.js';
-import type { Verdict } from './verdict.js';
+import type { CheckRequest, PromiseSpec } from '../../../src/history/header.js';
+import { historyFromEvents } from '../../../src/history/io/hand-written.js';
+import { measureExercise } from '../exercise/exercise.js';
+import type { Verdict } from '../verdict.js';
+import { concludeRun } from './conclude.js';
 
 const COVERAGE = { counts: { violations: 0 }, warnings: [], unjudged: [] };
 
@@ -27,14 +27,14 @@ function runOf(failed: number, ok = 1) {
 }
 
 const RUN = runOf(0);
-const NO_WARNINGS = { remarks: [], onTrust: [], exercise: measureExercise(RUN) };
+const NO_WARNINGS = { obligations: expect.any(Array), remarks: [], onTrust: [], exercise: measureExercise(RUN) };
 
 const request = (name: string, named: boolean): CheckRequest => ({ name, options: {}, named });
 
 test('a failed check fails the run, even if other checks are unknown', () => {
   const verdicts = [verdict('mutual-exclusion', 'fail'), verdict('hash-chain', 'vacuous'), verdict('protocol', 'fail')];
   const requests = [request('mutual-exclusion', true), request('hash-chain', false), request('protocol', true)];
-  expect(computeRunVerdict(verdicts, requests, RUN)).toEqual({
+  expect(concludeRun(verdicts, requests, RUN)).toEqual({
     verdict: 'fail',
     because: 'protocol/overlap: a bug in protocol. 2 checks failed: protocol, mutual-exclusion.',
     notExercised: ['hash-chain'],
@@ -45,7 +45,7 @@ test('a failed check fails the run, even if other checks are unknown', () => {
 test('a node that misreports its event order is named first, because it may explain the other violations', () => {
   const misreported = { ...verdict('protocol', 'fail'), violations: [violation('sequence-gap', 'n1')] };
   const because = (...verdicts: Verdict[]) =>
-    computeRunVerdict(
+    concludeRun(
       verdicts,
       verdicts.map(({ checker }) => request(checker, false)),
       RUN,
@@ -58,7 +58,7 @@ test('a node that misreports its event order is named first, because it may expl
 
 test('names every requested check that is unknown', () => {
   const because = (...names: string[]) =>
-    computeRunVerdict(
+    concludeRun(
       names.map((name) => verdict(name, 'vacuous')),
       names.map((name) => request(name, true)),
       RUN,
@@ -73,11 +73,9 @@ test('names every requested check that is unknown', () => {
 
 test('an unknown check that was requested by name makes the run unknown', () => {
   const verdicts = [verdict('mutual-exclusion', 'pass'), verdict('hash-chain', 'vacuous')];
-  expect(computeRunVerdict(verdicts, [request('mutual-exclusion', true), request('hash-chain', true)], RUN)).toEqual({
+  expect(concludeRun(verdicts, [request('mutual-exclusion', true), request('hash-chain', true)], RUN)).toEqual({
     verdict: 'unknown',
     because: 'the verdict of hash-chain is unknown (vacuous)',
-    groupKey: 'the verdict of hash-chain is unknown (vacuous)',
-    lacksExercise: true,
     notExercised: [],
     ...NO_WARNINGS,
   });
@@ -85,7 +83,7 @@ test('an unknown check that was requested by name makes the run unknown', () => 
 
 test('an unknown default check is listed as not exercised, and the run still passes', () => {
   const verdicts = [verdict('mutual-exclusion', 'pass'), verdict('hash-chain', 'vacuous')];
-  expect(computeRunVerdict(verdicts, [request('mutual-exclusion', false), request('hash-chain', false)], RUN)).toEqual({
+  expect(concludeRun(verdicts, [request('mutual-exclusion', false), request('hash-chain', false)], RUN)).toEqual({
     verdict: 'pass',
     because: 'mutual-exclusion passed; not exercised: hash-chain',
     notExercised: ['hash-chain'],
@@ -95,17 +93,15 @@ test('an unknown default check is listed as not exercised, and the run still pas
 
 test('a run does not pass unless a safety check passes', () => {
   const because = 'no safety check passed, so the run does not show that the system is correct';
-  expect(computeRunVerdict([verdict('progress', 'pass')], [request('progress', true)], RUN)).toEqual({
+  expect(concludeRun([verdict('progress', 'pass')], [request('progress', true)], RUN)).toEqual({
     verdict: 'unknown',
     because,
-    lacksExercise: true,
     notExercised: [],
     ...NO_WARNINGS,
   });
-  expect(computeRunVerdict([], [], RUN)).toEqual({
+  expect(concludeRun([], [], RUN)).toEqual({
     verdict: 'unknown',
     because,
-    lacksExercise: true,
     notExercised: [],
     ...NO_WARNINGS,
   });
@@ -131,7 +127,7 @@ const both = [silent, verdict('protocol', 'pass')];
 const defaultRequests = [request('mutual-exclusion', false), request('protocol', false)];
 
 test('a property that was exercised but could not be checked makes the run unknown', () => {
-  const result = computeRunVerdict(both, defaultRequests, RUN, { promises: [PROPERTY] });
+  const result = concludeRun(both, defaultRequests, RUN, { promises: [PROPERTY] });
   expect([result.verdict, result.because]).toEqual([
     'unknown',
     'could not check that at most one node is in the critical section: n1 is silent. This could be checked if every node reports when it enters',
@@ -140,13 +136,13 @@ test('a property that was exercised but could not be checked makes the run unkno
 
 test('names every property that could not be checked', () => {
   const promises = [PROPERTY, { ...PROPERTY, says: 'all is well' }, { ...PROPERTY, says: 'nothing is lost' }];
-  expect(computeRunVerdict(both, defaultRequests, RUN, { promises }).because).toMatch(
+  expect(concludeRun(both, defaultRequests, RUN, { promises }).because).toMatch(
     /when it enters\. Also not checked: all is well; nothing is lost$/,
   );
 });
 
 test('in black-box mode, a property that needs local events is assumed to hold', () => {
-  const { verdict: found, onTrust } = computeRunVerdict(both, defaultRequests, RUN, {
+  const { verdict: found, onTrust } = concludeRun(both, defaultRequests, RUN, {
     promises: [PROPERTY],
     blackBox: true,
   });
@@ -162,7 +158,7 @@ test.each([
   const promises = [{ ...PROPERTY, rules: ['money-conservation/grand-total'] }];
   const run = { ...RUN, header: { ...RUN.header, config: { manual } } };
   const requests = checks.map(({ checker }) => request(checker, false));
-  expect(computeRunVerdict(checks, requests, run, { promises, blackBox: true }).verdict).toBe(outcome);
+  expect(concludeRun(checks, requests, run, { promises, blackBox: true }).verdict).toBe(outcome);
 });
 
 test.each([
@@ -172,7 +168,7 @@ test.each([
 ] as const)('the warning about a property without operations agrees with its check (%s)', (check, outcome, remarks) => {
   const verdicts = [verdict('mutual-exclusion', check), verdict('protocol', 'pass')];
   const requests = verdicts.map(({ checker }) => request(checker, false));
-  const result = computeRunVerdict(verdicts, requests, RUN, { promises: [{ ...PROPERTY, by: ['snapshot'] }] });
+  const result = concludeRun(verdicts, requests, RUN, { promises: [{ ...PROPERTY, by: ['snapshot'] }] });
   expect([result.verdict, result.remarks]).toEqual([outcome, remarks]);
 });
 
@@ -187,22 +183,22 @@ test('a property with `after` is exercised only once the session has completed s
       ]),
     );
   const after = (...operations: string[]) =>
-    computeRunVerdict(both, defaultRequests, historyWith(...operations), { promises }).verdict;
+    concludeRun(both, defaultRequests, historyWith(...operations), { promises }).verdict;
   expect([after('pay', 'transfer'), after('transfer', 'pay'), after('transfer')]).toEqual(['unknown', 'pass', 'pass']);
 });
 
 test('a run is unknown if no operation succeeded, and gets a warning if fewer than half did', () => {
   const verdicts = [verdict('protocol', 'pass')];
   const requests = [request('protocol', false)];
-  expect(computeRunVerdict(verdicts, requests, runOf(3, 0))).toMatchObject({
+  expect(concludeRun(verdicts, requests, runOf(3, 0))).toMatchObject({
     verdict: 'unknown',
     because: 'nothing was tested, because no operation succeeded',
   });
-  expect(computeRunVerdict(verdicts, requests, runOf(3))).toMatchObject({
+  expect(concludeRun(verdicts, requests, runOf(3))).toMatchObject({
     verdict: 'pass',
     remarks: ['only 1 of 4 operations succeeded'],
   });
-  expect(computeRunVerdict(verdicts, requests, runOf(1)).remarks).toEqual([]);
+  expect(concludeRun(verdicts, requests, runOf(1)).remarks).toEqual([]);
 });
 
 test.each([
@@ -216,7 +212,7 @@ test.each([
     { v: 'client' as const, k: 'fail', node: 'c1', why },
   ]);
   const history = historyFromEvents({ host: 'sim', nodes: ['n1'], clients: ['c1'] }, lines);
-  const { because } = computeRunVerdict([verdict('protocol', 'pass')], [request('protocol', false)], history);
+  const { because } = concludeRun([verdict('protocol', 'pass')], [request('protocol', false)], history);
   expect(because).toBe(`nothing was tested, because no operation succeeded${detail}`);
 });
 
@@ -241,7 +237,7 @@ test.each([
   'an operation that never succeeds gives a warning, and makes the run unknown after ten attempts: %j',
   (body, kind) => {
     const verdictAfter = (times: number, last: object) =>
-      computeRunVerdict(both, defaultRequests, twoGroupRun(...Array(times).fill([body, 'fail']), [last, 'ok']));
+      concludeRun(both, defaultRequests, twoGroupRun(...Array(times).fill([body, 'fail']), [last, 'ok']));
     expect(
       [verdictAfter(9, WITHIN), verdictAfter(10, WITHIN), verdictAfter(10, body)].map((one) => one.verdict),
     ).toEqual(['pass', 'unknown', 'pass']);
@@ -253,14 +249,14 @@ test.each([
 test('a property of transfers between clusters is not exercised by a transfer within one', () => {
   const promises = [{ ...PROPERTY, betweenGroups: true }];
   const [within, between] = [WITHIN, BETWEEN].map((body) =>
-    computeRunVerdict(both, defaultRequests, twoGroupRun([body, 'ok']), { promises }),
+    concludeRun(both, defaultRequests, twoGroupRun([body, 'ok']), { promises }),
   );
   expect([within.verdict, within.remarks, between.verdict]).toEqual(['pass', [], 'unknown']);
 });
 
 test('a scenario run without operations is unknown, but other histories need no operations', () => {
   const verdictFor = (header: object) =>
-    computeRunVerdict(both, defaultRequests, historyFromEvents({ nodes: ['n1'], ...header }, []));
+    concludeRun(both, defaultRequests, historyFromEvents({ nodes: ['n1'], ...header }, []));
   expect(verdictFor({ host: 'sim', scenario: {} })).toMatchObject({
     verdict: 'unknown',
     because: 'nothing was tested, because no client started an operation',
@@ -274,7 +270,7 @@ test('a scenario run without operations is unknown, but other histories need no 
 test('suggests "expect: unknown" if a scenario expects all its steps to fail', () => {
   const run = runOf(1, 0);
   const history = { ...run, header: { ...run.header, scenario: { steps: [{ together: [{ expect: 'fail' }] }] } } };
-  expect(computeRunVerdict(both, defaultRequests, history).because).toMatch(
+  expect(concludeRun(both, defaultRequests, history).because).toMatch(
     /add a step that succeeds or set "expect: unknown"$/,
   );
 });
@@ -295,7 +291,7 @@ test.each([
     { v: 'client' as const, k: end === 'fail' ? end : 'ok', node: 'c1', body: JSON.stringify({ result: end }) },
   ]);
   const history = historyFromEvents({ host: 'sim', nodes: ['n1'], clients: ['c1'], scenario: {} }, lines);
-  expect(computeRunVerdict(both, defaultRequests, history, { promises: [PROPERTY] }).because).toContain(why);
+  expect(concludeRun(both, defaultRequests, history, { promises: [PROPERTY] }).because).toContain(why);
 });
 
 describe('an exception that a member printed', () => {
@@ -309,7 +305,7 @@ describe('an exception that a member printed', () => {
     { v: 'run', k: 'member-output', body: JSON.stringify({ exceptions }) },
   ]);
   const promises = [{ says: 'it holds', rules: ['mutual-exclusion/overlap'], by: ['transfer'], evidence: '' }];
-  const decide = (one: Verdict) => computeRunVerdict([one], [request(one.checker, false)], history, { promises });
+  const decide = (one: Verdict) => concludeRun([one], [request(one.checker, false)], history, { promises });
   const quote = "n2 and n3 printed an exception at peer.py:83: KeyError: '2'";
 
   test('leads an unknown verdict, which then does not advise waiting longer', () => {

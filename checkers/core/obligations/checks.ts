@@ -1,0 +1,193 @@
+import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
+import { SECTION_READERS } from '../../analysis/mapping.js';
+import { BASIC_CHECKS, OPERATION_CHECKS } from '../../registry.js';
+import { violatedRules } from '../expected-verdict.js';
+import { REMEDY_BY_REASON } from '../run-checker.js';
+import type { UncheckedCode, UnknownReason, Verdict } from '../verdict.js';
+import { isBlocking, type Obligation, obligate } from './obligation.js';
+import {
+  type CheckResult,
+  isScenarioRun,
+  operationSourceOf,
+  type RunFacts,
+  scenarioFieldsOf,
+  systemSourceOf,
+} from './run-facts.js';
+
+/** No check may fail, one that somebody named must decide, and at least one of safety must pass. */
+export function listCheckObligations(facts: RunFacts): Obligation[] {
+  return [
+    ...nameOtherUnknowns(facts.checks.map((check) => [check, requireVerdict(facts, check)])),
+    ...facts.checks.flatMap((check) => listCheckNotes(facts, check)),
+    requireSafetyPass(facts),
+    ...(facts.isSelection ? [] : [...requireReadSections(facts), ...requireReadSnapshots(facts)]),
+    ...noteMissingEvidence(facts),
+  ];
+}
+
+/** The reasons for an undecided check that no fault can explain. */
+const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
+
+function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
+  const { history, author } = facts;
+  const { checker, verdict, reason, request, coverage } = check;
+  // Nothing else covers the property of a system's own checker, so only a lack of work excuses it.
+  const isNamed = request.named || (request.custom !== undefined && reason !== 'vacuous');
+  const isListed =
+    history.header.spec.definedAt?.[`checks.${checker}`] !== undefined && !BASIC_CHECKS.includes(checker);
+  const obligation = obligate(
+    isNamed ? 'named-check' : 'check',
+    `the check ${checker} passes`,
+    sourceOfCheck(facts, check),
+    (isNamed || isListed) && !request.optional,
+  );
+  if (verdict === 'pass') return obligation.met();
+  if (verdict === 'fail') return obligation.violated(`violated: ${violatedRules([check]).join(', ')}`);
+
+  const hasCode = (wanted: UncheckedCode) => coverage.unjudged.some(({ code }) => code === wanted);
+  const group = `the verdict of ${checker} is unknown (${reason})`;
+  // An unread line of an assignment output stops every check, so the checker's name would only distract.
+  const why = hasCode('unread-line') ? check.why! : [group, check.why ?? []].flat().join(': ');
+  const cause = reason === 'vacuous' ? 'starvation' : DEFECTS.includes(reason) ? 'defect' : undefined;
+  if (isWaived(history, check)) return obligation.note(why, { group });
+  const lacksEvents = isNamed
+    ? reason === 'unsupported' || reason === 'bad-evidence'
+    : coverage.unjudged.some((one) => one.reason !== 'vacuous' && REMEDY_BY_REASON[one.reason] === undefined);
+  if (lacksEvents && mayAssume(facts, check) && !hasCode('only-errors'))
+    return obligation.excused(why, { isQuiet: true, assumes: isNamed || isListed ? check.by!.says : undefined });
+  if (isNamed || reason === 'bad-evidence' || hasCode('only-errors'))
+    return obligation.open(why, { required: true, group, cause });
+  if (!isListed) return obligation.note(why, { isQuiet: true });
+  if (coverage.unjudged.length > 0 && coverage.unjudged.every((one) => one.reason === 'precondition'))
+    return obligation.excused(why, { isQuiet: true });
+  return obligation.open(`${why}. Give it what it lacks, or list it as {${checker}: {optional: true}}`, {
+    group,
+    cause: cause === 'starvation' ? 'chance' : cause,
+    ...(author !== 'user' && cause === 'starvation' && { required: false, isQuiet: true, isRequiredOnce: true }),
+  });
+}
+
+/** A scenario whose list leaves out a check of the system file need not exercise it. */
+export function isWaived(history: History, { request, reason }: CheckResult): boolean {
+  const { checks } = scenarioFieldsOf(history);
+  const isLeftOut = Array.isArray(checks) && !checks.includes('default') && !request.named;
+  return request.optional === true || (isLeftOut && reason === 'vacuous' && !BASIC_CHECKS.includes(request.name));
+}
+
+/** `--black-box` stands in for local events. They would not help a check that does not apply, or reads only operations. */
+export function mayAssume({ blackBox, history }: RunFacts, { checker, misplaced, by }: CheckResult): boolean {
+  const readsOnlyOperations =
+    by?.acceptsFinalReads !== undefined ||
+    (OPERATION_CHECKS.includes(checker) && traitsOf(history.header.spec).hasOwnOperations);
+  return blackBox && !misplaced && !readsOnlyOperations;
+}
+
+function sourceOfCheck({ history, isSelection }: RunFacts, { checker, request }: CheckResult): string {
+  if (!request.named) return systemSourceOf(history, `checks.${checker}`);
+  if (isSelection || !history.header.checks.some(({ name, named }) => named && name === checker)) return '--checker';
+  return isScenarioRun(history) ? `checks.${checker}` : 'the log';
+}
+
+/** Only the first reason makes the headline, so it names the others of its kind. */
+function nameOtherUnknowns(results: readonly [CheckResult, Obligation][]): Obligation[] {
+  const blocking = results.filter(([, obligation]) => isBlocking(obligation));
+  return results.map(([, obligation]) => {
+    const [first, ...others] = blocking.filter(([, { kind }]) => kind === obligation.kind);
+    if (first?.[1] !== obligation || others.length === 0) return obligation;
+    const names = others.map(([{ checker, reason }]) => `${checker} (${reason})`).join(', ');
+    return { ...obligation, why: `${obligation.why}. Also unknown: ${names}` };
+  });
+}
+
+/** The warnings of a user's rules say what they did not test, and an assumption qualifies a pass. */
+function listCheckNotes(facts: RunFacts, check: CheckResult): Obligation[] {
+  const { checker, verdict, by, coverage } = check;
+  const notes = by?.acceptsFinalReads === undefined ? coverage.assumptions : coverage.warnings;
+  if (verdict === 'fail' || notes === undefined) return [];
+  const obligation = obligate(
+    'rule',
+    `every rule of ${checker} is put to the test`,
+    sourceOfCheck(facts, check),
+    false,
+  );
+  return notes.length === 0 ? [obligation.met()] : notes.map((text) => obligation.note(text, { cause: 'chance' }));
+}
+
+function requireSafetyPass({ history, checks }: RunFacts): Obligation {
+  const { spec, custom, system } = history.header;
+  const obligation = obligate('safety', 'a safety check reaches a verdict', systemSourceOf(history));
+  const decided = checks.filter(
+    ({ checker, verdict, request, by }) =>
+      verdict !== 'unknown' &&
+      Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety') &&
+      // Nodes choose their own invariants, so these support a pass only if the user asked for the check.
+      (checker !== 'invariants' || request.named || spec.checks.includes(checker)),
+  );
+  // Well-formed messages say nothing about what a user's system does, nor about what a scenario has listed instead.
+  const { checks: listed = ['default'] } = scenarioFieldsOf(history);
+  const counts = ({ checker, request }: CheckResult) =>
+    checker !== 'protocol' || (custom === undefined && (request.named || [listed].flat().includes('default')));
+  if (decided.some(counts)) return obligation.met();
+  const why =
+    decided.length === 0
+      ? 'no safety check passed, so the run does not show that the system is correct'
+      : `no safety check other than protocol passed, so the run does not show that ${system} is correct. List one under "checks", and run operations that exercise it`;
+  return obligation.open(why, { cause: 'starvation' });
+}
+
+/** A section turns its check on, so this finds only those that the check could not use, and those of older histories. */
+function requireReadSections({ history: { header } }: RunFacts): Obligation[] {
+  const { spec, checks } = header;
+  return Object.entries(SECTION_READERS).flatMap(([section, readers]) => {
+    const source = spec.definedAt?.[section];
+    if (source === undefined) return [];
+    const obligation = obligate('check', `a check reads the section "${section}"`, source);
+    if (readers.some((one) => spec.checks.includes(one) || checks.some(({ name }) => name === one)))
+      return obligation.met();
+    const why = `no check reads the section "${section}", so it was not tested. Add ${readers[0]} to "checks", or remove the section`;
+    return obligation.open(why, { cause: 'defect' });
+  });
+}
+
+function requireReadSnapshots({ history, exercise, checks, blackBox }: RunFacts): Obligation[] {
+  const { snapshots, evidence } = history.header.spec;
+  const requested = exercise.kinds.find(({ kind }) => kind === snapshots?.begin)?.tookEffect ?? 0;
+  if (requested === 0 || !isScenarioRun(history)) return [];
+  const check = checks.find(({ checker }) => checker === 'snapshot-consistency');
+  const what = 'a check reads the snapshots that clients requested';
+  const obligation = obligate('snapshot', what, operationSourceOf(history), !check?.request.optional);
+  const { counts, unjudged = [] } = check?.coverage ?? {};
+  const gaps = unjudged.filter(({ rule }) => rule === 'total' || rule === 'complete');
+  if (check?.verdict === 'fail' || (counts?.snapshots && gaps.every(({ rule }) => rule !== 'total')))
+    return [obligation.met()];
+  if (gaps.length > 0 && gaps.every(({ reason }) => reason === 'precondition'))
+    return [obligation.excused(gaps[0].why, { isQuiet: true })];
+  const group = 'no check read the snapshots that clients requested';
+  if (blackBox) return [obligation.excused(group, { isQuiet: true })];
+  const needed =
+    check === undefined
+      ? 'snapshot-consistency is among the checks'
+      : (evidence?.[check.checker] ?? 'the nodes report what they record');
+  const why = `${group}. This could be checked if ${needed}; --black-box waives it`;
+  return [obligation.open(why, { group, cause: 'starvation' })];
+}
+
+/** Returns the checks of an extended bank that have no verdict, with what each needs. */
+export function listMissingEvidence(
+  { header }: History,
+  verdicts: readonly Verdict[],
+): [check: string, needed: string][] {
+  const isDecided = (name: string) =>
+    verdicts.some(({ checker, verdict }) => checker === name && verdict !== 'unknown');
+  return Object.entries(header.spec.evidence ?? {}).filter(([name]) => !isDecided(name));
+}
+
+/** Most programs lack some evidence, so this is one short line. */
+function noteMissingEvidence({ history, checks }: RunFacts): Obligation[] {
+  const missing = listMissingEvidence(history, checks).map(([name]) => name);
+  if (missing.length === 0) return [];
+  const why = `not checked: ${missing.join(', ')} ("run --verbose" says what is missing)`;
+  const isQuiet = checks.some(({ verdict }) => verdict === 'fail');
+  return [obligate('check', "the members report what the bank's checks need", 'system').note(why, { isQuiet })];
+}

@@ -1,0 +1,133 @@
+import type { History } from '../../../src/history/history.js';
+import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
+import { truncateText } from '../../../src/support/format-text.js';
+import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
+import { lastErrorsOf } from '../../analysis/last-errors.js';
+import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
+import { warnSilentReplicas } from '../../invariants/convergence.js';
+import { findMisspelledInvariants } from '../../invariants/events.js';
+import { formatReported } from '../../invariants/values.js';
+import type { Checker } from '../checker.js';
+import { faultImpactOf } from '../exercise/faults.js';
+import { formatTimes } from '../format-times.js';
+import { warnUnusedMemberEvents } from '../member-evidence.js';
+import { warnMemberOutputGaps } from '../member-output.js';
+import { findUntoleratedFault } from '../preconditions.js';
+import { type Obligation, obligate } from './obligation.js';
+import { operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
+
+/** A check must read what the system has returned and reported. That is required if it shows a problem. */
+export function listEvidenceObligations(facts: RunFacts): Obligation[] {
+  const { history, checks, isSelection } = facts;
+  const source = systemSourceOf(history);
+  const ofEvents = (what: string) => obligate('reported-events', what, source);
+  const isFinalStateDue = history.header.host !== 'import' && findUntoleratedFault(history) === undefined;
+  const checkers = checks.map(({ by }) => by);
+  return [
+    ...(isFinalStateDue ? [...requireReadResults(facts), ...requireAvailableData(history)] : []),
+    ...(isFinalStateDue ? warnSilentReplicas(history) : []).map(({ text, group }) =>
+      ofEvents('every replica keeps reporting').note(text, { group }),
+    ),
+    ...warnMemberOutputGaps(history).map(({ text, group }) =>
+      ofEvents('the patterns, event files and exports are used').note(text, { group, cause: 'chance' }),
+    ),
+    ...warnUnusedMemberEvents(history, checkers).map((text) =>
+      ofEvents("a check reads the members' events").note(text),
+    ),
+    ...findMisspelledInvariants(history).map(({ text, isFalse }) =>
+      ofEvents('a check reads the reported invariants').open(text, {
+        required: isFalse && !isSelection,
+        cause: 'defect',
+      }),
+    ),
+  ];
+}
+
+function requireReadResults({ history, checks, isSelection }: RunFacts): Obligation[] {
+  const { uninterpreted, disagreements } = finalDisagreementsOf(history);
+  if (uninterpreted === 0) return [];
+  const obligation = obligate('final-reads', 'a check reads the final reads', systemSourceOf(history, 'finalRead'));
+  const own = checks.flatMap(({ by }) => (by?.isCustom ? by : []));
+  if (disagreements.length === 0) {
+    // Running a checker again would be too costly for a note.
+    const mayRead = ({ findReadRows }: Checker) => findReadRows === undefined || findReadRows(history).size > 0;
+    if (checks.some(({ checker }) => checker === 'replica-agreement') || own.some(mayRead)) return [obligation.met()];
+    const why = 'no check read the results of "finalRead". An "eventually" rule can';
+    const isQuiet = isSelection || checks.some(({ verdict }) => verdict !== 'pass');
+    return [obligation.note(why, { cause: 'chance', isQuiet })];
+  }
+  const read = new Set(
+    own.flatMap((checker) => [...(checker.findReadRows?.(history) ?? watchReads(history, checker))]),
+  );
+  const unread = disagreements.find(({ reads }) => !reads.every(({ row }) => read.has(row)));
+  if (unread === undefined) return [obligation.met()];
+  const group = 'the final reads never agreed';
+  const advice = unread.isLasting
+    ? 'If they must agree, list replica-agreement under "checks". Otherwise read them in a rule or a checker of your own'
+    : 'They were still changing, so allow more time with limits.settle';
+  return [
+    obligation.open(`${group}: ${unread.text}. ${advice}`, { group, cause: unread.isLasting ? 'defect' : undefined }),
+  ];
+}
+
+/** A checker does not declare what it reads, so it runs once more, and its reads are observed. */
+function watchReads(history: History, checker: Checker): Set<number> {
+  const rows = new Set<number>();
+  const observe =
+    <Body>(read: (row: number) => Body) =>
+    (row: number) => {
+      rows.add(row);
+      return read(row);
+    };
+  const { body, bodyText, bodyBytes } = history;
+  const view = { ...history, body: observe(body), bodyText: observe(bodyText), bodyBytes: observe(bodyBytes) };
+  checker.check({ ...view, readings: new Map() }, {});
+  return rows;
+}
+
+const MAX_ERROR_LENGTH = 120;
+
+/**
+ * Finds a key or an account that got only errors after the last fault, from a node that meanwhile served others. If that
+ * includes all its final reads, its state is unknown.
+ */
+function requireAvailableData(history: History): Obligation[] {
+  const { invoke, end, ending, at, args, isHarness } = clientOperationsOf(history);
+  if (ending.every((one) => one === ENDED_OK)) return [];
+  const { lastEnd } = faultImpactOf(history);
+  const errors = lastErrorsOf(history);
+  if (errors.size < MIN_RECOVERY_ATTEMPTS) return [];
+  const isServed = (i: number) => ending[i] === ENDED_OK || isFinalAnswerCode(errors.get(i)?.code);
+  const subjectOf = (i: number) => {
+    const { key, account } = args(i);
+    return account === undefined
+      ? key === undefined
+        ? ''
+        : `key ${formatReported(key)}`
+      : `account ${formatReported(account)}`;
+  };
+  const calm = [...invoke.keys()].filter((i) => invoke[i] > lastEnd && end[i] >= 0);
+  const lastServed = new Map(calm.filter(isServed).map((i) => [`${at[i]} ${args(i).do}`, i]));
+  const found = new Map<boolean, Obligation>();
+  for (const [subject, operations] of groupByKey(calm, subjectOf)) {
+    const failed = operations.slice(operations.findLastIndex(isServed) + 1);
+    const refused = failed.filter((i) => errors.has(i) && lastServed.get(`${at[i]} ${args(i).do}`)! > i);
+    if (subject === '' || refused.length < MIN_RECOVERY_ATTEMPTS) continue;
+    const { code, text } = errors.get(refused.at(-1)!)!;
+    const error =
+      text === undefined ? `error ${code}` : `"${truncateText(String(text), MAX_ERROR_LENGTH)}" (error ${code})`;
+    const required = failed.some(isHarness) && !operations.some((i) => isHarness(i) && isServed(i));
+    const obligation = obligate(
+      'final-reads',
+      'every key and account is available',
+      operationSourceOf(history),
+      required,
+    );
+    const why = `${subject} stayed unavailable without a fault: it failed ${formatTimes(failed.length)} from event ${invoke[failed[0]]} on, last with ${error}, while others were served`;
+    getOrCreate(found, required, () =>
+      obligation.open(why, { group: 'a key or an account stayed unavailable without a fault' }),
+    );
+  }
+  return [...found.values()];
+}

@@ -1,0 +1,275 @@
+import { INVARIANT_KINDS } from '../../../src/history/event.js';
+import { type FaultTarget, findFaultKind } from '../../../src/history/fault-kinds.js';
+import type { History } from '../../../src/history/history.js';
+import { MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
+import { readOperatorStep } from '../../../src/history/operator-steps.js';
+import { readExitStatus } from '../../../src/history/recorded-why.js';
+import { traitsOf } from '../../../src/history/traits.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { didYouMean } from '../../../src/support/did-you-mean.js';
+import { rowsOfKind } from '../../analysis/event-index.js';
+import { summarizeExit } from '../../protocol/exit-summary.js';
+import { hasMessageBetweenNodes } from '../exercise/fault-touch.js';
+import {
+  faultImpactOf,
+  faultInstancesOf,
+  listTriggerEvents,
+  type ScenarioFault,
+  scenarioFaultsOf,
+} from '../exercise/faults.js';
+import { warnAboutUnreplacedLeaders } from '../exercise/leaders.js';
+import { type Obligation, obligate } from './obligation.js';
+import { type RunFacts, systemSourceOf } from './run-facts.js';
+
+/** Each fault that the user wrote must fire, an operator's must succeed, and one of `faults` must have an effect. */
+export function listFaultObligations(facts: RunFacts): Obligation[] {
+  const { history } = facts;
+  const faults = listPlannedFaults(facts);
+  const note = (what: string, why: string, group?: string) =>
+    obligate('fault-effect', what, 'faults').note(why, { group });
+  const hints = faults.some(({ hasFired }) => !hasFired) ? warnMisspelledTriggers(history) : [];
+  return [
+    ...requireFiring(faults),
+    ...hints.map((text) => note('the triggers name what occurs', text)),
+    ...noteMisses(history, faults),
+    ...requireSomeEffect(facts, faults),
+    ...requireActions(facts, faults),
+    ...warnProxyMisses(history).map((text) => note('the faults on proxies affect connections', text)),
+    ...warnAboutUnreplacedLeaders(history).map(({ text, group }) =>
+      note('an isolated leader is replaced', text, group),
+    ),
+    ...requireCleanExits(facts),
+  ];
+}
+
+type FaultResult = ReturnType<typeof listFaultResults>[number];
+type RequestedFault = FaultResult & { isRequired: boolean };
+
+function listPlannedFaults({ history, author, isSelection }: RunFacts): RequestedFault[] {
+  const isAsked = author === 'user' && !isSelection;
+  return listFaultResults(history).map((fault) => ({ ...fault, isRequired: isAsked && fault.entry.optional !== true }));
+}
+
+function listFaultResults(history: History) {
+  const planned = scenarioFaultsOf(history);
+  const results = groupByKey(faultImpactOf(history).faults, ({ fault }) => fault);
+  return planned.map(({ kind: plannedKind, entry, step }, i) => {
+    const kinds = results.get(i + 1)!;
+    const [{ kind, fired }] = kinds;
+    const hasHit = kinds.some(({ touched }) => touched > 0);
+    const begin = hasHit ? undefined : rowsOfKind(history, 'fault', 'begin').find((row) => history.seq[row] === i + 1);
+    return {
+      label: `${step === undefined ? `fault ${i + 1}` : `step ${step}`} (${plannedKind})`,
+      name: hasHit ? '' : formatFault(history, planned, i + 1, fired > 0),
+      source: step === undefined ? `faults[${i}]` : `steps[${step - 1}]`,
+      target: begin !== undefined && isOnProxy(history, begin) ? 'proxy' : findFaultKind(kind)?.target,
+      hasFired: fired > 0,
+      ...{ kind, entry, step, hasHit },
+    };
+  });
+}
+
+/** Returns the faults that never fired and those that affected no message, each as `fault 2 (delay)`. */
+export function findIneffectiveFaults(history: History): { never: string[]; idle: string[] } {
+  const faults = listFaultResults(history).filter(({ hasHit }) => !hasHit);
+  return {
+    never: faults.flatMap(({ name, hasFired }) => (hasFired ? [] : name)),
+    idle: faults.flatMap(({ name, hasFired, target }) => (hasFired && target === 'message' ? name : [])),
+  };
+}
+
+const WAIVER = 'or add "optional: true" to it';
+
+function requireFiring(faults: readonly RequestedFault[]): Obligation[] {
+  const unfired = groupByKey(
+    faults.filter(({ hasFired }) => !hasFired),
+    ({ isRequired }) => isRequired,
+  );
+  return faults.map(({ label, name, source, hasFired, isRequired }) => {
+    const obligation = obligate('fault', `${label} fires`, source, isRequired);
+    if (hasFired) return obligation.met();
+    const advice = isRequired ? `. Give each fault a time or a trigger that the run reaches, ${WAIVER}` : '';
+    const why = `${nameFaults(unfired.get(isRequired)!)} never fired${advice}`;
+    return obligation.open(why, { group: `${name} never fired`, cause: 'chance' });
+  });
+}
+
+/** The outcome of a fault that touched nothing. A proxy's faults are reported by their options instead. */
+const MISSES: Readonly<Partial<Record<FaultTarget, string>>> = {
+  message: 'did not affect any message',
+  disk: 'did not affect any write or sync',
+  process: 'hit only adapters, and not the outside system',
+};
+
+function describeMiss({ header }: History, { kind, target }: FaultResult): string | undefined {
+  if (target === undefined || target === 'proxy') return undefined;
+  return (traitsOf(header.spec).recordsFaultMisses ? findFaultKind(kind)?.memberMiss : undefined) ?? MISSES[target];
+}
+
+function noteMisses(history: History, faults: readonly RequestedFault[]): Obligation[] {
+  const fired = faults.filter(({ hasFired }) => hasFired);
+  const missed = groupByKey(
+    fired.filter(({ hasHit }) => !hasHit),
+    (fault) => describeMiss(history, fault),
+  );
+  return fired.map((fault) => {
+    const { label, name, source, hasHit, target } = fault;
+    const isRequired = fault.isRequired && target === 'operator';
+    const obligation = obligate('fault-effect', `${label} has an effect`, source, isRequired);
+    if (hasHit) return obligation.met();
+    const miss = describeMiss(history, fault);
+    if (miss === undefined) return obligation.note(`${name} had no effect`, { isQuiet: true });
+    const advice = isRequired ? `. See the adapter's log, ${WAIVER}` : '';
+    const why = `${nameFaults(missed.get(miss)!)} ${miss}${advice}`;
+    return obligation.open(why, { group: `${name} ${miss}`, cause: 'chance' });
+  });
+}
+
+/** In real time, it is luck whether a short fault meets a message. */
+function requireSomeEffect({ history }: RunFacts, faults: readonly RequestedFault[]): Obligation[] {
+  const listed = faults.filter(({ step }) => step === undefined);
+  if (!listed.some(({ isRequired, hasFired }) => isRequired && hasFired)) return [];
+  const { host, spec } = history.header;
+  const obligation = obligate('fault-effect', 'one of the faults has an effect', 'faults', host === 'sim');
+  // A power loss that finds nothing on the disk is still a crash.
+  if (listed.some(({ hasHit, hasFired, kind }) => hasHit || (hasFired && kind === 'power-loss')))
+    return [obligation.met()];
+  // Maelstrom's tests partition nodes also to show that they need no messages.
+  const { assumesOnlyPartitions, recordsPeerMessages } = traitsOf(spec);
+  const areOnMessages = listed.every(({ target }) => target === 'message');
+  if (assumesOnlyPartitions && recordsPeerMessages && areOnMessages && !hasMessageBetweenNodes(history))
+    return [obligation.excused('the nodes sent each other nothing', { isQuiet: true })];
+  const why =
+    'no fault had an effect, so the run tested none. Make one last until the nodes act, or add "optional: true" to each';
+  return [obligation.open(why, { cause: 'chance', isQuiet: true })];
+}
+
+/** Returns the events of each action that was called, by its name. Those with a `why` have failed. */
+export function listActionCalls(history: History): ReadonlyMap<string, number[]> {
+  const rows = [...rowsOfKind(history, 'run', 'operator')].filter((row) => history.body(row).step === 'action');
+  return groupByKey(rows, (row) => readOperatorStep(history, row).name);
+}
+
+/** The user wrote an action even if a search calls it. There, one call may fail by chance, and any during an outage. */
+function requireActions({ history, author }: RunFacts, faults: readonly RequestedFault[]): Obligation[] {
+  return [...listActionCalls(history)].map(([name, rows]) => {
+    const caller = faults.find(({ entry, isRequired }) => isRequired && JSON.stringify(entry).includes(`"${name}"`));
+    const obligation = obligate(
+      'action',
+      `the action ${name} succeeds`,
+      caller?.source ?? systemSourceOf(history, 'adapter'),
+      Boolean(caller),
+    );
+    const errors = rows.map((row) => history.why(row));
+    if (errors.includes('')) return obligation.met();
+    const group = `the action ${name} never succeeded`;
+    const isUndisturbed = (row: number) =>
+      faultInstancesOf(history).every(
+        ({ kind, begin, end }) => kind === 'action' || !findFaultKind(kind)?.isOutage || row < begin || end < row,
+      );
+    const isRequiredOnce = author === 'search' && rows.filter(isUndisturbed).length > 1;
+    const waiver = isRequiredOnce ? 'search with --without-faults action' : 'add "optional: true" to its fault';
+    const advice = caller || isRequiredOnce ? `. If it may fail, ${waiver}` : '';
+    return obligation.open(`${group}. It last failed ${errors.at(-1)}${advice}`, {
+      group,
+      cause: 'chance',
+      isRequiredOnce,
+    });
+  });
+}
+
+/** The signals of a crash, also as a shell reports them. */
+const CRASH_STATUS = /^(SIG(SEGV|ABRT|BUS|ILL|FPE|TRAP)|code 13[2-69])$/;
+
+/** A server may refuse to run until it has joined, so a replacement excuses an exit. It does not excuse a crash. */
+function requireCleanExits({ history, isSelection }: RunFacts): Obligation[] {
+  const exits = [...rowsOfKind(history, 'run', 'operator')].flatMap((row) => {
+    const { member, step, hasJoined } = readOperatorStep(history, row);
+    const status = readExitStatus(history.why(row));
+    if (step !== 'exit' || (status === 'code 0' && !hasJoined)) return [];
+    const when = hasJoined ? 'after it had joined' : 'during its replacement';
+    const obligation = obligate('member-exit', 'no member crashes while it is replaced', 'faults', !isSelection);
+    const text = `${member} exited ${when} (event ${row}, ${summarizeExit(history.why(row))})`;
+    const details = { group: `a member exited with ${status} ${when}`, cause: 'defect' as const };
+    return CRASH_STATUS.test(status)
+      ? obligation.open(`${text}. See its log. If it only refuses to run, make it exit with a code instead`, details)
+      : obligation.excused(`${text}. That was excused, so check its log`, details);
+  });
+  return [...groupByKey(exits, ({ group }) => group).values()].map(([first]) => first!);
+}
+
+/** A run that ends after its first episode may leave dozens of faults unused. */
+const MAX_NAMED_FAULTS = 5;
+
+function nameFaults(faults: readonly FaultResult[]): string {
+  const names = faults.slice(0, MAX_NAMED_FAULTS).map(({ name }) => name);
+  const more = faults.length > names.length ? ` and ${faults.length - names.length} more faults` : '';
+  return `${names.join(', ')}${more} of the scenario`;
+}
+
+function formatFault(history: History, planned: readonly ScenarioFault[], fault: number, hasFired: boolean): string {
+  const { kind, entry, step } = planned[fault - 1];
+  const name = kind === 'nemesis' ? `${entry.nemesis} nemesis` : kind;
+  if (step !== undefined) return `step ${step} (${name})`;
+  const hasTwin = planned.filter((other) => other.kind === kind).length > 1;
+  const lacksRole = !hasFired && rowsOfKind(history, 'fault', 'missed').some((row) => history.seq[row] === fault);
+  return `fault ${fault} (${name}${hasTwin ? formatTrigger(entry) : ''}${lacksRole ? ' aimed at a role that no node reported' : ''})`;
+}
+
+type Trigger = { when?: Partial<Record<'message' | 'handling' | 'event' | 'packet' | 'prints' | 'from', unknown>> };
+
+/** Distinguishes a fault from others of its kind, which may have fired. */
+function formatTrigger({ when }: Trigger): string {
+  const trigger = when?.message ?? when?.handling ?? when?.event ?? when?.packet ?? when?.prints;
+  if (typeof trigger !== 'string') return '';
+  return ` on ${trigger}${typeof when?.from === 'string' ? ` from ${when.from}` : ''}`;
+}
+
+/** A system with its own messages accepts any type in a trigger, so a typo shows only after the run. */
+function warnMisspelledTriggers(history: History): string[] {
+  const triggers = scenarioFaultsOf(history).flatMap(({ entry }: { entry: Trigger }) => [
+    entry.when?.message,
+    entry.when?.handling,
+  ]);
+  const known = [...Object.keys(history.header.spec.events), ...INVARIANT_KINDS, ...MEMBER_MESSAGE_KINDS];
+  const ofEvents = listTriggerEvents(history).flatMap((kind) => {
+    if (known.includes(kind) || history.kindOf('node', kind) >= 0) return [];
+    const similar = didYouMean(kind, known);
+    return similar === undefined
+      ? []
+      : `the system has no event "${kind}", but has "${similar}". Check the fault's spelling`;
+  });
+  const ofMessages = [...new Set(triggers)].flatMap((type) => {
+    if (typeof type !== 'string' || history.typeOf(type) >= 0 || history.header.spec.messages?.[type] !== undefined)
+      return [];
+    const similar = didYouMean(type, history.types);
+    return similar === undefined
+      ? []
+      : [`no "${type}" message was sent, but "${similar}" was. Check the fault's spelling`];
+  });
+  return [...ofMessages, ...ofEvents];
+}
+
+/** `row` is an event of the fault. One that can also act on machines has a `name` only if it acts on a proxy. */
+function isOnProxy(history: History, row: number): boolean {
+  const { name, options } = history.body(row);
+  const target = findFaultKind(name)?.target;
+  return target === 'proxy' || (target === 'machine' && Object(options).name !== undefined);
+}
+
+/** Instances with the same options are counted together. */
+function warnProxyMisses(history: History): string[] {
+  const labelsOf = (kind: string) =>
+    [...rowsOfKind(history, 'fault', kind)].flatMap((row) => {
+      const { name, options } = history.body(row) as { name?: string; options?: { name?: unknown; after?: unknown } };
+      const after = options?.after === undefined ? '' : `, after: ${options.after}`;
+      return isOnProxy(history, row) ? [`${name}: ${options?.name}${after}`] : [];
+    });
+  const missed = labelsOf('missed');
+  if (missed.length === 0) return [];
+  const begun = labelsOf('begin');
+  return [...new Set(missed)].map((label) => {
+    const [misses, begins] = [missed, begun].map((labels) => labels.filter((one) => one === label).length);
+    return `the fault "${label}" did not affect any connection${misses < begins ? ` ${misses} of ${begins} times` : ''}`;
+  });
+}

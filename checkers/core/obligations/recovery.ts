@@ -1,0 +1,114 @@
+import type { History } from '../../../src/history/history.js';
+import { pluralize } from '../../../src/support/pluralize.js';
+import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
+import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
+import { lastingOutagesOf } from '../../analysis/recovery.js';
+import { formatWait } from '../../diagnosis/gave-up.js';
+import { countAnsweredAfter } from '../exercise/exercise.js';
+import { faultImpactOf } from '../exercise/faults.js';
+import { truncateMessage } from '../findings.js';
+import { isDefect, type Obligation, obligate } from './obligation.js';
+import { countExpectedFailures, MIN_ATTEMPTS } from './operations.js';
+import { isExpected, isScenarioRun, operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
+
+/** Lost data shows only if the system works after its faults, and something reads its final state. */
+export function listRecoveryObligations(facts: RunFacts): Obligation[] {
+  const { history } = facts;
+  // A run that was cut short has its own reason.
+  const hasHealed = isScenarioRun(history) && runMilestonesOf(history).healed >= 0;
+  return [
+    ...(hasHealed ? [requireLastingService(history), ...requireAnswerAfterFaults(facts)] : []),
+    ...noteUnobservedWait(facts),
+    ...noteUnsettled(facts),
+    ...requireFinalState(facts),
+  ];
+}
+
+function requireAnswerAfterFaults({ history, exercise: { afterFaults, operations, starved } }: RunFacts): Obligation[] {
+  if (afterFaults === undefined || operations.tookEffect + operations.declined === 0) return [];
+  const obligation = obligate('recovery', 'an operation succeeds after the faults', operationSourceOf(history));
+  if (afterFaults.operations + afterFaults.finalReads > 0) return [obligation.met()];
+  const afterFirst = countAnsweredAfter(history, faultImpactOf(history).firstEnd);
+  const required =
+    afterFirst.operations + afterFirst.finalReads === 0 &&
+    starved &&
+    operations.unanswered + operations.neverStarted - countExpectedFailures(history) >= MIN_ATTEMPTS;
+  const why = required
+    ? 'the faults left most operations unanswered, and none succeeded after a fault had ended. End the faults earlier, or run longer'
+    : 'no operation succeeded after the last fault or restart, so recovery from it was not tested';
+  return [obligation.open(why, { required, cause: 'starvation' })];
+}
+
+/** A few failures just after a fault are normal, as during an election. An outage counts if it meets one of these. */
+const NOTABLE_OUTAGES = [
+  { attempts: MIN_ATTEMPTS, ns: 1e9 },
+  { attempts: 2, ns: 5e9 },
+];
+
+const MIN_FAILURES_IN_A_ROW = 30;
+
+/** An outage violates `progress` only if the scenario says how long a recovery may take. */
+function requireLastingService(history: History): Obligation {
+  const obligation = obligate('recovery', 'operations keep succeeding', operationSourceOf(history));
+  const { invoke } = clientOperationsOf(history);
+  const open = lastingOutagesOf(history).flatMap((outage) => {
+    const { name, silentNode, since, mayBeDeclined, outlastsPatience } = outage;
+    const attempts = outage.attempts.filter((i) => !isExpected(history, i));
+    const length = history.time[invoke[attempts.at(-1)!]] - history.time[since];
+    const isNotable = NOTABLE_OUTAGES.some((least) => attempts.length >= least.attempts && length >= least.ns);
+    if (silentNode !== undefined || !isNotable) return [];
+    // After a success without faults, a run of failures may be chance: in some designs, only the leader serves requests.
+    const isFromFault = since === faultImpactOf(history).lastEnd && !mayBeDeclined;
+    if (!isFromFault && !outlastsPatience && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
+    const group = `"${name}" stopped succeeding`;
+    const advice = mayBeDeclined
+      ? 'If its error is a normal answer, map the code under "errors" in the system file'
+      : 'A workload with "calm: all" waits for a recovery';
+    const why = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} without any fault. ${advice}`;
+    return obligation.open(why, { group, cause: outlastsPatience && mayBeDeclined ? 'defect' : 'starvation' });
+  });
+  return open.find(isDefect) ?? open[0] ?? obligation.met();
+}
+
+function noteUnobservedWait({ exercise: { afterRecovery, finalReads } }: RunFacts): Obligation[] {
+  if (afterRecovery === undefined) return [];
+  const obligation = obligate('recovery', 'something is read after the recovery time', 'limits', false);
+  const why =
+    'nothing was read after "limits.recovery", so data lost in that time would go unnoticed. Give the system a "finalRead"';
+  return [afterRecovery.finalReads > 0 || finalReads?.by === 'harness' ? obligation.met() : obligation.note(why)];
+}
+
+function noteUnsettled({ history, exercise: { operations } }: RunFacts): Obligation[] {
+  const { unsettled } = runMilestonesOf(history);
+  if (unsettled < 0 || operations.due === operations.neverStarted) return [];
+  const cause = history.why(unsettled) === '' ? 'the system never settled' : 'the run ended early';
+  const obligation = obligate('final-state', 'the system settles', systemSourceOf(history));
+  return [obligation.note(`${cause}, so its final state could not be fully checked`)];
+}
+
+const FINAL_READ_ADVICE = 'A "finalRead" in the system file would show lost data';
+
+function requireFinalState({ history, exercise: { afterRecovery, finalReads } }: RunFacts): Obligation[] {
+  if (finalReads === undefined) return [];
+  const { unit, by, total, read, firstUnread } = finalReads;
+  const source = systemSourceOf(history, 'finalRead');
+  const obligation = obligate('final-state', 'the final state is read', source, by === 'harness');
+  if (read === total) return [obligation.met()];
+  const unread = `${total - read} of ${pluralize(total, 'written key')}, such as ${truncateMessage(firstUnread ?? '')}`;
+  if (by === 'clients') {
+    const group = `some keys were not read after the last fault. ${FINAL_READ_ADVICE}`;
+    // No client runs after the recovery time, which has its own note.
+    const isQuiet = afterRecovery !== undefined;
+    return [obligation.note(`after the last fault, nothing read ${unread}. ${FINAL_READ_ADVICE}`, { group, isQuiet })];
+  }
+  const cause = history.header.patience === undefined ? 'starvation' : 'defect';
+  const leaveOpen = (why: string, group?: string) => [obligation.open(why, { group, cause })];
+  if (unit === 'key') return leaveOpen(`no final read returned ${unread}`, 'the final reads did not cover every key');
+  if (unit === 'state') return leaveOpen('no node answered a request at the end of the run');
+  const lacking = `no node returned the final balance of account ${firstUnread}`;
+  if (hasEndedUnsettled(history)) return leaveOpen(`the system did not settle, and ${lacking}`);
+  if (finalReadsOf(history).dumps.length === 0) return leaveOpen('no node returned its balances at the end of the run');
+  // In a settled bank, the checks that need the final balances are unknown. A scenario without those did not ask for them.
+  return [obligation.note(lacking, { isQuiet: true })];
+}

@@ -1,0 +1,83 @@
+import type { PromiseSpec } from '../../../src/history/header.js';
+import type { History } from '../../../src/history/history.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { nodeAt } from '../../analysis/incarnations.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
+import type { Checker } from '../checker.js';
+import type { RunExercise } from '../exercise/exercise.js';
+import type { CheckerRequest } from '../run-checkers.js';
+import type { Verdict } from '../verdict.js';
+
+/** What the obligations of a run are derived from. A stored history has all of it but the flags. */
+export interface RunFacts {
+  history: History;
+  exercise: RunExercise;
+  checks: readonly CheckResult[];
+  /** The properties that the system guarantees. */
+  promises: readonly PromiseSpec[];
+  /** If true, properties that can only be checked with local events of nodes are assumed to hold. */
+  blackBox: boolean;
+  /** True if the user asked about these checks alone, and not about the scenario. */
+  isSelection: boolean;
+  author: ScenarioAuthor;
+}
+
+/**
+ * `touchstone` stands for shipped, shrunk and kept scenarios. Like those of a `search`, they were not written for the program
+ * that now runs, so a correct one may never trigger their faults.
+ */
+export type ScenarioAuthor = 'user' | 'search' | 'touchstone';
+
+export interface CheckResult extends Verdict {
+  request: CheckerRequest;
+  by: Checker | undefined;
+}
+
+export function scenarioFieldsOf({ header }: History): Record<string, unknown> {
+  return Object(header.scenario);
+}
+
+export function isScenarioRun({ header }: History): boolean {
+  return header.scenario !== null && header.host !== 'import';
+}
+
+/** Returns what asks for the operations. */
+export function operationSourceOf(history: History): string {
+  if (!isScenarioRun(history)) return 'the log';
+  return scenarioFieldsOf(history).steps === undefined ? 'workload' : 'steps';
+}
+
+/** Returns the line of a key of the system file, or else what names the system. */
+export function systemSourceOf(history: History, key = ''): string {
+  return history.header.spec.definedAt?.[key] ?? (isScenarioRun(history) ? 'system' : 'the log');
+}
+
+/**
+ * Returns the position in `steps` of each operation that a step has sent, and its `expect`. The results in a `recorded` scenario
+ * do not count as expected, because they show only what happened once.
+ */
+export const operationStepsOf = oncePerHistory((history) => {
+  const { steps, recorded } = scenarioFieldsOf(history);
+  const found = new Map<number, { index: number; expect: unknown }>();
+  if (!Array.isArray(steps)) return found;
+  const planned = steps.flatMap((step, index) =>
+    [step?.together ?? step].flat().map((one) => ({ index, client: one?.client, expect: one?.expect })),
+  );
+  const byClient = groupByKey(planned.reverse(), ({ client }) => String(client));
+  for (const [i, row] of clientOperationsOf(history).invoke.entries()) {
+    const step = byClient.get(nodeAt(history, row))?.pop();
+    if (step !== undefined) found.set(i, { index: step.index, expect: recorded === true ? undefined : step.expect });
+  }
+  return found;
+});
+
+/** Whether a step says what becomes of this operation. It may then fail, which excuses no other operation. */
+export function isExpected(history: History, operation: number): boolean {
+  return operationStepsOf(history).get(operation)?.expect !== undefined;
+}
+
+/** Whether a step expects more than success. Such a scenario may be about a refusal, or about a read that sees no write. */
+export function expectsResults(history: History): boolean {
+  return [...operationStepsOf(history).values()].some(({ expect }) => expect !== undefined && expect !== 'ok');
+}

@@ -1,0 +1,146 @@
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import { runMilestonesOf } from '../../../checkers/analysis/incarnations.js';
+import { clientOperationsOf, ENDED_OK } from '../../../checkers/analysis/operations.js';
+import { type ExpectedVerdict, matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
+import { RUN_COMPLETES, type RunVerdict } from '../../../checkers/core/obligations/conclude.js';
+import { isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
+import {
+  operationSourceOf,
+  operationStepsOf,
+  type ScenarioAuthor,
+  scenarioFieldsOf,
+} from '../../../checkers/core/obligations/run-facts.js';
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
+import { findReshardings } from '../../history/reshardings.js';
+import { pluralize } from '../../support/pluralize.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { splitMix } from './drivers/requests.js';
+import { listStepOperations, stuckReason } from './expectations.js';
+import { hasAdminClient } from './header.js';
+import type { UnmetExpectation } from './result.js';
+import { warnUnreachedStalls } from './stall-plan.js';
+import { findUnsupportedFeature } from './unsupported-features.js';
+
+/** The obligations of a run that need its parsed scenario. The others are in checkers/core/obligations. */
+
+/** Notes the parts of a plan that chance or the length of the run has left out. */
+export function listPlanObligations(scenario: Scenario, history: History, author: ScenarioAuthor): Obligation[] {
+  return [
+    ...noteUnmoved(scenario, history),
+    ...warnUnreachedStalls(scenario, history).map((why) =>
+      obligate('workload', 'the listed stalls happen', 'stalls').note(why),
+    ),
+    ...(author === 'user' && runMilestonesOf(history).healed >= 0
+      ? [...noteUndrawn(scenario, history), ...noteUnusedPeriods(scenario, history)]
+      : []),
+    ...noteDeclinedSteps(history),
+  ];
+}
+
+function noteUnmoved(scenario: Scenario, history: History): Obligation[] {
+  if (!hasAdminClient(scenario)) return [];
+  const obligation = obligate('workload', 'the accounts move', operationSourceOf(history), false);
+  const unmoved = findReshardings(history).reduce((sum, { end }) => sum + (end?.unmoved ?? 0), 0);
+  const why = `the harness gave up on moving ${pluralize(unmoved, 'account')}, because their migrations failed or timed out`;
+  return [unmoved === 0 ? obligation.met() : obligation.note(why)];
+}
+
+function noteUndrawn({ workload, definition }: Scenario, history: History): Obligation[] {
+  // Only a mix that the user wrote counts, in the scenario or as the weights of a system file.
+  const { mix = definition.file && workload?.mix } = Object(scenarioFieldsOf(history).workload);
+  const { count, args, isHarness } = clientOperationsOf(history);
+  const names = Object.keys(mix ?? {}).filter((name) => mix[name] > 0);
+  const undrawn = new Set<unknown>(names);
+  for (let i = 0; i < count && undrawn.size > 0; i++) if (!isHarness(i)) undrawn.delete(args(i).do);
+  return names.map((name) => {
+    const obligation = obligate('workload', `"${name}" is sent`, 'workload.mix', false);
+    const why = `"${name}" was never sent. Raise its weight or the number of operations`;
+    return undrawn.has(name) ? obligation.note(why, { cause: 'chance' }) : obligation.met();
+  });
+}
+
+function noteUnusedPeriods({ workload, definition }: Scenario, history: History): Obligation[] {
+  if (workload?.periods === undefined) return [];
+  const { invoke, isHarness } = clientOperationsOf(history);
+  const [calm = runMilestonesOf(history).healed] = rowsOfKind(history, 'run', 'calm');
+  const length = history.time[calm]! - history.time[invoke.find((_, i) => !isHarness(i)) ?? calm]!;
+  const hasReads = splitMix(workload.mix, definition.operations).reads.length > 0;
+  return workload.periods.map(({ from, readers }, i) => {
+    const name = `period ${i + 1} of the workload`;
+    const obligation = obligate('workload', `${name} applies`, `workload.periods[${i}]`, false);
+    // Episodes have a clock of their own.
+    if (from > (workload.episodes?.at(-1) ?? length))
+      return obligation.note(`${name} never began, because the workload had ended`, { cause: 'chance' });
+    return readers > 0 && !hasReads
+      ? obligation.note(`${name} has "readers", but the mix has no read for them to send`)
+      : obligation.met();
+  });
+}
+
+function noteDeclinedSteps(history: History): Obligation[] {
+  const { args, ending, result } = clientOperationsOf(history);
+  return [...operationStepsOf(history)].flatMap(([i, { index, expect }]) => {
+    if (String(expect) !== 'ok' || ending[i] !== ENDED_OK || result(i).ok !== false) return [];
+    const why = `"${args(i).do}" in step ${index + 1} returned {ok: false}, which meets "expect: ok" although it had no effect`;
+    return obligate('workload', `step ${index + 1} takes effect`, `steps[${index}]`).note(why);
+  });
+}
+
+/** Adds that the run must reach its end. `stopped` says why it did not, which may also explain what else is open. */
+export function requireCompletion(
+  obligations: readonly Obligation[],
+  history: History,
+  stopped: string | undefined,
+): Obligation[] {
+  if (stopped === undefined) return [...obligations, RUN_COMPLETES.met()];
+  const stuck = stuckReason(history);
+  if (findUnsupportedFeature(history) !== undefined)
+    return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(stuck!)];
+  if (stopped !== stuck) return [...obligations, RUN_COMPLETES.open(stopped)];
+  const explained = obligations.map((one) =>
+    isBlocking(one) && one.cause === 'starvation' ? { ...one, required: false, isQuiet: true } : one,
+  );
+  return [...explained, RUN_COMPLETES.open(`${stopped} (limits.settle)`)];
+}
+
+export function violateExpectation({ where, summary }: Pick<UnmetExpectation, 'where' | 'summary'>): Obligation {
+  return obligate('expectation', `the expectation at ${where} holds`, where).violated(summary);
+}
+
+/** Lists what the steps, `finally` and `targets` expect. A run that was stopped has not met it. */
+export function listExpectations(
+  { steps = [], finally: finalStates = [], targets = [] }: Partial<Scenario>,
+  unmet: readonly UnmetExpectation[],
+  stopped: string | undefined,
+): Obligation[] {
+  const expecting = steps.flatMap(listStepOperations).filter(({ expect }) => expect !== undefined);
+  // The final states are alternatives.
+  const places = new Set([...expecting, ...finalStates.slice(0, 1), ...targets].map(({ where }) => where));
+  for (const { where } of unmet) places.delete(where);
+  const others = [...places].map((where) => obligate('expectation', `the expectation at ${where} holds`, where));
+  return [
+    ...unmet.map(violateExpectation),
+    ...others.map((one) => (stopped === undefined ? one.met() : one.note(stopped, { isQuiet: true }))),
+  ];
+}
+
+/** A scenario that expects a violation or an unknown verdict requires that instead of a pass. */
+export function requireExpectedVerdict(
+  { obligations, verdict }: RunVerdict,
+  expected: ExpectedVerdict,
+  checks: readonly Verdict[],
+): readonly Obligation[] {
+  if (expected === 'pass') return obligations;
+  const obligation = obligate('expectation', EXPECTED_VERDICT, 'expect');
+  const why = `the verdict is ${verdict}`;
+  if (!matchesExpectedVerdict(expected, verdict, checks))
+    return [...obligations, verdict === 'unknown' ? obligation.open(why) : obligation.violated(why)];
+  // An aborted run does not satisfy a scenario that expects `unknown`.
+  const staysRequired = ({ kind, required, state }: Obligation) =>
+    !required || state === 'met' || kind === 'expectation' || (kind === 'completion' && verdict === 'unknown');
+  const waived = obligations.map((one) => (staysRequired(one) ? one : { ...one, required: false, isQuiet: true }));
+  return [...waived, obligation.met()];
+}
+
+export const EXPECTED_VERDICT = 'the verdict is the expected one';

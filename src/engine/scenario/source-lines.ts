@@ -1,0 +1,36 @@
+import { basename } from 'node:path';
+import type { Obligation } from '../../../checkers/core/obligations/obligation.js';
+import type { ScenarioDocument } from './document.js';
+import type { Scenario } from './scenario.js';
+import { formatFieldPath } from './system-file/source.js';
+import type { FieldPath } from './validate/field-error.js';
+
+/** Returns the line of each key that can be the source of an obligation. */
+export function listSourceLines(document: ScenarioDocument): Record<string, number> {
+  const { value } = document;
+  const itemsOf = (list: unknown) => (Array.isArray(list) ? list : []);
+  const paths: FieldPath[] = [
+    ...Object.keys(value).map((key) => [key]),
+    ...['faults', 'steps'].flatMap((key) => itemsOf(value[key]).map((_, i) => [key, i])),
+    ['workload', 'mix'],
+    ...itemsOf(Object(value.workload).periods).map((_, i) => ['workload', 'periods', i]),
+  ];
+  const nameOf = (check: unknown) => (typeof check === 'string' ? check : Object.keys(Object(check))[0]);
+  return Object.fromEntries([
+    // The system has a default for these.
+    ...['nodes', 'limits', 'faults'].map((key) => [key, document.lineOf(['system'])]),
+    ...paths.map((path) => [formatFieldPath(path), document.lineOf(path)]),
+    ...itemsOf(value.checks).map((check, i) => [`checks.${nameOf(check)}`, document.lineOf(['checks', i])]),
+  ]);
+}
+
+/** Replaces keys and positions with `FILE:LINE`. A history does not record lines, so that a comment does not change it. */
+export function locateObligations(
+  obligations: readonly Obligation[],
+  { file, lines }: Pick<Scenario, 'file' | 'lines'>,
+): Obligation[] {
+  return obligations.map((one) => {
+    const line = lines && (lines[one.source] ?? /^(\d+):\d+$/.exec(one.source)?.[1]);
+    return line === undefined ? one : { ...one, source: `${basename(file)}:${line}` };
+  });
+}
