@@ -4,9 +4,8 @@ import { runUserCheck } from '../../src/support/user-code-guards.js';
 import { CHECKERS } from '../registry.js';
 import { type Checker, CheckerError, type Findings, type Rule, type TimeBudget } from './checker.js';
 import { createFindings, uncheckedFindings } from './findings.js';
-import { looksLikeRules, parseRules, toRuleId } from './rules/parse-rules.js';
+import { looksLikeRules, mergeExportedRules, parseRules, toRuleId } from './rules/parse-rules.js';
 import { createRulesChecker } from './rules/rules-checker.js';
-import type { AnyRules } from './rules/types.js';
 import { UNKNOWN_REASONS, type Violation, type ViolationStep } from './verdict.js';
 
 /** A checker written by a user. Unlike a built-in checker, it may omit the `steps` and `vantage` of a violation. */
@@ -18,13 +17,10 @@ export interface CustomFindings extends Omit<Findings, 'violations' | 'misplaced
   violations: readonly (Pick<Violation, 'rule' | 'summary' | 'events'> & Partial<Violation>)[];
 }
 
-/** Returns a user's rules as a checker, which is named after their file. Anything else is returned unchanged. */
-export function convertRules<Other>(
-  candidate: Other,
-  label: string,
-  file?: string,
-): Exclude<Other, AnyRules> | CustomChecker {
-  if (!looksLikeRules(candidate)) return candidate as Exclude<Other, AnyRules>;
+/** Returns a user's rules as a checker, which is named after their file. Of any other module, returns the main export. */
+export function convertRules(given: unknown, label: string, file?: string): unknown {
+  const candidate = mergeExportedRules(given, label);
+  if (!looksLikeRules(candidate)) return candidate;
   const name = file === undefined ? 'rules' : toRuleId(parse(file).name);
   const rules = parseRules(candidate as object, label);
   return createRulesChecker(Object.hasOwn(CHECKERS, name) ? `${name}-rules` : name, rules);

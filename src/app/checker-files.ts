@@ -40,19 +40,15 @@ export function isModulePath(name: string): boolean {
 }
 
 /**
- * Runs a user's module and returns its default export, or else its named exports. `file` must come from the command
+ * Runs a user's module and returns its exports. `file` must come from the command
  * line, never from a history. Throws UsageError.
  */
 export async function importUserModule(flag: string, file: string): Promise<unknown> {
   const path = resolve(file);
   if (!existsSync(path)) throw new UsageError(`${flag}: ${file} does not exist.`);
-  let module: Record<string, unknown>;
   try {
-    module = await importModuleFile(path);
+    return await importModuleFile(path);
   } catch (error) {
     throw new UsageError(`${flag} cannot load ${file}: ${(error as Error).message}`);
   }
-  const { default: main } = module;
-  // A CommonJS module compiled from TypeScript has its default export one level deeper.
-  return (main as { default?: unknown } | undefined)?.default ?? main ?? module;
 }

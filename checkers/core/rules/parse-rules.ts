@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
+import { mainExportOf } from '../../../src/support/typescript/user-modules.js';
 import { CheckerError } from '../checker.js';
 import type { UserRule } from './call-rule.js';
 import { findRealm } from './operations.js';
@@ -14,6 +15,41 @@ export function looksLikeRules(value: unknown): boolean {
 }
 
 const isSection = (key: string): key is UserRule['section'] => SECTIONS.some((section) => section === key);
+
+/**
+ * Returns the checker that a module exports, or all of its rules as one object, so that none is left out: those of the default
+ * export, of `always` and `eventually`, and of other exports with these keys. Throws a CheckerError.
+ */
+export function mergeExportedRules(module: unknown, label: string): unknown {
+  const main = mainExportOf(module);
+  if (main === module) return main;
+  const named = [module, Object(module).default].flatMap((level) =>
+    level === main ? [] : Object.entries(Object(level)),
+  );
+  const sections = named.flatMap(([key, value]): [string, unknown][] => {
+    if (key === 'default' || typeof value !== 'object' || value === null) return isSection(key) ? [[key, value]] : [];
+    const entries = Object.entries(looksLikeRules({ [key]: value }) ? { [key]: value } : value);
+    return entries.filter(([name, rules]) => looksLikeRules({ [name]: rules }) && hasFunction(rules));
+  });
+  if (sections.length === 0) return main;
+  if (!looksLikeRules(main))
+    throw new CheckerError(`${label} exports rules beside a default export that has none`, ['one file for each']);
+  const merged: Record<string, unknown> = { ...(main as object) };
+  for (const [section, rules] of sections) {
+    const known = Object(merged[section]);
+    const added = Object.entries(Object(rules)).filter(([, run]) => !Object.values(known).includes(run));
+    const [twice] = added.find(([name]) => Object.hasOwn(known, name)) ?? [];
+    if (twice !== undefined) throw new CheckerError(`${label} exports two rules "${twice}"`, ['different names']);
+    // `parseRules` refuses a section that is a function.
+    merged[section] = [known, rules].find((one) => typeof one === 'function') ?? {
+      ...known,
+      ...Object.fromEntries(added),
+    };
+  }
+  return merged;
+}
+
+const hasFunction = (value: unknown) => Object.values(Object(value)).some((field) => typeof field === 'function');
 
 /** Validates a user's rules. Throws a CheckerError that lists all problems. */
 export function parseRules(module: object, label: string): UserRule[] {

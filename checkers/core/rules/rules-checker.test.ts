@@ -142,6 +142,26 @@ test.each([
   [{ always: {} }, 'at least one rule'],
 ])('refuses the rules %j', (rules, problem) => expect(() => adaptCustomChecker(rules, 'rules.ts')).toThrow(problem));
 
+describe('a module with a default export', () => {
+  const [always, eventually] = [{ a() {} }, { b() {} }];
+  test.each([
+    { default: { always }, eventually },
+    { default: { always }, always: eventually, helper() {}, LIMITS: { always: 1 } },
+    { default: { always }, more: { eventually } },
+    { default: { always, eventually }, always },
+    { default: { default: { always }, eventually } },
+  ])('runs each rule of %j once', (module) =>
+    expect(Object.keys(adaptCustomChecker(module, 'x').rules)).toEqual(['a', 'b']),
+  );
+
+  test.each([
+    [{ default: { always }, always: { a() {} } }, 'two rules "a"'],
+    [{ default: { always }, eventualy: eventually }, 'did you mean "eventually"?'],
+    [{ default: { always }, eventually() {} }, 'an object of named functions'],
+    [{ default: { check() {} }, eventually }, 'beside a default export'],
+  ])('is refused as %j', (module, problem) => expect(() => adaptCustomChecker(module, 'x')).toThrow(problem));
+});
+
 test('derives valid names from any file and sentence', () => {
   const always = { '2 is "enough"'() {}, 库存() {}, 订单() {} };
   const { name, rules } = adaptCustomChecker({ always }, 'the rules', 'checks/counter.ts');

@@ -15,6 +15,7 @@ import type { History } from '../../history/history.js';
 import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
 import { importWarningsOf } from '../../history/import/warnings.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { mainExportOf } from '../../support/typescript/user-modules.js';
 import type { CliConsole } from '../console.js';
 
 /** The flags that select checks and describe an imported log. */
@@ -92,7 +93,7 @@ export async function parseCheckFlags(options: CheckFlags): Promise<CheckSelecti
 
 async function parseModelFlag(model: string): Promise<CheckSelection> {
   if (!isModulePath(model)) return { model };
-  return { customModel: adaptCustomModel(await importUserModule('--model', model), model) };
+  return { customModel: adaptCustomModel(mainExportOf(await importUserModule('--model', model)), model) };
 }
 
 /** Reads a log as the flags describe it. Throws HistoryError. */

@@ -27,6 +27,11 @@ export async function importModuleFile(path: string): Promise<Exports> {
   return isTypeScriptFile(path) ? createLoader(path).import(path) : import(pathToFileURL(path).href);
 }
 
+/** Returns the default export, or else the named ones. A CommonJS module compiled from TypeScript has it one level deeper. */
+export function mainExportOf(module: Exports): unknown {
+  return module?.default?.default ?? module?.default ?? module;
+}
+
 /** jiti keeps every statement on its line, so stack traces need no source map. */
 function createLoader(path: string): Jiti {
   const { createJiti } = load('jiti') as typeof import('jiti');

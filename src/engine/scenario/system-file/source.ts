@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { mainExportOf } from '../../../support/typescript/user-modules.js';
 import { createScenarioDocument } from '../document.js';
 import { ScenarioError } from '../scenario-error.js';
 import type { GrammarSchema } from '../schema/definitions.js';
@@ -35,7 +36,7 @@ export function openSystemSource(file: string): SystemFileSource {
     const problems = document.problems(MAX_PROBLEMS);
     if (problems.length > 0) throw new ScenarioError(problems);
   };
-  const value = isYaml ? readTree() : requireUserModule(file);
+  const value = isYaml ? readTree() : mainExportOf(requireUserModule(file));
   if (!isPlainMap(value) || Object.keys(value).length === 0) {
     const message = isYaml ? 'this file is not a system' : 'this file does not export a system';
     document.reportAt(0, { message, expected: MINIMAL_SYSTEM });

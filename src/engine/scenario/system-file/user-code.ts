@@ -14,13 +14,13 @@ const LOAD_PROBLEMS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Runs a user's module and returns its default export, or else its named exports. It uses `require`, because scenarios
+ * Runs a user's module and returns its exports. It uses `require`, because scenarios
  * are parsed synchronously. Throws a ScenarioError.
  */
 export function requireUserModule(file: string): unknown {
   try {
     const module = withoutProcessExit(() => requireModuleFile(resolve(file)));
-    return module?.default ?? (typeof module === 'object' ? { ...module } : module);
+    return typeof module === 'object' ? { ...module } : module;
   } catch (error) {
     const message = LOAD_PROBLEMS[String((error as NodeJS.ErrnoException)?.code)] ?? describeThrown(error);
     const source = findUnparsedFile(error);
