@@ -1,6 +1,12 @@
 import { parse } from 'node:path';
 import type { History } from '../../src/history/history.js';
-import { runUserCheck } from '../../src/support/user-code-guards.js';
+import {
+  callUserCode,
+  discardUnfinishedPromises,
+  EndlessCallError,
+  runUserCheck,
+  userCallLimitSeconds,
+} from '../../src/support/user-code-guards.js';
 import { CHECKERS } from '../registry.js';
 import { type Checker, CheckerError, type Findings, type Rule, type TimeBudget } from './checker.js';
 import { createFindings, uncheckedFindings } from './findings.js';
@@ -47,6 +53,11 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
   const custom = checker as CustomChecker;
   const { name, says, rules, needs, evidence, acceptsFinalReads, mayAssumeEvents = true } = custom;
   const broken = (why: string) => uncheckedFindings(custom, 'broken-checker', `${label} ${why}`);
+  /** Runs one of the checker's methods. */
+  const guard = <Result>(method: object, limitSeconds: number, call: () => Result) =>
+    runUserCheck(`the checker "${name}"`, limitSeconds, () => callUserCode(method, call));
+  // An invalid limit is refused before anything runs.
+  userCallLimitSeconds(0);
   return {
     name,
     says,
@@ -58,7 +69,7 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
     ...(acceptsFinalReads && {
       acceptsFinalReads(round, operations) {
         try {
-          return runUserCheck(`the checker "${name}"`, () => acceptsFinalReads(round, operations));
+          return guard(acceptsFinalReads, userCallLimitSeconds(0), () => acceptsFinalReads(round, operations));
         } catch {
           // Only Ctrl-C gets here, and the run is about to end.
           return false;
@@ -67,13 +78,21 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
     }),
     check(history, options, budget) {
       try {
-        const findings = runUserCheck(`the checker "${name}"`, () => custom.check(history, options, budget));
+        let isUnfinished = false;
+        const findings = guard(custom.check, userCallLimitSeconds(history.length, budget?.seconds), () => {
+          try {
+            return custom.check(history, options, budget);
+          } finally {
+            isUnfinished = discardUnfinishedPromises();
+          }
+        });
         const problem = validateFindings(custom, history, findings);
-        return problem === undefined
-          ? normalizeFindings(history, findings)
-          : broken(`returned invalid findings: ${problem}`);
+        if (problem !== undefined) return broken(`returned invalid findings: ${problem}`);
+        return isUnfinished && findings.violations.length === 0
+          ? broken('left a promise pending or rejected. It must be synchronous: remove "async" from its callbacks')
+          : normalizeFindings(history, findings);
       } catch (error) {
-        return broken(`threw ${formatThrown(error)}`);
+        return broken(error instanceof EndlessCallError ? error.message : `threw ${formatThrown(error)}`);
       }
     },
   };
@@ -112,12 +131,7 @@ function validateFindings(
   history: History,
   findings: CustomFindings,
 ): string | undefined {
-  const thenable = findings as unknown as PromiseLike<unknown> | undefined;
-  if (typeof thenable?.then === 'function') {
-    // An unhandled rejection would end the process before this problem is reported.
-    thenable.then(undefined, () => {});
-    return 'check() returned a promise, but it must be synchronous';
-  }
+  if (typeof Object(findings).then === 'function') return 'check() returned a promise, but it must be synchronous';
   const { violations, counts, warnings = [], unjudged = [] } = findings ?? {};
   for (const [field, value] of Object.entries({ violations, warnings, unjudged }))
     if (!Array.isArray(value)) return `${field} is not an array`;

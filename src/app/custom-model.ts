@@ -11,7 +11,7 @@ import { type Call, callLogOf } from '../history/call-log.js';
 import type { History } from '../history/history.js';
 import { getOrCreate } from '../support/collections.js';
 import { fingerprintOf } from '../support/fingerprint.js';
-import { runUserCheck } from '../support/user-code-guards.js';
+import { runUserCheck, userCallLimitSeconds } from '../support/user-code-guards.js';
 import { auditModel } from './audit-model.js';
 import {
   abbreviateValue,
@@ -43,7 +43,8 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
     evidence: 'you chose a built-in model, such as --model register (see docs/checking.md)',
     check(history, _options, timeLimit) {
       try {
-        return runUserCheck('the model', () => checkCustomModel(history, candidate as CustomModel, timeLimit));
+        const seconds = userCallLimitSeconds(history.length, timeLimit?.seconds);
+        return runUserCheck('the model', seconds, () => checkCustomModel(history, candidate as CustomModel, timeLimit));
       } catch (error) {
         if (error instanceof BudgetExhaustedError)
           return { ...uncheckedFindings(checker, 'budget', error.message), needs: {} };

@@ -6,6 +6,7 @@ import { getOrCreate } from '../support/collections.js';
 import { type DataDigest, digestData, isSameData, mixHash } from '../support/data-digest.js';
 import { fingerprintOf } from '../support/fingerprint.js';
 import { truncateText } from '../support/format-text.js';
+import { callUserCode, EndlessCallError } from '../support/user-code-guards.js';
 
 /** What a client requested. EDN keywords become strings, and nil becomes null. */
 export interface ModelInput {
@@ -104,8 +105,9 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
   function callModel(name: 'init' | 'partition' | 'isRead', call?: Call, input?: ModelInput): unknown {
     let result: unknown;
     try {
-      result = name === 'init' ? model.init() : model[name]!(input!);
+      result = callUserCode(model[name]!, () => (name === 'init' ? model.init() : model[name]!(input!)));
     } catch (error) {
+      if (error instanceof EndlessCallError) throw broken(`${name}() ${error.message}`);
       throw broken(`${formatModelCall(name, call)} threw ${formatThrown(error)}`);
     }
     if (typeof result === 'object' && isPromise(result)) refusePromise(formatModelCall(name, call), result);
@@ -180,8 +182,9 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     }
     let result: ReturnType<CustomModel['step']>;
     try {
-      result = model.step(state, input, call.output);
+      result = callUserCode(model.step, () => model.step(state, input, call.output));
     } catch (error) {
+      if (error instanceof EndlessCallError) throw broken(`step() ${error.message}`);
       throw broken(
         `${formatStep(isMutable && isModified(state) ? undefined : state, call)} threw ${formatThrown(error)}`,
       );

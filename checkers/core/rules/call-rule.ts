@@ -1,4 +1,6 @@
+import { isNativeError } from 'node:util/types';
 import { isAssertionError } from '../../../src/support/assertion-errors.js';
+import { callUserCode, discardUnfinishedPromises } from '../../../src/support/user-code-guards.js';
 import { copyFrozenList, createGrowingList, type Realm } from './operations.js';
 import type { RuleOperation } from './types.js';
 
@@ -22,7 +24,10 @@ export interface RuleInput {
 }
 
 /** A call that did not hold. A rule is `broken` if it threw another error than an assertion's, or returned a verdict. */
-export type RuleFailure = { kind: 'violated' | 'broken'; error: unknown } | { kind: 'returned'; value: unknown };
+export type RuleFailure =
+  | { kind: 'violated' | 'broken'; error: unknown }
+  | { kind: 'returned'; value: unknown }
+  | { kind: 'async' };
 
 /** Returns undefined if the rule holds. The lists are copied, so this takes linear time. */
 export function callRule(rule: UserRule, { subjects, others, pending }: RuleInput): RuleFailure | undefined {
@@ -34,15 +39,26 @@ export function callRule(rule: UserRule, { subjects, others, pending }: RuleInpu
 
 function attempt({ run }: UserRule, ...parameters: unknown[]): RuleFailure | undefined {
   try {
-    const value = run(...parameters) as PromiseLike<unknown> | false | undefined;
-    if (value === false) return { kind: 'returned', value };
-    if (typeof value?.then !== 'function') return undefined;
-    // An unhandled rejection would end the process before this is reported.
-    value.then(undefined, () => {});
-    return { kind: 'returned', value };
+    const value = callUserCode(run, () => run(...parameters));
+    const isUnfinished = discardUnfinishedPromises();
+    if (isUnfinished || typeof (value as PromiseLike<unknown> | undefined)?.then === 'function')
+      return { kind: 'async' };
+    return value !== undefined && isVerdict(value, run) ? { kind: 'returned', value } : undefined;
   } catch (error) {
+    discardUnfinishedPromises();
     return { kind: isAssertionError(error) ? 'violated' : 'broken', error };
   }
+}
+
+/** Whether a returned value reports a failure. A rule that asserts may return data by accident, as in `id ?? assert.fail()`. */
+function isVerdict(value: unknown, run: UserRule['run']): boolean {
+  const parts = [value].flat();
+  if (value === false || parts.some(isNativeError)) return true;
+  const isComplaint = (part: unknown) =>
+    typeof part === 'string'
+      ? part !== ''
+      : [part, Object(part).ok, Object(part).valid, Object(part).pass].includes(false);
+  return parts.some(isComplaint) && !/assert|expect\b|\.should\b|throw\b/.test(String(run));
 }
 
 /** The operations in the order of their completions. Those that never completed come last. */

@@ -1,7 +1,9 @@
 import { basename } from 'node:path';
 import { inspect, stripVTControlCharacters } from 'node:util';
+import { isNativeError } from 'node:util/types';
 import { isUsersFile, listStackFrames } from '../../../src/support/assertion-errors.js';
 import { truncateText } from '../../../src/support/format-text.js';
+import { EndlessCallError } from '../../../src/support/user-code-guards.js';
 import type { RuleFailure } from './call-rule.js';
 
 const MAX_VALUE_LENGTH = 80;
@@ -64,11 +66,14 @@ const ADVICE: readonly [error: RegExp, advice: string][] = [
 
 /** Completes a sentence that begins with the rule's name. `when` names the call. */
 export function describeBrokenRule(failure: RuleFailure, when: string): string {
-  if (failure.kind === 'returned')
-    return failure.value === false
-      ? `returned false ${when}. A rule must throw: write assert(condition, message)`
-      : `returned a promise. A rule must be synchronous: remove "async", and read the system in an operation`;
+  if (failure.kind === 'async')
+    return 'returned a promise, or left one unfinished. A rule must be synchronous: remove "async", also from its callbacks, and read the system in an operation';
+  if (failure.kind === 'returned') {
+    const value = formatRuleValue([failure.value].flat().find(isNativeError)?.toString() ?? failure.value);
+    return `returned ${value} ${when}. A rule must throw: write assert(condition, message)`;
+  }
   const { error } = failure;
+  if (error instanceof EndlessCallError) return error.message;
   const { name, message } = Object(error);
   const thrown = message === undefined ? formatRuleValue(error) : `${name}: ${String(message).split('\n')[0]}`;
   const [, advice] = ADVICE.find(([pattern]) => pattern.test(thrown))!;

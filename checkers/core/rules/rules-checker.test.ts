@@ -82,6 +82,10 @@ test.each<[string, Always, RegExp]>([
   ],
   ['is async', async () => assert.fail(), /returned a promise/],
   ['returns false', ({ args }) => args.id === 1, /returned false for "order" \(outcome ok, event 2\)/],
+  ['returns an error', () => new Error('oversold'), /returned 'Error: oversold'/],
+  ['returns its complaints', ({ args }) => (args.id > 1 ? ['oversold'] : []), /returned \[ 'oversold' \]/],
+  ['fails in an async callback', (_, earlier) => earlier.forEach(async () => assert.fail()), /left one unfinished/],
+  ['fails after an await', (_, earlier) => earlier.forEach(async () => assert(await 0)), /left one unfinished/],
   ['sorts its list', (_, earlier) => (earlier as unknown[]).sort(), /test\.ts:\d+.*read-only: change a copy/],
   ['assigns to its list', (_, earlier) => Object.assign(earlier, earlier.length > 1 ? [0] : []), /read-only/],
   ['sorts a result', ({ result }) => result.ids?.sort(), /read-only/],
@@ -97,6 +101,7 @@ test.each<[string, string, Always]>([
   ['fails only on a bad value', 'pass', ({ args }) => (args.id === 9 ? assert.fail() : undefined)],
   ['asserts that a list is empty', 'pass', ({ type, result }) => assert(type !== 'read' || result.lost.length === 0)],
   ['asserts that a field is absent', 'pass', ({ result }) => assert.equal(result.warning, undefined)],
+  ['returns data by accident', 'pass', ({ client }) => client ?? assert.fail()],
   ['asserts an outcome', 'pass', ({ type, outcome }) => assert(type !== 'order' || outcome !== 'fail')],
   ['counts operations', 'pass', (_, earlier) => assert(earlier.filter(({ type }) => type === 'order').length < 3)],
 ])('a rule that %s has the verdict %s', (_, verdict, rule) =>

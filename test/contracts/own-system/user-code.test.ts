@@ -10,7 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function touchstone(files: Record<string, string>, ...args: string[]) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const main = join(PACKAGE_ROOT, 'dist/src/cli/main.js');
-  const options = { cwd: folder, encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' } as const;
+  const options = { cwd: folder, env: process.env, encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' } as const;
   const { status, signal, stdout, stderr } = spawnSync(process.execPath, [main, ...args], options);
   return { code: status ?? signal, text: (stdout + stderr).replace(/\s+/g, ' ') };
 }
@@ -61,6 +61,42 @@ describe('user code that exits with 0', () => {
       code: 3,
       text: expect.stringContaining('process.exit(0) is not allowed'),
     });
+  }, 60_000);
+});
+
+describe('user code that never returns', () => {
+  beforeEach(() => {
+    process.env.TOUCHSTONE_CHECK_LIMIT = '1';
+  });
+  afterEach(() => {
+    delete process.env.TOUCHSTONE_CHECK_LIMIT;
+  });
+  const stopped = (name: string) => ({ code: 3, text: expect.stringContaining(`${name} did not return within 1 s`) });
+
+  test('a rule, in a run and in a search', () => {
+    expect(run({ checks: '{always: {spins() { for (;;); }}}' })).toEqual(stopped('the rule "spins"'));
+    expect(touchstone({}, 'explore', 'scenario.yaml', '--sim', '--seeds', '100', '--jobs', '1')).toEqual(
+      stopped('"spins"'),
+    );
+  }, 120_000);
+
+  test('a rule does not hide the violation of the next', () => {
+    const checks = "{always: {spins() { for (;;); }, fails: () => require('node:assert').fail()}}";
+    expect(run({ checks }).code).toBe(1);
+  }, 60_000);
+
+  test(
+    'a checker',
+    () => expect(run({ checks: checker('for (;;);') })).toEqual(stopped('checker mine of mine')),
+    60_000,
+  );
+
+  test('a model', () => {
+    const files = {
+      'model.cjs': 'module.exports = {init: () => 0, step() { for (;;); }};',
+      'log.edn': '{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 1}\n',
+    };
+    expect(touchstone(files, 'check', 'log.edn', '--model', './model.cjs')).toEqual(stopped('step()'));
   }, 60_000);
 });
 
