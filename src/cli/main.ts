@@ -4,6 +4,7 @@ import { formatThrown } from '../../checkers/core/custom-checker.js';
 import { EXIT } from '../app/exit-code.js';
 import { escapeTerminal } from '../report/escape.js';
 import { observeActivities } from '../support/activity.js';
+import { listenForSigterm } from '../support/sigterm.js';
 import { runningUserCheck } from '../support/user-code-guards.js';
 import { type CliConsole, showActivity, wantsProgress } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
@@ -103,11 +104,17 @@ async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Prom
   };
   // A terminal that closes can send SIGHUP twice, and the second must not prevent the history from being sealed.
   const hangUp = (): void => controller.abort();
-  process.on('SIGINT', interrupt).on('SIGTERM', interrupt).on('SIGHUP', hangUp);
+  process.on('SIGINT', interrupt).on('SIGHUP', hangUp);
+  let isOver = false;
+  const stopListening = listenForSigterm(() => (isOver ? exit(EXIT.interrupted) : interrupt()));
   try {
     return await work(controller.signal);
   } finally {
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt).off('SIGHUP', hangUp);
+    process.off('SIGINT', interrupt).off('SIGHUP', hangUp);
+    isOver = true;
+    // A SIGTERM that came while the work blocked this thread is delivered only by a full turn of the event loop.
+    await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+    stopListening();
   }
 }
 

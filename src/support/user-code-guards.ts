@@ -3,17 +3,18 @@ import { performance } from 'node:perf_hooks';
 import { inspect } from 'node:util';
 import { promiseHooks } from 'node:v8';
 import { createContext, Script } from 'node:vm';
+import { withFatalSigterm } from './sigterm.js';
 import { UserError } from './user-error.js';
 
 /**
  * Calls a user's code, which gets an exception if it calls `process.exit`. The process would otherwise end without a
- * verdict, and perhaps with the exit code of a pass.
+ * verdict, and perhaps with the exit code of a pass. SIGTERM ends the process even if the code never returns.
  */
 export function withoutProcessExit<Result>(userCode: () => Result): Result {
   const { exit } = process;
   process.exit = refuseExit;
   try {
-    return userCode();
+    return withFatalSigterm(userCode);
   } finally {
     process.exit = exit;
   }

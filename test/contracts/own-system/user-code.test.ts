@@ -100,6 +100,13 @@ describe('user code that never returns', () => {
   }, 60_000);
 });
 
+const TERMINATE = "process.kill(process.pid, 'SIGTERM')";
+test.each([
+  ['an endless checker', { checks: checker(`${TERMINATE}; for (;;);`) }, 'SIGTERM'],
+  ['an endless function of a system file', { read: `{result() { ${TERMINATE}; for (;;); }}` }, 'SIGTERM'],
+  ['a simulation', { value: `(${TERMINATE}, null)`, checks: checker('') }, 130],
+])('SIGTERM ends the command during %s', (_, system, code) => expect(run(system).code).toBe(code), 60_000);
+
 test('Ctrl-C stops a checker that never returns', () => {
   const { code } = run({ checks: checker("process.kill(process.pid, 'SIGINT'); for (;;);") });
   expect(code).toBe(130);
