@@ -38,6 +38,8 @@ export interface Checker {
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): Findings;
   /** Present for a user's rules. The harness repeats its final reads until this returns true, or patience ends. */
   acceptsFinalReads?(round: readonly RecordedOperation[], operations: readonly RecordedOperation[]): boolean;
+  /** Present for a user's rules. Returns the completion rows of the final reads whose results an `eventually` rule examines. */
+  findReadRows?(history: History): Set<number>;
 }
 
 /** A checker option: one of the strings in `enum`, or a boolean if `enum` is absent. */

@@ -51,7 +51,7 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
   if (missing.length > 0) throw new CheckerError(`${label} has missing or invalid fields`, missing);
 
   const custom = checker as CustomChecker;
-  const { name, says, rules, needs, evidence, acceptsFinalReads, mayAssumeEvents = true } = custom;
+  const { name, says, rules, needs, evidence, acceptsFinalReads, findReadRows, mayAssumeEvents = true } = custom;
   const broken = (why: string) => uncheckedFindings(custom, 'broken-checker', `${label} ${why}`);
   /** Runs one of the checker's methods. */
   const guard = <Result>(method: object, limitSeconds: number, call: () => Result) =>
@@ -73,6 +73,15 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
         } catch {
           // Only Ctrl-C gets here, and the run is about to end.
           return false;
+        }
+      },
+    }),
+    ...(findReadRows && {
+      findReadRows(history) {
+        try {
+          return guard(findReadRows, userCallLimitSeconds(history.length), () => findReadRows(history));
+        } catch {
+          return new Set();
         }
       },
     }),

@@ -10,7 +10,7 @@ import type { RuleOperation } from './types.js';
 
 /** Returns the index of an operation for which an `always` rule examined something, or -1. */
 export function findExaminedOperation(rule: UserRule, timeline: Timeline): number {
-  const reading = findFirstFailure(rule, timeline, createView({ onValue: stop }));
+  const reading = findFirstFailure(rule, timeline, createView({ onValue: stopWatchedCall }));
   if (reading !== undefined) return reading.index;
   const lastOfType = new Map<string, number>();
   for (const [index, { type, outcome }] of timeline.operations.entries())
@@ -22,13 +22,25 @@ export function findExaminedOperation(rule: UserRule, timeline: Timeline): numbe
 export function examinesFinalState(rule: UserRule, input: RuleInput): boolean {
   let [readsState, searches] = [false, false];
   const subjects = input.subjects.map(createView({ onValue: () => (readsState = true) }));
-  const others = input.others.map(createView({ onValue: stop, onType: () => (searches = true) }));
+  const others = input.others.map(createView({ onValue: stopWatchedCall, onType: () => (searches = true) }));
   const readsOperations = callRule(rule, { subjects, others, pending: [] }) !== undefined;
   return readsOperations || (readsState && !searches) || failsIfAltered(rule, input);
 }
 
+/** Returns the final reads into whose results a rule looks. */
+export function findExaminedReads(rule: UserRule, input: RuleInput): Set<RuleOperation> {
+  const examined = new Set<RuleOperation>();
+  const view = createView({
+    onField(key, read, part) {
+      if (part === 'result' || (key === 'result' && Object(read.result) !== read.result)) examined.add(read);
+    },
+  });
+  callRule(rule, { ...input, subjects: input.subjects.map(view) });
+  return examined;
+}
+
 /** Ends a watched call early, because proxies are slow. */
-function stop(): never {
+export function stopWatchedCall(): never {
   throw new Error('the rule has read a value');
 }
 
@@ -52,6 +64,8 @@ interface Watcher {
   /** Called when a rule reads a number, a string, a boolean or null, with the object or array that has it. */
   onValue?(key: string, container: object): void;
   onType?(): void;
+  /** Called for every access, even to a missing field. `part` is `args`, `result`, or empty for the operation itself. */
+  onField?(key: string, operation: RuleOperation, part: string): void;
   /** Called when a rule lists the keys of an object. */
   onKeys?(container: object): void;
   /** What a rule gets for a field that does not exist. */
@@ -59,33 +73,46 @@ interface Watcher {
 }
 
 /** Returns a function that wraps operations, so that `watcher` learns what a rule reads of them. */
-export function createView({ onValue, onType, onKeys, missing }: Watcher): (operation: RuleOperation) => RuleOperation {
+export function createView({
+  onValue,
+  onType,
+  onField,
+  onKeys,
+  missing,
+}: Watcher): (operation: RuleOperation) => RuleOperation {
   const proxies = new Map<object, object>();
-  function wrap(value: object, isOperation: boolean): object {
+  function wrap(value: object, operation: RuleOperation, part: string): object {
     return getOrCreate(proxies, value, () => {
       // A proxy would have to return the very fields of a frozen target.
       const copy = Array.isArray(value) ? value.slice() : { __proto__: Object.getPrototypeOf(value), ...value };
       return new Proxy(copy, {
-        get: (_, key) => read(value, key, isOperation),
+        get: (_, key) => read(value, key, operation, part),
+        has(_, key) {
+          onField?.(String(key), operation, part);
+          return key in copy;
+        },
         ownKeys() {
           onKeys?.(value);
+          onField?.('', operation, part);
           return Reflect.ownKeys(copy);
         },
       });
     });
   }
-  function read(container: object, key: string | symbol, isOperation: boolean): unknown {
+  function read(container: object, key: string | symbol, operation: RuleOperation, part: string): unknown {
+    const isOperation = container === operation;
+    onField?.(String(key), operation, part);
     const field = Reflect.get(container, key);
     // A loop over an empty list reads its length, but examines nothing.
     if (typeof field === 'function')
       return Array.isArray(container) && container.length === 0 && key !== 'constructor'
         ? field.bind(container)
         : field;
-    if (typeof field === 'object' && field !== null) return wrap(field, false);
+    if (typeof field === 'object' && field !== null) return wrap(field, operation, part || String(key));
     if (field === undefined) return isOperation || typeof key === 'symbol' ? undefined : missing;
     if (isOperation && key === 'type') onType?.();
     else if (!isOperation || key !== 'outcome') onValue?.(String(key), container);
     return field;
   }
-  return (operation) => wrap(operation, true) as RuleOperation;
+  return (operation) => wrap(operation, operation, '') as RuleOperation;
 }

@@ -17,12 +17,14 @@ import {
 import { findRuleEvidence } from './evidence.js';
 import { describeAssertion, describeBrokenRule, formatRuleValue, formatThrowSite } from './failure-text.js';
 import { findUnservedRead, listLastAttempts, readFinalRound, type WhyUnchecked, whyNotAwaited } from './final-round.js';
-import { examinesFinalState, findExaminedOperation } from './idle.js';
+import { examinesFinalState, findExaminedOperation, findExaminedReads } from './idle.js';
 import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOperation } from './operations.js';
 import type { RuleOperation } from './types.js';
+import { findAbsentFields, missesAssertions, sampleInputs } from './weak-rules.js';
 
 /** Turns a user's rules into a checker. All are safety rules, because none may go unchecked in a pass. */
 export function createRulesChecker(name: string, rules: readonly UserRule[]): Checker {
+  const eventually = rules.filter(({ section }) => section === 'eventually');
   return {
     name,
     says: rules.length === 1 ? rules[0].name : `every rule${name === 'rules' ? '' : ` of ${name}`} holds`,
@@ -30,10 +32,18 @@ export function createRulesChecker(name: string, rules: readonly UserRule[]): Ch
     needs: { operations: 'a successful operation' },
     evidence: 'the run exercises each rule',
     check: (history) => checkRules(history, rules),
+    findReadRows(history) {
+      const { end } = clientOperationsOf(history);
+      const recorded = readRecordedOperations(history);
+      const rows = eventually.flatMap((rule) => {
+        const run = readRun(history, recorded, rule.realm);
+        return [...findExaminedReads(rule, finalInputOf(run))].map((read) => end[run.operations.indexOf(read)]);
+      });
+      return new Set(rows);
+    },
     acceptsFinalReads(round, operations) {
       const attempts = listLastAttempts(round);
       const reads = attempts.filter(({ kind }) => kind === 'ok');
-      const eventually = rules.filter(({ section }) => section === 'eventually');
       if (eventually.length > 0 && findUnservedRead(attempts) !== undefined) return false;
       return eventually.every((rule) => {
         const convert = (list: readonly RecordedOperation[]) => list.map((one) => toRuleOperation(one, rule.realm));
@@ -60,6 +70,8 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
   for (const rule of rules) {
     const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
     const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
+    if (typeof result === 'string')
+      for (const weakness of findWeaknesses(rule, run, result)) findings.warn(`the rule "${rule.name}" ${weakness}`);
     if (result === 'held') held++;
     else if (result === 'idle') idle.push(rule);
     else if ('violation' in result) findings.violation(rule.id, ...result.violation);
@@ -86,6 +98,19 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
 function isScripted({ header: { scenario } }: History): boolean {
   const { steps, workload } = Object(scenario);
   return steps !== undefined && workload === undefined;
+}
+
+function findWeaknesses(rule: UserRule, run: CheckedRun, result: 'held' | 'idle'): string[] {
+  const final = rule.section === 'eventually' ? finalInputOf(run) : undefined;
+  const absent = findAbsentFields(rule, final ? [final] : sampleInputs(run.timeline), run.operations);
+  const holds = (variant: UserRule, view = (operation: RuleOperation) => operation) =>
+    final
+      ? !callRule(variant, { ...final, subjects: final.subjects.map(view), others: final.others.map(view) })
+      : !findFirstFailure(variant, run.timeline, view);
+  return [
+    ...absent.map((field) => `reads ${field}, which was always absent`),
+    ...(result === 'held' && missesAssertions(rule, holds) ? ['never reached an assertion'] : []),
+  ];
 }
 
 function isKeptFor({ header: { scenario } }: History, rule: string): boolean {
@@ -129,17 +154,21 @@ function checkAlways(rule: UserRule, run: CheckedRun): RuleResult {
   return explainFailure(rule, run, inputAt(timeline, first.index), first.failure);
 }
 
-function checkEventually(rule: UserRule, run: CheckedRun): RuleResult {
-  const { history, recorded, operations, order } = run;
-  const { reads, gap, doubt } = readFinalRound(history, recorded);
-  if (gap !== undefined) return { unchecked: [gap[0], `was not checked, because ${gap[1]}`, gap[2]] };
+function finalInputOf({ history, recorded, operations, order }: CheckedRun): RuleInput {
   const { isHarness } = clientOperationsOf(history);
-  const isRead = new Set(reads);
-  const input = {
+  const isRead = new Set(readFinalRound(history, recorded).reads);
+  return {
     subjects: operations.filter((_, i) => isRead.has(recorded[i])),
     others: order.flatMap((i) => (isHarness(i) ? [] : operations[i])),
     pending: [],
   };
+}
+
+function checkEventually(rule: UserRule, run: CheckedRun): RuleResult {
+  const { history, recorded } = run;
+  const { gap, doubt } = readFinalRound(history, recorded);
+  if (gap !== undefined) return { unchecked: [gap[0], `was not checked, because ${gap[1]}`, gap[2]] };
+  const input = finalInputOf(run);
   const failure = callRule(rule, input);
   if (failure === undefined) return examinesFinalState(rule, input) ? 'held' : 'idle';
   const excuse = doubt ?? whyNotAwaited(history, rule.id);
