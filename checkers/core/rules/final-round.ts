@@ -1,8 +1,14 @@
+import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
+import { askedNodeOf } from '../../analysis/asked-members.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
+import { isUnavailableCode } from '../../analysis/recovery.js';
+import { faultImpactOf } from '../exercise/faults.js';
 import { whyNoFinalState } from '../preconditions.js';
 import type { UncheckedCode, UnknownReason } from '../verdict.js';
 import type { RecordedOperation } from './operations.js';
@@ -28,9 +34,31 @@ export function readFinalRound(history: History, operations: readonly RecordedOp
   return {
     reads: attempts.filter(({ kind }) => kind === 'ok'),
     gap: whyNoRound(history, attempts.length) ?? explainFailed(findUnservedRead(attempts)),
+    // A rule that holds says nothing about this node.
+    broken: attempts.find((read) => read.kind !== 'ok' && isBrokenRead(history, operations, read)),
     // What a rule misses may be at the node that did not reply.
     doubt: explainFailed(attempts.find(({ kind }) => kind !== 'ok')),
   };
+}
+
+/**
+ * Whether a read got an error that is no refusal by design. An adapter reports the exception of a read as it does a refusal, so
+ * a member counts as a follower unless it has itself accepted all other requests since the last fault.
+ */
+function isBrokenRead(history: History, operations: readonly RecordedOperation[], read: RecordedOperation): boolean {
+  const codeOf = (i: number) => lastErrorsOf(history).get(i)?.code;
+  const code = codeOf(operations.indexOf(read));
+  if (code === ERROR_CODES.crash.code) return true;
+  if (!traitsOf(history.header.spec).hasAdapterErrors || !isUnavailableCode(code)) return false;
+  const { invoke } = clientOperationsOf(history);
+  const { lastEnd } = faultImpactOf(history);
+  const others = [...invoke.keys()].filter(
+    (i) => invoke[i] > lastEnd && operations[i].name !== read.name && askedNodeOf(history, invoke[i]) === read.at,
+  );
+  return (
+    others.some((i) => operations[i].kind === 'ok') &&
+    !others.some((i) => operations[i].kind === 'fail' && isUnavailableCode(codeOf(i)))
+  );
 }
 
 function whyNoRound(history: History, reads: number): WhyUnchecked | undefined {

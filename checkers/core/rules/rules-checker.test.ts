@@ -156,6 +156,8 @@ test('a kept failure cannot pass if its own rule is idle', () => {
   expect(keptFor('rules/busy').verdict).toBe('pass');
 });
 
+const REFUSED: Call = { type: 'read', outcome: 'fail', code: 11 };
+const MEMBERS = { spec: { ...historyOfCalls([]).header.spec, members: true } };
 test.each<[string, string, Call[], Call[][], object?]>([
   ['the last round is complete', 'pass', [order(1)], [[read([])], [read([1])]]],
   ['only an earlier round is complete', 'fail', [order(1)], [[read([1])], [read([])]]],
@@ -165,6 +167,16 @@ test.each<[string, string, Call[], Call[][], object?]>([
   ['the system never settled', 'incomplete-history', [order(1)], []],
   ['the final read failed', 'ambiguous', [order(1)], [[{ type: 'read', outcome: 'fail' }]]],
   ['one of two final reads failed', 'ambiguous', [order(1)], [[read([], 'n2'), { type: 'read', outcome: 'fail' }]]],
+  ['a node crashes on its final read', 'ambiguous', [order(1)], [[read([1], 'n2'), { ...REFUSED, code: 13 }]]],
+  ['a node refuses its final read', 'pass', [order(1)], [[read([1], 'n2'), REFUSED]]],
+  ['a serving member fails its final read', 'ambiguous', [order(1)], [[read([1], 'n2'), REFUSED]], MEMBERS],
+  [
+    'a follower refuses everything',
+    'pass',
+    [order(1), { ...REFUSED, type: 'order', at: 'n2' }],
+    [[read([1]), { ...REFUSED, at: 'n2' }]],
+    MEMBERS,
+  ],
   ['the run did not wait for the rule', 'ambiguous', [order(1)], [[read([])]], { host: 'sim' }],
 ])('an eventually rule, if %s, gives %s', (_, expected, calls, rounds, header = {}) => {
   const { verdict, reason = verdict } = checkShipped(calls, rounds, header);

@@ -166,10 +166,14 @@ function finalInputOf({ history, recorded, operations, order }: CheckedRun): Rul
 
 function checkEventually(rule: UserRule, run: CheckedRun): RuleResult {
   const { history, recorded } = run;
-  const { gap, doubt } = readFinalRound(history, recorded);
+  const { gap, doubt, broken } = readFinalRound(history, recorded);
   if (gap !== undefined) return { unchecked: [gap[0], `was not checked, because ${gap[1]}`, gap[2]] };
   const input = finalInputOf(run);
   const failure = callRule(rule, input);
+  if (failure === undefined && broken !== undefined) {
+    const why = `was not checked at ${broken.at}, whose final "${broken.name}" got only errors. If it refuses that read by design, answer with error 10 (not supported)`;
+    return { unchecked: ['ambiguous', why, 'only-errors'] };
+  }
   if (failure === undefined) return examinesFinalState(rule, input) ? 'held' : 'idle';
   const excuse = doubt ?? whyNotAwaited(history, rule.id);
   if (failure.kind !== 'violated' || excuse === undefined) return explainFailure(rule, run, input, failure);

@@ -12,19 +12,24 @@ export interface Call {
   /** An `open` call never completes. */
   outcome?: 'fail' | 'info' | 'open';
   at?: string;
+  /** The code of the node's error reply. */
+  code?: number;
 }
 
 /** Returns a history in which the calls follow each other, one each millisecond, and then come the rounds of final reads. */
 export function historyOfCalls(calls: readonly Call[], rounds: readonly Call[][] = [], header: Partial<Header> = {}) {
   const lives = new Map<string, number>();
   let op = 0;
-  function perform({ type, args, result = {}, outcome, at = 'n1' }: Call, node: string): object[] {
+  function perform({ type, args, result = {}, outcome, code, at = 'n1' }: Call, node: string): object[] {
     const life = lives.get(node) ?? 1;
     const common = { v: 'client', node, life, op: ++op, t: op * 1e6 };
     const invoke = { ...common, k: 'invoke', body: JSON.stringify({ do: type, at, ...args }) };
     if (outcome === 'info') lives.set(node, life + 1);
     const body = JSON.stringify(outcome ? {} : { [WHOLE_RESULT]: result });
-    return outcome === 'open' ? [invoke] : [invoke, { ...common, k: outcome ?? 'ok', body }];
+    const error = { v: 'relay', k: 'send', node: at, to: node, t: common.t, body: { type: 'error', code } };
+    return outcome === 'open'
+      ? [invoke]
+      : [invoke, ...(code === undefined ? [] : [error]), { ...common, k: outcome ?? 'ok', body }];
   }
   const mark = (k: string) => ({ v: 'run', k, t: op * 1e6 });
   const events = [
