@@ -87,17 +87,17 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
     // After a fix, an operation that the rule examined may rightly fail. Otherwise the rule must have been changed.
     if (isKeptFor(history, id) && recorded.every(({ kind }) => kind === 'ok'))
       findings.unjudged(id, 'broken-checker', `${why}, although this failure was kept for it. ${available}`);
-    else if (held > 0 && isScripted(history)) findings.warn(why);
+    else if (isShrunk(history)) findings.warn(why);
     else
       findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`, 'idle-rule');
   }
   return findings.done({ operations: succeeded, rules: held });
 }
 
-/** A scenario of steps, such as a kept failure, is about one rule. It could never pass if it had to exercise all. */
-function isScripted({ header: { scenario } }: History): boolean {
-  const { steps, workload } = Object(scenario);
-  return steps !== undefined && workload === undefined;
+/** A shrunk or kept scenario is about one rule. It could never pass if it had to exercise all. */
+function isShrunk({ header: { scenario } }: History): boolean {
+  const { workload, kept, revision } = Object(scenario);
+  return workload === undefined && (kept ?? revision) !== undefined;
 }
 
 function findWeaknesses(rule: UserRule, run: CheckedRun, result: 'held' | 'idle'): string[] {
