@@ -21,7 +21,7 @@ export interface WorkloadObject {
 
 /** Returns the objects of a workload, or undefined if the history has another workload. */
 export function workloadOf(history: History, kind: WorkloadKind): WorkloadObject[] | undefined {
-  const log = importedWorkloadLogOf(history) ?? recordedWorkloadLogOf(history);
+  const log = importedWorkloadLogOf(history) ?? recordedWorkloadLogOf(history, kind);
   if (log === undefined || !fitsKind(log, kind)) return undefined;
   return [...groupByKey(log.operations, ({ key }) => key)].map(([key, operations]) => ({
     log,

@@ -21,10 +21,19 @@ import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../operations.js';
  *     {"do":"add","delta":5}            {"do":"read"} returns {"value":5}
  *     {"do":"generate"} returns {"id":"a"}
  */
-export const recordedWorkloadLogOf = oncePerHistory((history: History): WorkloadLog | undefined => {
+export function recordedWorkloadLogOf(history: History, wanted: WorkloadKind): WorkloadLog | undefined {
+  return wanted === 'unique-ids' ? idLogOf(history) : addLogOf(history);
+}
+
+/** A history may have both. A set and a counter exclude each other, because they share `read`. */
+const idLogOf = oncePerHistory((history) => readWorkloadLog(history, ['unique-ids']));
+const addLogOf = oncePerHistory((history) => readWorkloadLog(history, ['set', 'counter']));
+
+function readWorkloadLog(history: History, kinds: readonly WorkloadKind[]): WorkloadLog | undefined {
   const { count, invoke, end, ending, args, result } = clientOperationsOf(history);
   let kind: WorkloadKind | undefined;
-  for (let index = 0; index < count && kind === undefined; index++) kind = kindOfRequest(args(index));
+  for (let index = 0; index < count && kind === undefined; index++)
+    kind = kinds.find((one) => one === kindOfRequest(args(index)));
   if (kind === undefined) return undefined;
 
   const finalReads = new Set(whyNoFinalState(history) === undefined ? finalReadsOf(history).operations : []);
@@ -52,7 +61,7 @@ export const recordedWorkloadLogOf = oncePerHistory((history: History): Workload
     operations.push(operation);
   }
   return { kind, operations, tokens, isPreloaded: false };
-});
+}
 
 function kindOfRequest(request: Record<string, unknown>): WorkloadKind | undefined {
   if (request.do === 'generate') return 'unique-ids';
