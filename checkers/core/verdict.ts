@@ -84,6 +84,8 @@ export interface CoverageFacts {
   levels?: { ruledOut: string[]; holding: string[] };
   /** The money at the end of the run, if a reported violation has made it differ from the initial total. */
   finalTotal?: { held: number; inFlight: number; initial: number };
+  /** What the verdict assumes, although the history does not prove it. Each is also a warning. */
+  assumptions?: string[];
 }
 
 export interface Coverage extends CoverageFacts {

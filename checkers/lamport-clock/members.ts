@@ -26,12 +26,14 @@ export function createMemberExemptions(history: History, mayShareTick: boolean):
   };
 }
 
+const STAMPED_EARLIER = 'a "send" was printed with an old clock, and is assumed to have been stamped earlier';
+
 /**
  * Many programs stamp a message, and print it only after a simulated delay. Returns a function to call with each claim, in
  * order. It returns true if a claim that is behind its member's clock may be such a line. The claim is right if it takes a
  * tick that nothing else has, because the clocks of the receipts around that tick then prove its place.
  */
-export function createLateSendFilter({ history, unjudged }: FindingsBuilder) {
+export function createLateSendFilter({ history, unjudged, warn }: FindingsBuilder) {
   const events = memberEvidenceOf(history)?.events;
   const { process, clock } = history;
   const ticks = new Set<string>();
@@ -43,6 +45,7 @@ export function createLateSendFilter({ history, unjudged }: FindingsBuilder) {
     if (!isBehind || !isPrintedSend(history, row)) return false;
     if (!isNewTick || !areReceiptsStamped)
       unjudged(['program-order', 'receive'], 'ambiguous', describeLateSend(history, row));
+    else warn(STAMPED_EARLIER, { assumptions: [STAMPED_EARLIER] });
     return true;
   };
 }
