@@ -42,6 +42,8 @@ function participantTraits(hasMembers: boolean) {
     faultsAwaitRecovery: hasMembers,
     /** Whether threads stall unless a scenario turns that off. Stalls make a large server several times slower. */
     stallsByDefault: !hasMembers,
+    /** Whether scenarios were shrunk or generated for such a system before the key `revision` existed. */
+    predatesRevisionKey: !hasMembers,
     /** Whether a scenario's nodes may use a broker. Otherwise all of them use stdio. */
     allowsBroker: !hasMembers,
   };

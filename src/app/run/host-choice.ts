@@ -2,6 +2,7 @@ import { needsBroker, stdioNodesOf } from '../../engine/run/header.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { predatesRevision, WORKLOAD_REVISION } from '../../history/header.js';
 import type { ExternalNodes } from '../../runtime/hosts/process/join/external-nodes.js';
 import { parseBrokerChoice } from '../../runtime/nats/open-broker.js';
 import { didYouMean } from '../../support/did-you-mean.js';
@@ -75,14 +76,18 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
   return host.kind === 'sim' ? [] : (host.external?.nodes ?? []);
 }
 
-/** Describes the host as a phrase, without any credentials in the broker's URL. */
-export function describeHostChoice(
-  host: HostChoice,
-  scenario?: Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator' | 'program'>,
-): string {
+type HostedScenario = Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator' | 'program' | 'workloadRevision'>;
+
+/** Describes the host as a phrase, without any credentials in the broker's URL. It names the revision if that is old. */
+export function describeHostChoice(host: HostChoice, scenario?: HostedScenario): string {
+  const isOld = scenario !== undefined && predatesRevision(scenario, WORKLOAD_REVISION);
+  return `${describeHost(host, scenario)}${isOld ? ` on the old revision ${scenario.workloadRevision}` : ''}`;
+}
+
+function describeHost(host: HostChoice, scenario?: HostedScenario): string {
   if (host.kind === 'sim') return scenario && hasNativeNodes(scenario) ? 'in native simulation' : 'in simulation';
   if (host.external !== undefined)
-    return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
+    return `${describeHost({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
   if (scenario?.program !== undefined) return 'in real time';
   if (scenario?.members !== undefined) return 'on real servers';
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';

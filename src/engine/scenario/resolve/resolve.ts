@@ -104,7 +104,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
   const checkOptions = config && system?.checkOptionsFor?.(config);
   const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
-  const workloadRevision = resolveRevision(document, checks);
+  const workloadRevision =
+    (value.revision as number | undefined) ??
+    (traits.predatesRevisionKey ? guessRevision(document, checks) : undefined);
   const tolerates = value.tolerates as Scenario['tolerates'];
   const mayReorder = tolerates?.reordering ?? system?.spec.tolerates.reordering;
   const delaysReorder = traits.delaysReorder && (mayReorder === true || predatesRevision({ workloadRevision }, 3));
@@ -159,11 +161,11 @@ const SHORT_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
 
 /** Scenarios that were shrunk before the key `revision` existed can be recognized only by their title, `CHECKER/RULE from ...`. */
-function resolveRevision({ value }: ScenarioDocument, checks: Scenario['checks']): number | undefined {
+function guessRevision({ value }: ScenarioDocument, checks: Scenario['checks']): number | undefined {
   const checker = /^([^/]+)\/\S+ from /.exec(String(value.scenario))?.[1];
   const namesCheck = checker === 'invariants' || checks.some(({ name }) => name === checker);
   const isShrunk = value.host === 'sim' && 'steps' in value && namesCheck;
-  return (value.revision as number | undefined) ?? (isShrunk || looksGenerated(value) ? 2 : undefined);
+  return isShrunk || looksGenerated(value) ? 2 : undefined;
 }
 
 /** The generator of that time always wrote a title such as `bank with restarts`, and these keys in this order. */
