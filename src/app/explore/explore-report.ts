@@ -82,7 +82,8 @@ function formatViolationsSoFar({ rules }: SeedTally): string {
 function formatExploreOutcome({ exploration, outcome }: ExploreReport, layout: TextLayout): string[] {
   const { good, bad, warning: caution, bold } = layout.palette;
   const { tally, interrupted } = exploration;
-  const failed = listViolatedRules(tally);
+  const unconfirmed = (exploration.unconfirmed ?? []).map((seed) => `seed ${seed} (unconfirmed)`);
+  const failed = [...listViolatedRules(tally), ...unconfirmed];
   const label = interrupted ? 'INTERRUPTED' : outcome.kind.toUpperCase();
   const color = interrupted
     ? caution

@@ -24,6 +24,8 @@ export interface Exploration {
   ran: SeedRange[];
   /** The seeds that should have run and did not, except those after `stop`. */
   notRun: SkippedSeeds[];
+  /** The seeds in `notRun` that had failed once, and were being repeated when the interrupt came. */
+  unconfirmed?: number[];
   /** The time limit, if there was one. */
   durationMs?: number;
   /** Why the remaining seeds were not run. */

@@ -9,6 +9,7 @@ import { digestRun } from './determinism.js';
 import type { Exploration, ExploreOptions } from './exploration.js';
 import { MAX_RETRIED_SHARE } from './hosted-work.js';
 import type { ScenarioSource } from './scenario-source.js';
+import { listViolatedRules } from './tally.js';
 import { runFirstSeed, type SeedBatchResult } from './try-seeds.js';
 import { hasHostablePrograms, hasUserPrograms, userCommandsOf } from './user-programs.js';
 import type { ExploreTask } from './worker.js';
@@ -47,6 +48,8 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   let assigned = mayEndAtOnce ? 1 : 0;
   const retries: ExploreTask[] = [];
   let retried = 0;
+  /** How each seed failed that a worker is still repeating. */
+  const unconfirmed = new Map<number, string>();
 
   function confirmFirstSeed(): void {
     if (pending !== undefined) collect(pending.confirm());
@@ -84,7 +87,15 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
         hosting,
       };
     },
+    onInterimResult({ first, tally }) {
+      const failures = [
+        ...listViolatedRules(tally),
+        ...Object.keys(tally.unmet).map((at) => `the expectation at ${at}`),
+      ];
+      if (failures.length > 0) unconfirmed.set(first, failures.join(', '));
+    },
     onResult(result) {
+      unconfirmed.delete(result.first);
       if (pending !== undefined) collect(pending.batch);
       pending = undefined;
       // The processes of the first seed would otherwise stay idle for the whole search.
@@ -101,5 +112,8 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   });
   discardSpareWorker();
   if (!signal?.aborted) confirmFirstSeed();
-  return collector.finish();
+  if (!signal?.aborted || collector.isComplete()) return collector.finish();
+  for (const [first, failures] of unconfirmed)
+    collector.skip({ first, count: 1 }, `it violated ${failures}, but its repetition was interrupted`);
+  return { ...collector.finish(), unconfirmed: [...unconfirmed.keys()] };
 }

@@ -87,6 +87,7 @@ export function trySeeds(
   earlier = createSeedTally(),
   requirements?: CheckOverrides,
   policy: SearchPolicy = {},
+  onUnconfirmed?: (run: SeedBatchResult) => void,
 ): SeedBatchResult {
   const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
 
@@ -100,6 +101,7 @@ export function trySeeds(
     // Built-in nodes are repeated on the first seed only.
     if (!hasUserPrograms(seeded) || result.hung) return { result, record };
     const run = tallyRun(result, policy);
+    if (run.pass === 0) onUnconfirmed?.({ first: seeded.seed, tally: run, orders: [] });
     const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
     const onRepeated = (again: RecordedSimulation) => void (repeated = again);
     const capturesTraffic = policy.keepsRuns && Number.isFinite(occurrences);

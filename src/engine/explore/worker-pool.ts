@@ -23,6 +23,8 @@ export interface WorkerPoolOptions<Task, TaskResult> {
   /** Returns the next task, or undefined if none is left. A promise must resolve when `signal` is aborted. */
   next(): Task | undefined | Promise<Task | undefined>;
   onResult(result: TaskResult, task: Task): void;
+  /** Receives what a worker passes to `sendInterimResult`. */
+  onInterimResult?(result: TaskResult): void;
   /** Called when `task` throws. A new worker takes over the remaining tasks. Without this callback, the pool throws. */
   onTaskError?(task: Task, error: string): void;
   /**
@@ -76,7 +78,7 @@ type WorkerSettings = Pick<WorkerPoolOptions<unknown, unknown>, 'entry' | 'isHos
 /** A worker's result for a task, or the error that the task threw. */
 type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
 /** Before its reply, a worker may report that an activity has begun, or with undefined that the latest one has ended. */
-type WorkerMessage<TaskResult> = WorkerReply<TaskResult> | { activity: Activity | undefined };
+type WorkerMessage<TaskResult> = WorkerReply<TaskResult> | { activity: Activity | undefined } | { interim: TaskResult };
 
 /** Worker side: runs the parent's tasks one at a time until the parent disconnects. */
 export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | Promise<TaskResult>): void {
@@ -93,6 +95,11 @@ export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | 
     }
     sendToParent(reply);
   });
+}
+
+/** Worker side: sends what is known so far, because an interrupt may kill the worker before it has a result. */
+export function sendInterimResult(interim: unknown): void {
+  sendToParent({ interim });
 }
 
 function sendToParent(message: WorkerMessage<unknown>): void {
@@ -156,7 +163,12 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
       const task = await options.next();
       if (task === undefined || isStopped()) break;
       if (child === undefined || !child.connected || child.killed || !children.has(child)) child = startWorker();
-      const reply = await sendTask<TaskResult>(child, task as object, options.hangLimitMs?.(task));
+      const reply = await sendTask<TaskResult>(
+        child,
+        task as object,
+        options.hangLimitMs?.(task),
+        options.onInterimResult,
+      );
       if (isClosed || (signal?.aborted && (killSignal === undefined || 'cause' in reply))) break;
       if ('result' in reply) options.onResult(reply.result, task);
       else if ('error' in reply) {
@@ -199,13 +211,15 @@ function sendTask<TaskResult>(
   child: ChildProcess,
   task: object,
   limitMs: number | undefined,
+  onInterimResult: ((result: TaskResult) => void) | undefined,
 ): Promise<WorkerReply<TaskResult> | { cause: string }> {
   return new Promise((resolve, reject) => {
     const startTimer = () => (limitMs === undefined ? undefined : killWhenHung(child, limitMs));
     let timer = startTimer();
     const activityEnds: (() => void)[] = [];
     const onMessage = (message: WorkerMessage<TaskResult>): void => {
-      if (!('activity' in message)) finish(message);
+      if ('interim' in message) onInterimResult?.(message.interim);
+      else if (!('activity' in message)) finish(message);
       else if (message.activity === undefined) activityEnds.pop()?.();
       else {
         activityEnds.push(beginActivity(message.activity));

@@ -11,7 +11,7 @@ import { createPilotRuns } from './pilot-runs.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SeedTally } from './tally.js';
 import { runFirstSeed, type SeedBatchResult, searchPolicyOf, trySeeds } from './try-seeds.js';
-import { serveTasks } from './worker-pool.js';
+import { sendInterimResult, serveTasks } from './worker-pool.js';
 
 /** A range of seeds of one scenario or generator. */
 export interface ExploreTask {
@@ -84,10 +84,14 @@ function sourceOf({ scenario }: ExploreTask): ScenarioSource {
 function runTask(task: ExploreTask): ExploreTaskResult {
   const { first, count, earlier, requirements, failFast, keepsRuns, keepHistories } = task;
   const source = sourceOf(task);
-  if (task.isFirstSeed) return runFirstSeed(source, first, task).confirm();
+  if (task.isFirstSeed) {
+    const { batch, confirm } = runFirstSeed(source, first, task);
+    sendInterimResult({ first, tally: batch.tally, orders: [] });
+    return confirm();
+  }
   const seeded = (seed: number) => scenarioOfSeed(source, seed);
   const policy = searchPolicyOf(source, failFast, keepsRuns || keepHistories);
-  const result = trySeeds(seeded, first, count, earlier, requirements, policy);
+  const result = trySeeds(seeded, first, count, earlier, requirements, policy, sendInterimResult);
   if (keepHistories !== true) return result;
   const { recordings = [], ...batch } = result;
   return { ...batch, histories: new Map([...recordings].map(([seed, { history }]) => [seed, gzipSync(history)])) };
