@@ -27,15 +27,18 @@ export function examinesFinalState(rule: UserRule, input: RuleInput): boolean {
   return readsOperations || (readsState && !searches) || failsIfAltered(rule, input);
 }
 
-/** Returns the final reads into whose results a rule looks. */
+/** Returns the final reads into whose results a rule looks. Each call finds one, which is then no longer watched. */
 export function findExaminedReads(rule: UserRule, input: RuleInput): Set<RuleOperation> {
   const examined = new Set<RuleOperation>();
   const view = createView({
     onField(key, read, part) {
-      if (part === 'result' || (key === 'result' && Object(read.result) !== read.result)) examined.add(read);
+      if (part !== 'result' && (key !== 'result' || Object(read.result) === read.result)) return;
+      examined.add(read);
+      stopWatchedCall();
     },
   });
-  callRule(rule, { ...input, subjects: input.subjects.map(view) });
+  for (let calls = 0; calls <= examined.size; calls++)
+    callRule(rule, { ...input, subjects: input.subjects.map((read) => (examined.has(read) ? read : view(read))) });
   return examined;
 }
 

@@ -44,8 +44,9 @@ function compileIsolated({ run, realm }: UserRule): UserRule['run'] {
   return stopWatchedCall;
 }
 
-/** Proxies are slow, so only this many operations of each type are watched. */
+/** Proxies are slow, so only this many operations of each type are watched, and only this many accesses in each call. */
 const SAMPLE_SIZE = 4;
+const MAX_ACCESSES = 200;
 
 function sampleByType(operations: readonly RuleOperation[]): RuleOperation[] {
   const successful = operations.filter(({ outcome }) => outcome === 'ok');
@@ -67,14 +68,22 @@ export function findAbsentFields(
   // This leaves out computed keys, and the fields that assertion libraries look for.
   const words = new Set(String(rule.run).match(/[A-Za-z_]\w*/g));
   const reads: { key: string; part: string; type: string }[] = [];
-  const view = createView({ onField: (key, { type }, part) => words.has(key) && reads.push({ key, part, type }) });
+  let accesses = 0;
+  const view = createView({
+    onField(key, { type }, part) {
+      if (++accesses > MAX_ACCESSES) stopWatchedCall();
+      if (words.has(key)) reads.push({ key, part, type });
+    },
+  });
   const watched = new Set(sampleByType(all));
-  for (const { subjects, others, pending } of inputs)
+  for (const { subjects, others, pending } of inputs) {
+    accesses = 0;
     callRule(rule, {
       subjects: subjects.map(view),
       others: others.map((one) => (watched.has(one) ? view(one) : one)),
       pending,
     });
+  }
   return [...groupByKey(reads, ({ part, key }) => (part ? `${part}.${key}` : key))].flatMap(([field, list]) => {
     const [{ key, part }] = list;
     const types = new Set(list.map(({ type }) => type));
