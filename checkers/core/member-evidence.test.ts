@@ -159,7 +159,7 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
   [
     'a message that is printed after a delay',
     [...ping(6), [900, 'n2', 'send', { to: 'n3', type: 'ping', clock: 2 }, 5]],
-    /^pass/,
+    /^pass .*is assumed to have been stamped earlier/,
   ],
   [
     'a printed message with a tick that was used before',

@@ -14,7 +14,13 @@ test.each([
   ];
   for (const calls of [updates, updates.toReversed()]) {
     const events = [...calls, [{ do: 'read', final: true }, { value }]].flatMap((bodies, i) =>
-      bodies.map((body, end) => ({ v: 'client', k: end ? 'ok' : 'invoke', node: 'c1', op: i + 1, body })),
+      bodies.map((body, end) => ({
+        v: 'client',
+        k: end ? 'ok' : 'invoke',
+        node: 'c1',
+        op: i + 1,
+        body: JSON.stringify(body),
+      })),
     );
     const history = historyFromEvents({ nodes: ['n1'] }, events as HandWrittenEvent[]);
     expect(['set', 'unique-ids'].map((name) => runChecker(CHECKERS[name], history).verdict)).toEqual(verdicts);

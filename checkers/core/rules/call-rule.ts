@@ -1,4 +1,4 @@
-import { isNativeError } from 'node:util/types';
+import { types } from 'node:util';
 import { isAssertionError } from '../../../src/support/assertion-errors.js';
 import { callUserCode, discardUnfinishedPromises } from '../../../src/support/user-code-guards.js';
 import { copyFrozenList, createGrowingList, type Realm } from './operations.js';
@@ -53,7 +53,7 @@ function attempt({ run }: UserRule, ...parameters: unknown[]): RuleFailure | und
 /** Whether a returned value reports a failure. A rule that asserts may return data by accident, as in `id ?? assert.fail()`. */
 function isVerdict(value: unknown, run: UserRule['run']): boolean {
   const parts = [value].flat();
-  if (value === false || parts.some(isNativeError)) return true;
+  if (value === false || parts.some(types.isNativeError)) return true;
   const isComplaint = (part: unknown) =>
     typeof part === 'string'
       ? part !== ''

@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
-import { inspect, stripVTControlCharacters } from 'node:util';
-import { isNativeError } from 'node:util/types';
+import { inspect, stripVTControlCharacters, types } from 'node:util';
 import { isUsersFile, listStackFrames } from '../../../src/support/assertion-errors.js';
 import { truncateText } from '../../../src/support/format-text.js';
 import { EndlessCallError } from '../../../src/support/user-code-guards.js';
@@ -69,7 +68,7 @@ export function describeBrokenRule(failure: RuleFailure, when: string): string {
   if (failure.kind === 'async')
     return 'returned a promise, or left one unfinished. A rule must be synchronous: remove "async", also from its callbacks, and read the system in an operation';
   if (failure.kind === 'returned') {
-    const value = formatRuleValue([failure.value].flat().find(isNativeError)?.toString() ?? failure.value);
+    const value = formatRuleValue([failure.value].flat().find(types.isNativeError)?.toString() ?? failure.value);
     return `returned ${value} ${when}. A rule must throw: write assert(condition, message)`;
   }
   const { error } = failure;

@@ -161,7 +161,7 @@ test('a kept failure cannot pass if its own rule is idle', () => {
 });
 
 const REFUSED: Call = { type: 'read', outcome: 'fail', code: 11 };
-const MEMBERS = { spec: { ...historyOfCalls([]).header.spec, members: true } };
+const MEMBERS = { spec: { ...historyOfCalls([]).header.spec, members: { count: 2, others: [] } } };
 test.each<[string, string, Call[], Call[][], object?]>([
   ['the last round is complete', 'pass', [order(1)], [[read([])], [read([1])]]],
   ['only an earlier round is complete', 'fail', [order(1)], [[read([1])], [read([])]]],

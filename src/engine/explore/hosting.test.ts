@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
+import { observeActivities } from '../../support/activity.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { toPortableScenario } from '../run/open-system.js';
@@ -239,3 +240,17 @@ test('a hosted node that hangs is reported with its stack', async () => {
     delete process.env.TOUCHSTONE_STEP_LIMIT;
   }
 });
+
+test('an interrupt during the repetition of a failed seed keeps that seed', async () => {
+  const controller = new AbortController();
+  observeActivities(({ label, text }) => {
+    if (label === 'repeating' && text.startsWith('seed 2,')) controller.abort();
+    return () => {};
+  });
+  const options = { firstSeed: 1, seeds: 3, jobs: 1, signal: controller.signal };
+  const { unconfirmed, notRun } = await explore(echoScenario('', "echo = 'wrong';"), options).finally(() =>
+    observeActivities(undefined),
+  );
+  expect(unconfirmed).toEqual([2]);
+  expect(notRun[0]).toEqual({ first: 2, count: 1, reason: expect.stringContaining('violated echo/') });
+}, 60_000);

@@ -59,6 +59,12 @@ const CASES: [name: string, habit: string, scenario: object, expected: RegExp][]
   ['TIME_WAIT ends after a minute', 'no-reuse', restart({ crash: 'n0', for: '61s' }), /^PASS/],
   ['a power loss ends TIME_WAIT', 'no-reuse', restart({ 'power-loss': 'n0' }), /^PASS/],
   ['an old scenario has no TIME_WAIT', 'no-reuse', { ...restart({ crash: 'n0' }), revision: 3 }, /^PASS/],
+  [
+    'a title selects no old revision',
+    'no-reuse',
+    { ...restart({ crash: 'n0' }), scenario: 'protocol/died from x', host: 'sim' },
+    /^FAIL/,
+  ],
   ['a server that keeps up needs no large backlog', 'small-buffers', {}, /^PASS.* 0 fail, 0 info/],
   ['nothing is split without a fault', 'unframed', {}, /^PASS/],
   ['an old scenario splits without a fault', 'unframed', { revision: 3 }, /^FAIL.*half a request/],

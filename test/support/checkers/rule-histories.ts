@@ -26,7 +26,15 @@ export function historyOfCalls(calls: readonly Call[], rounds: readonly Call[][]
     const invoke = { ...common, k: 'invoke', body: JSON.stringify({ do: type, at, ...args }) };
     if (outcome === 'info') lives.set(node, life + 1);
     const body = JSON.stringify(outcome ? {} : { [WHOLE_RESULT]: result });
-    const error = { v: 'relay', k: 'send', node: at, to: node, t: common.t, body: { type: 'error', code } };
+    const error = {
+      v: 'relay',
+      k: 'send',
+      node: at,
+      to: node,
+      t: common.t,
+      type: 'error',
+      body: JSON.stringify({ code }),
+    };
     return outcome === 'open'
       ? [invoke]
       : [invoke, ...(code === undefined ? [] : [error]), { ...common, k: outcome ?? 'ok', body }];
