@@ -44,8 +44,10 @@ export function findExaminedReads(rule: UserRule, input: RuleInput): Set<RuleOpe
 
 /** Ends a watched call early, because proxies are slow. */
 export function stopWatchedCall(): never {
-  throw new Error('the rule has read a value');
+  throw STOPPED;
 }
+
+const STOPPED = new Error('the rule has read a value');
 
 function failsIfAltered(rule: UserRule, input: RuleInput): boolean {
   const { subjects, others } = input;

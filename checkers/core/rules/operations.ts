@@ -49,7 +49,9 @@ export function findRealm(rule: object): Realm {
 export function toRuleOperation(recorded: RecordedOperation, realm: Realm): RuleOperation {
   const { name: type, arguments: args, kind: outcome, result: fields, client, at, start, end } = recorded;
   const result = outcome !== 'ok' ? undefined : WHOLE_RESULT in fields ? fields[WHOLE_RESULT] : fields;
-  return copyFrozen({ type, args, outcome, result, client, at, start: start / 1e6, end: end / 1e6 }, realm);
+  const copies = { args: copyFrozen(args, realm), result: copyFrozen(result, realm) };
+  const operation = { type, args, outcome, result, client, at, start: start / 1e6, end: end / 1e6 };
+  return Object.freeze(Object.assign(new realm.Object(), operation, copies)) as RuleOperation;
 }
 
 export function copyFrozen<Value>(value: Value, realm: Realm): Value {
