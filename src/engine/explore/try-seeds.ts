@@ -93,15 +93,18 @@ export function trySeeds(
 
   function runSeed(seeded: Scenario): SeedRun {
     const startedAt = performance.now();
-    const { result, isExact } = simulateFromSnapshots(seeded, () =>
-      withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements)),
-    );
+    const { result, isExact } = simulateFromSnapshots(seeded, () => {
+      const once = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements));
+      // The test of the snapshots repeats a run too.
+      if (!once.asExpected && hasUserPrograms(seeded))
+        onUnconfirmed?.({ first: seeded.seed, tally: tallyRun(once, policy), orders: [] });
+      return once;
+    });
     let repeated: RecordedSimulation | undefined;
     const record = () => repeated ?? toRecordedSimulation(result, result.serialize(), performance.now() - startedAt);
     // Built-in nodes are repeated on the first seed only.
     if (!hasUserPrograms(seeded) || result.hung) return { result, record };
     const run = tallyRun(result, policy);
-    if (run.pass === 0) onUnconfirmed?.({ first: seeded.seed, tally: run, orders: [] });
     const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
     const onRepeated = (again: RecordedSimulation) => void (repeated = again);
     const capturesTraffic = policy.keepsRuns && Number.isFinite(occurrences);
