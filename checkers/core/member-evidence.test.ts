@@ -57,7 +57,14 @@ function historyOf(
   const full = { ...minimalHeader().spec, open: true, checks: ['protocol'], members, events, ...SECTIONS, ...spec };
   const accounts = Object.fromEntries(nodes.map((node) => [node, 10]));
   return historyFromEvents(
-    { spec: full, nodes, clients: ['c1'], accounts, scenario: {}, conditions: { ...minimalHeader().conditions, loss } },
+    {
+      spec: full,
+      nodes,
+      clients: ['c1'],
+      accounts,
+      scenario: { network: { loss: Number(loss) } },
+      conditions: { ...minimalHeader().conditions, loss },
+    },
     lines.map((line) => ({ ...line, body: JSON.stringify(line.body ?? {}) })) as never,
   );
 }

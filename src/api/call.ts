@@ -2,11 +2,13 @@ import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
+import { formatExploreWarnings } from '../app/explore/explore-report.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
 import { OPTION_NAMES, type OptionName, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../app/options/option-table.js';
 import { parseOptions, type RunRequest } from '../app/options/run-request.js';
 import { resolveScenarioFiles } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
+import type { Exploration } from '../engine/explore/exploration.js';
 import type { ShrunkFile } from '../engine/explore/shrink/scenario-file.js';
 import { openScenario, SCENARIO_CONTEXT } from '../engine/run/open-scenario.js';
 import { isBuiltInSystem, openSystemFile } from '../engine/run/open-system.js';
@@ -120,8 +122,10 @@ export function summarizeSearch(
   code: number,
   files: readonly ShrunkFile[],
   formatReport: (layout: TextLayout) => string,
+  exploration: Exploration | undefined,
 ): SearchSummary {
   return {
+    notes: exploration === undefined ? [] : formatExploreWarnings(exploration),
     asExpected: code === EXIT.asExpected,
     outcome: OUTCOMES[code] ?? 'broken',
     shrunk: files.flatMap((file) => {

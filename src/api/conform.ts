@@ -72,7 +72,12 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
           ...shrunk.map((file) => formatShrunkFile(file, request.flags, context.program, layout)),
         ].join('\n');
       return {
-        ...summarizeSearch(code, shrunk, formatResults),
+        ...summarizeSearch(
+          code,
+          shrunk,
+          formatResults,
+          search && 'report' in search ? search.report.exploration : undefined,
+        ),
         summary,
         runs: runs.map(toConformRun),
         ...(search && 'report' in search && { search: toExploreResult(search.report, search.code) }),

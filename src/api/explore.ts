@@ -103,7 +103,7 @@ export async function exploreSeeds(
 export function toExploreResult(report: ExploreReport, code: number): ExploreResult {
   const { tally, firstSeed } = report.exploration;
   return {
-    ...summarizeSearch(code, report.shrunk, (layout) => formatExploration(report, layout)),
+    ...summarizeSearch(code, report.shrunk, (layout) => formatExploration(report, layout), report.exploration),
     because: report.outcome.because,
     firstSeed,
     runs: tally.runs,

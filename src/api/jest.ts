@@ -51,7 +51,7 @@ function evaluate(
       throw new UsageError(
         'toSatisfy takes no property for the result of a search. List the checks in the scenario or the system file.',
       );
-    return { verdict: SEARCH_VERDICTS[received.outcome] ?? 'unknown', explain: received.explain };
+    return { ...received, verdict: SEARCH_VERDICTS[received.outcome] ?? 'unknown' };
   }
   const checked = check(received as Log, property);
   const run = reportOfApiResult(received);

@@ -7,6 +7,8 @@ export interface SearchSummary {
   asExpected: boolean;
   /** `undecided` and `broken` mean that no failure was found, but some runs had no verdict or did not complete. */
   outcome: 'as expected' | 'not as expected' | 'undecided' | 'broken' | 'interrupted';
+  /** What the search did not test, although that does not affect its outcome. */
+  notes: string[];
   /** The minimal scenarios that were written. */
   shrunk: ShrunkFailure[];
   /** The failures that could not be shrunk, and why. */

@@ -18,6 +18,7 @@ test('renders one document with the documented keys', () => {
         because: 'mutual-exclusion is violated: contention',
         checks: report.checks,
         notExercised: [],
+        obligations: [],
         onTrust: [],
         remarks: [],
         unmet: [{ where: '12:3', summary: 'contention', events: [] }],

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
-import { digestScenarioPlan, SHIPPED_DIGESTS_FILE } from '../../src/engine/scenario/author.js';
+import { digestScenarioPlan, SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** This script lists the scenarios that come with Touchstone, because their faults are optional. */

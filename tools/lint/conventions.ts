@@ -186,9 +186,10 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
   'iced-x86': ['src/runtime/hosts/sim/native/code/instructions.ts'],
   jiti: ['src/support/typescript/user-modules.ts'],
-  'js-yaml': ['src/engine/scenario', 'bench/searching/program.ts'],
+  'js-yaml': ['src/engine/scenario', 'bench/searching/program.ts', 'tools/build/shipped-scenarios.ts'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
   tinyglobby: [
+    'tools/build/shipped-scenarios.ts',
     'src/app',
     'src/cli/starters/starter.ts',
     'src/runtime/members/member-files.ts',

@@ -127,9 +127,8 @@ test('says of each fault how often it fired and how often it touched the system'
     [6, 'delay', 1, 1],
   ]);
   expect(remarks).toEqual([
-    'fault 3 (crash) of the scenario never fired',
-    'fault 2 (loss) of the scenario did not affect any message',
     'fault 1 (torn-write) of the scenario did not affect any write or sync',
+    'fault 2 (loss) of the scenario did not affect any message',
   ]);
 });
 

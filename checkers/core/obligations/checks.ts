@@ -118,8 +118,9 @@ function requireSafetyPass({ history, checks }: RunFacts): Obligation {
   const { spec, custom, system } = history.header;
   const obligation = obligate('safety', 'a safety check reaches a verdict', systemSourceOf(history));
   const decided = checks.filter(
-    ({ checker, verdict, request, by }) =>
-      verdict !== 'unknown' &&
+    ({ checker, verdict, request, by, coverage }) =>
+      // Each of a user's rules is a safety check by itself.
+      (verdict !== 'unknown' || (by?.acceptsFinalReads !== undefined && coverage.counts.rules > 0)) &&
       Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety') &&
       // Nodes choose their own invariants, so these support a pass only if the user asked for the check.
       (checker !== 'invariants' || request.named || spec.checks.includes(checker)),

@@ -234,10 +234,12 @@ test.each([
   [{ do: 'balance' }, '"balance"'],
   [BETWEEN, '"transfer" between clusters'],
 ])(
-  'an operation that never succeeds gives a warning, and makes the run unknown after ten attempts: %j',
+  'in a shipped scenario, an operation that never succeeds gives a note, and makes the run unknown after ten attempts: %j',
   (body, kind) => {
     const verdictAfter = (times: number, last: object) =>
-      concludeRun(both, defaultRequests, twoGroupRun(...Array(times).fill([body, 'fail']), [last, 'ok']));
+      concludeRun(both, defaultRequests, twoGroupRun(...Array(times).fill([body, 'fail']), [last, 'ok']), {
+        author: 'touchstone',
+      });
     expect(
       [verdictAfter(9, WITHIN), verdictAfter(10, WITHIN), verdictAfter(10, body)].map((one) => one.verdict),
     ).toEqual(['pass', 'unknown', 'pass']);
@@ -269,7 +271,10 @@ test('a scenario run without operations is unknown, but other histories need no 
 
 test('suggests "expect: unknown" if a scenario expects all its steps to fail', () => {
   const run = runOf(1, 0);
-  const history = { ...run, header: { ...run.header, scenario: { steps: [{ together: [{ expect: 'fail' }] }] } } };
+  const history = {
+    ...run,
+    header: { ...run.header, scenario: { steps: [{ together: [{ client: 'c1', expect: 'fail' }] }] } },
+  };
   expect(concludeRun(both, defaultRequests, history).because).toMatch(
     /add a step that succeeds or set "expect: unknown"$/,
   );

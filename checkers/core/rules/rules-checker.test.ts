@@ -140,18 +140,18 @@ test.each<[string, Eventually, number[]]>([
   expect([...adaptCustomChecker({ eventually: { rule } }, 'x').findReadRows!(history)]).toEqual(rows);
 });
 
-test.each<Rules['always']>([{}, { busy: ({ start }) => assert(start > 0) }])(
-  'an idle rule beside %p is a warning only in a shrunk scenario',
-  (others) => {
-    const rules: Rules = { always: { ...others, idle: () => {} } };
-    expect(checkWithRules(rules, CALLS, [], { scenario: { steps: [] } }).verdict).toBe('unknown');
-    expect(checkWithRules(rules, CALLS).why).toMatch(/^the rule "idle" had nothing to examine.* are order, read$/);
-    expect(checkWithRules(rules, CALLS, [], { scenario: { steps: [], revision: 4 } })).toMatchObject({
-      verdict: 'pass',
-      coverage: { warnings: ['the rule "idle" had nothing to examine'] },
-    });
-  },
-);
+test('an idle rule is a warning only in a shrunk scenario, and beside one that held', () => {
+  const idle = () => {};
+  const rules: Rules = { always: { busy: ({ start }) => assert(start > 0), idle } };
+  const shrunk = { scenario: { steps: [], revision: 4 } };
+  expect(checkWithRules(rules, CALLS, [], { scenario: { steps: [] } }).verdict).toBe('unknown');
+  expect(checkWithRules(rules, CALLS).why).toMatch(/^the rule "idle" had nothing to examine.* are order, read$/);
+  expect(checkWithRules({ always: { idle } }, CALLS, [], shrunk).verdict).toBe('unknown');
+  expect(checkWithRules(rules, CALLS, [], shrunk)).toMatchObject({
+    verdict: 'pass',
+    coverage: { warnings: ['the rule "idle" had nothing to examine'] },
+  });
+});
 
 test('a kept failure cannot pass if its own rule is idle', () => {
   const rules: Rules = { always: { busy: ({ start }) => assert(start > 0), idle: () => {} } };

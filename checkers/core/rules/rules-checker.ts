@@ -87,7 +87,7 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
     // After a fix, an operation that the rule examined may rightly fail. Otherwise the rule must have been changed.
     if (isKeptFor(history, id) && recorded.every(({ kind }) => kind === 'ok'))
       findings.unjudged(id, 'broken-checker', `${why}, although this failure was kept for it. ${available}`);
-    else if (isShrunk(history)) findings.warn(why);
+    else if (held > 0 && isShrunk(history)) findings.warn(why);
     else
       findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`, 'idle-rule');
   }

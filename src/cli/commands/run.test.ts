@@ -171,7 +171,7 @@ test('with several scenarios, prints one line for expected runs and a full repor
 test('with several scenarios, prints warnings below each line and counts undecided runs in the summary', async () => {
   const late = writeScenario({
     scenario: 'late fault',
-    faults: [{ partition: [['n1'], ['n2', 'n3']], at: '100s', for: '1s' }],
+    faults: [{ partition: [['n1'], ['n2', 'n3']], at: '100s', for: '1s', optional: true }],
   });
   const idle = { workload: { clients: 1, operations: 4, mix: { balance: 1 } }, checks: ['mutual-exclusion'] };
   const { code, out } = await run(late, writeScenario(idle, 'b.yaml'));

@@ -13,7 +13,6 @@ import type { Verdict } from '../../../checkers/core/verdict.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { SYSTEMS } from '../catalog/registry.js';
-import { authorOf } from '../scenario/author.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
 import { earlyStopReason, findUnmetExpectations } from './expectations.js';
@@ -21,6 +20,7 @@ import { hasAdminClient } from './header.js';
 import { ownCheckersOf } from './open-system.js';
 import { checkProgramRun } from './program/check-program.js';
 import type { RunResult, UnmetExpectation } from './result.js';
+import { authorOf } from './scenario-author.js';
 import {
   listExpectations,
   listPlanObligations,

@@ -86,7 +86,9 @@ config: {items: 2}
 steps: [{client: c1, at: n1, do: {transfer: {from: "1", to: "2", amount: 4}}${step}}${steps}]
 checks: [${checks}]
 limits: {settle: ${settle}}`;
-  const scenario = parseScenario(text, 'final-state.yaml', SCENARIO_CONTEXT);
+  const parsed = parseScenario(text, 'final-state.yaml', SCENARIO_CONTEXT);
+  // These banks also violate `protocol` and `progress`, which would hide what the listed checks decide.
+  const scenario = { ...parsed, checks: parsed.checks.filter(({ named }) => named) };
   const system = SYSTEMS[scenario.system]!;
   const header = createRunHeader(scenario, system, { run: 'test', host: 'sim', identities: 'enforced' });
   const sink = memorySink();

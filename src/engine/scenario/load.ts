@@ -5,5 +5,5 @@ import { readSourceFile } from './source-file.js';
 
 /** Reads a scenario file of at most 1 MiB. Throws a ScenarioError that lists every error in it. */
 export function loadScenario(path: string, registries: ScenarioRegistries, system?: SystemSource): Scenario {
-  return parseScenario(readSourceFile(path, 'scenario'), path, registries, system);
+  return parseScenario(readSourceFile(path, 'scenario'), path, registries, system, { isFile: true });
 }

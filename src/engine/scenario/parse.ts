@@ -28,6 +28,7 @@ export function parseScenario(
   file: string,
   registries: ScenarioRegistries,
   source?: SystemSource,
+  { isFile = false } = {},
 ): Scenario {
   const document = createScenarioDocument(file, text);
   const tree = readYaml(text, (offset, message, expected, nearest) =>
@@ -58,8 +59,7 @@ export function parseScenario(
     document.report(withPathHint(fieldError));
   const scenario = resolveScenario(document, complete);
   if (document.problems(1).length > 0) return reject(document);
-  // A scenario that Touchstone has built is one line of JSON.
-  return text.includes('\n') ? { ...scenario, lines: listSourceLines(document) } : scenario;
+  return isFile ? { ...scenario, lines: listSourceLines(document) } : scenario;
 }
 
 /** Whether YAML text defines a system rather than a scenario. */

@@ -1,3 +1,4 @@
+import { CHECKERS } from '../../../checkers/registry.js';
 import {
   COUNTER,
   COUNTER_CHECK,
@@ -135,11 +136,11 @@ test('an unread argument is reported even if the check passes', () =>
 test.each([
   ['mutualExclusion', "{enter: 'in', leave: 'out'}", 'mutual-exclusion'],
   ['lamportClock', "{ticks: ['in']}", 'lamport-clock'],
-])('the section %s is reported if no check reads it', (section, value, check) => {
+])('the section %s turns its check on', (section, value, check) => {
   const rest = `events: ['in', 'out'], checks: ['unique-ids'],\n${section}: ${value}`;
   expect(simulateWithServer(['generate: {}'], rest, '(b, data) => ({id: data.set(data.size).size})')).toMatchObject({
-    warnings: [],
-    remarks: [`system.cjs:4: no check reads the section "${section}", so it was not tested. Add ${check} to "checks"`],
+    verdict: 'unknown',
+    because: expect.stringContaining(CHECKERS[check]!.says),
   });
 });
 

@@ -50,7 +50,7 @@ test('steps can follow the messages of a background operation', () => {
       '{until: {event: lead}}',
       '{heal: down}',
       '{until: {message: init_ok, from: old}}',
-      '{fault: {when: {message: 2PC-ACK}, crash: old}}',
+      '{fault: {when: {message: 2PC-ACK}, crash: old, optional: true}}',
       '{client: c1, at: old, do: {balance-linearizable: {account: 1}}, expect: {balance: 8}}',
     ]),
   );
