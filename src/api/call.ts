@@ -19,6 +19,7 @@ import type { Report } from '../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { discardPooledProcesses } from '../runtime/hosts/sim/lockstep/pool.js';
 import { realDelay } from '../support/real-timers.js';
+import { addSecretVariables } from '../support/redact.js';
 import type { System } from '../systems/api/system.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import { DEFAULT_INVOCATION, resolveCheckerOption } from './check.js';
@@ -53,6 +54,7 @@ export async function performCall<Options extends CommonOptions, T>(
   { apiFunction, name, subject, options, names }: ApiCall<Options, OptionName & keyof Options>,
   work: (request: RunRequest, context: AppContext) => Promise<T>,
 ): Promise<T> {
+  addSecretVariables(process.env);
   try {
     const all = [...COMMON_OPTIONS, ...names];
     const system = all.includes('system' as never) && { system: 'string or object' };

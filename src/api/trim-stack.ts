@@ -1,10 +1,13 @@
 import { flagOfOption, OPTION_NAMES } from '../app/options/option-table.js';
 import { userErrorMessage } from '../app/user-errors.js';
+import { addSecretVariables, maskSecrets } from '../support/redact.js';
 
 type ApiFunction = (...given: never[]) => unknown;
 
 /** Runs the body of an API function and applies `trimUserErrorStack` to any error that it throws. */
 export function withTrimmedStack<T>(apiFunction: ApiFunction, work: () => T): T {
+  // The caller may have set variables since the last call.
+  addSecretVariables(process.env);
   try {
     return work();
   } catch (error) {
@@ -20,7 +23,7 @@ export function trimUserErrorStack(error: unknown, apiFunction: ApiFunction, hin
   const message = userErrorMessage(error, nameOption);
   if (message === undefined) return error;
   const userError = error as Error;
-  userError.message = [message, ...hints].join('\n');
+  userError.message = maskSecrets([message, ...hints].join('\n'));
   Error.captureStackTrace(userError, apiFunction);
   return userError;
 }

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { EXIT } from '../app/exit-code.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
 import { VERSION } from '../support/package-root.js';
-import { redactUrls } from '../support/redact.js';
+import { maskSecrets, redactUrls } from '../support/redact.js';
 import type { AddCommand } from './command.js';
 import type { CliConsole } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
@@ -86,7 +86,7 @@ async function createProgram(
     .configureOutput({
       writeOut: console.out,
       writeErr: console.err,
-      outputError: (text, write) => write(redactUrls(text)),
+      outputError: (text, write) => write(maskSecrets(redactUrls(text))),
     })
     .addHelpText('after', HELP);
   for (const [task, group] of Object.entries(COMMAND_GROUPS)) {

@@ -1,11 +1,18 @@
+import { maskDocument, maskSecrets, WORD_OR_NUMBER } from '../support/redact.js';
+
 /**
  * One escape function per output format. Text from nodes, scenarios and files is untrusted: an account name could
  * contain a terminal control sequence, a CI command or XML markup. Everything a report prints goes through one of these
- * functions. They lose no information, because unprintable characters become escape sequences.
+ * functions. They mask secrets, and lose no other information, because unprintable characters become escape sequences.
  */
 
 /** Escapes text for a terminal or CI log. The result cannot move the cursor, start a line or run a CI command. */
 export function escapeTerminal(text: string): string {
+  return escapeTerminalData(maskSecrets(text));
+}
+
+/** Like `escapeTerminal`, but masks nothing. It is for text that a program reads. */
+export function escapeTerminalData(text: string): string {
   return text
     .replace(UNPRINTABLE, escapeCharacter)
     .replace(BUILD_COMMAND, '##$1\\x5b')
@@ -14,6 +21,11 @@ export function escapeTerminal(text: string): string {
 
 /** Escapes XML 1.0 text or an attribute value. Characters that XML cannot represent become backslash escapes. */
 export function escapeXml(text: string): string {
+  return escapeXmlData(maskSecrets(text));
+}
+
+/** Like `escapeXml`, but masks nothing. It is for names, numbers and links. */
+export function escapeXmlData(text: string): string {
   return text
     .replace(NOT_XML, escapeCharacter)
     .replace(/&/g, '&amp;')
@@ -25,8 +37,10 @@ export function escapeXml(text: string): string {
 }
 
 /** Quotes one argument for a POSIX shell. Unprintable characters use the `$'...'` syntax of bash and zsh. */
-export function quoteShellWord(word: string): string {
-  if (escapeTerminal(word) === word) {
+export function quoteShellWord(argument: string): string {
+  // A seed or the name of a system may equal a weak password, and the command must still work.
+  const word = WORD_OR_NUMBER.test(argument) ? argument : maskSecrets(argument);
+  if (escapeTerminalData(word) === word) {
     const plain = /^(?![-=])[A-Za-z0-9_./:=@%+,-]+$|^--?[a-z][a-z0-9-]*$/.test(word);
     return plain ? word : `'${word.replace(/'/g, "'\\''")}'`;
   }
@@ -39,10 +53,10 @@ export function quoteShellWord(word: string): string {
 }
 
 /**
- * Like `JSON.stringify`, but writes characters that are unsafe on a terminal as `\u` escapes. The value is unchanged.
+ * Like `JSON.stringify`, but writes characters that are unsafe on a terminal as `\u` escapes. Free text is masked.
  */
 export function stringifySafely(value: unknown, indent = 0): string {
-  return JSON.stringify(value, null, indent)
+  return JSON.stringify(maskDocument(value), null, indent)
     .replace(UNPRINTABLE, (c) => (c === '\n' ? c : unicodeEscapes(c)))
     .replace(BUILD_COMMAND, '#\\u0023$1[');
 }

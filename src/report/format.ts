@@ -59,7 +59,7 @@ export function formatCounter(n: number, name: string): string {
 /** Formats an object as `to=n2 amount=4`, escaped for a terminal. Long values and hashes are cut with an ellipsis. */
 export function formatFields(data: Record<string, unknown>, limit: number): string {
   const pairs = Object.entries(data).map(([key, value]) => `${key}=${formatFieldValue(value)}`);
-  return truncateText(escapeTerminal(pairs.join(' ').slice(0, limit * 2)), limit);
+  return truncateText(escapeTerminal(truncateText(pairs.join(' '), limit * 2)), limit);
 }
 
 function formatFieldValue(value: unknown): string {

@@ -1,5 +1,5 @@
 import { truncateText } from '../support/format-text.js';
-import { maskPasswords, redactUrls } from '../support/redact.js';
+import { maskPasswords, maskSecrets, redactUrls } from '../support/redact.js';
 import { escapeTerminal } from './escape.js';
 
 /** What one incarnation printed. The text is read on demand, so that only one log is in memory at a time. */
@@ -23,6 +23,12 @@ const COLOR_CODES = /\x1b\[[0-9;]*m/g;
 
 /** Masks before the final cut, which could remove the `@` that identifies a URL's password. */
 export function cleanLogLine(line: string): string {
-  const masked = redactUrls(maskPasswords(line.slice(0, 2 * MAX_LINE_LENGTH).replace(COLOR_CODES, '')));
+  const masked = redactUrls(
+    maskPasswords(
+      maskSecrets(line)
+        .slice(0, 2 * MAX_LINE_LENGTH)
+        .replace(COLOR_CODES, ''),
+    ),
+  );
   return truncateText(escapeTerminal(masked.replaceAll('\t', '  ')), MAX_LINE_LENGTH);
 }

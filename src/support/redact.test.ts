@@ -1,4 +1,5 @@
-import { createStreamRedactor, redactUrls } from './redact.js';
+import { addSecrets, addSecretVariables, createMasker, maskDocument, maskSecrets, redactUrls } from './redact.js';
+import { createStreamRedactor } from './redact-bytes.js';
 
 test('masks the login of a URL, whatever characters it has', () => {
   expect(redactUrls('bad "nats://u:a/b @c@host:1".\nask me@example.org')).toBe(
@@ -7,11 +8,40 @@ test('masks the login of a URL, whatever characters it has', () => {
 });
 
 test('masks a secret and its encodings wherever the chunks are cut', () => {
+  addSecrets([{ value: 'pä/"s' }]);
   const text = Buffer.from('a pä/"s b p%C3%A4%2F%22s c pä/\\"s d pä/');
   for (let size = 1; size <= text.length; size++) {
-    const redact = createStreamRedactor('pä/"s');
+    const redact = createStreamRedactor();
     const pieces = [];
     for (let at = 0; at < text.length; at += size) pieces.push(redact(text.subarray(at, at + size)));
     expect(Buffer.concat([...pieces, redact()]).toString()).toBe('a *** b *** c *** d pä/');
   }
+});
+
+test.each([
+  ['1234', 'pin 1234, 51234 at 0.1234 with --seed 1234', 'pin ***, 51234 at 0.1234 with --seed 1234'],
+  ['postgres', 'u:postgres@db in examples/postgres/a.yaml', 'u:***@db in examples/postgres/a.yaml'],
+  ['pass', 'pass with u:pass@db and DB_PASS=pass', 'pass with u:***@db and DB_PASS=***'],
+  ['a-long-made-up-token', 'got a-long-ma… or ...up-token, not a-l…', 'got ***… or ...***, not a-l…'],
+  ['first-line\nsecond-line', '1 first-line\n2 second-line', '1 ***\n2 ***'],
+])('masks the secret %j', (value, text, masked) =>
+  expect(createMasker([{ value, name: 'DB_PASS' }]).mask(text)).toBe(masked),
+);
+
+test('finds secrets by the names of variables, and within their values', () => {
+  addSecretVariables({ SECRET_KEY_BASE: 'one-1', URL: 'db://u:one-12@h', TOKEN_FILE: 'two-2', EMPTY_TOKEN: '' });
+  expect(maskSecrets('one-1 one-12 two-2')).toBe('*** *** two-2');
+});
+
+test('masks only the free text of a document', () => {
+  addSecrets([{ value: 'budget' }]);
+  const fixed = { budget: 1, reason: 'budget', rule: 'budget' };
+  expect(maskDocument([{ ...fixed, summary: 'budget. Cause', cause: { offset: 8 } }])).toEqual([
+    { ...fixed, summary: '***. Cause', cause: { offset: 5 } },
+  ]);
+});
+
+test('masks a very long secret', () => {
+  const value = Array.from({ length: 25_000 }, (_, i) => i).join('');
+  expect(createMasker([{ value }]).mask(`a ${value} b`)).toMatch(/^a \*+ b$/);
 });

@@ -1,3 +1,9 @@
+/**
+ * The masker. A process has one set of secrets: those in its environment, and those that a run adds. Patterns, histories and
+ * checkers get raw text, so a secret cannot change a verdict. Text is masked where it leaves: when a log is saved, and when
+ * src/report/escape.ts prepares it for a report. The HTML page's script includes this module, and knows no secrets.
+ */
+
 const MASK = '***';
 
 /** The start of every ticket for `touchstone join`. */
@@ -15,12 +21,12 @@ export function redactUrls(text: string): string {
 }
 
 const SECRET_NAME = '(?:password|passwd|secret|token|_pass|_pwd|_key)';
-const SECRET_VARIABLE = new RegExp(`${SECRET_NAME}$`, 'i');
-
-/** Returns whether the name of an environment variable suggests that its value is a secret. */
-export function isSecretName(name: string): boolean {
-  return SECRET_VARIABLE.test(name);
-}
+const SECRET_VARIABLE = new RegExp(
+  `(?:${SECRET_NAME}|passphrase|apikey)$|(?:^|_)(?:password|secret|token|api_key)_`,
+  'i',
+);
+/** The end of a name such as PASSWORD_FILE, which only describes a secret. */
+const SETTING_VARIABLE = /_(?:file|path|dir|ur[il]|endpoint|name|type|header|length|limit|ttl|timeout|seconds|ms)$/i;
 
 /** The password of a URL, a bearer token, or the value after a name such as `PGPASSWORD=`, `token: ` or `--password `. */
 const PASSWORDS = new RegExp(
@@ -51,39 +57,135 @@ export function maskPasswords(text: string): string {
   });
 }
 
-/** Returns the secrets as they are, and encoded for a URL or JSON. The longest is first, because it may contain another. */
-function listSecretForms(secrets: readonly string[]): string[] {
-  return secrets
-    .flatMap((secret) => [encodeURIComponent(secret), JSON.stringify(secret).slice(1, -1), secret])
-    .sort((a, b) => b.length - a.length);
+export interface Secret {
+  value: string;
+  /** The variable that holds it. Absent for a password that expires with the run. */
+  name?: string | undefined;
+  /** Whether the run itself hands it to a program, as it does a broker's login. */
+  isIssued?: boolean | undefined;
 }
 
-export function redactSecrets(text: string, secrets: readonly string[]): string {
-  return listSecretForms(secrets).reduce((rest, form) => rest.replaceAll(form, MASK), text);
+/** Masking such a value everywhere would garble the output, and reveal it too. */
+const COMMON_VALUE = /^(?:.{0,3}|true|false|null|none|pass|fail|unknown|broken|touchstone)$/is;
+export const WORD_OR_NUMBER = /^(?:[a-z]{1,10}|\d{1,10})$/i;
+/** The shortest part of a secret that is masked: one of its lines, or what is left of it beside an ellipsis. */
+const MIN_PART_LENGTH = 6;
+
+const secrets = new Map<string, Secret>();
+let masker: ReturnType<typeof createMasker> | undefined;
+
+export function addSecrets(added: readonly Secret[]): void {
+  for (const secret of added) {
+    const known = secrets.get(secret.value);
+    if (known === undefined) masker = undefined;
+    if (secret.value.trim() !== '')
+      secrets.set(secret.value, { ...(known ?? secret), isIssued: known?.isIssued || secret.isIssued });
+  }
 }
 
-/** Overwrites the secrets in `bytes` with `*`, so that the offsets in a data file stay valid. */
-export function maskSecretBytes(bytes: Buffer, secrets: readonly string[]): Buffer {
-  for (const form of new Set(listSecretForms(secrets.filter((secret) => secret !== ''))))
-    for (let at = bytes.indexOf(form); at >= 0; at = bytes.indexOf(form, at + 1))
-      bytes.fill('*', at, at + Buffer.byteLength(form));
-  return bytes;
+/** Adds the values of variables with secret names, and the passwords within any value. */
+export function addSecretVariables(variables: Readonly<Record<string, string | undefined>>, isIssued?: boolean): void {
+  for (const [name, text = ''] of Object.entries(variables)) {
+    const whole = SECRET_VARIABLE.test(name) && !SETTING_VARIABLE.test(name) ? [text.trim()] : [];
+    addSecrets([...whole, ...findPasswords(text)].map((value) => ({ value, name, isIssued })));
+  }
 }
 
-/**
- * Returns a function that masks secrets in consecutive chunks of a stream. The function holds back bytes that may begin a
- * secret until the next chunk. Call it without a chunk at the end.
- */
-export function createStreamRedactor(...secrets: string[]): (chunk?: Buffer) => Buffer {
-  // Latin-1 maps bytes to characters one to one, so binary output passes through unchanged.
-  const forms = listSecretForms(secrets).map((form) => Buffer.from(form).toString('latin1'));
-  const longest = Math.max(...forms.map(({ length }) => length));
-  let held = '';
-  return (chunk) => {
-    const text = forms.reduce((rest, form) => rest.replaceAll(form, MASK), held + (chunk?.toString('latin1') ?? ''));
-    let end = chunk === undefined ? text.length : Math.max(0, text.length - longest);
-    while (end < text.length && !forms.some((form) => form.startsWith(text.slice(end)))) end++;
-    held = text.slice(end);
-    return Buffer.from(text.slice(0, end), 'latin1');
-  };
+addSecretVariables((globalThis as { process?: { env: Record<string, string | undefined> } }).process?.env ?? {});
+
+export function listSecrets(): Secret[] {
+  return [...secrets.values()];
+}
+
+/** Returns the spellings of a secret: as it is, line by line, in a URL, in JSON, and as UTF-8 that was read as Latin-1. */
+function listForms({ value }: Secret): string[] {
+  if (COMMON_VALUE.test(value)) return [];
+  const inJson = (text: string) => JSON.stringify(text).slice(1, -1);
+  const lines = value.split(/\s*\n\s*/).filter(({ length }) => length >= MIN_PART_LENGTH);
+  const inUrl = (text: string) => encodeURIComponent(text.replace(/\p{Cs}/gu, '\ufffd'));
+  const forms = [value, ...lines].flatMap((text) => [text, inUrl(text), inJson(text), inJson(inJson(text))]);
+  const all = new Set(forms.flatMap((form) => [form, unescape(inUrl(form))]));
+  // A regular expression cannot hold a very long literal, such as a key store.
+  return [...all].flatMap((form) => form.match(/.{1000}(?=.{1000})|.+/gs)!);
+}
+
+/** Returns a masker of only these secrets. */
+export function createMasker(list: readonly Secret[]) {
+  const quote = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  // The longest is first, because it may contain another.
+  const forms = list.flatMap(listForms).sort((a, b) => b.length - a.length);
+  const distinctive = forms.filter((form) => !WORD_OR_NUMBER.test(form));
+  // A word or number must stand alone, so that paths, times and the commands in a report stay valid.
+  const alone = (word: string) =>
+    String.raw`${word}(?![\w/-]|\.\w)(?<=(?:^|[^\w/.-]|//|\\[nrt]|\[[\d;]*m| -[a-z])${word})(?<!seeds? ${word})`;
+  const asPassword = ({ value, name = 'password' }: Secret) =>
+    String.raw`${quote(value)}(?:(?=@)(?<=[:/]${quote(value)})|(?!\w)(?<=${quote(`${name}=${value}`)}))`;
+  const sources = [
+    ...forms.map((form) => (WORD_OR_NUMBER.test(form) ? alone(form) : quote(form))),
+    ...list.filter(({ value }) => COMMON_VALUE.test(value)).map(asPassword),
+  ];
+  const pattern = new RegExp(sources.join('|'), 'g');
+
+  /** Returns the length of the longest `part` that a secret contains, or 0 if that is too short to matter. */
+  function measurePart(part: (length: number) => string, max: number): number {
+    let length = MIN_PART_LENGTH;
+    while (length <= max && distinctive.some((form) => form.includes(part(length)))) length++;
+    return length > MIN_PART_LENGTH ? length - 1 : 0;
+  }
+
+  /** A checker may have shortened a value in the middle of a secret. The odd pieces are the ellipses. */
+  function maskCutEnds(piece: string, i: number, { length: count }: readonly string[]): string {
+    const head = i === 0 ? 0 : measurePart((length) => piece.slice(0, length), piece.length);
+    const tail = i === count - 1 ? 0 : measurePart((length) => piece.slice(-length), piece.length - head);
+    return (head > 0 ? MASK : '') + piece.slice(head, piece.length - tail) + (tail > 0 ? MASK : '');
+  }
+
+  const mask = (text: string): string =>
+    list.length === 0
+      ? text
+      : text
+          .replace(pattern, MASK)
+          .split(/(…|\.{3})/)
+          .map(maskCutEnds)
+          .join('');
+  return { forms, distinctive, mask };
+}
+
+export function currentMasker(): ReturnType<typeof createMasker> {
+  masker ??= createMasker(listSecrets());
+  return masker;
+}
+
+export function maskSecrets(text: string): string {
+  return currentMasker().mask(text);
+}
+
+/** The fields of Touchstone's documents that programs read: enumerations, identifiers, paths, and commands that are masked already. */
+const STRUCTURAL_FIELDS = new Set(
+  `again by checker code expected fail file histories history holding host kept kind level model notExercised of outcome path
+  protocol result role rule ruledOut scenarios simulator state status type unit userNodes vantage verdict version`.split(
+    /\s+/,
+  ),
+);
+
+/** Returns a copy of a JSON document in which the free text is masked, and the structure is unchanged. */
+export function maskDocument<Value>(value: Value, field = ''): Value {
+  if (secrets.size === 0 || field === 'certificate') return value;
+  if (typeof value === 'string') {
+    // A reason is either a category or a sentence.
+    const isStructural = STRUCTURAL_FIELDS.has(field) || (field === 'reason' && /^[a-z-]+$/.test(value));
+    return isStructural ? value : (maskSecrets(value) as Value);
+  }
+  if (Array.isArray(value)) return value.map((item) => maskDocument(item, field)) as Value;
+  if (typeof value !== 'object' || value === null || 'toJSON' in value) return value;
+  // Some tables are keyed by a message.
+  const isMessage = (key: string) =>
+    key.includes(' ') && currentMasker().distinctive.some((form) => key.includes(form));
+  const copy = Object.fromEntries(
+    Object.entries(value).map(([key, inner]) => [isMessage(key) ? maskSecrets(key) : key, maskDocument(inner, key)]),
+  );
+  // A violation's cause points into its summary.
+  if (copy.cause?.offset > 0 && 'summary' in value)
+    copy.cause.offset = maskSecrets(String(value.summary).slice(0, copy.cause.offset)).length;
+  return copy as Value;
 }

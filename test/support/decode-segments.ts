@@ -1,6 +1,6 @@
 import { createConversation } from '../../src/history/traffic/conversation.js';
 import type { TrafficExchange } from '../../src/history/traffic/exchange.js';
-import { createTextClipper } from '../../src/history/traffic/masking.js';
+import { clipWireText } from '../../src/history/traffic/masking.js';
 
 /**
  * Decodes one connection. A segment is `>` for the client or `<` for the server, and then its bytes as Latin-1. Segment N is
@@ -8,14 +8,14 @@ import { createTextClipper } from '../../src/history/traffic/masking.js';
  */
 export function decodeSegments(
   segments: readonly string[],
-  { nextSize = () => Infinity, secrets = [] }: { nextSize?(): number; secrets?: string[] } = {},
+  { nextSize = () => Infinity }: { nextSize?(): number } = {},
 ): TrafficExchange[] {
   const exchanges: TrafficExchange[] = [];
   const conversation = createConversation({
     connection: 1,
     client: 'client',
     server: 'server',
-    clip: createTextClipper(secrets),
+    clip: clipWireText,
     onExchange: (exchange) => exchanges.push(exchange),
   });
   for (const [i, segment] of segments.entries()) {

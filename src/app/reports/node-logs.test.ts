@@ -6,6 +6,7 @@ import { sampleHistory } from '../../../test/support/report/sample-history.js';
 import { placeLogs } from '../../report/html/place-logs.js';
 import { createOutputFile } from '../../runtime/hosts/process/output-file.js';
 import { createStampedLog } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
+import { addSecretVariables } from '../../support/redact.js';
 import { readNodeLogs } from './node-logs.js';
 
 let folder: string;
@@ -31,7 +32,7 @@ function place(host: 'sim' | 'nats', focusRow = 0) {
 test("a process's lines get the times at which they were complete, and its log stays as printed", () => {
   let now = history.time[first]!;
   const stream = new PassThrough();
-  const file = createOutputFile(join(folder, 'n1.1.err.log'), [], () => now);
+  const file = createOutputFile(join(folder, 'n1.1.err.log'), () => now);
   file.capture(stream);
   stream.emit('data', Buffer.from('one\ntw'));
   now = history.time[second]! + 1;
@@ -59,7 +60,7 @@ test('a long simulated log is cut to the lines around the violation', () => {
 });
 
 test('masks secrets, drops colors, escapes control characters and cuts long lines', () => {
-  process.env.LOG_TEST_TOKEN = 'inherited-value';
+  addSecretVariables({ LOG_TEST_TOKEN: 'inherited-value' });
   const lines = ['got inherited-value', 'db://me:pw@db', '\x1b[31mred\x1b[0m \x1b[2J', 'x'.repeat(1e5)];
   writeFileSync(join(folder, 'n1.1.err.log'), lines.join('\n'));
   writeFileSync(join(folder, 'n1.1.err.times'), 'not times');

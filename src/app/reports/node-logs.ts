@@ -9,10 +9,7 @@ import { MAX_LOG_BYTES } from '../../runtime/hosts/process/bounded-log.js';
 import { lineTimesPath, parseLineTimes } from '../../runtime/hosts/process/line-times.js';
 import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
 import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../runtime/members/member-files.js';
-import { createStreamRedactor, isSecretName } from '../../support/redact.js';
 
-/** Shorter values, such as `1` or `true`, would mask ordinary text. */
-const MIN_SECRET_LENGTH = 6;
 const MAX_FILES_PER_MEMBER = 10;
 
 /** Finds the logs that a run left beside its history. A history that was imported, renamed or never saved has none. */
@@ -90,14 +87,8 @@ function isLogFile(path: string): boolean {
   }
 }
 
-/** Programs inherit the environment and may print it, so the secrets in it are masked. */
 function splitLines(bytes: Buffer): string[] {
-  const secrets = Object.entries(process.env).flatMap(([name, value = '']) =>
-    isSecretName(name) ? value.split('\n').filter((line) => line.length >= MIN_SECRET_LENGTH) : [],
-  );
-  const redact = createStreamRedactor(...secrets);
-  const masked = secrets.length === 0 ? bytes : Buffer.concat([redact(bytes), redact()]);
-  return masked
+  return bytes
     .toString()
     .replace(/\r?\n$/, '')
     .split(/\r?\n/);

@@ -18,6 +18,7 @@ import { stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
 import { withErrorPath } from '../../support/error-path.js';
+import { findSecretsInFile } from '../../support/redact-bytes.js';
 import type { AppContext } from '../context.js';
 import { formatCallDifference } from '../explore/early-stop.js';
 import { asPathArgument } from '../options/command-line.js';
@@ -150,8 +151,16 @@ export function reportRun(
 ): Report {
   const { scenario } = result;
   const baseReport = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, context.program);
+  const secretRemarks = Object.entries({ history: result.history, 'packet capture': request.pcap }).flatMap(
+    ([kind, path]) => {
+      const names = path === undefined ? [] : findSecretsInFile(path);
+      return names.length === 0 ? [] : `the ${kind} is not masked, and holds a secret from ${names.join(', ')}`;
+    },
+  );
   const fullReport = {
     ...baseReport,
+    remarks: [...(baseReport.remarks ?? []), ...secretRemarks],
+    secretRemarks,
     file: scenario.file,
     seconds,
     showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, request)],

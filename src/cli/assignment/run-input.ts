@@ -10,7 +10,7 @@ import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
 import { parseScenario } from '../../engine/scenario/parse.js';
-import { escapeTerminal } from '../../report/escape.js';
+import { escapeTerminalData } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { type CliConsole, contextOf, createProgressLine, layoutFor } from '../console.js';
@@ -86,7 +86,7 @@ export async function runAssignmentInput(
     const printer = system.createPrinter?.(run.scenario.config, inputs[i]!.nodes, run.hostChoice.kind);
     if (result.log !== undefined && printer !== undefined)
       for (const line of assignmentOutputLines(inputs[i]!, printer, result.log, result.stepRows))
-        console.out(`${escapeTerminal(line)}\n`);
+        console.out(`${escapeTerminalData(line)}\n`);
     console.err(renderTerminalReport(report, result.log, layoutFor(console, 'err', reports.layout.isVerbose)));
     reports.add(report, result.log, interrupted ? EXIT.interrupted : exitCodeOf(report));
     if (interrupted) break;

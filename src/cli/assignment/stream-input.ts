@@ -8,7 +8,7 @@ import { planRuns } from '../../app/run/plan-runs.js';
 import { rerunArguments } from '../../app/run/run-one.js';
 import { RunEndedError } from '../../engine/run/live/errors.js';
 import { parseLiveScenario } from '../../engine/run/live/live-scenario.js';
-import { escapeTerminal } from '../../report/escape.js';
+import { escapeTerminalData } from '../../report/escape.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { AssignmentCommand, AssignmentInput } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
@@ -65,7 +65,7 @@ async function runPart(stream: InputStream, index: number): Promise<boolean> {
           await deployment?.close();
           let lineCount = 0;
           deployment = await openPartDeployment(stream, part, index, (line) => {
-            if (++lineCount > printed) console.out(`${escapeTerminal(line)}\n`);
+            if (++lineCount > printed) console.out(`${escapeTerminalData(line)}\n`);
             printed = Math.max(printed, lineCount);
           });
           commands = part.commands;

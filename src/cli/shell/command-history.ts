@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeDirectories } from '../../app/reports/make-directories.js';
-import { escapeTerminal } from '../../report/escape.js';
+import { escapeTerminalData } from '../../report/escape.js';
 import type { CliConsole } from '../console.js';
 
 export const MAX_HISTORY_LINES = 1000;
@@ -29,7 +29,7 @@ export function openCommandHistory(system: string, env: CliConsole['env']): Comm
   });
   let last = stored.at(-1);
   return {
-    lines: stored.slice(-MAX_HISTORY_LINES).reverse().map(escapeTerminal),
+    lines: stored.slice(-MAX_HISTORY_LINES).reverse().map(escapeTerminalData),
     add(line) {
       if (line.trim() === '' || line === last) return;
       last = line;

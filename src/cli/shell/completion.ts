@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { escapeTerminal } from '../../report/escape.js';
+import { escapeTerminalData } from '../../report/escape.js';
 import type { PromptCommand } from '../../systems/api/prompt.js';
 import { SHELL_COMMANDS } from './commands/registry.js';
 import { findCommand } from './commands/shell-command.js';
@@ -56,7 +56,7 @@ function listPaths(prefix: string): string[] {
       readdirSync(folder || '.', { withFileTypes: true })
         .map((entry) => `${folder}${entry.name}${entry.isDirectory() ? '/' : ''}`)
         // Readline prints candidates as they are.
-        .filter((path) => path.startsWith(prefix) && escapeTerminal(path) === path)
+        .filter((path) => path.startsWith(prefix) && escapeTerminalData(path) === path)
     );
   } catch {
     return [];

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { chooseTraceFile, compareTraces, type TraceDifference } from '../../runtime/hosts/sim/native/call-trace.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
-import { listPlausibleSecrets } from '../../runtime/members/secrets.js';
 import { withActivity } from '../../support/activity.js';
 import { guardFolder, removeGuardedFolder } from '../../support/process-groups.js';
 import { hasNativeNodes } from '../run/native-nodes.js';
@@ -48,7 +47,7 @@ function compareTracedRuns(scenario: Scenario, events: number, file: string): Tr
       return compareTracedRuns(withSimulator(scenario, 'native'), events, file);
     }
     const trace = readFileSync(file);
-    const difference = compareTraces((first ??= trace), trace, listPlausibleSecrets());
+    const difference = compareTraces((first ??= trace), trace);
     if (difference !== undefined) return difference;
   }
   return undefined;

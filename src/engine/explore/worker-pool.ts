@@ -10,6 +10,7 @@ import {
 import { type Activity, beginActivity, observeActivities } from '../../support/activity.js';
 import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup } from '../../support/process-groups.js';
+import { addSecrets, listSecrets, type Secret } from '../../support/redact.js';
 
 export interface WorkerPoolOptions<Task, TaskResult> {
   /** The worker's source file, relative to the package root. It must call `serveTasks`. */
@@ -75,8 +76,8 @@ const INTERRUPT_GRACE_MS = 60_000;
 
 type WorkerSettings = Pick<WorkerPoolOptions<unknown, unknown>, 'entry' | 'isHosting' | 'killSignal'>;
 
-/** A worker's result for a task, or the error that the task threw. */
-type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
+/** A worker's result for a task with the secrets that it may quote, or the error that the task threw. */
+type WorkerReply<TaskResult> = { result: TaskResult; secrets: Secret[] } | { error: string };
 /** Before its reply, a worker may report that an activity has begun, or with undefined that the latest one has ended. */
 type WorkerMessage<TaskResult> = WorkerReply<TaskResult> | { activity: Activity | undefined } | { interim: TaskResult };
 
@@ -89,7 +90,7 @@ export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | 
   process.on('message', async (task: Task) => {
     let reply: WorkerReply<TaskResult>;
     try {
-      reply = { result: await work(task) };
+      reply = { result: await work(task), secrets: listSecrets() };
     } catch (error) {
       reply = { error: error instanceof Error ? `${error.name}: ${error.message}` : String(error) };
     }
@@ -170,8 +171,10 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
         options.onInterimResult,
       );
       if (isClosed || (signal?.aborted && (killSignal === undefined || 'cause' in reply))) break;
-      if ('result' in reply) options.onResult(reply.result, task);
-      else if ('error' in reply) {
+      if ('result' in reply) {
+        addSecrets(reply.secrets);
+        options.onResult(reply.result, task);
+      } else if ('error' in reply) {
         if (options.onTaskError === undefined) throw new Error(reply.error);
         await dismiss(child);
         options.onTaskError(task, reply.error);

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Checker, CheckerError } from '../../../checkers/core/checker.js';
 import { adaptCustomChecker } from '../../../checkers/core/custom-checker.js';
 import { CHECKERS, isReservedCheckerName } from '../../../checkers/registry.js';
+import { addMemberSecrets } from '../../runtime/members/cluster-layout.js';
 import type { System } from '../../systems/api/system.js';
 import { SYSTEMS } from '../catalog/registry.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
@@ -24,6 +25,7 @@ export function openSystemFile(path: string): System {
   const file = resolve(path);
   const system = systemsByPath.get(file) ?? { ...loadSystemFile(file, { checkers: CHECKER_REGISTRY }), file };
   ownCheckersOf(system);
+  addMemberSecrets(system.cluster?.members);
   systemsByPath.set(file, system);
   return system;
 }

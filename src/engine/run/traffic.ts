@@ -2,8 +2,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../../history/traffic/traffic-file.js';
-import { listMemberSecrets } from '../../runtime/members/secrets.js';
-import { SIMULATED_PASSWORD } from '../../runtime/members/simulated/cluster-simulator.js';
 import { createTrafficCapture, type TrafficCapture } from '../../runtime/network/capture/traffic-capture.js';
 import { withErrorPath } from '../../support/error-path.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -11,7 +9,7 @@ import { hasSimulatedNetwork } from './native-nodes.js';
 
 /** Returns undefined if there is nothing to capture. */
 export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefined {
-  return hasSimulatedNetwork(scenario) ? createTrafficCapture(listMemberSecrets(SIMULATED_PASSWORD)) : undefined;
+  return hasSimulatedNetwork(scenario) ? createTrafficCapture() : undefined;
 }
 
 /** Saves the traffic in a run's folder, if there was any. */

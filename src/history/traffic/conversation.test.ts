@@ -5,6 +5,7 @@ import { decodeSegments, summarizeExchange } from '../../../test/support/decode-
 import { expectGolden } from '../../../test/support/golden.js';
 import { sample } from '../../../test/support/sample.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { addSecrets } from '../../support/redact.js';
 import { parseTraffic, serializeTraffic } from './traffic-file.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'src/history/traffic/testdata');
@@ -125,6 +126,7 @@ test('a secret is masked before the text is cut', () => {
   const http = [`>POST /a HTTP/1.1\r\nContent-Length: 2100\r\n\r\n${'x'.repeat(1800)}${secret}`];
   const redis = [`>*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$301\r\nx${secret}\r\n`];
   const short = [`>POST /a HTTP/1.1\r\nContent-Length: 301\r\n\r\nx${secret}`];
+  addSecrets([{ value: secret }]);
   for (const segments of [http, redis, short])
-    expect(JSON.stringify(decodeSegments(segments, { secrets: [secret] }))).toMatch(/^(?!.*SS).*x\*\*\*/);
+    expect(JSON.stringify(decodeSegments(segments))).toMatch(/^(?!.*SS).*x\*\*\*/);
 });

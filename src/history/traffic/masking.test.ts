@@ -1,7 +1,8 @@
-import { createTextClipper } from './masking.js';
+import { addSecrets } from '../../support/redact.js';
+import { clipWireText as clip } from './masking.js';
 import { formatSql, parseSql } from './sql.js';
 
-const clip = createTextClipper(['from-the-environment']);
+addSecrets([{ value: 'from-the-environment' }]);
 
 test.each([
   ['a from-the-environment b', 'a *** b'],

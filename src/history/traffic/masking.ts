@@ -1,5 +1,5 @@
 import { truncateText } from '../../support/format-text.js';
-import { redactSecrets } from '../../support/redact.js';
+import { maskSecrets } from '../../support/redact.js';
 import type { TextClipper } from './decoder.js';
 
 export const WIRE_MASK = '***';
@@ -69,11 +69,9 @@ function findValueEnd(text: string, start: number): number {
   return at;
 }
 
-/** The clipper masks these secrets wherever they occur, logins in URLs, and the values of fields with secret names. */
-export function createTextClipper(secrets: readonly string[]): TextClipper {
-  return (text, limit) => {
-    const masked = maskFields(redactSecrets(text, secrets).replace(LOGIN_OR_TOKEN, WIRE_MASK));
-    // A slice of a string keeps all of it in memory, but a copy does not.
-    return masked.length <= limit ? masked : Buffer.from(truncateText(masked, limit)).toString();
-  };
-}
+/** Masks the known secrets wherever they occur, logins in URLs, and the values of fields with secret names. */
+export const clipWireText: TextClipper = (text, limit) => {
+  const masked = maskFields(maskSecrets(text).replace(LOGIN_OR_TOKEN, WIRE_MASK));
+  // A slice of a string keeps all of it in memory, but a copy does not.
+  return masked.length <= limit ? masked : Buffer.from(truncateText(masked, limit)).toString();
+};

@@ -1,7 +1,7 @@
 /** The messages of PostgreSQL's protocol, and the text of their results. */
 
 import { pluralize } from '../../support/pluralize.js';
-import { redactSecrets } from '../../support/redact.js';
+import { createMasker } from '../../support/redact.js';
 import { type ByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import { type DecodedMessage, joinPresent, type TextClipper } from './decoder.js';
 import { isSecretField } from './masking.js';
@@ -117,5 +117,6 @@ export function formatErrorResponse(fields: MessageFields, secrets: readonly str
   const detail = parts.get('D') ?? '';
   // These details quote values without the form in which secrets are recognized.
   const mayLeak = detail.startsWith('Failing row') || detail.split(/\W+/).some((word) => isSecretField(word));
-  return { text: redactSecrets(text, secrets), details: mayLeak ? undefined : redactSecrets(detail, secrets) };
+  const { mask } = createMasker(secrets.map((value) => ({ value })));
+  return { text: mask(text), details: mayLeak ? undefined : mask(detail) };
 }

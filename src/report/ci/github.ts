@@ -1,4 +1,5 @@
-import { escapeTerminal } from '../escape.js';
+import { maskSecrets } from '../../support/redact.js';
+import { escapeTerminalData } from '../escape.js';
 import type { Report } from '../report.js';
 import { toTableRow } from './tables.js';
 
@@ -15,13 +16,13 @@ function renderAnnotation(report: Report): string {
   const { name, verdict, sentence, line } = toTableRow(report);
   const location =
     report.file === undefined ? '' : `file=${escapeProperty(report.file)},${line === '' ? '' : `line=${line},`}`;
-  const message = sentence === '' ? report.because : sentence;
+  const message = sentence === '' ? maskSecrets(report.because) : sentence;
   return `::${verdict === 'unknown' ? 'warning' : 'error'} ${location}title=${escapeProperty(name)}::${escapeData(`${verdict}: ${message}`)}`;
 }
 
 /** Applies the escaping that GitHub's workflow commands require, after making control characters printable. */
 function escapeData(text: string): string {
-  return text.replaceAll('%', '%25').split('\n').map(escapeTerminal).join('%0A');
+  return text.replaceAll('%', '%25').split('\n').map(escapeTerminalData).join('%0A');
 }
 
 function escapeProperty(text: string): string {

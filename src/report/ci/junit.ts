@@ -2,7 +2,7 @@ import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { pluralize } from '../../support/pluralize.js';
-import { escapeXml } from '../escape.js';
+import { escapeXml, escapeXmlData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
@@ -54,7 +54,7 @@ export function renderSearchJunit({ name, seconds, text, problem }: SearchSuite)
   const children =
     element === undefined
       ? systemOut([text])
-      : [`<${element} type="${escapeXml(type)}" message="${escapeXml(message)}">${escapeXml(text)}</${element}>`];
+      : [`<${element} type="${escapeXmlData(type)}" message="${escapeXml(message)}">${escapeXml(text)}</${element}>`];
   return renderDocument([renderSingleCaseSuite(name, { name: 'explore', children }, seconds)], seconds);
 }
 
@@ -102,7 +102,7 @@ function countResults(cases: readonly TestCase[]): Totals {
 
 function formatAttributes(values: Record<string, string | number>): string {
   return Object.entries(values)
-    .map(([key, value]) => `${key}="${escapeXml(String(value))}"`)
+    .map(([key, value]) => `${key}="${(key === 'name' ? escapeXml : escapeXmlData)(String(value))}"`)
     .join(' ');
 }
 
@@ -132,7 +132,7 @@ function renderSuite(
     `  <testsuite ${attributes}>`,
     '    <properties>',
     ...Object.entries(properties).map(
-      ([key, value]) => `      <property name="${key}" value="${escapeXml(String(value))}"/>`,
+      ([key, value]) => `      <property name="${key}" value="${escapeXmlData(String(value))}"/>`,
     ),
     '    </properties>',
     ...cases.map((c, i) => renderTestCase(name, c, i === cases.length - 1 ? time : '0.000')),
@@ -148,7 +148,7 @@ interface TestCase {
 
 /** `time` is the run's duration for the `expectation` case, and zero for the others. */
 function renderTestCase(suiteName: string, { name, children }: TestCase, time: string): string {
-  const open = `    <testcase classname="${escapeXml(suiteName)}" name="${escapeXml(name)}" time="${time}"`;
+  const open = `    <testcase classname="${escapeXml(suiteName)}" name="${escapeXmlData(name)}" time="${time}"`;
   if (children.length === 0) return `${open}/>`;
   return [`${open}>`, ...children.map((child) => `      ${child}`), '    </testcase>'].join('\n');
 }
@@ -164,7 +164,7 @@ function checkCase(report: Report, check: Verdict, textOf: (report: Report) => s
     return {
       name: check.checker,
       children: [
-        `<skipped message="${escapeXml(check.reason ?? 'unknown')}">${escapeXml(explainUnknown(check))}</skipped>`,
+        `<skipped message="${escapeXmlData(check.reason ?? 'unknown')}">${escapeXml(explainUnknown(check))}</skipped>`,
         ...observed,
       ],
     };
@@ -177,7 +177,7 @@ function checkCase(report: Report, check: Verdict, textOf: (report: Report) => s
       violation === headline?.violation
         ? textOf(report)
         : `${check.checker}/${rule}: ${summary} Events: ${events.join(', ')}.`;
-    return `<failure type="${escapeXml(`${check.checker}/${rule}`)}" message="${escapeXml(summary)}">${escapeXml(detail)}</failure>`;
+    return `<failure type="${escapeXmlData(`${check.checker}/${rule}`)}" message="${escapeXml(summary)}">${escapeXml(detail)}</failure>`;
   });
   // JUnit readers expect one failure per case. The first violation becomes the failure and the others are counted.
   const further = failures.length - 1 + countViolations(check) - check.violations.length;

@@ -1,4 +1,5 @@
-import { escapeTerminal } from '../escape.js';
+import { maskSecrets } from '../../support/redact.js';
+import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
 import { type Report, reportTitle } from '../report.js';
 import { countViolations, numberViolations } from '../violations.js';
@@ -23,10 +24,10 @@ export function toTableRow(report: Report): TableRow {
   if (kind === 'fail' && first !== undefined)
     sentence = `${first.violation.summary}${more > 0 ? ` (and ${more} more)` : ''}`;
   return {
-    name: reportTitle(report),
+    name: maskSecrets(reportTitle(report)),
     verdict: kind,
     rule: first === undefined ? '' : `${first.checker}/${first.violation.rule}`,
-    sentence,
+    sentence: maskSecrets(sentence),
     line: report.line === undefined ? '' : String(report.line),
   };
 }
@@ -43,7 +44,7 @@ export function renderCsv(reports: readonly Report[]): string {
 }
 
 function csvCell(text: string): string {
-  const printable = text.split('\n').map(escapeTerminal).join('\n');
+  const printable = text.split('\n').map(escapeTerminalData).join('\n');
   const safe = /^\s*[=+\-@]/.test(printable) ? `'${printable}` : printable;
   return /[",\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
@@ -67,7 +68,7 @@ const MARKUP = /[\\`*_{}[\]<>()#+!|~@&:$]/g;
  * after it has decoded character references, so only a code span keeps them as text.
  */
 export function escapeMarkdown(text: string): string {
-  return escapeTerminal(text.replace(/\s+/g, ' ')).replace(WORD_OR_CHARACTER, (word) =>
+  return escapeTerminalData(text.replace(/\s+/g, ' ')).replace(WORD_OR_CHARACTER, (word) =>
     AUTOLINK.test(word) ? `\`${word}\`` : word.replace(MARKUP, (c) => `&#${c.charCodeAt(0)};`),
   );
 }

@@ -2,7 +2,7 @@ import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
-import { escapeXml } from '../escape.js';
+import { escapeXml, escapeXmlData } from '../escape.js';
 import { OUTCOME_LABELS } from '../outcome.js';
 import { renderHtmlDocument } from './document.js';
 import type { OverviewRow } from './overview-entry.js';
@@ -33,7 +33,10 @@ export function renderOverviewPage(overview: Overview, summary = ''): string {
 
 /** Adds a link back to the overview at the top of a run's page. */
 export function linkToOverview(page: string, link: string): string {
-  return page.replace('<div class="top">', (tag) => `${tag}<a class="button" href="${escapeXml(link)}">← Overview</a>`);
+  return page.replace(
+    '<div class="top">',
+    (tag) => `${tag}<a class="button" href="${escapeXmlData(link)}">← Overview</a>`,
+  );
 }
 
 function renderFix({ cause, row, text }: OverviewFix): string {
@@ -46,7 +49,7 @@ function renderFix({ cause, row, text }: OverviewFix): string {
     '<section class="fix">',
     // Without a run, the text is the terminal's conclusion, which has its own lead-in.
     row === undefined ? '' : `<h2>Fix next <small>${escapeXml(cause ?? '')}</small></h2>`,
-    row?.link === undefined ? '' : `<a class="button primary" href="${escapeXml(row.link)}">Open the report</a>`,
+    row?.link === undefined ? '' : `<a class="button primary" href="${escapeXmlData(row.link)}">Open the report</a>`,
     ...(run ?? []),
     text === undefined ? '' : `<pre>${escapeXml(text)}</pre>`,
     '</section>',
@@ -88,7 +91,7 @@ function describeRule(cause = ''): string | undefined {
 }
 
 function renderRow({ title, origin, sentence, rerun, otherRules = [], link, details = '' }: OverviewRow): string {
-  const name = link === undefined ? escapeXml(title) : `<a href="${escapeXml(link)}">${escapeXml(title)}</a>`;
+  const name = link === undefined ? escapeXml(title) : `<a href="${escapeXmlData(link)}">${escapeXml(title)}</a>`;
   // The lines after the first are a program's output, such as a stack trace.
   const shown = truncateText(firstLineOf(sentence), MAX_SENTENCE_LENGTH);
   const also = otherRules.length === 0 ? '' : `<small>Also violates ${escapeXml(otherRules.join(', '))}</small>`;

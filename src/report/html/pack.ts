@@ -3,6 +3,7 @@ import { computeConsumption } from '../../history/consumption.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
+import { listSecrets, maskDocument, maskSecrets } from '../../support/redact.js';
 import { hasRealTimes } from '../event-times.js';
 import type { NodeLog } from '../node-log.js';
 import { findFaultBands } from './fault-bands.js';
@@ -57,7 +58,7 @@ export function packHistory(history: History, { rows, witness, focus, logs, traf
     length,
     kinds: history.kinds,
     processes: history.processes,
-    types: history.types,
+    types: history.types.map(maskSecrets),
     participants: history.participants,
     nodes: listServers(history.header),
     witness: toPositions([...witness]),
@@ -66,7 +67,7 @@ export function packHistory(history: History, { rows, witness, focus, logs, traf
     isSimulated: history.header.host === 'sim',
     faults: findFaultBands(history, rows),
     logs: placeLogs(history, logs, rows[focusPositions.at(-1) ?? length - 1] ?? 0),
-    traffic,
+    traffic: maskDocument(traffic),
   };
   const times = Float64Array.from(rows, (row, i) => history.time[row]! - (i === 0 ? 0 : history.time[rows[i - 1]!]!));
   const parts = [dataBlock('contents', Buffer.from(JSON.stringify(contents))), dataBlock('time', bytesOf(times))];
@@ -109,7 +110,17 @@ function serializeBodies(history: History, rows: ArrayLike<number>, from: number
     const why = history.why(rows[i]!);
     bodies.push(bodyAsJson(history, rows[i]!) + (why === '' ? '' : `${REASON_SEPARATOR}${JSON.stringify(why)}`));
   }
-  return bodies.join(EVENT_SEPARATOR);
+  const text = bodies.join(EVENT_SEPARATOR);
+  return listSecrets().length === 0 ? text : text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"(\s*:)?/g, maskJsonString);
+}
+
+/** The script reads fields by their names, so a name that is one word stays. */
+function maskJsonString(token: string, colon = ''): string {
+  if (colon !== '' && /^"[a-z_]{1,12}"/i.test(token)) return token;
+  const literal = token.slice(0, token.length - colon.length);
+  const text = literal.includes('\\') ? JSON.parse(literal) : literal.slice(1, -1);
+  const masked = maskSecrets(text);
+  return masked === text ? token : JSON.stringify(masked) + colon;
 }
 
 /** The text of an imported event is its entry in the log, which may be EDN and has the log's own fields. */

@@ -25,6 +25,7 @@ import {
   type Report,
   reportTitle,
   rerunCommandOf,
+  secretNotesOf,
 } from '../report.js';
 import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
@@ -147,7 +148,7 @@ export function formatQualifiedHeadline(report: Report, layout: TextLayout): str
   const { broken, silent, blamesSilence } = report;
   // A run that a node ended by dying exercised little, and saying so would only bury the error.
   const hasDied = broken !== undefined && violatedRules(report.checks).includes('protocol/died');
-  const caveats = hasDied ? [] : caveatsOf(report);
+  const caveats = hasDied ? secretNotesOf(report) : caveatsOf(report);
   const lines = [...formatHeadline(report, layout), ...caveats.flatMap((text) => formatDetail(text, layout))];
   if (silent !== undefined)
     lines.push(...formatDetail(`The run ended early${blamesSilence ? '' : `: ${silent}`}.`, layout));
@@ -376,6 +377,6 @@ export function formatBriefResult(report: Report, layout: TextLayout = PLAIN_LAY
   const text = `${report.scenario ?? report.system}  (seed ${report.seed}, ${report.where})${rules}`;
   const lines = wrapOnTerminal(`${layout.palette.good(kind.padEnd(7))}  `, 9, text, layout);
   // Caveats weaken a pass, but not a violation that was found.
-  const caveats = kind === 'fail' ? [] : caveatsOf(report);
+  const caveats = kind === 'fail' ? secretNotesOf(report) : caveatsOf(report);
   return `${[...lines, ...caveats.flatMap((caveat) => wrapText(' '.repeat(9), 11, caveat, layout, 9))].join('\n')}\n`;
 }

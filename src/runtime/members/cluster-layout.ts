@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { quoteForSh } from '../../support/quote-for-sh.js';
+import { addSecrets, addSecretVariables } from '../../support/redact.js';
 import { expandMemberTemplate, type TemplateScope } from './api/member-template.js';
 import type { MembersPlan } from './api/members.js';
 import { type Cluster, type Member, type MemberGroupSection, nameGroupMembers, withShards } from './api/members.js';
@@ -26,12 +27,20 @@ export function listTerminalMembers(plan: MembersPlan): string[] {
   return planMembers(plan).flatMap(({ name, group }) => (group.terminal ? name : []));
 }
 
+/** `check` and `show` start no member, but must mask its `env`. A value with a placeholder is added when it is expanded. */
+export function addMemberSecrets(section: MembersPlan['members'] | undefined): void {
+  for (const group of [section, ...Object.values(section?.groups ?? {})])
+    for (const [name, value] of Object.entries(group?.env ?? {}))
+      if (!`${value}`.includes('{')) addSecretVariables({ [name]: `${value}` });
+}
+
 export function assembleCluster(
   { nodes, members: section }: MembersPlan,
   all: readonly Member[],
   config: Cluster['config'],
   password: string,
 ): Cluster {
+  addSecrets([{ value: password, isIssued: true }]);
   const select = (names: string[]) => all.filter(({ name }) => names.includes(name));
   const groups = Object.entries(section.groups ?? {}).map(([name, group]) => [
     name,
@@ -46,9 +55,11 @@ export function expandMemberCommand(template: string, scope: TemplateScope): str
 }
 
 export function expandMemberVariables({ env = {} }: MemberGroupSection, scope: TemplateScope): Record<string, string> {
-  return Object.fromEntries(
+  const variables = Object.fromEntries(
     Object.entries(env).map(([name, value]) => [name, expandMemberTemplate(`${value}`, scope)]),
   );
+  addSecretVariables(variables);
+  return variables;
 }
 
 /** Returns the paths and texts of a member's `files`. With `earlier`, it returns only those that differ from that scope's. */

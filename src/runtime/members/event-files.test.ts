@@ -7,7 +7,7 @@ const folder = mkdtempSync(join(tmpdir(), 'event-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test('whole events are read without a line break, and a partial one is held back', () => {
-  const files = createEventFiles(join(folder, 'n0'), undefined, []);
+  const files = createEventFiles(join(folder, 'n0'), undefined);
   function append(text: string): string[] {
     appendFileSync(files.environment.TOUCHSTONE_EVENTS!, text);
     return [...files.readLines()];

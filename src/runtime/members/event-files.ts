@@ -1,7 +1,6 @@
 import { chownSync, realpathSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import type { EmptyEventFile } from '../../history/member-output.js';
-import { redactSecrets } from '../../support/redact.js';
 import { MAX_MEMBER_EVENT_LENGTH, MEMBER_EVENT_VARIABLES } from './api/members.js';
 import { readFileRange } from './member-files.js';
 
@@ -18,7 +17,7 @@ export interface EventFiles {
 const CHUNK_BYTES = 2 ** 16;
 
 /** The files' paths begin with `prefix`. */
-export function createEventFiles(prefix: string, owner: number | undefined, secrets: readonly string[]): EventFiles {
+export function createEventFiles(prefix: string, owner: number | undefined): EventFiles {
   const environment = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `${prefix}.${i}.jsonl`]));
   const readers = Object.values(environment).map((path) => {
     writeFileSync(path, '', { mode: 0o600, flag: 'wx' });
@@ -30,7 +29,7 @@ export function createEventFiles(prefix: string, owner: number | undefined, secr
   return {
     environment,
     *readLines() {
-      for (const read of readers) for (const line of read()) yield redactSecrets(line, secrets);
+      for (const read of readers) yield* read();
     },
   };
 }

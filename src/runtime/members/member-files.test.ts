@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { addSecrets } from '../../support/redact.js';
 import { keepMemberFiles } from './member-files.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'member-files-'));
@@ -15,7 +16,8 @@ test('keeps what fits the limit, lists the rest, and follows no link', () => {
   writeFileSync(join(dir, 'wal.log'), `a hunter22${padding}`);
   symlinkSync(join(dir, 'server.log'), join(dir, 'file-link'));
   symlinkSync(folder, join(dir, 'folder-link'));
-  keepMemberFiles([{ name: 'n0', dir }], folder, ['hunter22'], 20_000);
+  addSecrets([{ value: 'hunter22' }]);
+  keepMemberFiles([{ name: 'n0', dir }], folder, 20_000);
 
   const read = (path: string) => readFileSync(join(folder, 'members', path), 'utf8');
   expect(readdirSync(join(folder, 'members/n0'))).toEqual(['server.log', 'wal.log']);

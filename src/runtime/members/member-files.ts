@@ -1,9 +1,9 @@
 import { closeSync, constants, lstatSync, mkdirSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { maskSecretBytes } from '../../support/redact.js';
+import { maskSecretBytes } from '../../support/redact-bytes.js';
 import { MAX_LOG_BYTES } from '../hosts/process/bounded-log.js';
-import { LOG_TAIL_BYTES, trimLogTail } from '../hosts/process/output-file.js';
+import { LOG_TAIL_BYTES, maskIssuedSecrets, trimLogTail } from '../hosts/process/output-file.js';
 import type { Member } from './api/members.js';
 
 /** The folder within a run's folder that holds a copy of each member's files. */
@@ -54,21 +54,21 @@ export function readFileRange(path: string, start: number, length: number): Buff
   }
 }
 
-function readMaskedEnd(dir: string, { path, size }: MemberFile, length: number, secrets: readonly string[]): Buffer {
+function readMaskedEnd(dir: string, { path, size }: MemberFile, length: number): Buffer {
   // A secret may begin before the part that is returned.
   const start = Math.max(0, size - length - BLOCK_BYTES);
-  return maskSecretBytes(readFileRange(join(dir, path), start, size - start), secrets).subarray(-length);
+  return maskSecretBytes(readFileRange(join(dir, path), start, size - start)).subarray(-length);
 }
 
 /** Returns the end of the log file that was written last, with its name, or '' if none was written since `sinceMs`. */
-export function quoteLatestLogFile(dir: string, sinceMs: number, secrets: readonly string[]): string {
+export function quoteLatestLogFile(dir: string, sinceMs: number): string {
   const [latest] = listMemberFiles(dir)
     .filter(({ isLog, size, modifiedMs }) => isLog && size > 0 && modifiedMs >= sinceMs)
     .sort((a, b) => b.modifiedMs - a.modifiedMs);
   if (latest === undefined) return '';
   try {
-    const end = readMaskedEnd(dir, latest, LOG_TAIL_BYTES, secrets).toString();
-    return `${trimLogTail(end, latest.size > LOG_TAIL_BYTES)} [in ${latest.path}]`;
+    const end = readFileRange(join(dir, latest.path), Math.max(0, latest.size - LOG_TAIL_BYTES), LOG_TAIL_BYTES);
+    return `${trimLogTail(maskIssuedSecrets(end.toString()), latest.size > LOG_TAIL_BYTES)} [in ${latest.path}]`;
   } catch {
     // A running member has just rotated its log.
     return '';
@@ -82,7 +82,6 @@ export function quoteLatestLogFile(dir: string, sinceMs: number, secrets: readon
 export function keepMemberFiles(
   members: readonly Pick<Member, 'name' | 'dir'>[],
   runFolder: string,
-  secrets: readonly string[],
   maxBytes = MAX_KEPT_BYTES,
 ): void {
   const root = join(runFolder, KEPT_MEMBERS_FOLDER);
@@ -105,7 +104,7 @@ export function keepMemberFiles(
       attempt(path, (target) => {
         const length = file.isLog ? Math.min(file.size, MAX_LOG_BYTES, room) : file.size;
         if (room < BLOCK_BYTES || length > MAX_FILE_BYTES) return omit();
-        const bytes = trimZeroBlocks(readMaskedEnd(dir, file, length, secrets));
+        const bytes = trimZeroBlocks(readMaskedEnd(dir, file, length));
         if (bytes.length > room) return omit();
         if (length < file.size) omissions.push(`${path}: only the last ${length} of ${file.size} bytes are kept`);
         room -= Math.max(bytes.length, BLOCK_BYTES);

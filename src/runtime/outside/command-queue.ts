@@ -70,9 +70,8 @@ export function createCommandQueue(options: CommandQueueOptions): CommandQueue {
       timeoutMs,
       log,
       signal,
-      secrets() {
+      onExit() {
         malformedLine = variables.reload();
-        return variables.secrets();
       },
     });
     owed.delete(label);

@@ -100,12 +100,8 @@ export function createOutsideSystem(
       return members?.open().catch((error: Error) => onFailure(error.message)) ?? setUp();
     },
     forNodes() {
-      const { environment, secrets = [], prefix = [] } = members?.forAdapters() ?? {};
-      return {
-        environment: { ...environment, ...variables.values() },
-        secrets: [...secrets, ...variables.secrets()],
-        prefix,
-      };
+      const { environment, prefix = [] } = members?.forAdapters() ?? {};
+      return { environment: { ...environment, ...variables.values() }, prefix };
     },
     attach(dispatch, onProblem) {
       notify = (problem) => dispatch(() => onProblem(problem));

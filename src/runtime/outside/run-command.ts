@@ -14,8 +14,8 @@ export interface CommandOptions {
   timeoutMs: number;
   /** The file for both standard output and standard error. */
   log: string;
-  /** Returns the passwords to mask. It is called after the command has exited, because the command may add some. */
-  secrets(): string[];
+  /** Called before the output is logged, because the command may have published further secrets. */
+  onExit(): void;
   /** Stops the command. */
   signal?: AbortSignal | undefined;
 }
@@ -77,7 +77,8 @@ export async function runOutsideCommand(command: OutsideCommand, options: Comman
   if (stopped !== undefined) signalGroup(group, 'SIGKILL');
   await Promise.race([drained, sleep(DRAIN_TIMEOUT_MS)]);
 
-  const log = createOutputFile(options.log, options.secrets());
+  options.onExit();
+  const log = createOutputFile(options.log);
   const output = new PassThrough();
   log.capture(output);
   output.write(Buffer.concat(early.splice(0)));

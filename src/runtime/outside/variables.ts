@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { findPasswords } from '../../support/redact.js';
+import { addSecrets, addSecretVariables, findPasswords } from '../../support/redact.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
 import { inheritedEnvironment } from '../hosts/process/node-process.js';
-import { listInheritedSecrets, secretsOfVariable } from '../members/secrets.js';
 
 /** The variables that commands and nodes get in addition to the environment of this process. */
 export interface OutsideVariables {
@@ -12,8 +11,6 @@ export interface OutsideVariables {
   expand(text: string): string | undefined;
   /** Reads the file that commands append to. Returns the number of its first malformed line, if any. */
   reload(): number | undefined;
-  /** Returns the passwords that logs must not show. */
-  secrets(): string[];
 }
 
 const REFERENCE = /\$(?:\$|\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
@@ -26,6 +23,9 @@ export function createOutsideVariables(
 ): OutsideVariables {
   const inherited = inheritedEnvironment();
   let fromFile: Record<string, string> = {};
+  const commands = [plan.setup, plan.teardown, ...Object.values(plan.faults).flatMap(({ begin, end }) => [begin, end])];
+  const passwords = commands.flatMap((command) => findPasswords(command?.text ?? ''));
+  addSecrets(passwords.map((value) => ({ value, name: 'an outside command', isIssued: true })));
 
   function values(): Record<string, string> {
     const declared: Record<string, string> = {};
@@ -33,6 +33,7 @@ export function createOutsideVariables(
       const value = expandWith({ ...inherited, ...declared, ...fromFile, ...builtIn }, text);
       if (value !== undefined) declared[name] = value;
     }
+    addSecretVariables({ ...declared, ...fromFile }, true);
     return { ...declared, ...fromFile, ...builtIn };
   }
 
@@ -43,18 +44,9 @@ export function createOutsideVariables(
       const lines = readIfPresent(file).split('\n');
       const matches = lines.map((line) => /^([A-Za-z_]\w*)=([^\0]*)$/.exec(line));
       fromFile = Object.fromEntries(matches.flatMap((match) => (match === null ? [] : [[match[1], match[2]]])));
+      addSecretVariables(values(), true);
       const malformed = lines.findIndex((line, i) => line !== '' && matches[i] === null);
       return malformed < 0 ? undefined : malformed + 1;
-    },
-    secrets() {
-      const faults = Object.values(plan.faults).flatMap(({ begin, end }) => [begin, end]);
-      const commands = [plan.setup, plan.teardown, ...faults].map((command) => command?.text ?? '');
-      const found = [
-        ...listInheritedSecrets(),
-        ...Object.entries(values()).flatMap(secretsOfVariable),
-        ...commands.flatMap(findPasswords),
-      ];
-      return [...new Set(found)].filter((secret) => secret !== '');
     },
   };
 }

@@ -14,6 +14,7 @@ import { closedRecord } from '../../../support/closed-record.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { VERSION } from '../../../support/package-root.js';
 import { formatByteLimit, readBounded } from '../../../support/read-bounded.js';
+import { maskDocument } from '../../../support/redact.js';
 import { createAjv } from '../../../support/schema-fast-path.js';
 import { ensureFileWritable } from '../../reports/output-paths.js';
 import type { HostChoice } from '../../run/host-choice.js';
@@ -49,7 +50,7 @@ export function prepareShardFile(
   ensureFileWritable('--shard', file);
   function write(exploration: Exploration): void {
     const { durationMs, seconds, interrupted } = exploration;
-    const results = { durationMs, seconds, interrupted, result: toSeedBatch(exploration) };
+    const results = { durationMs, seconds, interrupted, result: maskDocument(toSeedBatch(exploration)) };
     const content: ShardFile = { touchstone: 'shard', version: VERSION, ...header, ...results };
     withErrorPath(file, () => writeFileSync(file, `${JSON.stringify(content)}\n`));
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { listFindingIds, ruleOfFinding, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { maskSecrets } from '../../../support/redact.js';
 import { hasNativeNodes } from '../../run/native-nodes.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { systemReference } from '../../run/open-system.js';
@@ -149,7 +150,7 @@ const MAX_SLUG_LENGTH = 60;
 export function slugOfFinding(id: string): string {
   return id === ruleOfFinding(id) && id.length <= MAX_SLUG_LENGTH
     ? slug(id)
-    : `${slug(id)}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
+    : `${slug(maskSecrets(id))}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
 }
 
 function slug(text: string): string {
@@ -157,10 +158,10 @@ function slug(text: string): string {
   return words.replace(/^-|-$/g, '').slice(0, MAX_SLUG_LENGTH) || 'scenario';
 }
 
-/** Wraps text into lines of at most 110 characters. */
+/** Masks text, and wraps it into lines of at most 110 characters. */
 export function wrapComment(text: string): string[] {
   const lines: string[] = [];
-  for (const word of text.replaceAll('→', '->').split(/\s+/)) {
+  for (const word of maskSecrets(text).replaceAll('→', '->').split(/\s+/)) {
     const last = lines[lines.length - 1];
     if (last === undefined || last.length + word.length > 109) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;

@@ -1,5 +1,5 @@
 import { truncateText } from '../../../support/format-text.js';
-import { escapeXml } from '../../escape.js';
+import { escapeXml, escapeXmlData } from '../../escape.js';
 
 /** Wraps a picture with its title and caption, which are plain text. */
 export function renderFigure(kind: string, title: string, content: string, caption: string): string {
@@ -32,7 +32,7 @@ type Attributes = Record<string, string | number>;
 
 /** Renders an SVG element. Its attributes and its text are escaped. */
 export function svgElement(name: string, attributes: Attributes, text = ''): string {
-  const format = (value: string | number) => (typeof value === 'number' ? +value.toFixed(1) : escapeXml(value));
+  const format = (value: string | number) => (typeof value === 'number' ? +value.toFixed(1) : escapeXmlData(value));
   const list = Object.entries(attributes).map(([key, value]) => ` ${key}="${format(value)}"`);
   return `<${name}${list.join('')}>${escapeXml(text)}</${name}>`;
 }

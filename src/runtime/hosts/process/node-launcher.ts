@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { addSecrets } from '../../../support/redact.js';
 import type { NatsCredentials } from '../../nats/client.js';
 import { eventSubject, inSubject, outSubject } from '../../nats/subjects.js';
 import type { ExitStatus } from '../host.js';
@@ -33,10 +34,9 @@ export interface LocalLauncherOptions {
   now?: (() => number) | undefined;
 }
 
-/** Further variables for a node, and the passwords in them. */
+/** Further variables for a node. */
 export interface NodeExtras {
   environment: Record<string, string>;
-  secrets: readonly string[];
   /** The words before a stdio node's command, which run it in the network of a cluster. */
   prefix?: readonly string[];
 }
@@ -56,8 +56,8 @@ export function createLocalLauncher(options: LocalLauncherOptions): NodeLauncher
         TOUCHSTONE_DATA_DIR: createDataFolder(folder, node),
       };
       const login = isUserLogin ? (credentials?.password ?? credentials?.user) : undefined;
-      const secret = [login ?? [], extras?.secrets ?? []].flat();
-      return startProcess({ command, environment, folder, name: `${node}.${incarnation}`, secret, now }, onExit);
+      if (login !== undefined) addSecrets([{ value: login, name: "the broker's login", isIssued: true }]);
+      return startProcess({ command, environment, folder, name: `${node}.${incarnation}`, now }, onExit);
     },
   };
 }

@@ -30,8 +30,6 @@ export interface NodeProcessOptions {
   /** Output is written to `<folder>/<name>.out.log` and `<folder>/<name>.err.log`. */
   folder: string;
   name: string;
-  /** The passwords and tokens in `environment` that must not appear in the logs. */
-  secret?: string | readonly string[] | undefined;
   /** Whether the caller uses stdin and stdout. By default, stdin is empty and stdout is logged. */
   hasPipes?: boolean;
   /** The run's clock. If it is given, the times of the log lines are saved. */
@@ -46,12 +44,12 @@ const DRAIN_TIMEOUT_MS = 250;
  * has exited, its group has been killed and its output has been read, or after it has failed to start.
  */
 export function startProcess(
-  { command, environment, folder, name, secret, now, hasPipes = false }: NodeProcessOptions,
+  { command, environment, folder, name, now, hasPipes = false }: NodeProcessOptions,
   onExit: (status: ExitStatus) => void,
 ): NodeProcess {
   const [program, ...args] = command as [string, ...string[]];
-  const out = hasPipes ? undefined : createOutputFile(join(folder, `${name}.out.log`), secret, now);
-  const err = createOutputFile(join(folder, `${name}.err.log`), secret, now);
+  const out = hasPipes ? undefined : createOutputFile(join(folder, `${name}.out.log`), now);
+  const err = createOutputFile(join(folder, `${name}.err.log`), now);
   const { child, streams } = spawnWithPipes(program, args, {
     detached: true,
     env: { ...inheritedEnvironment(), ...environment },

@@ -1,6 +1,7 @@
 import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { createStreamRedactor } from '../../../support/redact.js';
+import { createMasker, listSecrets } from '../../../support/redact.js';
+import { createStreamRedactor } from '../../../support/redact-bytes.js';
 import { createBoundedLog } from './bounded-log.js';
 import { createLineTimes, lineTimesPath } from './line-times.js';
 
@@ -13,6 +14,11 @@ export function trimLogTail(tail: string, isCut: boolean): string {
   return isCut && text.includes('\n') ? `...${text.slice(text.indexOf('\n'))}` : text.trimStart();
 }
 
+/** A history quotes the last lines of a process. They must not depend on the environment, nor hold a login that the run gave it. */
+export function maskIssuedSecrets(tail: string): string {
+  return tail && createMasker(listSecrets().filter(({ isIssued }) => isIssued)).mask(tail);
+}
+
 /** The log of one output stream of a process. The stream is read even past the limit, so the process never blocks. */
 export interface OutputFile {
   capture(stream: Readable): void;
@@ -22,16 +28,11 @@ export interface OutputFile {
 }
 
 /**
- * Creates the log file, or throws if that fails. `secret` is masked in the file and in the tail. If `now` is given, the
+ * Creates the log file, or throws if that fails. Secrets are masked in the file. If `now` is given, the
  * times at which the lines arrived are saved beside the log when it is closed.
  */
-export function createOutputFile(
-  path: string,
-  secret: string | readonly string[] = [],
-  now?: () => number,
-): OutputFile {
-  const secrets = [secret].flat().filter((one) => one !== '');
-  const redact = secrets.length === 0 ? undefined : createStreamRedactor(...secrets);
+export function createOutputFile(path: string, now?: () => number): OutputFile {
+  const redact = createStreamRedactor();
   const file = openSync(path, 'w');
   const times = now && createLineTimes(now);
   const log = createBoundedLog((bytes) => {
@@ -46,7 +47,7 @@ export function createOutputFile(
   function onData(chunk: Buffer): void {
     const joined = chunk.length >= LOG_TAIL_BYTES ? chunk : Buffer.concat([tail, chunk]);
     tail = Buffer.from(joined.subarray(Math.max(0, joined.length - LOG_TAIL_BYTES)));
-    if (!closed) log.append(chunk);
+    if (!closed) log.append(redact(chunk));
   }
 
   function write(bytes: Buffer): void {
@@ -71,12 +72,12 @@ export function createOutputFile(
     capture(stream) {
       source = stream;
       stream.on('error', () => {});
-      stream.on('data', (chunk: Buffer) => onData(redact?.(chunk) ?? chunk));
+      stream.on('data', onData);
     },
-    tail: () => trimLogTail(tail.toString('utf8'), tail.length === LOG_TAIL_BYTES),
+    tail: () => trimLogTail(maskIssuedSecrets(tail.toString('utf8')), tail.length === LOG_TAIL_BYTES),
     close() {
       if (closed) return;
-      if (redact !== undefined) onData(redact());
+      log.append(redact());
       closed = true;
       write(log.ending());
       saveTimes(times?.text() ?? '');

@@ -49,7 +49,6 @@ export function launchStdioNode(plan: StdioLaunchPlan, listener: HostListener): 
     folder,
     name: `${node}.${incarnation}`,
     hasPipes: true,
-    secret: extras?.secrets,
     now,
   };
   const process = startProcess(options, (status) => {

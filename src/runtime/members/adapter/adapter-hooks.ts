@@ -19,7 +19,7 @@ import {
 export async function callAdapterHook(
   adapter: Adapter,
   call: AdapterCall,
-  options: { cluster: AdapterCluster; timeoutMs: number; secrets: readonly string[] },
+  options: { cluster: AdapterCluster; timeoutMs: number },
 ): Promise<AdapterReply> {
   const { cluster } = options;
   switch (call.hook) {
@@ -54,7 +54,7 @@ export async function callAdapterHook(
       return {};
     } catch (error) {
       if (isAdapterMistake(error)) throw error;
-      const text = `in "${name ?? hook}": ${describeAdapterError(error, options.secrets)}`;
+      const text = `in "${name ?? hook}": ${describeAdapterError(error)}`;
       return { error: text, isSuspect: isSuspectError(error) };
     }
   }
@@ -65,7 +65,7 @@ export async function callAdapterHook(
         closeQuietly(await adapter.open(member, cluster, NO_ROUTE));
       } catch (error) {
         if (isAdapterMistake(error)) throw error;
-        return { error: `in "open": ${describeAdapterError(error, options.secrets)}`, member: member.name };
+        return { error: `in "open": ${describeAdapterError(error)}`, member: member.name };
       }
     return {};
   }
@@ -89,7 +89,7 @@ export async function callAdapterHook(
     } catch (error) {
       // The workload reports a mistake, if it meets it too.
       if (isAdapterMistake(error)) return { outcome: 'answered' };
-      const text = describeAdapterError(error, options.secrets);
+      const text = describeAdapterError(error);
       const isRefused = /ECONNREFUSED|connection.refused/i.test(text);
       const outcome = isRefused ? 'refused' : error instanceof DeadlineError ? 'silent' : 'failed';
       // An `unrecovered` event quotes this text, so stored histories replay only while it stays the same.

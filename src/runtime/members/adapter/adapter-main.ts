@@ -10,7 +10,6 @@ import type { Message } from '../../node-api/message.js';
 import type { AdapterCall, AdapterNotice, AdapterReply } from '../api/adapter-protocol.js';
 import type { ConsoleReply } from '../api/console-protocol.js';
 import type { Cluster } from '../api/members.js';
-import { listMemberSecrets } from '../secrets.js';
 import {
   type Adapter,
   type AdapterCluster,
@@ -70,7 +69,6 @@ const options = {
   ...settings,
   cluster,
   timeoutMs: settings.requestTimeoutMs,
-  secrets: listMemberSecrets(cluster.password),
   notify,
   onError: reportFailedAssertion,
 };
@@ -93,7 +91,7 @@ function withConsoles(plain: Cluster): AdapterCluster {
 function reportFailedAssertion(error: unknown, client?: string): void {
   const name = locateFailedAssertion(error);
   if (name === undefined) return;
-  const thrown = describeAdapterError({ message: stripVTControlCharacters((error as Error).message) }, options.secrets);
+  const thrown = describeAdapterError({ message: stripVTControlCharacters((error as Error).message) });
   const event = { kind: 'assert', name, ok: false, thrown, client };
   appendFileSync(settings.eventFiles.TOUCHSTONE_EVENTS!, `${JSON.stringify(event)}\n`);
 }
@@ -144,7 +142,7 @@ async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterRe
   } catch (error) {
     // The caller only repeats the call, so the log is where a mistake in the function shows.
     if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
-    const text = describeAdapterError(error, options.secrets);
+    const text = describeAdapterError(error);
     if (isAdapterMistake(error)) notify({ adapter: 'mistake', text });
     return { error: `in "${hook}": ${text}` };
   }
@@ -158,7 +156,7 @@ async function serve(input: Message | ConsoleReply | (AdapterCall & { id: number
   if (!('hook' in input)) return serveRequest(await loading, input);
   const reply = await loading.then(
     (adapter) => serveCall(adapter, input),
-    (error) => ({ error: describeAdapterError(error, options.secrets) }),
+    (error) => ({ error: describeAdapterError(error) }),
   );
   if (reply.error !== undefined && portNames.describe() !== undefined) {
     reviewError(reply.error);

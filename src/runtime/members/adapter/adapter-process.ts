@@ -24,7 +24,7 @@ export interface AdapterProcess {
 /** The log is `adapter.err.log` in `folder`. `onExit` is called if the process ends before `close`. */
 export function startAdapterProcess(
   folder: string,
-  { environment, secrets, prefix = [] }: NodeExtras,
+  { environment, prefix = [] }: NodeExtras,
   onLine: (line: string) => void,
   onExit: (problem: string) => void,
 ): AdapterProcess {
@@ -37,7 +37,7 @@ export function startAdapterProcess(
     'cluster',
   ];
   const child = startProcess(
-    { command, environment, folder, name: 'adapter', secret: secrets, hasPipes: true },
+    { command, environment, folder, name: 'adapter', hasPipes: true },
     ({ code, signal, planned, stderrTail }) => {
       const status = [signal ?? `code ${code}`, stderrTail ?? []].flat().join(': ');
       if (!planned) onExit(`the adapter exited (${summarizeExit(status)})`);
@@ -79,7 +79,7 @@ export async function readAdapterFeatures(adapter: string): Promise<AdapterFeatu
     const output = parseAdapterOutput(line);
     if (output?.adapter === 'reply') onReply(output);
   };
-  const child = startAdapterProcess(folder, { environment: { TOUCHSTONE_CLUSTER }, secrets: [] }, onLine, (error) =>
+  const child = startAdapterProcess(folder, { environment: { TOUCHSTONE_CLUSTER } }, onLine, (error) =>
     onReply({ error }),
   );
   try {

@@ -1,5 +1,5 @@
 import { WHOLE_RESULT } from '../../../history/event.js';
-import { type Adapter, type AdapterMember, createRequestHandler, describeAdapterError } from './adapter.js';
+import { type Adapter, type AdapterMember, createRequestHandler } from './adapter.js';
 
 const member = { name: 'n0', index: 0, host: '127.0.0.1', ports: {}, dir: '' } as AdapterMember;
 const cluster = { members: [member], groups: {}, config: {}, password: 'hunter22' };
@@ -14,7 +14,6 @@ const handlerOf = (adapter: Partial<Adapter>, timeoutMs = 60_000, onMistake = (_
       replyFields: { read_ok: ['value'], list_ok: [WHOLE_RESULT] },
       readOnly: { lookup: true, poll: false },
       ownCodes: [],
-      secrets: [cluster.password],
       notify: (notice) => notice.adapter === 'mistake' && onMistake(notice.text),
     },
   );
@@ -26,7 +25,7 @@ test.each<[string, Partial<Adapter>, string, object]>([
   ['a named unknown outcome', { invoke: () => ({ error: 'unknown' }) }, 'write', { code: 13 }],
   ["gRPC's UNAVAILABLE", { invoke: () => ({ error: 14 }) }, 'write', { code: 13 }],
   ["gRPC's CANCELLED", { invoke: () => ({ error: 1 }) }, 'write', { code: 13 }],
-  ['a failed write', { invoke: fail }, 'write', { type: 'error', code: 13, text: 'refused ***' }],
+  ['a failed write', { invoke: fail }, 'write', { type: 'error', code: 13, text: 'refused hunter22' }],
   ['a failed read', { invoke: fail }, 'read', { type: 'error', code: 11 }],
   ['a failed get', { invoke: fail }, 'get', { code: 11 }],
   ['a failed request that is declared read-only', { invoke: fail }, 'lookup', { code: 11 }],
@@ -39,7 +38,7 @@ test.each<[string, Partial<Adapter>, string, object]>([
 test.each<[string, Adapter['invoke'], RegExp | undefined]>([
   ['a bare value', () => 5, /^for a read, "invoke" must return nothing, or an object .* returned 5$/],
   ['a read without a value', () => {}, /with the field "value", but it returned undefined/],
-  ['a long text', () => `${'x'.repeat(36)}hunter22`, /x\*\*\*'$/],
+  ['a long text', () => `${'x'.repeat(36)}hunter22`, /xhunter22'$/],
   ['an error without a code', () => ({ error: 'no' }), /as a code, .* returned \{ error: 'no' \}/],
   ['a BigInt', () => ({ value: 1n }), /only JSON values/],
   ['an undefined name', () => Promise.reject(new ReferenceError('x')), /^x \(adapter\.test\.[jt]s:\d+\)$/],
@@ -72,7 +71,6 @@ test('a required field may be named "text"', async () => {
     cluster,
     timeoutMs: 60_000,
     replyFields: { read_ok: ['text'] },
-    secrets: [],
     readOnly: {},
     ownCodes: [],
     notify() {},
@@ -100,9 +98,4 @@ test('each client keeps its own connection until a request throws', async () => 
   }
   expect(used).toEqual([1, 2, 1, undefined, 3]);
   expect(closed).toEqual([1]);
-});
-
-test('masks a secret that contains another, or is encoded for a URL', () => {
-  const error = new Error('denied hunter22-admin at db://u:a%40b@host');
-  expect(describeAdapterError(error, ['hunter22', 'hunter22-admin', 'a@b'])).toBe('denied *** at db://u:***@host');
 });

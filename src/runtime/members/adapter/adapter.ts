@@ -6,7 +6,7 @@ import { ASKED_MEMBER, TIMED_OUT, WHOLE_RESULT } from '../../../history/event.js
 import { isUpdate } from '../../../history/updates.js';
 import { isUsersFile, listStackFrames } from '../../../support/assertion-errors.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import { redactSecrets } from '../../../support/redact.js';
+import { truncateText } from '../../../support/format-text.js';
 import type { AdapterNotice } from '../api/adapter-protocol.js';
 import type { Cluster, Member } from '../api/members.js';
 
@@ -124,8 +124,6 @@ export interface RequestHandlerOptions {
   replyFields: Record<string, string[]>;
   /** Whether requests change nothing, by their type. For those not listed, the type decides. */
   readOnly: Record<string, boolean>;
-  /** What no error text may contain. */
-  secrets: readonly string[];
   /** The error codes to which the system file gives a meaning. */
   ownCodes: readonly number[];
   notify(notice: AdapterNotice): void;
@@ -139,7 +137,7 @@ export interface RequestHandlerOptions {
  */
 export function createRequestHandler(
   adapter: Adapter,
-  { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, secrets, notify, onError }: RequestHandlerOptions,
+  { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, notify, onError }: RequestHandlerOptions,
 ) {
   const connections = new Map<string, Promise<unknown>>();
   /** The member that each client last said it uses. */
@@ -150,7 +148,7 @@ export function createRequestHandler(
     void opening.then(
       (connection) =>
         attempt(() => adapter.close?.(connection)).catch(
-          (error) => isAdapterMistake(error) && onMistake(describeAdapterError(error, secrets)),
+          (error) => isAdapterMistake(error) && onMistake(describeAdapterError(error)),
         ),
       () => {},
     );
@@ -180,13 +178,12 @@ export function createRequestHandler(
       const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
       if (isRead && isUnknown) reply.code = ERROR_CODES.temporarilyUnavailable.code;
       if (reply.type !== 'error' && addIfAbsent(served, type)) notify({ adapter: 'served', type });
-      if (typeof reply.text === 'string') reply.text = redactSecrets(reply.text, secrets);
       if (isUnknown || connections.has(client)) close(opening);
       else connections.set(client, opening);
       return withRoute(reply);
     } catch (error) {
       close(opening);
-      const text = describeAdapterError(error, secrets);
+      const text = describeAdapterError(error);
       if (isAdapterMistake(error)) return void onMistake(text);
       if (isSuspectError(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
       const leftMs = deadline - performance.now();
@@ -245,13 +242,13 @@ function toReply(
   }
 }
 
-/** Returns one line without the secrets. `fetch` and `Promise.any` keep the useful part in a nested error. */
-export function describeAdapterError(error: unknown, secrets: readonly string[] = []): string {
+/** Returns one line. `fetch` and `Promise.any` keep the useful part in a nested error. */
+export function describeAdapterError(error: unknown): string {
   const { message = String(error), cause, errors } = Object(error);
   const inner = cause ?? errors?.find?.((one: unknown) => one !== undefined);
   const text = [message, inner && (inner.message ?? inner)].filter(Boolean).join(': ');
   // An error with a cause comes from a library, such as the TypeError of a failed `fetch`.
-  return redactSecrets(text, secrets).replace(/\s+/g, ' ').slice(0, 500) + (cause === undefined ? locate(error) : '');
+  return truncateText(text.replace(/\s+/g, ' '), 500) + (cause === undefined ? locate(error) : '');
 }
 
 /** Returns the file and line of what may be a programming error, such as " (etcd.mjs:12)", or else nothing. */

@@ -28,7 +28,7 @@ test.each([
   });
   const handle = createRequestHandler(adapter, {
     ...{ member, cluster: { members: [member], groups: {}, config: {}, password: '' }, timeoutMs: 60_000 },
-    ...{ replyFields: {}, readOnly: {}, ownCodes: [], secrets: [], notify() {} },
+    ...{ replyFields: {}, readOnly: {}, ownCodes: [], notify() {} },
   });
   expect(await handle('c1', { type: 'transfer' })).toEqual({ type: 'error', code, text: 'n1 is down' });
 });

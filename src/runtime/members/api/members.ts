@@ -80,7 +80,7 @@ export interface Cluster<Server extends Member = Member> {
   shards?: Record<string, Server[]>;
   /** The system's configuration, with the scenario's changes. */
   config: Record<string, unknown>;
-  /** A random password for this run. It is masked in logs and histories. */
+  /** A random password for this run. It is masked in logs and reports. */
   password: string;
 }
 

@@ -14,7 +14,6 @@ import { assembleCluster, listTerminalMembers, NO_PROXY, planMembers } from '../
 import { createEventFiles } from '../event-files.js';
 import { keepMemberFiles } from '../member-files.js';
 import { memberSearchPath } from '../requirements.js';
-import { listMemberSecrets } from '../secrets.js';
 import { createMemberTerminals, type MemberTerminals } from '../terminal/member-terminals.js';
 import { serveConsoles } from './console-server.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
@@ -86,15 +85,13 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   const cluster = assembleCluster(plan, members, config, randomBytes(16).toString('hex'));
   const settingsFile = join(folder, 'adapter.json');
   const noticesFile = join(folder, 'adapter-notices.jsonl');
-  const secrets = listMemberSecrets(cluster.password);
-  const adapterEvents = createEventFiles(join(folder, 'adapter-events'), undefined, secrets);
+  const adapterEvents = createEventFiles(join(folder, 'adapter-events'), undefined);
   const terminals = createMemberTerminals(plan, {
     now: options.now,
     schedule(time, action) {
       const timer = setTimeout(action, (time - options.now()) / 1e6).unref();
       return { cancel: () => clearTimeout(timer) };
     },
-    secrets,
     onEvent: options.onPrintedEvent,
   });
   const withTerminal = listTerminalMembers(plan);
@@ -114,7 +111,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
   const environment = { ...NO_PROXY, PATH: memberSearchPath(plan) };
-  keepFiles = () => keepMemberFiles(members, options.logFolder, secrets);
+  keepFiles = () => keepMemberFiles(members, options.logFolder);
   const disks = new Map<string, LossyDisk>();
   defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
   const servers = members.map((member, i) =>
@@ -126,7 +123,6 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       environment: { ...inheritedEnvironment(), ...environment },
       owner,
       findWrapper: () => disks.get(member.name)?.wrapper ?? [],
-      secrets,
       terminals,
       onExit: (why) => options.onExit(member.name, why),
     }),
@@ -142,7 +138,6 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     terminals,
     forAdapters: {
       environment: { ...environment, TOUCHSTONE_CLUSTER: settingsFile },
-      secrets,
       prefix: network.clientPrefix,
     },
     readAdapterEvents: adapterEvents.readLines,

@@ -5,7 +5,7 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { KILL_MARKER } from '../../../history/member-losses.js';
 import { STOP_GRACE_MS, UTILITY_TIMEOUT_MS } from '../../../support/child-processes.js';
 import type { MemberLine, Reinstallation } from '../../hosts/member-host.js';
-import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
+import { createBoundedLog } from '../../hosts/process/bounded-log.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { withDeadline } from '../adapter/adapter.js';
 import type { TemplateScope } from '../api/member-template.js';
@@ -20,7 +20,7 @@ import {
   listListeningSockets,
   sharesOwnNetwork,
 } from '../listening-ports.js';
-import { quoteLatestLogFile, readFileRange } from '../member-files.js';
+import { quoteLatestLogFile } from '../member-files.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 import { openPseudoTerminal, type PseudoTerminal } from './pseudo-terminal.js';
@@ -63,7 +63,6 @@ export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 
   scope: TemplateScope;
   /** The run's folder. */
   logFolder: string;
-  secrets: readonly string[];
   terminals: MemberTerminals;
   /** Returns the wrapper of the member's lossy disk, once that is mounted. */
   findWrapper(): readonly string[];
@@ -79,12 +78,15 @@ const NOT_FOUND = 127;
 
 export function createMemberServer(options: MemberServerOptions): MemberServer {
   let { scope } = options;
-  const { group, logFolder, secrets, now, owner, onExit } = options;
+  const { group, logFolder, now, owner, onExit } = options;
   const { name, dir } = scope.member;
   const logPath = join(logFolder, `${name}.member.log`);
-  const log = createOutputFile(logPath, secrets, now);
+  const log = createOutputFile(logPath, now);
   const output = new PassThrough();
   log.capture(output);
+  // The log is masked, but the search for exceptions needs the raw text.
+  const printed: Buffer[] = [];
+  output.on('data', createBoundedLog((bytes) => void printed.push(bytes)).append);
   let current: MemberProcess | undefined;
   let state: MemberState = 'down';
   let hasFailed = false;
@@ -111,16 +113,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   }
 
   function tail(): string {
-    return log.tail().split(KILL_MARKER).at(-1)!.trim() || quoteLatestLogFile(dir, startedMs, secrets);
-  }
-
-  function readLog(): string {
-    try {
-      return readFileRange(logPath, 0, MAX_LOG_BYTES).toString();
-    } catch {
-      // The member may have removed the file.
-      return '';
-    }
+    return log.tail().split(KILL_MARKER).at(-1)!.trim() || quoteLatestLogFile(dir, startedMs);
   }
 
   async function describeExit(code: number | null): Promise<string> {
@@ -142,7 +135,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   async function start(): Promise<void> {
     const stdin = group.terminal ? await openTerminal(incarnation + 1) : 'pipe';
     // The files are beside the member's folder, where a power loss cannot undo a report.
-    const files = createEventFiles(`${dir}.events.${++incarnation}`, owner, secrets);
+    const files = createEventFiles(`${dir}.events.${++incarnation}`, owner);
     eventFiles.set(incarnation, files);
     const started = run(group.command, stdin, files.environment);
     current = started;
@@ -235,7 +228,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
       return fileUse.listOpened();
     },
-    readPrinted: readLog,
+    readPrinted: () => Buffer.concat(printed).toString(),
     listExecutables: async () => current?.listExecutables() ?? [],
     hasProcess: () => current !== undefined,
     *readEvents() {

@@ -17,7 +17,6 @@ import { createEventSplitter, findEmptyEventFiles } from '../event-files.js';
 import { findPrintedErrors } from '../printed-errors.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';
-import { listMemberSecrets } from '../secrets.js';
 import { createMemberTerminals } from '../terminal/member-terminals.js';
 import { createAdapterNodes } from './adapter-nodes.js';
 import { MACHINE_EFFECTS, startCountingHits } from './fault-effects.js';
@@ -34,7 +33,7 @@ export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter'
 }
 
 /** Nothing can reach a simulated member, and with one password all seeds share the result of `install`. */
-export const SIMULATED_PASSWORD = 'c0ffee00'.repeat(4);
+const SIMULATED_PASSWORD = 'c0ffee00'.repeat(4);
 
 /** Simulates a system with `members`. Each member is a machine under the native link, and the adapter has one more. */
 export function createClusterSimulator(
@@ -59,7 +58,6 @@ export function createClusterSimulator(
   const terminals = createMemberTerminals(plan, {
     now: () => simulator.now(),
     schedule,
-    secrets: listMemberSecrets(SIMULATED_PASSWORD),
     onEvent,
   });
   function onAdapterLine(line: string): void {

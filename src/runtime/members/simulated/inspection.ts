@@ -1,10 +1,8 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { redactSecrets } from '../../../support/redact.js';
 import type { ExitStatus } from '../../hosts/host.js';
 import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
 import type { Simulator } from '../../hosts/sim/simulator.js';
 import type { Inspection, InspectionRequest } from '../api/inspection.js';
-import { listMemberSecrets } from '../secrets.js';
 import { copyDisk, createExitListener } from './install.js';
 import type { SimulatedMember } from './member.js';
 import { createCommandProgram, type MemberSetup } from './programs.js';
@@ -73,10 +71,9 @@ export function inspectCluster(
   simulator.close();
 
   const log = simulator.output.find(({ node }) => node === MACHINE)?.text ?? '';
-  const mask = (text: string) => redactSecrets(text, listMemberSecrets(setup.scope.cluster.password));
   return {
-    stdout: mask(Buffer.concat(stdout).toString()),
-    stderr: mask(log.replace(/^.*$/gm, (line) => splitStamp(line).text)),
+    stdout: Buffer.concat(stdout).toString(),
+    stderr: log.replace(/^.*$/gm, (line) => splitStamp(line).text),
     code: status?.code ?? undefined,
     hasReleasedMembers,
     unavailable,

@@ -14,7 +14,6 @@ function openTerminal(prints: PrintsSection = {}) {
         clock.timer = action;
         return { cancel: () => (clock.timer = undefined) };
       },
-      secrets: ['hunter22'],
       onEvent: (line) => events.push(line),
     },
   );
@@ -59,7 +58,6 @@ describe('prints', () => {
       ['is False [1, 2]\n'],
       ['"a","ok":false,"vclock":[1,2]'],
     ],
-    ['a secret', { a: 'is (?<p>.*)' }, ['is hunt', 'er22\n'], ['"a","p":"***"']],
     ['an endless line', { a: '^x+$', b: 'y' }, ['x'.repeat(1e6), 'y\ny\n'], ['"a"', '"b"']],
   ])('reads %s', (_, prints, chunks, expected) => {
     const { print, events } = openTerminal(prints);

@@ -24,7 +24,6 @@ export interface MemberTerminal {
 }
 
 export interface MemberTerminalPorts extends Pick<Host, 'now' | 'schedule'> {
-  secrets: readonly string[];
   onEvent(line: MemberLine): void;
 }
 
@@ -42,7 +41,7 @@ export function createMemberTerminals(plan: MembersPlan, ports: MemberTerminalPo
 
   return {
     open(member, life, type) {
-      const splitter = createLineSplitter(ports.secrets);
+      const splitter = createLineSplitter();
       const shared = createSharedConsole({ ...ports, member, splitter, type, maxTurn: memberTimeoutOf(plan.members) });
       const matcher = matchers.get(groups.get(member)!)!;
       latest.set(member, { splitter, shared });

@@ -1,7 +1,6 @@
 import { StringDecoder } from 'node:string_decoder';
-import { redactSecrets } from '../../../support/redact.js';
 
-/** A line of a terminal's output, without escape sequences and secrets. */
+/** A line of a terminal's output, without escape sequences. */
 export interface TerminalLine {
   text: string;
   /** The position of its first character in all of the output. A line break counts as one. */
@@ -26,7 +25,7 @@ const ESCAPES = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[()].|
 const PROMPT_END = /[>:$#?\])] *$/;
 const COMMON_PROMPTS = ['>>> ', '>> ', '> ', '$ '];
 
-export function createLineSplitter(secrets: readonly string[]): LineSplitter {
+export function createLineSplitter(): LineSplitter {
   const decoder = new StringDecoder();
   /** A prompt and the next line may arrive together, so earlier prompts are remembered. */
   let prompts: string[] = [];
@@ -60,7 +59,7 @@ export function createLineSplitter(secrets: readonly string[]): LineSplitter {
       const lines: TerminalLine[] = [];
       for (const part of decoder.write(bytes).split(/([\r\n])/)) {
         if (part !== '\r' && part !== '\n') {
-          text = redactSecrets((text + part).replace(ESCAPES, ''), secrets).slice(0, MAX_TERMINAL_LINE);
+          text = (text + part).replace(ESCAPES, '').slice(0, MAX_TERMINAL_LINE);
           continue;
         }
         if (text !== '' || (part === '\n' && !followsReturn)) {

@@ -4,7 +4,7 @@ import { parseTraffic, serializeTraffic } from '../../../history/traffic/traffic
 import { CAPTURE_LIMITS, type CaptureLimits, createTrafficCapture } from './traffic-capture.js';
 
 function capture(play: (script: ReturnType<typeof createScriptedNetwork>) => void, limits?: Partial<CaptureLimits>) {
-  const { tap, decode } = createTrafficCapture([], { ...CAPTURE_LIMITS, ...limits });
+  const { tap, decode } = createTrafficCapture({ ...CAPTURE_LIMITS, ...limits });
   const script = createScriptedNetwork(tap);
   script.connect();
   play(script);

@@ -1,7 +1,7 @@
 import { type Conversation, createConversation } from '../../../history/traffic/conversation.js';
 import { formatByteCount } from '../../../history/traffic/decoder.js';
 import type { CapturedTraffic, TrafficExchange } from '../../../history/traffic/exchange.js';
-import { createTextClipper } from '../../../history/traffic/masking.js';
+import { clipWireText } from '../../../history/traffic/masking.js';
 import type { NetworkTap, TappedPacket } from '../streams/tap.js';
 import { createPacketStore } from './packet-store.js';
 
@@ -22,11 +22,11 @@ export interface CaptureLimits {
 export const CAPTURE_LIMITS: CaptureLimits = { storedBytes: 64 * 2 ** 20, exchanges: 50_000, jsonBytes: 16 * 2 ** 20 };
 
 /** Collects the packets of a run, and decodes them only when it must. */
-export function createTrafficCapture(secrets: readonly string[], limits = CAPTURE_LIMITS): TrafficCapture {
+export function createTrafficCapture(limits = CAPTURE_LIMITS): TrafficCapture {
   const store = createPacketStore();
   let exchanges: TrafficExchange[] = [];
   let omitted = 0;
-  const tracker = createConnectionTracker(secrets, (exchange) => {
+  const tracker = createConnectionTracker((exchange) => {
     if (exchanges.push(exchange) >= 1.5 * limits.exchanges) keepLatest(limits.exchanges);
   });
 
@@ -81,8 +81,7 @@ interface TrackedEnd {
   lateArrivals: { size: number; time: number }[];
 }
 
-function createConnectionTracker(secrets: readonly string[], onExchange: (exchange: TrafficExchange) => void) {
-  const clip = createTextClipper(secrets);
+function createConnectionTracker(onExchange: (exchange: TrafficExchange) => void) {
   const connections = new Map<number, TrackedConnection>();
   const datagrams = new WeakMap<object, TrafficExchange>();
   /** When each connection was reset. */
@@ -92,7 +91,7 @@ function createConnectionTracker(secrets: readonly string[], onExchange: (exchan
     const createEnd = (): TrackedEnd => ({ hasClosed: false, hasFinArrived: false, lateArrivals: [] });
     const request = `connect to port ${port}`;
     connections.set(connection, {
-      conversation: createConversation({ connection, client: from, server: to, clip, onExchange }),
+      conversation: createConversation({ connection, client: from, server: to, clip: clipWireText, onExchange }),
       attempt: { protocol: 'tcp', connection, from, to, start: time, request, outcome: 'error', role: 'housekeeping' },
       ends: [createEnd(), createEnd()],
     });

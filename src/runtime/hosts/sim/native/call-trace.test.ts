@@ -1,3 +1,4 @@
+import { addSecrets } from '../../../../support/redact.js';
 import { compareTraces } from './call-trace.js';
 
 const traceOf = (...lines: string[]) => Buffer.from(lines.map((line) => `${line}\n`).join(''));
@@ -26,7 +27,8 @@ test.each([
   ['password=other', 'password=*****'],
 ])('the bytes "%s" are shown as "%s"', (bytes, shown) => {
   const lineOf = (text: string) => `n1 0.1 2 write = 40 "${text}" hash 0000abcd`;
-  expect(compareTraces(traceOf(lineOf(bytes), lineOf(bytes)), traceOf(lineOf(bytes)), ['s3cr3t-value'])).toEqual({
+  addSecrets([{ value: 's3cr3t-value' }]);
+  expect(compareTraces(traceOf(lineOf(bytes), lineOf(bytes)), traceOf(lineOf(bytes)))).toEqual({
     before: [lineOf(shown)],
     first: lineOf(shown),
   });

@@ -1,4 +1,5 @@
-import { createStreamRedactor, maskPasswords, redactSecrets, redactUrls } from '../../../../support/redact.js';
+import { maskPasswords, maskSecrets, redactUrls } from '../../../../support/redact.js';
+import { createStreamRedactor } from '../../../../support/redact-bytes.js';
 
 /** The trace that links/native/threads/call-trace.c writes. All machines append to one file, in the order in which they run. */
 
@@ -27,17 +28,13 @@ export function chooseTraceFile(path: string | undefined): void {
 }
 
 /** The link cuts off the bytes of a call, perhaps within a secret. A stream's redactor holds back such a beginning. */
-function maskLine(line: string, secrets: readonly string[]): string {
-  return redactSecrets(line, secrets).replace(/(?<= = \d+ ").*(?=" hash )/, (bytes) =>
-    redactUrls(maskPasswords(createStreamRedactor(...secrets)(Buffer.from(bytes)).toString())),
+function maskLine(line: string): string {
+  return maskSecrets(line).replace(/(?<= = \d+ ").*(?=" hash )/, (bytes) =>
+    redactUrls(maskPasswords(createStreamRedactor()(Buffer.from(bytes)).toString())),
   );
 }
 
-export function compareTraces(
-  first: Buffer,
-  second: Buffer,
-  secrets: readonly string[] = [],
-): TraceDifference | undefined {
+export function compareTraces(first: Buffer, second: Buffer): TraceDifference | undefined {
   if (first.equals(second)) return undefined;
   let at = 0;
   while (first[at] === second[at]) at++;
@@ -48,8 +45,8 @@ export function compareTraces(
   const earlier = first.toString('utf8', Math.max(0, start - CONTEXT_BYTES), start).split('\n');
   const before = earlier.filter((line) => line.startsWith(`${machine} `)).slice(-CONTEXT_LINES);
   return {
-    before: before.map((line) => maskLine(line, secrets)),
-    ...(a !== '' && { first: maskLine(a, secrets) }),
-    ...(b !== '' && { second: maskLine(b, secrets) }),
+    before: before.map(maskLine),
+    ...(a !== '' && { first: maskLine(a) }),
+    ...(b !== '' && { second: maskLine(b) }),
   };
 }
