@@ -1,0 +1,3 @@
+import assert from 'node:assert';
+
+export default { always: { 'says nothing': ({ result }) => assert.equal(result?.said ?? '', '') } };
