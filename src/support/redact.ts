@@ -163,7 +163,7 @@ export function maskSecrets(text: string): string {
 /** The fields of Touchstone's documents that programs read: enumerations, identifiers, paths, and commands that are masked already. */
 const STRUCTURAL_FIELDS = new Set(
   `again by checker code expected fail file histories history holding host kept kind level model notExercised of outcome path
-  protocol result role rule ruledOut scenarios simulator state status type unit userNodes vantage verdict version`.split(
+  protocol result role rule ruledOut scenarios simulator source state status type unit userNodes vantage verdict version`.split(
     /\s+/,
   ),
 );

@@ -88,7 +88,7 @@ checks: [${checks}]
 limits: {settle: ${settle}}`;
   const parsed = parseScenario(text, 'final-state.yaml', SCENARIO_CONTEXT);
   // These banks also violate `protocol` and `progress`, which would hide what the listed checks decide.
-  const scenario = { ...parsed, checks: parsed.checks.filter(({ named }) => named) };
+  const scenario = { ...parsed, checks: parsed.checks.filter(({ named }) => named || checks === 'default') };
   const system = SYSTEMS[scenario.system]!;
   const header = createRunHeader(scenario, system, { run: 'test', host: 'sim', identities: 'enforced' });
   const sink = memorySink();
