@@ -49,12 +49,18 @@ const FIND_IN_RELAY = {
   },
 };
 
-/** The packets of members are not recorded, so what `network` does to them counts from the start. */
+/** The packets of members are not recorded one by one, so `network` counts as a fault that lasts for the whole run. */
 function findFault(history: History, condition: keyof Conditions): number | undefined {
-  const { loss, duplicate, order, delay } = Object(Object(history.header.scenario).network);
-  const isBaseline = { loss, duplication: duplicate, reordering: order === 'any' || delay, crashes: false }[condition];
-  if (isBaseline) return 0;
+  const { loss, duplicate, order } = Object(Object(history.header.scenario).network);
+  const baseline = {
+    loss: loss && 'loss',
+    duplication: duplicate && 'duplicate',
+    reordering: order === 'any' && 'reorder',
+    crashes: false,
+  };
   const hasTouched = createTouchTest(history);
+  const kind = baseline[condition];
+  if (kind && hasTouched({ fault: 0, kind, options: {}, entry: {}, begin: -1, end: history.length })) return 0;
   return faultInstancesOf(history).find(
     (fault) =>
       !isFaultGenerator(fault.kind) &&

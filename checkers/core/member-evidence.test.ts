@@ -62,7 +62,7 @@ function historyOf(
       nodes,
       clients: ['c1'],
       accounts,
-      scenario: { network: { loss: Number(loss) } },
+      scenario: loss ? null : {},
       conditions: { ...minimalHeader().conditions, loss },
     },
     lines.map((line) => ({ ...line, body: JSON.stringify(line.body ?? {}) })) as never,

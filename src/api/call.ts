@@ -15,6 +15,7 @@ import { isBuiltInSystem, openSystemFile } from '../engine/run/open-system.js';
 import { parseScenario } from '../engine/scenario/parse.js';
 import type { Scenario } from '../engine/scenario/scenario.js';
 import type { History } from '../history/history.js';
+import { escapeTerminal } from '../report/escape.js';
 import type { Report } from '../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { discardPooledProcesses } from '../runtime/hosts/sim/lockstep/pool.js';
@@ -127,7 +128,7 @@ export function summarizeSearch(
   exploration: Exploration | undefined,
 ): SearchSummary {
   return {
-    notes: exploration === undefined ? [] : formatExploreWarnings(exploration),
+    notes: exploration === undefined ? [] : formatExploreWarnings(exploration).map((note) => escapeTerminal(note)),
     asExpected: code === EXIT.asExpected,
     outcome: OUTCOMES[code] ?? 'broken',
     shrunk: files.flatMap((file) => {

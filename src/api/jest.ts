@@ -1,9 +1,7 @@
 import { createRequire } from 'node:module';
 import { UsageError } from '../app/usage-error.js';
-import { escapeTerminal } from '../report/escape.js';
-import { caveatsOf } from '../report/report.js';
 import { check, type Log, type Property } from './exports.js';
-import { type Result, reportOfApiResult } from './result.js';
+import type { Result } from './result.js';
 import type { SearchSummary } from './search-result.js';
 import { withTrimmedStack } from './trim-stack.js';
 
@@ -29,8 +27,7 @@ export function toSatisfy(
     return { pass: Boolean(property(received)), message: () => `${call}\n\nReceived: ${String(received)}` };
   const result = withTrimmedStack(toSatisfy, () => evaluate(received, property));
   // A test framework shows no message for a matcher that passes.
-  if (result.verdict === 'pass' && !isNot && result.notes?.length)
-    console.warn(result.notes.map((note) => escapeTerminal(note)).join('\n'));
+  if (result.verdict === 'pass' && !isNot && result.notes?.length) console.warn(result.notes.join('\n'));
   return {
     pass: result.verdict === 'unknown' ? isNot : result.verdict === 'pass',
     message: () => `${call}\n\n${result.explain()}`,
@@ -42,10 +39,7 @@ const SEARCH_VERDICTS: Partial<Record<SearchSummary['outcome'], Result['verdict'
   'not as expected': 'fail',
 };
 
-function evaluate(
-  received: unknown,
-  property: Property | undefined,
-): Pick<Result, 'verdict' | 'explain'> & { notes?: string[] } {
+function evaluate(received: unknown, property: Property | undefined): Pick<Result, 'verdict' | 'explain' | 'notes'> {
   if (isSearchResult(received)) {
     if (property !== undefined)
       throw new UsageError(
@@ -54,11 +48,9 @@ function evaluate(
     return { ...received, verdict: SEARCH_VERDICTS[received.outcome] ?? 'unknown' };
   }
   const checked = check(received as Log, property);
-  const run = reportOfApiResult(received);
-  const hasMissed = run !== undefined && !run.asExpected && (run.expected !== 'pass' || run.unmet.length > 0);
+  const run = received as Result;
   // Without a violation, `not.toSatisfy` must fail too.
-  if (hasMissed && checked.verdict === 'pass') return { verdict: 'unknown', explain: (received as Result).explain };
-  return { ...checked, notes: caveatsOf(reportOfApiResult(checked)!) };
+  return run.hasMissedExpectation && checked.verdict === 'pass' ? { ...run, verdict: 'unknown' } : checked;
 }
 
 function isSearchResult(value: unknown): value is SearchSummary {

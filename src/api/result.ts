@@ -1,6 +1,7 @@
 import type { Verdict } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
-import type { Report } from '../report/report.js';
+import { escapeTerminal } from '../report/escape.js';
+import { caveatsOf, type Report } from '../report/report.js';
 import { formatExplanation } from '../report/terminal/explanation.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import type { System } from '../systems/api/system.js';
@@ -17,6 +18,10 @@ export interface Result {
    * passed.
    */
   asExpected: boolean;
+  /** Whether the result differs from an `expect`, a `finally` or a target that the scenario states. */
+  hasMissedExpectation: boolean;
+  /** What was assumed or not tested. */
+  notes: string[];
   /** The verdict of each checker. */
   checks: readonly Verdict[];
   history: History;
@@ -32,6 +37,8 @@ export function createApiResult(report: Report, history: History, system?: Syste
   const result: Result = {
     verdict: report.unmet.length > 0 ? 'fail' : report.verdict,
     asExpected: report.asExpected,
+    hasMissedExpectation: !report.asExpected && (report.expected !== 'pass' || report.unmet.length > 0),
+    notes: caveatsOf(report).map((note) => escapeTerminal(note)),
     checks: report.checks,
     history,
     explain: (options) => formatExplanation(report, history, { ...PLAIN_LAYOUT, isVerbose: options?.verbose }),

@@ -19,8 +19,9 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * their leader is asked for less often. Busy places of native programs stop stalling sooner. Native machines have more files, and
  * many readings of their clock in a row take longer. A power loss keeps any subset of the unsynced pages, including those of a
  * member's first start.
+ * 5: a calm phase also waits for a node whose errors leave the outcome unknown.
  */
-export const WORKLOAD_REVISION = 4;
+export const WORKLOAD_REVISION = 5;
 
 /** Whether a scenario must run as it did before `revision`. */
 export function predatesRevision(scenario: { workloadRevision?: number | undefined }, revision: number): boolean {

@@ -45,3 +45,8 @@ export function splitExitWhy(line: string): [status?: string, output?: string] {
   const [, status, output] = /^(code \d+|SIG\w+): (.*)$/.exec(line) ?? [];
   return [status, output];
 }
+
+/** Whether an exit's `why` shows the signal of a crash, also as a shell or Go's runtime reports it. */
+export function isCrashExit(why: string): boolean {
+  return /^(SIG(SEGV|ABRT|BUS|ILL|FPE|TRAP)|code 13[2-69])\b|^code 2\b.*(\[signal SIG|panic: runtime error)/s.test(why);
+}

@@ -3,6 +3,7 @@ import type { RunExercise } from '../../checkers/core/exercise/exercise.js';
 import type { ExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import { isBlocking, type Obligation, sortObligations } from '../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
+import { groupByKey } from '../support/collections.js';
 import { pluralize } from '../support/pluralize.js';
 import { quoteShellWord } from './escape.js';
 import type { ViolationExplanation } from './explanation/step.js';
@@ -106,8 +107,12 @@ export function formatOpenObligations(obligations: readonly Obligation[]): strin
   const open = sortObligations(obligations.filter(isBlocking));
   // A run that has not ended explains all others.
   if (open.some(({ kind }) => kind === 'completion')) return [];
-  const lines = open.slice(0, MAX_OPEN_OBLIGATIONS).map(({ what, source }) => `No evidence that ${what} (${source}).`);
-  return open.length > lines.length ? [...lines, `--json lists ${open.length - lines.length} more.`] : lines;
+  // One cause often leaves several obligations of a line open.
+  const lines = [...groupByKey(open, ({ source }) => source)].map(
+    ([source, [first]]) => `Open: ${first!.what} (${source}).`,
+  );
+  const more = lines.splice(MAX_OPEN_OBLIGATIONS).length;
+  return more > 0 ? [...lines, `--json lists ${more} more.`] : lines;
 }
 
 /** Returns the caveats that are shown even where the others would distract. */

@@ -1,3 +1,4 @@
+import { ok } from 'node:assert';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { performance } from 'node:perf_hooks';
 import { inspect } from 'node:util';
@@ -67,6 +68,10 @@ export function runUserCheck<Result>(label: string, limitSeconds: number, check:
   for (let allowedMs = 1100 * limitSeconds; ; ) {
     const own: typeof running = (running = { limitSeconds, code: undefined, since: 0, promises: [] });
     const stop = { breakOnSigint: true, timeout: Math.min(Math.ceil(allowedMs), MAX_TIMEOUT_MS) };
+    // It would only print that the check has failed.
+    const { assert } = console;
+    console.assert = (condition?: unknown, ...text: unknown[]) =>
+      ok(condition, text.join(' ') || 'console.assert failed');
     const stopWatching = promiseHooks.onInit((promise) => own.promises.push(promise));
     try {
       return runningUserCheck.run(label, () => withoutProcessExit(() => runInterruptibly(check, stop)));
@@ -77,6 +82,7 @@ export function runUserCheck<Result>(label: string, limitSeconds: number, check:
       if (own.code && performance.now() - own.since >= 1000 * limitSeconds) exceededLimits.set(own.code, limitSeconds);
       else allowedMs *= 5;
     } finally {
+      console.assert = assert;
       stopWatching();
       running = outer;
     }

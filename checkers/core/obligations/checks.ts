@@ -68,10 +68,11 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
   });
 }
 
-/** A scenario whose list leaves out a check of the system file need not exercise it. */
+/** A scenario whose list leaves out a check of the system file need not exercise it. Under a workload, an idle rule is a mistake. */
 export function isWaived(history: History, { request, reason }: CheckResult): boolean {
-  const { checks } = scenarioFieldsOf(history);
-  const isLeftOut = Array.isArray(checks) && !checks.includes('default') && !request.named;
+  const { checks, workload } = scenarioFieldsOf(history);
+  const isLeftOut =
+    Array.isArray(checks) && !checks.includes('default') && !request.named && !(request.custom && workload);
   return request.optional === true || (isLeftOut && reason === 'vacuous' && !BASIC_CHECKS.includes(request.name));
 }
 

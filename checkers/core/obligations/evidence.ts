@@ -49,19 +49,22 @@ function requireReadResults({ history, checks, isSelection }: RunFacts): Obligat
   if (uninterpreted === 0) return [];
   const obligation = obligate('final-reads', 'a check reads the final reads', systemSourceOf(history, 'finalRead'));
   const own = checks.flatMap(({ by }) => (by?.isCustom ? by : []));
+  const isQuiet = isSelection || checks.some(({ verdict }) => verdict !== 'pass');
   if (disagreements.length === 0) {
     // Running a checker again would be too costly for a note.
     const mayRead = ({ findReadRows }: Checker) => findReadRows === undefined || findReadRows(history).size > 0;
     if (checks.some(({ checker }) => checker === 'replica-agreement') || own.some(mayRead)) return [obligation.met()];
     const why = 'no check read the results of "finalRead". An "eventually" rule can';
-    const isQuiet = isSelection || checks.some(({ verdict }) => verdict !== 'pass');
     return [obligation.note(why, { cause: 'chance', isQuiet })];
   }
   const read = new Set(
     own.flatMap((checker) => [...(checker.findReadRows?.(history) ?? watchReads(history, checker))]),
   );
   const unread = disagreements.find(({ reads }) => !reads.every(({ row }) => read.has(row)));
-  if (unread === undefined) return [obligation.met()];
+  if (unread === undefined) {
+    const group = 'the final reads differ, which your checks accept';
+    return [{ ...obligation.met(), why: `${group}: ${disagreements[0].text}`, group, isQuiet }];
+  }
   const group = 'the final reads never agreed';
   const advice = unread.isLasting
     ? 'If they must agree, list replica-agreement under "checks". Otherwise read them in a rule or a checker of your own'

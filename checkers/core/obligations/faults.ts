@@ -3,11 +3,12 @@ import { type FaultTarget, findFaultKind } from '../../../src/history/fault-kind
 import type { History } from '../../../src/history/history.js';
 import { MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
 import { readOperatorStep } from '../../../src/history/operator-steps.js';
-import { readExitStatus } from '../../../src/history/recorded-why.js';
+import { isCrashExit, readExitStatus } from '../../../src/history/recorded-why.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
+import { hasOccurred } from '../../analysis/observed-conditions.js';
 import { summarizeExit } from '../../protocol/exit-summary.js';
 import { hasMessageBetweenNodes } from '../exercise/fault-touch.js';
 import {
@@ -19,7 +20,7 @@ import {
 } from '../exercise/faults.js';
 import { warnAboutUnreplacedLeaders } from '../exercise/leaders.js';
 import { type Obligation, obligate } from './obligation.js';
-import { type RunFacts, systemSourceOf } from './run-facts.js';
+import { type RunFacts, scenarioFieldsOf, systemSourceOf } from './run-facts.js';
 
 /** Each fault that the user wrote must fire, an operator's must succeed, and one of `faults` must have an effect. */
 export function listFaultObligations(facts: RunFacts): Obligation[] {
@@ -31,8 +32,9 @@ export function listFaultObligations(facts: RunFacts): Obligation[] {
   return [
     ...requireFiring(faults),
     ...hints.map((text) => note('the triggers name what occurs', text)),
-    ...noteMisses(history, faults),
+    ...requireHits(history, faults),
     ...requireSomeEffect(facts, faults),
+    ...noteUndrawnFaults(facts),
     ...requireActions(facts, faults),
     ...warnProxyMisses(history).map((text) => note('the faults on proxies affect connections', text)),
     ...warnAboutUnreplacedLeaders(history).map(({ text, group }) =>
@@ -106,7 +108,7 @@ function describeMiss({ header }: History, { kind, target }: FaultResult): strin
   return (traitsOf(header.spec).recordsFaultMisses ? findFaultKind(kind)?.memberMiss : undefined) ?? MISSES[target];
 }
 
-function noteMisses(history: History, faults: readonly RequestedFault[]): Obligation[] {
+function requireHits(history: History, faults: readonly RequestedFault[]): Obligation[] {
   const fired = faults.filter(({ hasFired }) => hasFired);
   const missed = groupByKey(
     fired.filter(({ hasHit }) => !hasHit),
@@ -144,6 +146,28 @@ function requireSomeEffect({ history }: RunFacts, faults: readonly RequestedFaul
   return [obligation.open(why, { cause: 'chance', isQuiet: true })];
 }
 
+/** Notes the random faults that chance has left out. */
+function noteUndrawnFaults({ history, exercise, author }: RunFacts): Obligation[] {
+  if (author !== 'user') return [];
+  const note = (name: string, source: string, isDrawn: boolean) => {
+    const obligation = obligate('workload', `${name} occurs`, source, false);
+    return isDrawn ? obligation.met() : obligation.note(`${name} never occurred`, { cause: 'chance' });
+  };
+  const { loss, duplicate } = Object(scenarioFieldsOf(history).network);
+  const ofRandom = scenarioFaultsOf(history).flatMap(({ entry }, i) => {
+    const drawn = exercise.faults.flatMap(({ fault, kind, fired }) => (fault === i + 1 && fired > 0 ? kind : []));
+    const kinds = drawn.length === 0 ? [] : Object.entries(Object(Object(entry.random).of));
+    return kinds.flatMap(([kind, weight]) =>
+      weight && findFaultKind(kind) ? note(`the ${kind} of fault ${i + 1}`, 'faults', drawn.includes(kind)) : [],
+    );
+  });
+  return [
+    ...(loss ? [note("the network's loss", 'network', hasOccurred(history, 'loss'))] : []),
+    ...(duplicate ? [note("the network's duplication", 'network', hasOccurred(history, 'duplication'))] : []),
+    ...ofRandom,
+  ];
+}
+
 /** Returns the events of each action that was called, by its name. Those with a `why` have failed. */
 export function listActionCalls(history: History): ReadonlyMap<string, number[]> {
   const rows = [...rowsOfKind(history, 'run', 'operator')].filter((row) => history.body(row).step === 'action');
@@ -153,16 +177,22 @@ export function listActionCalls(history: History): ReadonlyMap<string, number[]>
 /** The user wrote an action even if a search calls it. There, one call may fail by chance, and any during an outage. */
 function requireActions({ history, author }: RunFacts, faults: readonly RequestedFault[]): Obligation[] {
   return [...listActionCalls(history)].map(([name, rows]) => {
-    const caller = faults.find(({ entry, isRequired }) => isRequired && JSON.stringify(entry).includes(`"${name}"`));
+    const caller = faults.find(({ entry, isRequired }) => isRequired && entry.action === name);
     const obligation = obligate(
       'action',
       `the action ${name} succeeds`,
       caller?.source ?? systemSourceOf(history, 'adapter'),
       Boolean(caller),
     );
-    const errors = rows.map((row) => history.why(row));
-    if (errors.includes('')) return obligation.met();
-    const group = `the action ${name} never succeeded`;
+    const byMember = groupByKey(rows, (row) => readOperatorStep(history, row).member);
+    // A fault may leave the choice of the member to chance, and an action may suit only the leader.
+    const [member, failures] =
+      [...byMember].find(
+        ([one, calls]) => [caller?.entry.on].flat().includes(one) && calls.every((row) => history.why(row)),
+      ) ?? [];
+    const hasSucceeded = rows.some((row) => history.why(row) === '');
+    if (hasSucceeded && member === undefined) return obligation.met();
+    const group = `the action ${name} never succeeded${hasSucceeded ? ` on ${member}` : ''}`;
     const isUndisturbed = (row: number) =>
       faultInstancesOf(history).every(
         ({ kind, begin, end }) => kind === 'action' || !findFaultKind(kind)?.isOutage || row < begin || end < row,
@@ -170,16 +200,13 @@ function requireActions({ history, author }: RunFacts, faults: readonly Requeste
     const isRequiredOnce = author === 'search' && rows.filter(isUndisturbed).length > 1;
     const waiver = isRequiredOnce ? 'search with --without-faults action' : 'add "optional: true" to its fault';
     const advice = caller || isRequiredOnce ? `. If it may fail, ${waiver}` : '';
-    return obligation.open(`${group}. It last failed ${errors.at(-1)}${advice}`, {
+    return obligation.open(`${group}. It last failed ${history.why((failures ?? rows).at(-1)!)}${advice}`, {
       group,
       cause: 'chance',
       isRequiredOnce,
     });
   });
 }
-
-/** The signals of a crash, also as a shell reports them. */
-const CRASH_STATUS = /^(SIG(SEGV|ABRT|BUS|ILL|FPE|TRAP)|code 13[2-69])$/;
 
 /** A server may refuse to run until it has joined, so a replacement excuses an exit. It does not excuse a crash. */
 function requireCleanExits({ history, isSelection }: RunFacts): Obligation[] {
@@ -191,7 +218,7 @@ function requireCleanExits({ history, isSelection }: RunFacts): Obligation[] {
     const obligation = obligate('member-exit', 'no member crashes while it is replaced', 'faults', !isSelection);
     const text = `${member} exited ${when} (event ${row}, ${summarizeExit(history.why(row))})`;
     const details = { group: `a member exited with ${status} ${when}`, cause: 'defect' as const };
-    return CRASH_STATUS.test(status)
+    return isCrashExit(history.why(row))
       ? obligation.open(`${text}. See its log. If it only refuses to run, make it exit with a code instead`, details)
       : obligation.excused(`${text}. That was excused, so check its log`, details);
   });

@@ -1,5 +1,6 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
+import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
@@ -8,7 +9,7 @@ import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isDataErrorCode, isFinalAnswerCode } from '../../analysis/recovery.js';
+import { isDataErrorCode, isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
 import { BETWEEN_CLUSTERS, findSkippedOperations, type KindExercise, kindOfOperation } from '../exercise/exercise.js';
@@ -166,7 +167,7 @@ function requireEffect({ history, exercise, author, isSelection }: RunFacts, cou
   const hasOnlyReads = exercise.kinds.every((other) => other.tookEffect === 0 || isRead(history, other.kind));
   // A log does not say which operations were meant to succeed, and it needs only one kind of write.
   const blindsChecks = isLog
-    ? hasOnlyReads && failed === invoked && !isRead(history, kind)
+    ? hasOnlyReads && !isRead(history, kind) && (failed === invoked || hasOneResult(history))
     : attempts.length >= MIN_ATTEMPTS || (exercise.operations.tookEffect === 0 && !expectsResults(history));
   if (blindsChecks) return obligation.open(`${group}: ${text}`, { group, cause: 'starvation' });
   const unexplained = isSelection || declined > 0 ? undefined : findUnexplainedFailure(history, attempts);
@@ -175,7 +176,16 @@ function requireEffect({ history, exercise, author, isSelection }: RunFacts, cou
   const error = truncateMessage(history.why(clientOperationsOf(history).end[unexplained]));
   const waiver = operationStepsOf(history).size > 0 ? 'give its step an "expect"' : 'leave it out of workload.mix';
   const why = `${group}: ${text}, and no fault explains that (${error}). If it need not work, ${waiver}`;
-  return obligation.open(why, { group, cause: 'chance' });
+  // On some seed, every attempt goes to a follower. That does not explain unknown outcomes.
+  const isChance = failed > 0 || attempts.length < MIN_RECOVERY_ATTEMPTS;
+  return obligation.open(why, { group, cause: isChance ? 'chance' : undefined });
+}
+
+/** Whether all successful operations returned the same, so that no write with an unknown outcome has shown itself. */
+function hasOneResult(history: History): boolean {
+  const { ending, result } = clientOperationsOf(history);
+  const first = ending.indexOf(ENDED_OK);
+  return ending.every((one, i) => one !== ENDED_OK || canonicalJson(result(i)) === canonicalJson(result(first)));
 }
 
 function listUnexpectedAttempts(history: History, kind: string): number[] {

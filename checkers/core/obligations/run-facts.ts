@@ -1,4 +1,4 @@
-import type { PromiseSpec } from '../../../src/history/header.js';
+import type { Header, PromiseSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { nodeAt } from '../../analysis/incarnations.js';
@@ -80,4 +80,17 @@ export function isExpected(history: History, operation: number): boolean {
 /** Whether a step expects more than success. Such a scenario may be about a refusal, or about a read that sees no write. */
 export function expectsResults(history: History): boolean {
   return [...operationStepsOf(history).values()].some(({ expect }) => expect !== undefined && expect !== 'ok');
+}
+
+/** Recognizes what the search and the shrinker write by its keys and their order, which has been the same in all releases. */
+export function findGeneratingAuthor({
+  scenario,
+  workloadRevision = 1,
+}: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor | undefined {
+  const fields = Object(scenario);
+  if ('kept' in fields) return 'touchstone';
+  if (!('revision' in fields) && workloadRevision >= 3) return undefined;
+  const keys = Object.keys(fields).join(' ');
+  if ('workload' in fields) return /^scenario system seed (revision|host) .*limits/.test(keys) ? 'search' : undefined;
+  return keys.startsWith('scenario system seed host ') ? 'touchstone' : undefined;
 }

@@ -1,6 +1,6 @@
 import { isDefiniteError } from '../../../src/history/error-codes.js';
 import { TIMED_OUT } from '../../../src/history/event.js';
-import { findFaultKind } from '../../../src/history/fault-kinds.js';
+import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
@@ -11,9 +11,16 @@ import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { DECLINED, operationEffectsOf } from '../../analysis/operation-effects.js';
-import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isDataErrorCode, isOwnErrorCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
+import { operationEffectsOf, UNANSWERED } from '../../analysis/operation-effects.js';
+import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
+import {
+  isDataErrorCode,
+  isFinalAnswerCode,
+  isOwnErrorCode,
+  isRedirectText,
+  isUnavailableCode,
+  MIN_RECOVERY_ATTEMPTS,
+} from '../../analysis/recovery.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { faultImpactOf, faultInstancesOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
@@ -29,99 +36,162 @@ import { isExpected, isScenarioRun, type RunFacts } from './run-facts.js';
 export function listServingObligations(facts: RunFacts): Obligation[] {
   const { history, isSelection } = facts;
   if (isSelection || !isScenarioRun(history) || runMilestonesOf(history).healed < 0) return [];
+  return history.header.nodes.map((node) => requireService(facts, node));
+}
+
+/** The completed operations of each node. */
+const requestsOf = oncePerHistory((history) => {
   const { invoke, end, at } = clientOperationsOf(history);
   const redirected = askedMembersOf(history);
-  const requests = groupByKey(
-    [...invoke.keys()].filter((i) => end[i] >= 0),
-    (i) => redirected.get(invoke[i]) ?? history.participants[at[i]],
-  );
-  return history.header.nodes.map((node) => requireService(facts, node, requests));
-}
+  const completed = [...invoke.keys()].filter((i) => end[i] >= 0);
+  return groupByKey(completed, (i) => redirected.get(invoke[i]) ?? history.participants[at[i]]);
+});
 
-function requireService(
-  { history, checks, author }: RunFacts,
-  node: string,
-  requests: ReadonlyMap<string, readonly number[]>,
-): Obligation {
-  const { invoke, end, isHarness } = clientOperationsOf(history);
+function requireService({ history, checks, author }: RunFacts, node: string): Obligation {
+  const { invoke, end } = clientOperationsOf(history);
+  const { spec, custom } = history.header;
   const { lastEnd } = faultImpactOf(history);
-  const own = requests.get(node) ?? [];
-  // A search keeps these apart, so that runs without a restart do not vouch for those with one.
-  const when = hasRestarted(history, node) ? 'its restart' : 'the last fault';
-  const obligation = obligate(
-    'serving',
-    `${node} answers${lastEnd < 0 ? '' : ` after ${when}`}`,
-    history.header.spec.definedAt?.members ?? 'nodes',
-  );
-  const last = own.findLastIndex((i) => isAnswered(history, i));
-  const failed = own
-    .slice(last + 1)
-    .filter((i) => !isExpected(history, i) && !faultLookupOf(history)(invoke[i], end[i]));
-  const hasAnswered = last >= 0 && invoke[own[last]] > lastEnd;
-  const missesFinalRead = failed.some(isHarness);
-  if (hasAnswered && failed.length < (missesFinalRead ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS)) return obligation.met();
-  if (failed.length === 0) return obligation.note(`${node} got no such request`, { isQuiet: true });
-
-  const untolerated = findUntoleratedFault(history);
-  if (untolerated !== undefined && untolerated.row < end[failed[0]])
-    return obligation.excused(`${untolerated.why} (event ${untolerated.row})`, { isQuiet: true });
-  const group = `${node} did not answer`;
-  const error = truncateMessage(history.why(end[failed.at(-1)!]));
-  const text = `${group}: ${pluralize(failed.length, 'request')} failed while no fault was active, last with "${error}"`;
-  const progress = checks.find(({ checker }) => checker === 'progress');
-  if (progress?.options.everyNode === false || maySilentlyFollow(history, requests))
-    return obligation.note(text, { isQuiet: true });
-
-  const why = `${text}. See its log. If it need not serve, make it refuse with a definite error such as "not the leader", or add "progress: {everyNode: false}" to the checks`;
-  const afterFaults = failed.filter((i) => invoke[i] > lastEnd);
-  const length = history.time[end[failed.at(-1)!]] - history.time[invoke[afterFaults[0]]];
-  if (afterFaults.length >= MIN_RECOVERY_ATTEMPTS && length >= (history.header.patience ?? Infinity))
-    return obligation.open(why, { group, cause: 'defect' });
-  // A request or two may fail while a node recovers, and only the user's own scenario can be made to wait for that.
-  const isBrief = failed.length < MIN_RECOVERY_ATTEMPTS && lastEnd >= 0 && !(missesFinalRead && author === 'user');
-  return isBrief
-    ? obligation.note(text, { group, cause: 'chance', isRequiredOnce: author === 'user' })
-    : obligation.open(why, { group, cause: 'starvation' });
-}
-
-function hasRestarted(history: History, node: string): boolean {
-  return faultInstancesOf(history).some(
+  const own = requestsOf(history).get(node) ?? [];
+  const kill = faultInstancesOf(history).find(
     ({ kind, options }) => findFaultKind(kind)?.stops === 'kill' && [options.nodes].flat().includes(node),
   );
+  // A search keeps these apart, so that runs without a restart do not vouch for those with one.
+  const when = lastEnd < 0 ? '' : ` after ${kill === undefined ? 'the last fault' : 'its restart'}`;
+  const obligation = obligate('serving', `${node} answers${when}`, spec.definedAt?.members ?? 'nodes');
+  const lastAnswer = own.findLast((i) => isAnswered(history, node, i));
+  const hasAnswered = lastAnswer !== undefined && invoke[lastAnswer] > lastEnd;
+  const failed = findLastingFailures(history, node, own, lastAnswer ?? -1, hasAnswered);
+  const errorOf = (i: number) => `"${truncateMessage(history.why(end[i]))}"`;
+  if (hasAnswered && failed.length === 0) {
+    const isClear =
+      custom === undefined || own.some((i) => isServed(history, i) || isRedirectText(history.why(end[i])));
+    if (isClear) return obligation.met();
+    const group = `${node} refused every request, and is taken for a follower`;
+    return { ...obligation.met(), why: `${group}. Its last error was ${errorOf(lastAnswer)}`, group };
+  }
+
+  // Such a fault may wedge a node, but does not explain one that never worked.
+  const untolerated = lastAnswer === undefined ? undefined : findUntoleratedFault(history);
+  if (untolerated !== undefined && !(end[failed[0]] < untolerated.row))
+    return obligation.excused(`${untolerated.why} (event ${untolerated.row})`, { isQuiet: true });
+  if (failed.length === 0) {
+    const isWritten =
+      author === 'user' && kill !== undefined && kill.kind in kill.entry && kill.entry.optional !== true;
+    if (!isWritten || !(invoke[own.at(-1)!] < kill.end) || !spec.tolerates.crashes)
+      return obligation.note(`${node} got no such request`, { isQuiet: true });
+    const why = `${node} got no request after its restart, so its recovery was not tested. End the fault earlier with "for", give the system a "finalRead", or add "optional: true" to the fault`;
+    return obligation.open(why, { cause: 'chance' });
+  }
+
+  const group = `${node} did not answer`;
+  const text = `${group}: ${pluralize(failed.length, 'request')} failed that no fault explains, last with ${errorOf(failed.at(-1)!)}`;
+  const progress = checks.find(({ checker }) => checker === 'progress');
+  const { toleratesErrors, hasAdapterErrors } = traitsOf(spec);
+  // Maelstrom lets a node ignore requests.
+  if (progress?.options.everyNode === false || (toleratesErrors && !hasAdapterErrors && mayHaveOneLeader(history)))
+    return obligation.note(text, { isQuiet: true });
+  // A request or two may fail while a node recovers.
+  const sinceFault = history.time[invoke[failed.at(-1)!]] - history.time[lastEnd];
+  if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY) {
+    const why = `${group} after the last fault: ${errorOf(failed.at(-1)!)}. If it needs more time, run longer or set workload.calm`;
+    return obligation.open(why, { group, cause: 'chance', required: author === 'user' });
+  }
+  const why = `${text}. See its log. If it need not serve, make it refuse with a definite error such as "not the leader", or add "progress: {everyNode: false}" to the checks`;
+  return obligation.open(why, { group, cause: hasWaitedOut(history, failed) ? 'defect' : 'starvation' });
 }
 
-/** Maelstrom lets a node ignore requests. That can be by design only if one other node serves them all. */
-function maySilentlyFollow(history: History, requests: ReadonlyMap<string, readonly number[]>): boolean {
-  const { toleratesErrors, hasAdapterErrors } = traitsOf(history.header.spec);
-  if (!toleratesErrors || hasAdapterErrors) return false;
-  const { ending } = clientOperationsOf(history);
-  const effects = operationEffectsOf(history);
-  const serves = (i: number) => ending[i] === ENDED_OK || effects[i] === DECLINED;
-  return [...requests.values()].filter((own) => serves(own.at(-1)!)).length <= 1;
+/** In ns. */
+const BRIEF_RECOVERY = 10e9;
+
+/** Whether failures went on for `limits.patience` after the last fault. A calm phase spends some of that before its first request. */
+function hasWaitedOut(history: History, failed: readonly number[]): boolean {
+  const { invoke, end } = clientOperationsOf(history);
+  const calm = failed.filter((i) => invoke[i] > faultImpactOf(history).lastEnd);
+  const length = history.time[end[calm.at(-1)!]] - history.time[invoke[calm[0]]];
+  return calm.length >= MIN_RECOVERY_ATTEMPTS && 2 * length >= (history.header.patience ?? Infinity);
 }
 
-/** How servers and their drivers say that another one is in charge. */
-const REDIRECT = /not.{0,6}(leader|primary|master)|read.?only|redirect/i;
-/** A definite refusal need only hint at that. */
-const REFUSAL_BY_ROLE =
-  /lead|primary|master|follower|backup|replica|standby|secondary|passive|active|coordinator|owner|shard|moved|\b(head|tail|30[1278]|421|503)\b|unavailable|try/i;
+/** Returns the failures after a node's last answer that no fault explains, or else those of one kind of operation. */
+function findLastingFailures(
+  history: History,
+  node: string,
+  own: readonly number[],
+  lastAnswer: number,
+  hasAnswered: boolean,
+): number[] {
+  const { args, ending, isHarness } = clientOperationsOf(history);
+  const failed = listUnexplained(
+    history,
+    node,
+    own.filter((i) => i > lastAnswer),
+  );
+  if (!hasAnswered || failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS)) return failed;
+  if (own.filter((i) => ending[i] === ENDED_INFO).length < MIN_RECOVERY_ATTEMPTS) return [];
+  // A node that serves reads may refuse writes, but must not leave them all in doubt.
+  const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) => {
+    const last = sent.findLastIndex((i) => ending[i] !== ENDED_INFO || isAnswered(history, node, i));
+    return listUnexplained(history, node, sent.slice(last + 1));
+  });
+  return byKind.find((ofKind) => ofKind.length >= MIN_ATTEMPTS || hasWaitedOut(history, ofKind)) ?? [];
+}
+
+/** Any fault explains a few failures. Only one that names the node explains many, while another node serves requests. */
+function listUnexplained(history: History, node: string, failures: readonly number[]): number[] {
+  const { invoke, end, isHarness } = clientOperationsOf(history);
+  // Nodes need not support the harness's requests.
+  const unexpected = failures.filter(
+    (i) => !isExpected(history, i) && !(isHarness(i) && isFinalAnswerCode(lastErrorsOf(history).get(i)?.code)),
+  );
+  if (unexpected.length === 0) return [];
+  const aimed = faultInstancesOf(history).filter(
+    ({ kind, options, entry }) =>
+      !isFaultGenerator(kind) &&
+      (findFaultKind(kind)?.cutsOffPeers || JSON.stringify([options, entry.only]).includes(`"${node}"`)),
+  );
+  const isDisturbed = (i: number) => faultLookupOf(history)(invoke[i], end[i]);
+  const unaimed = unexpected.filter(
+    (i) => !isDisturbed(i) || aimed.every((fault) => end[i] < fault.begin || fault.end < invoke[i]),
+  );
+  const isOtherServing = [...requestsOf(history)].some(
+    ([other, sent]) => other !== node && sent.some((i) => i > unaimed[0] && isServed(history, i) && isDisturbed(i)),
+  );
+  return isOtherServing && unaimed.length >= MIN_RECOVERY_ATTEMPTS ? unaimed : unaimed.filter((i) => !isDisturbed(i));
+}
+
+function isServed(history: History, operation: number): boolean {
+  return operationEffectsOf(history)[operation] !== UNANSWERED;
+}
+
+/** A node has a reason to serve nothing if at most one other has accepted its last update. */
+const mayHaveOneLeader = oncePerHistory((history) => {
+  const { args, isHarness } = clientOperationsOf(history);
+  const isUpdate = (i: number) => !isHarness(i) && isUpdateIn(history.header.spec, args(i));
+  const lastUpdates = [...requestsOf(history).values()].flatMap((sent) => sent.findLast(isUpdate) ?? []);
+  return lastUpdates.filter((i) => isServed(history, i)).length <= 1;
+});
+
+/** A definite refusal need only hint that another node is in charge. */
+const ROLE =
+  /\b(leader|primary|master|follower|backup|replica|standby|secondary|passive|coordinator|owner|wrong shard|head|tail|30[1278]|421)\b/i;
 
 /** Whether the node served a request, even too late, or turned it away on purpose. */
-function isAnswered(history: History, operation: number): boolean {
-  if (clientOperationsOf(history).ending[operation] === ENDED_OK || repliedOperationsOf(history).has(operation))
-    return true;
+function isAnswered(history: History, node: string, operation: number): boolean {
+  const { ending, args } = clientOperationsOf(history);
+  if (ending[operation] === ENDED_OK || repliedOperationsOf(history).has(operation)) return true;
   const error = lastErrorsOf(history).get(operation);
   if (error === undefined || error[TIMED_OUT] === true) return false;
-  const { code, text } = error;
-  if (REDIRECT.test(String(text)) || isDataErrorCode(code)) return true;
+  const [code, text] = [error.code, String(error.text ?? '')];
+  if (isRedirectText(text) || isDataErrorCode(code)) return true;
   if (!isDefiniteError(code) && !isOwnErrorCode(code)) return false;
+  const { custom, spec, nodes } = history.header;
+  const namesOther = text.split(/\W+/).some((word) => word !== node && nodes.includes(word));
   // The protocol of a built-in system defines its refusals.
-  if (history.header.custom === undefined) return true;
-  // An adapter reports every failure of a read as definite.
-  const { spec } = history.header;
-  const isDeliberate =
-    !traitsOf(spec).hasAdapterErrors || isUpdateIn(spec, clientOperationsOf(history).args(operation));
-  return text === undefined ? isDeliberate : REFUSAL_BY_ROLE.test(String(text));
+  if (custom === undefined || namesOther || ROLE.test(text)) return true;
+  if (!mayHaveOneLeader(history) || isFinalAnswerCode(code)) return false;
+  if (isOwnErrorCode(code) || /\b(503|unavailable)\b/i.test(text)) return true;
+  // An adapter reports a failed connection and every failure of a read as "unavailable" too.
+  if (traitsOf(spec).hasAdapterErrors) return text === '' && isUpdateIn(spec, args(operation));
+  return text === '' || isUnavailableCode(code);
 }
 
 /** The operations that got another reply than an error, such as a redirect or a late result. */

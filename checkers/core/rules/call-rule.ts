@@ -56,9 +56,11 @@ function isVerdict(value: unknown, run: UserRule['run']): boolean {
   if (value === false || parts.some(types.isNativeError)) return true;
   const isComplaint = (part: unknown) =>
     typeof part === 'string'
-      ? part !== ''
-      : [part, Object(part).ok, Object(part).valid, Object(part).pass].includes(false);
-  return parts.some(isComplaint) && !/assert|expect\b|\.should\b|throw\b/.test(String(run));
+      ? /\s/.test(part) || (part !== '' && String(run).includes(part))
+      : [part, Object(part).ok, Object(part).valid, Object(part).pass, !Object(part).error].includes(false);
+  if (!parts.some(isComplaint)) return false;
+  const returnsLiteral = /\breturn\s*['"`{[]/.test(String(run));
+  return returnsLiteral || !/assert|expect\b|\.should\b|throw\b/.test(String(run));
 }
 
 /** The operations in the order of their completions. Those that never completed come last. */

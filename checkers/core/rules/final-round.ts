@@ -1,13 +1,12 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
-import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
-import { isUnavailableCode } from '../../analysis/recovery.js';
+import { isRedirectText, isUnavailableCode } from '../../analysis/recovery.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { whyNoFinalState } from '../preconditions.js';
 import type { UncheckedCode, UnknownReason } from '../verdict.js';
@@ -43,13 +42,17 @@ export function readFinalRound(history: History, operations: readonly RecordedOp
 
 /**
  * Whether a read got an error that is no refusal by design. An adapter reports the exception of a read as it does a refusal, so
- * a member counts as a follower unless it has itself accepted all other requests since the last fault.
+ * a node counts as a follower unless it has itself accepted all other requests since the last fault.
  */
 function isBrokenRead(history: History, operations: readonly RecordedOperation[], read: RecordedOperation): boolean {
   const codeOf = (i: number) => lastErrorsOf(history).get(i)?.code;
   const code = codeOf(operations.indexOf(read));
   if (code === ERROR_CODES.crash.code) return true;
-  if (!traitsOf(history.header.spec).hasAdapterErrors || !isUnavailableCode(code)) return false;
+  if (
+    code === ERROR_CODES.notSupported.code ||
+    isRedirectText(String(lastErrorsOf(history).get(operations.indexOf(read))?.text))
+  )
+    return false;
   const { invoke } = clientOperationsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const others = [...invoke.keys()].filter(

@@ -143,7 +143,7 @@ test.each<[string, Eventually, number[]]>([
 test('an idle rule is a warning only in a shrunk scenario, and beside one that held', () => {
   const idle = () => {};
   const rules: Rules = { always: { busy: ({ start }) => assert(start > 0), idle } };
-  const shrunk = { scenario: { steps: [], revision: 4 } };
+  const shrunk = { scenario: { steps: [], kept: {} } };
   expect(checkWithRules(rules, CALLS, [], { scenario: { steps: [] } }).verdict).toBe('unknown');
   expect(checkWithRules(rules, CALLS).why).toMatch(/^the rule "idle" had nothing to examine.* are order, read$/);
   expect(checkWithRules({ always: { idle } }, CALLS, [], shrunk).verdict).toBe('unknown');

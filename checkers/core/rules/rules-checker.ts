@@ -5,6 +5,7 @@ import { askedNodeOf } from '../../analysis/asked-members.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import type { Checker, Findings } from '../checker.js';
 import { createFindings, type Diagnosis, endSentence, failingStep, step } from '../findings.js';
+import { findGeneratingAuthor } from '../obligations/run-facts.js';
 import {
   callRule,
   findFirstFailure,
@@ -95,9 +96,8 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
 }
 
 /** A shrunk or kept scenario is about one rule. It could never pass if it had to exercise all. */
-function isShrunk({ header: { scenario } }: History): boolean {
-  const { workload, kept, revision } = Object(scenario);
-  return workload === undefined && (kept ?? revision) !== undefined;
+function isShrunk({ header }: History): boolean {
+  return findGeneratingAuthor(header) !== undefined && !('workload' in Object(header.scenario));
 }
 
 function findWeaknesses(rule: UserRule, run: CheckedRun, result: 'held' | 'idle'): string[] {

@@ -42,6 +42,7 @@ function mayBeExcused({ code, report: { obligations = [] } }: FinishedRun): bool
 function decideAgain(run: FinishedRun, merged: MergedObligations): FinishedRun {
   const obligations = excuseByOtherRuns(run.report.obligations!, merged);
   const concluded = concludeObligations(obligations, run.report.checks, run.report.notExercised);
-  const report = { ...run.report, ...concluded, asExpected: decide(obligations).verdict === 'pass' };
+  const remarks = [...new Set([...concluded.remarks, ...(run.report.remarks ?? [])])];
+  const report = { ...run.report, ...concluded, remarks, asExpected: decide(obligations).verdict === 'pass' };
   return { ...run, report, code: exitCodeOf(report) };
 }

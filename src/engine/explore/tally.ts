@@ -184,7 +184,7 @@ function listSearchNotes({ verdict }: TalliedRun, isGenerated: boolean): Obligat
   return verdict.obligations.filter((one) =>
     isGenerated
       ? isNote(one) && !isAboutFaults(one) && one.kind !== 'load'
-      : isNote(one) || (one.kind === 'fault' && one.state === 'open'),
+      : isNote(one) || (isBlocking(one) && one.cause === 'chance' && !one.isQuiet),
   );
 }
 
@@ -253,7 +253,7 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
   into.talkingRuns += from.talkingRuns;
   into.asExpected += from.asExpected;
   for (const group of FINDING_GROUPS) mergeFindings(into[group], from[group]);
-  mergeObligations(into.obligations, Object.values(from.obligations));
+  mergeObligations(into.obligations, from.obligations);
   mergeCounts(into.reached, from.reached);
   mergeCounts(into.fired, from.fired);
   if (from.counts !== undefined) mergeCounts((into.counts ??= {}), from.counts);

@@ -38,7 +38,7 @@ const TALLY = closedRecord(
     asExpected: COUNT,
     reached: COUNTS,
     fired: COUNTS,
-    obligations: { type: 'object', additionalProperties: OBLIGATION_SCHEMA },
+    obligations: { type: 'object', propertyNames: { pattern: '^:' }, additionalProperties: OBLIGATION_SCHEMA },
     ...Object.fromEntries(FINDING_GROUPS.map((group) => [group, { type: 'object', additionalProperties: FINDING }])),
     covered: closedRecord(Object.fromEntries(Object.keys(EMPTY_EXPLORATION_COVERAGE).map((key) => [key, COUNT]))),
   },

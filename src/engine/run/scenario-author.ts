@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ScenarioAuthor } from '../../../checkers/core/obligations/run-facts.js';
+import { findGeneratingAuthor, type ScenarioAuthor } from '../../../checkers/core/obligations/run-facts.js';
 import type { Header } from '../../history/header.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
@@ -11,19 +11,11 @@ export const SHIPPED_DIGESTS_FILE = join(PACKAGE_ROOT, 'dist', 'shipped-scenario
 let shipped: Set<string> | undefined;
 
 /** Recognizes a scenario by its content, so that its file, a copy, a worker's job and its history all have the same author. */
-export function authorOf({
-  scenario,
-  workloadRevision = 1,
-}: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor {
-  const fields = Object(scenario);
-  if ('kept' in fields) return 'touchstone';
-  // The search and the shrinker write all of these keys, and `revision` since there have been three.
-  const isPinned = 'seed' in fields && 'nodes' in fields && ('revision' in fields || workloadRevision < 3);
-  if (isPinned && fields.host === 'sim' && !('workload' in fields)) return 'touchstone';
-  if (isPinned && 'workload' in fields && 'limits' in fields) return 'search';
-  if (scenario === null) return 'user';
+export function authorOf(header: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor {
+  const generating = findGeneratingAuthor(header);
+  if (generating !== undefined || header.scenario === null) return generating ?? 'user';
   shipped ??= new Set(JSON.parse(readFileSync(SHIPPED_DIGESTS_FILE, 'utf8')));
-  return shipped.has(digestScenarioPlan(fields)) ? 'touchstone' : 'user';
+  return shipped.has(digestScenarioPlan(Object(header.scenario))) ? 'touchstone' : 'user';
 }
 
 /** Covers what no flag changes. Without faults, a user may well write the same workload, so the title then counts too. */

@@ -104,8 +104,10 @@ export function requireCompletion(
   return [...explained, RUN_COMPLETES.open(`${stopped} (limits.settle)`)];
 }
 
+const expectationAt = (where: string) => obligate('expectation', `the expectation at ${where} holds`, where);
+
 export function violateExpectation({ where, summary }: Pick<UnmetExpectation, 'where' | 'summary'>): Obligation {
-  return obligate('expectation', `the expectation at ${where} holds`, where).violated(summary);
+  return expectationAt(where).violated(summary);
 }
 
 /** Lists what the steps, `finally` and `targets` expect. A run that was stopped has not met it. */
@@ -118,7 +120,7 @@ export function listExpectations(
   // The final states are alternatives.
   const places = new Set([...expecting, ...finalStates.slice(0, 1), ...targets].map(({ where }) => where));
   for (const { where } of unmet) places.delete(where);
-  const others = [...places].map((where) => obligate('expectation', `the expectation at ${where} holds`, where));
+  const others = [...places].map(expectationAt);
   return [
     ...unmet.map(violateExpectation),
     ...others.map((one) => (stopped === undefined ? one.met() : one.note(stopped, { isQuiet: true }))),

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { Obligation } from '../../../checkers/core/obligations/obligation.js';
 import type { ScenarioDocument } from './document.js';
+import { parseCheckEntry } from './resolve/checks.js';
 import type { Scenario } from './scenario.js';
 import { formatFieldPath } from './system-file/source.js';
 import type { FieldPath } from './validate/field-error.js';
@@ -15,12 +16,14 @@ export function listSourceLines(document: ScenarioDocument): Record<string, numb
     ['workload', 'mix'],
     ...itemsOf(Object(value.workload).periods).map((_, i) => ['workload', 'periods', i]),
   ];
-  const nameOf = (check: unknown) => (typeof check === 'string' ? check : Object.keys(Object(check))[0]);
   return Object.fromEntries([
     // The system has a default for these.
     ...['nodes', 'limits', 'faults'].map((key) => [key, document.lineOf(['system'])]),
     ...paths.map((path) => [formatFieldPath(path), document.lineOf(path)]),
-    ...itemsOf(value.checks).map((check, i) => [`checks.${nameOf(check)}`, document.lineOf(['checks', i])]),
+    ...itemsOf(value.checks).map((check, i) => [
+      `checks.${parseCheckEntry(check).name}`,
+      document.lineOf(['checks', i]),
+    ]),
   ]);
 }
 

@@ -65,6 +65,7 @@ export interface OperationCompletion {
   timedOut?: boolean | undefined;
   /** The code of the last reply, if that was an error. */
   errorCode?: unknown;
+  why?: string | undefined;
   /** The senders of the replies that were not errors, in order of arrival. */
   repliers?: readonly string[];
 }
@@ -158,7 +159,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       body: createLazyJson(result),
     });
     if (kind === 'info' && crashes === 0) startNextIncarnation();
-    return () => done({ kind, result, invoke, row, tx, timedOut, errorCode, repliers: running.repliers });
+    return () => done({ kind, result, invoke, row, tx, timedOut, errorCode, why, repliers: running.repliers });
   }
 
   function startNextIncarnation(): void {
@@ -216,7 +217,7 @@ interface OpenOperation {
   done: (completion?: OperationCompletion) => void;
 }
 
-type Ending = Pick<OperationCompletion, 'kind' | 'result' | 'timedOut' | 'errorCode'> & { why?: string };
+type Ending = Pick<OperationCompletion, 'kind' | 'result' | 'timedOut' | 'errorCode' | 'why'>;
 
 /** Drives an operation's coroutine: sends its requests, and resumes it on replies and timers. */
 interface RunningProgram {

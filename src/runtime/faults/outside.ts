@@ -43,6 +43,5 @@ export function createOutsideFault(kind: OutsideAction['kind'], says: string): F
     },
     decide: () => undefined,
     outside: (action) => action,
-    // The nodes and the network between them are not affected.
   };
 }

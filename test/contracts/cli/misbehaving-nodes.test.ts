@@ -136,7 +136,7 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
   'death-inside': [0, /^FAIL {2}protocol\/died: n3 exited unexpectedly \(code 3: exiting while holding the lock\)\. /m],
   'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 exited unexpectedly \(SIGKILL\)\.$/m],
   'stopped-node': [0, /^PASS {2}\d checks passed\.$/m, 'both'],
-  'much-output': [0, /^PASS {2}1 check passed\.$/m],
+  'much-output': [0, /^PASS {2}2 checks passed\.$/m],
   'never-ready': [1, /^FAIL {2}protocol\/misbehaved: n1 did not reply to init within 1 s \(limits\.start\)\.$/m],
   'exit-at-start': [
     1,

@@ -65,7 +65,7 @@ function* probeInRounds(
         const timeout = Math.max(patience.firstTimeout, Math.min(patience.firstTimeout * 2 ** round, deadline - now()));
         const completion = yield { client, request: { ...request, timeout } };
         if (completion?.kind === 'ok' || patience.acceptsError(name, completion?.errorCode)) unserved.delete(name);
-        if (completion?.timedOut !== true) unanswered.delete(`${at} ${name}`);
+        if (completion === undefined || patience.isAnswer(completion)) unanswered.delete(`${at} ${name}`);
       }
     }
   }

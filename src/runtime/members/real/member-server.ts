@@ -252,7 +252,11 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     },
     async stop() {
       [state, hasFailed] = ['down', false];
-      if (current !== undefined) await takeDown(group.stopSignal);
+      const stopping = current;
+      if (stopping === undefined) return;
+      await takeDown(group.stopSignal);
+      const why = await describeExit(await stopping.exited);
+      if (isCrashExit(why)) onExit(why);
     },
     async reinstall({ isJoining, timeout }) {
       if (isJoining) scope = { ...scope, isJoining };

@@ -164,9 +164,11 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     },
     exited(status) {
       isRunning = false;
+      const why = formatMemberExit({ ...status, stderrTail: tail() });
+      if (stopping !== undefined && !status.afterDiskError && isCrashExit(why)) ports.onExit(why);
       if (stopping !== undefined) return end('stop');
       terminal?.close();
-      if (!status.afterDiskError) return ports.onExit(formatMemberExit({ ...status, stderrTail: tail() }));
+      if (!status.afterDiskError) return ports.onExit(why);
       ports.onLoss({ member: name, cause: 'disk-error', ...diskTrace.take(), peers: [] });
       restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
     },
