@@ -29,9 +29,7 @@ export function createNodeStarter(system: string, language: string, folder: stri
   if (!Object.hasOwn(STARTER_LANGUAGES, language))
     throw unknownValueError('language', language, Object.keys(STARTER_LANGUAGES));
   const { source, translate, setup } = STARTER_LANGUAGES[language]!;
-  const example = Object.hasOwn(BANK_SYSTEMS, system)
-    ? describeBankNode(system, source, folder)
-    : describeMaelstromNode(system, source);
+  const example = describeExampleNode(system, source, folder);
   rejectOtherSystem(folder, system);
   const node = translate?.(example) ?? example;
   const nodeFlags = ` --node "${node.command}"${node.needsStdioFlag ? ' --transport stdio' : ''}`;
@@ -93,4 +91,10 @@ jobs:
     steps:
 ${formatted.join('\n')}
 `;
+}
+
+export function describeExampleNode(system: string, language: ExampleLanguage, folder: string): ExampleNode {
+  return Object.hasOwn(BANK_SYSTEMS, system)
+    ? describeBankNode(system, language, folder)
+    : describeMaelstromNode(system, language);
 }

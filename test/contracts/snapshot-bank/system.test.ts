@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isBlocking } from '../../../checkers/core/obligations/obligation.js';
 import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
 import { snapshotBank } from '../../../src/engine/catalog/snapshot-bank.js';
 import { replayNodes } from '../../../src/engine/explore/replay/replay-nodes.js';
@@ -100,5 +101,5 @@ steps:
   - {client: c2, at: n2, do: receive}
   - {client: c2, at: n2, do: collect}`;
   const { verdict } = checkInSimulation(parseScenario(text, 'x.yaml', SCENARIO_CONTEXT));
-  expect(verdict).toMatchObject({ verdict: 'unknown', lacksExercise: true });
+  expect(new Set(verdict.obligations.filter(isBlocking).map(({ cause }) => cause))).toEqual(new Set(['starvation']));
 });

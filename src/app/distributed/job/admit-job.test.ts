@@ -53,7 +53,7 @@ describe('an admitted job', () => {
       .filter((scenario) => whyNotDistributable(scenario) === undefined)
       .filter(({ nodes }) => nodes.every(({ run }) => !('command' in run)));
     expect(scenarios.length).toBeGreaterThan(100);
-    for (const scenario of scenarios) expect(admit(publish(scenario))).toEqual(scenario);
+    for (const scenario of scenarios) expect(admit(publish(scenario))).toEqual({ ...scenario, lines: undefined });
   });
 
   test("gives the coordinator's history from another path, without the scenario file", () => {

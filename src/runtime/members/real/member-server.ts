@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { KILL_MARKER } from '../../../history/member-losses.js';
+import { isCrashExit } from '../../../history/recorded-why.js';
 import { STOP_GRACE_MS, UTILITY_TIMEOUT_MS } from '../../../support/child-processes.js';
 import type { MemberLine, Reinstallation } from '../../hosts/member-host.js';
 import { createBoundedLog } from '../../hosts/process/bounded-log.js';

@@ -1,6 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { constants } from 'node:os';
 import { KILL_MARKER, type MemberDiskError, type MemberLoss } from '../../../history/member-losses.js';
+import { isCrashExit } from '../../../history/recorded-why.js';
 import type { ExitStatus } from '../../hosts/host.js';
 import type { MemberLine, Reinstallation } from '../../hosts/member-host.js';
 import type { LinkCommand } from '../../hosts/sim/lockstep/environment.js';
