@@ -9,6 +9,7 @@ import { distributedCampaign } from './distributed/campaign.js';
 import { examplesCampaign } from './examples.js';
 import { exploreCampaign } from './explore.js';
 import { generatedCampaign } from './generated.js';
+import { changedMutantsCampaign, irrelevantChangesCampaign } from './irrelevant-changes.js';
 import { keptFailuresCampaign } from './kept-failures.js';
 import { linearizabilityCampaign } from './linearizability.js';
 import { malformedNodesCampaign } from './malformed-nodes.js';
@@ -35,6 +36,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'banks-and-queues': banksAndQueuesCampaign,
   broker: brokerCampaign,
   'bug-witnesses': bugWitnessesCampaign,
+  'changed-mutants': changedMutantsCampaign,
   'corrupted-histories': corruptedHistoriesCampaign,
   'crash-points': crashPointsCampaign,
   disk: diskCampaign,
@@ -42,6 +44,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   examples: examplesCampaign,
   explore: exploreCampaign,
   generated: generatedCampaign,
+  'irrelevant-changes': irrelevantChangesCampaign,
   'kept-failures': keptFailuresCampaign,
   linearizability: linearizabilityCampaign,
   'malformed-nodes': malformedNodesCampaign,

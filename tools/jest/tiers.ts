@@ -44,5 +44,6 @@ export const SLOW_TESTS = [
   'test/contracts/native-simulator/*',
   'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
   'test/contracts/snapshot-bank/outputs',
+  'test/contracts/verdicts/{authors,changed-*,members,nodes,open-obligations}',
   'tools/build/{mutants,tarball}',
 ];

@@ -1,0 +1,31 @@
+// A store that keeps everything in memory and never replicates. config.bug selects a further mistake.
+import { createInterface } from 'node:readline';
+
+const print = (line) => console.log(JSON.stringify(line));
+const elements = [];
+let [bug, value, stock, count] = ['none', null, 5, 0];
+
+const handlers = {
+  put: (body) => void (value = bug === 'forget' ? null : body.value),
+  get: () => ({ value }),
+  cas: ({ from, to }) => (value === from ? void (value = to) : { ok: false }),
+  add: ({ element }) => void elements.push(element),
+  read: () => ({ value: elements }),
+  generate: () => ({ id: count }),
+  buy: () => (bug === 'refuse' ? { sold: false, left: stock } : { sold: true, left: --stock }),
+  stock: () => ({ left: stock }),
+};
+
+function handle(body) {
+  if (body.type === 'init') return void (bug = body.config.bug);
+  count++;
+  if (bug === 'exit' && count === 15) process.exit(1);
+  if (bug === 'asert') print({ kind: 'asert', name: 'the log is sorted', ok: false });
+  if (bug === `no-${body.type}` || (bug === 'give-up' && count > 2)) return { type: 'error', code: 10 };
+  return handlers[body.type](body);
+}
+
+createInterface({ input: process.stdin }).on('line', (line) => {
+  const { src, dest, body } = JSON.parse(line);
+  print({ src: dest, dest: src, body: { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...handle(body) } });
+});

@@ -1,0 +1,43 @@
+"""Issues IDs over TCP, one JSON line per request. Arguments: host, port, name, bug, and "joining" after a replacement."""
+
+import itertools
+import json
+import os
+import socketserver
+import sys
+import time
+
+host, port, name, bug = sys.argv[1:5]
+numbers = itertools.count()
+if bug == "abort-on-join" and "joining" in sys.argv and not os.path.exists("tried"):
+    open("tried", "w").close()
+    os.abort()
+
+
+def log(line):
+    os.write(1, f"{line}\n".encode())
+
+
+def answer(request):
+    if name == "n2" and bug == "errors":
+        return {"error": "unknown", "text": "the database is corrupt"}
+    if bug == "no-lock":
+        log("lock taken")
+        time.sleep(0.2)
+        log("releasing the lock")
+    if request["type"] == "print":
+        log(request["line"])
+    if request["type"] != "generate":
+        return {"healthy": True}
+    return {"id": next(numbers) if bug == "same-ids" else f"{name}-{time.time()}-{next(numbers)}"}
+
+
+class Handler(socketserver.StreamRequestHandler):
+    def handle(self):
+        for line in self.rfile:
+            if name != "n2" or bug != "silent":
+                self.wfile.write(json.dumps(answer(json.loads(line))).encode() + b"\n")
+
+
+socketserver.ThreadingTCPServer.allow_reuse_address = True
+socketserver.ThreadingTCPServer((host, int(port)), Handler).serve_forever()
