@@ -109,7 +109,8 @@ export function formatOpenObligations(obligations: readonly Obligation[]): strin
   if (open.some(({ kind }) => kind === 'completion')) return [];
   // One cause often leaves several obligations of a line open.
   const lines = [...groupByKey(open, ({ source }) => source)].map(
-    ([source, [first]]) => `Open: ${first!.what} (${source}).`,
+    ([source, [first]], i) =>
+      `${i > 0 && first!.group ? `Also: ${first!.group}` : `Open: ${first!.what}`} (${source}).`,
   );
   const more = lines.splice(MAX_OPEN_OBLIGATIONS).length;
   return more > 0 ? [...lines, `--json lists ${more} more.`] : lines;

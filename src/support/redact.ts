@@ -8,7 +8,6 @@ const MASK = '***';
 
 /** The start of every ticket for `touchstone join`. */
 export const TICKET_PREFIX = 'tsjoin_';
-const TICKETS = new RegExp(`${TICKET_PREFIX}[\\w-]+`, 'g');
 
 /**
  * Masks the login of every URL in a text, and every ticket, which holds a URL and its login. A password can contain any
@@ -17,7 +16,7 @@ const TICKETS = new RegExp(`${TICKET_PREFIX}[\\w-]+`, 'g');
 export function redactUrls(text: string): string {
   return text
     .replace(/\b((?:nats|tls|wss?):\/{1,2}|[a-z]+:\/\/).*@/gi, `$1${MASK}@`)
-    .replace(TICKETS, TICKET_PREFIX + MASK);
+    .replace(new RegExp(`${TICKET_PREFIX}[\\w-]+`, 'g'), TICKET_PREFIX + MASK);
 }
 
 const SECRET_NAME = '(?:password|passwd|secret|token|_pass|_pwd|_key)';

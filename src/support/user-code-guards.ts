@@ -1,4 +1,4 @@
-import { ok } from 'node:assert';
+import { AssertionError } from 'node:assert';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { performance } from 'node:perf_hooks';
 import { inspect } from 'node:util';
@@ -70,8 +70,7 @@ export function runUserCheck<Result>(label: string, limitSeconds: number, check:
     const stop = { breakOnSigint: true, timeout: Math.min(Math.ceil(allowedMs), MAX_TIMEOUT_MS) };
     // It would only print that the check has failed.
     const { assert } = console;
-    console.assert = (condition?: unknown, ...text: unknown[]) =>
-      ok(condition, text.join(' ') || 'console.assert failed');
+    console.assert = assertOrThrow;
     const stopWatching = promiseHooks.onInit((promise) => own.promises.push(promise));
     try {
       return runningUserCheck.run(label, () => withoutProcessExit(() => runInterruptibly(check, stop)));
@@ -87,6 +86,11 @@ export function runUserCheck<Result>(label: string, limitSeconds: number, check:
       running = outer;
     }
   }
+}
+
+function assertOrThrow(condition?: unknown, ...text: unknown[]): void {
+  if (!condition)
+    throw new AssertionError({ message: text.join(' ') || 'console.assert failed', stackStartFn: assertOrThrow });
 }
 
 /** Performs `call`, which calls the user's function `code`. Throws EndlessCallError if that function had to be stopped. */

@@ -19,7 +19,7 @@ import {
   scenarioFaultsOf,
 } from '../exercise/faults.js';
 import { warnAboutUnreplacedLeaders } from '../exercise/leaders.js';
-import { type Obligation, obligate } from './obligation.js';
+import { noteOccurrence, type Obligation, obligate } from './obligation.js';
 import { type RunFacts, scenarioFieldsOf, systemSourceOf } from './run-facts.js';
 
 /** Each fault that the user wrote must fire, an operator's must succeed, and one of `faults` must have an effect. */
@@ -149,21 +149,19 @@ function requireSomeEffect({ history }: RunFacts, faults: readonly RequestedFaul
 /** Notes the random faults that chance has left out. */
 function noteUndrawnFaults({ history, exercise, author }: RunFacts): Obligation[] {
   if (author !== 'user') return [];
-  const note = (name: string, source: string, isDrawn: boolean) => {
-    const obligation = obligate('workload', `${name} occurs`, source, false);
-    return isDrawn ? obligation.met() : obligation.note(`${name} never occurred`, { cause: 'chance' });
-  };
   const { loss, duplicate } = Object(scenarioFieldsOf(history).network);
   const ofRandom = scenarioFaultsOf(history).flatMap(({ entry }, i) => {
     const drawn = exercise.faults.flatMap(({ fault, kind, fired }) => (fault === i + 1 && fired > 0 ? kind : []));
     const kinds = drawn.length === 0 ? [] : Object.entries(Object(Object(entry.random).of));
     return kinds.flatMap(([kind, weight]) =>
-      weight && findFaultKind(kind) ? note(`the ${kind} of fault ${i + 1}`, 'faults', drawn.includes(kind)) : [],
+      weight && findFaultKind(kind)
+        ? noteOccurrence(`the ${kind} of fault ${i + 1}`, 'faults', drawn.includes(kind))
+        : [],
     );
   });
   return [
-    ...(loss ? [note("the network's loss", 'network', hasOccurred(history, 'loss'))] : []),
-    ...(duplicate ? [note("the network's duplication", 'network', hasOccurred(history, 'duplication'))] : []),
+    ...(loss ? [noteOccurrence("the network's loss", 'network', hasOccurred(history, 'loss'))] : []),
+    ...(duplicate ? [noteOccurrence("the network's duplication", 'network', hasOccurred(history, 'duplication'))] : []),
     ...ofRandom,
   ];
 }

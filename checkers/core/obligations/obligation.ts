@@ -104,6 +104,12 @@ export function obligate(kind: ObligationKind, what: string, source: string, req
   };
 }
 
+/** Returns the obligation for something that is left to chance. */
+export function noteOccurrence(name: string, source: string, hasOccurred: boolean): Obligation {
+  const obligation = obligate('workload', `${name} occurs`, source, false);
+  return hasOccurred ? obligation.met() : obligation.note(`${name} never occurred`, { cause: 'chance' });
+}
+
 /** Returns the element of `obligations` in `--json`. */
 export function obligationToJson({ what, source, state, required, kind, why }: Obligation): object {
   return { what, source, state, required, kind, why };

@@ -132,8 +132,25 @@ function findLastingFailures(
     const last = sent.findLastIndex((i) => ending[i] !== ENDED_INFO || isAnswered(history, node, i));
     return listUnexplained(history, node, sent.slice(last + 1));
   });
-  return byKind.find((ofKind) => ofKind.length >= MIN_ATTEMPTS || hasWaitedOut(history, ofKind)) ?? [];
+  return (
+    byKind.find(
+      (ofKind) => ofKind.length >= MIN_ATTEMPTS || isServedElsewhere(history, ofKind) || hasWaitedOut(history, ofKind),
+    ) ?? []
+  );
 }
+
+/** Whether the last few failures of one kind all came after another node had served that kind, since the last fault. */
+function isServedElsewhere(history: History, failed: readonly number[]): boolean {
+  const { invoke, end, args } = clientOperationsOf(history);
+  const first = failed.at(-MIN_FAILURES_OF_KIND);
+  if (first === undefined) return false;
+  const since = Math.max(faultImpactOf(history).lastEnd, invoke[failed[0]]);
+  return invoke.some(
+    (row, i) => row > since && end[i] < end[first] && args(i).do === args(first).do && isServed(history, i),
+  );
+}
+
+const MIN_FAILURES_OF_KIND = 4;
 
 /** Any fault explains a few failures. Only one that names the node explains many, while another node serves requests. */
 function listUnexplained(history: History, node: string, failures: readonly number[]): number[] {
@@ -155,7 +172,10 @@ function listUnexplained(history: History, node: string, failures: readonly numb
   const isOtherServing = [...requestsOf(history)].some(
     ([other, sent]) => other !== node && sent.some((i) => i > unaimed[0] && isServed(history, i) && isDisturbed(i)),
   );
-  return isOtherServing && unaimed.length >= MIN_RECOVERY_ATTEMPTS ? unaimed : unaimed.filter((i) => !isDisturbed(i));
+  const hasNeverAnswered = failures.length === requestsOf(history).get(node)!.length;
+  return isOtherServing && (hasNeverAnswered || unaimed.length >= MIN_RECOVERY_ATTEMPTS)
+    ? unaimed
+    : unaimed.filter((i) => !isDisturbed(i));
 }
 
 function isServed(history: History, operation: number): boolean {

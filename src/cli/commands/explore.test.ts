@@ -89,7 +89,7 @@ test('prints the warnings that occur on most seeds, even if all seeds pass', asy
   const { code, out } = await runExplore(file, '--seeds', '2');
   expect(code).toBe(EXIT.undecided);
   expect(out).toMatch(
-    /^UNDECIDED {2}no partition fault had an effect in any run[\s\S]*\n {2}on 2 of 2 seeds: fault 1 \(partition\) never fired\n\n/,
+    /^UNDECIDED {2}on every seed, fault 1 \(partition\) of the scenario never fired[\s\S]*\n {2}on 2 of 2 seeds: fault 1 \(partition\) never fired\n\n/,
   );
   writeFileSync(file, `${start}${alone}\n`);
   const { remarks: warnings } = JSON.parse((await runExplore(file, '--seeds', '2', '--json')).out);

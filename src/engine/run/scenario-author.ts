@@ -28,6 +28,9 @@ export function digestScenarioPlan({
   faults,
 }: Record<string, unknown>): string {
   const plan = [Object(nodes).count, workload, steps, network, faults ?? (steps === undefined && scenario)];
-  // The parser turns a number into a name where it expects one.
-  return createHash('sha256').update(JSON.stringify(plan).replaceAll('"', '')).digest('hex').slice(0, 16);
+  // The parser turns a number into a name, and a percentage into a fraction, where it expects one.
+  const text = JSON.stringify(plan)
+    .replaceAll('"', '')
+    .replace(/([\d.]+)%/g, (_, percent) => String(percent / 100));
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

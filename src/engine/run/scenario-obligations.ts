@@ -1,9 +1,15 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../checkers/analysis/incarnations.js';
 import { clientOperationsOf, ENDED_OK } from '../../../checkers/analysis/operations.js';
+import { isBetweenGroups } from '../../../checkers/analysis/transfer-groups.js';
 import { type ExpectedVerdict, matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
 import { RUN_COMPLETES, type RunVerdict } from '../../../checkers/core/obligations/conclude.js';
-import { isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
+import {
+  isBlocking,
+  noteOccurrence,
+  type Obligation,
+  obligate,
+} from '../../../checkers/core/obligations/obligation.js';
 import {
   operationSourceOf,
   operationStepsOf,
@@ -13,6 +19,7 @@ import {
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
+import { readStallEvents } from '../../history/stall-events.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { splitMix } from './drivers/requests.js';
@@ -32,7 +39,11 @@ export function listPlanObligations(scenario: Scenario, history: History, author
       obligate('workload', 'the listed stalls happen', 'stalls').note(why),
     ),
     ...(author === 'user' && runMilestonesOf(history).healed >= 0
-      ? [...noteUndrawn(scenario, history), ...noteUnusedPeriods(scenario, history)]
+      ? [
+          ...noteUndrawn(scenario, history),
+          ...noteUnusedPeriods(scenario, history),
+          ...noteUnusedShares(scenario, history),
+        ]
       : []),
     ...noteDeclinedSteps(history),
   ];
@@ -48,7 +59,9 @@ function noteUnmoved(scenario: Scenario, history: History): Obligation[] {
 
 function noteUndrawn({ workload, definition }: Scenario, history: History): Obligation[] {
   // Only a mix that the user wrote counts, in the scenario or as the weights of a system file.
-  const { mix = definition.file && workload?.mix } = Object(scenarioFieldsOf(history).workload);
+  const { reads, mix = (reads ?? definition.file) === undefined ? {} : workload?.mix } = Object(
+    scenarioFieldsOf(history).workload,
+  );
   const { count, args, isHarness } = clientOperationsOf(history);
   const names = Object.keys(mix ?? {}).filter((name) => mix[name] > 0);
   const undrawn = new Set<unknown>(names);
@@ -58,6 +71,15 @@ function noteUndrawn({ workload, definition }: Scenario, history: History): Obli
     const why = `"${name}" was never sent. Raise its weight or the number of operations`;
     return undrawn.has(name) ? obligation.note(why, { cause: 'chance' }) : obligation.met();
   });
+}
+
+function noteUnusedShares({ workload, longStalls }: Scenario, history: History): Obligation[] {
+  const { invoke, args } = clientOperationsOf(history);
+  const crosses = () => invoke.some((_, i) => isBetweenGroups(history, args(i)));
+  return [
+    ...(workload?.crossShard ? [noteOccurrence('a transfer between clusters', 'workload', crosses())] : []),
+    ...(longStalls ? [noteOccurrence('a stall', 'stalls', readStallEvents(history).length > 0)] : []),
+  ];
 }
 
 function noteUnusedPeriods({ workload, definition }: Scenario, history: History): Obligation[] {

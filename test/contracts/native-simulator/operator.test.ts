@@ -130,18 +130,21 @@ testNatively('shrinking keeps only the upgrade, and pins it to its member', asyn
   expect(shrunk).toMatch(/faults:\n {2}- \{at: \w+, upgrade: \[?n\d]?}\n\w/);
 });
 
-testNatively('a leave that a partition cuts off is repeated, and a failed action is only named', async () => {
-  const faults = [
-    { at: '200ms', for: '1s', partition: [['n0'], ['n1'], ['n2']] },
-    { at: '210ms', for: '100ms', replace: 'n1' },
-    { at: '300ms', action: 'refuse' },
-  ];
-  const changed = withAdapter('actions: { refuse() { throw new Error("not now"); } },');
-  const output = await run(['run', '--sim'], { system: changed, faults });
-  expect(output).toMatch(/^PASS.*the action refuse never succeeded\. It last failed in "refuse": not now/);
-  const steps = readFileSync(historyOf(output), 'utf8').match(/"why":"in \\"leave|"step":"(leave|wipe|join)"/g)!;
-  expect(steps.join(' ')).toMatch(/^"why".*"leave" "step":"leave" "step":"wipe" .*"join"/);
-});
+testNatively(
+  'a leave that a partition cuts off is repeated, and a failed action leaves the run undecided',
+  async () => {
+    const faults = [
+      { at: '200ms', for: '1s', partition: [['n0'], ['n1'], ['n2']] },
+      { at: '210ms', for: '100ms', replace: 'n1' },
+      { at: '300ms', action: 'refuse' },
+    ];
+    const changed = withAdapter('actions: { refuse() { throw new Error("not now"); } },');
+    const output = await run(['run', '--sim'], { system: changed, faults });
+    expect(output).toMatch(/^UNKNOWN the action refuse never succeeded\. It last failed in "refuse": not now/);
+    const steps = readFileSync(historyOf(output), 'utf8').match(/"why":"in \\"leave|"step":"(leave|wipe|join)"/g)!;
+    expect(steps.join(' ')).toMatch(/^"why".*"leave" "step":"leave" "step":"wipe" .*"join"/);
+  },
+);
 
 for (const [properties, fault, expected] of [
   ['', { action: 'transfr' }, /fault 1 \(action\) is not possible: .*no action "transfr".*"transfer"/],

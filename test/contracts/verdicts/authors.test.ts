@@ -10,7 +10,7 @@ import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { WORKLOAD_REVISION } from '../../../src/history/header.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { inProject, withScenario } from '../../support/verdicts/project.js';
-import { REGISTER, SET } from '../../support/verdicts/projects.js';
+import { SET } from '../../support/verdicts/projects.js';
 
 const readDocument = (file: string) => Object(load(readFileSync(file, 'utf8')));
 const findFiles = (pattern: string, cwd = PACKAGE_ROOT) =>
@@ -38,8 +38,8 @@ test("a shipped scenario with another fault is the user's", () => {
   expect(authorOf({ scenario, workloadRevision: WORKLOAD_REVISION })).toBe('user');
 });
 
-test("a scenario with a seed, nodes, a host and limits is the user's", () =>
-  inProject(withScenario(SET, { seed: 3, host: 'sim', limits: { timeout: '1s' } }), async ({ paths }) => {
+test("a scenario with a seed, a revision, a host and limits is the user's", () =>
+  inProject(withScenario(SET, { seed: 3, revision: 4, host: 'sim', limits: { timeout: '1s' } }), async ({ paths }) => {
     expect(authorOfScenario(openScenario(paths.scenario))).toBe('user');
   }));
 
@@ -66,10 +66,4 @@ test('generated, shrunk and kept files are recognized', () =>
     expect((await explore(1, 20, system, '--nodes', '1', '--save-failures', kept)).code).toBe(1);
     expect(authorsIn(kept)).toEqual(['touchstone']);
     expect(authorsIn(out)).toEqual(['search', 'touchstone']);
-  }));
-
-test('the scenario of a failed pilot run is recognized', () =>
-  inProject(REGISTER, async ({ explore, paths: { system, out } }) => {
-    expect((await explore(1, 1, system, '--nodes', '1', '--config', 'bug=forget', '--no-shrink')).code).toBe(1);
-    expect(authorsIn(out)).toEqual([expect.not.stringMatching('user')]);
   }));

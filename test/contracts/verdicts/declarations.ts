@@ -4,10 +4,9 @@ import type { ObligationKind } from '../../../checkers/core/obligations/obligati
  * What each key of a scenario or system file, and each flag, means for the verdict:
  * - a list of kinds: it asks for something, and obligations of these kinds stay open or are violated without it;
  * - `setting`: it asks for nothing by itself. It says how to run, check or print, or refines a key that has an obligation;
- * - `own-exit-code`: it asks for something that its command decides without obligations;
- * - `unenforced`: it asks for something, but a run passes without it. Do not add to these.
+ * - `own-exit-code`: it asks for something that its command decides without obligations.
  */
-type Meaning = [ObligationKind, ...ObligationKind[]] | 'setting' | 'own-exit-code' | 'unenforced';
+type Meaning = [ObligationKind, ...ObligationKind[]] | 'setting' | 'own-exit-code';
 
 /** Each of the parents has each of the keys. Both are separated by whitespace. `NAME` is a key that the user chooses. */
 type Declaration = [parents: string, meaning: Meaning, keys: string];
@@ -52,10 +51,10 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['scenario.nodes', 'setting', 'count ids run'],
   ['scenario.nodes.NAME', 'setting', 'run'],
   ['scenario.nodes.run scenario.nodes.NAME.run', 'setting', 'mutant command transport'],
-  ['scenario.network', 'unenforced', 'loss duplicate'],
+  ['scenario.network', ['workload'], 'loss duplicate'],
   ['scenario.network', 'setting', 'delay order inbox'],
   ['scenario.stalls', ['workload'], 'at'],
-  ['scenario.stalls', 'unenforced', 'every'],
+  ['scenario.stalls', ['workload'], 'every'],
   ['scenario.stalls', 'setting', 'for node life nth'],
   ['scenario.program', 'setting', 'name input sets output timeout'],
   ['scenario.kept', 'setting', 'rule nearby idle'],
@@ -68,11 +67,11 @@ export const DECLARATIONS: readonly Declaration[] = [
   [DISTRIBUTIONS, 'setting', 'constant uniform exponential'],
 
   // Workloads and steps
-  ['scenario.workload', ['load'], 'operations'],
+  ['scenario.workload', ['load'], 'operations rate'],
   ['scenario.workload', ['workload', 'effect', 'snapshot'], 'mix'],
   ['scenario.workload', ['workload'], 'clients periods reshard'],
   ['scenario.workload', ['recovery', 'serving'], 'calm'],
-  ['scenario.workload', 'unenforced', 'reads crossShard rate'],
+  ['scenario.workload', ['workload'], 'reads crossShard'],
   ['scenario.workload', 'setting', 'duration episodes warmup pace keys amount think route redirect adaptive'],
   ['scenario.workload.keys', 'setting', 'zipf hotspot clustered'],
   ['scenario.workload.keys.hotspot', 'setting', 'accounts accesses'],
@@ -107,7 +106,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   [under(TIMED_FAULTS, 'when'), 'setting', 'event node nth disk startup handling arrived packet silence prints stall'],
   [under(TIMED_FAULTS, 'when'), 'setting', 'after since'],
   [under(TIMED_FAULTS, 'random'), 'setting', 'rate every of for'],
-  [RANDOM_FAULTS, 'unenforced', `${FAULT_NAMES} action replace`],
+  [RANDOM_FAULTS, ['workload'], `${FAULT_NAMES} action replace`],
   [RANDOM_FAULTS, 'setting', 'weight'],
   [FAULTS, 'setting', 'overtake copies by drop clients probability bits to after nth every on'],
   [under(FAULTS, 'partition'), 'setting', 'oneWay isolate ring majorities third bridge majority minority'],
@@ -145,7 +144,7 @@ export const DECLARATIONS: readonly Declaration[] = [
     'messages mutualExclusion lamportClock delivery transit postings hashChain recency totals changes',
   ],
   ['system', ['check', 'snapshot'], 'snapshots'],
-  ['system', 'unenforced', 'vary'],
+  ['system', 'setting', 'vary'],
   ['system', 'setting', 'name description node accounts events adapter scenarios roles'],
   ['system.checks.NAME', 'setting', 'optional'],
   ['system.node', 'setting', 'command transport'],
@@ -159,7 +158,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   [MEMBER_GROUPS, ['reported-events'], 'prints'],
   [MEMBER_GROUPS, 'setting', 'count ports command install env files terminal stopSignal'],
   [under(MEMBER_GROUPS, 'prints.NAME'), 'setting', 'pattern fields'],
-  ['system.members', 'unenforced', 'otherCounts'],
+  ['system.members', 'setting', 'otherCounts'],
   ['system.members', 'setting', 'groups shards ids startOrder upgrade requires path network adapterSimulator date'],
   ['system.members', 'setting', 'nonRoot timeout'],
   ['system.mutualExclusion', 'setting', 'key request enter leave order messages guards'],
@@ -184,16 +183,16 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['check report', ['check'], '--output --total'],
   ['run shell bench', ['completion'], '--external'],
   ['explore', ['search'], '--seeds --for --shard --merge'],
-  ['explore', 'unenforced', '--with-faults'],
+  ['explore', ['search'], '--with-faults'],
   ['maelstrom', ['fault', 'fault-effect'], '--nemesis'],
   ['maelstrom', ['expectation'], '--availability'],
   ['maelstrom', ['check', 'property'], '--workload --consistency-models'],
-  ['maelstrom', 'unenforced', '--rate'],
+  ['maelstrom', ['load'], '--rate'],
   ['bench', ['fault', 'fault-effect'], '--fault'],
   ['bench', ['expectation'], '--min-tps --max-p99'],
-  ['bench', ['load'], '--transactions'],
+  ['bench', ['load'], '--transactions --tps'],
   ['bench', ['workload'], '--reshard --clients'],
-  ['bench', 'unenforced', '--tps --cross-shard --read-only'],
+  ['bench', ['workload'], '--cross-shard --read-only'],
   ['conform', 'own-exit-code', '--baseline'],
   ['replay', 'own-exit-code', '--exec'],
   ['selftest', 'own-exit-code', '--checker --level'],

@@ -1,5 +1,5 @@
 import { expectVerdictCase, testCluster, type VerdictCase } from '../../support/verdicts/expect-result.js';
-import { inProject, type Project, withBug, withScenario } from '../../support/verdicts/project.js';
+import { inProject, type Project, withBug, withScenario, withSystem } from '../../support/verdicts/project.js';
 import { createPrintingCluster, ID_CLUSTER, LOCK_CLUSTER, withPrintedLines } from '../../support/verdicts/projects.js';
 
 const HEALTH: Project = {
@@ -20,6 +20,9 @@ const CLOCKS = createPrintingCluster(
 
 const withFault = (fault: object) => withScenario(ID_CLUSTER, { faults: [{ at: '500ms', ...fault }] });
 const REPLACEMENT = withFault({ for: '500ms', replace: 'n2' });
+const UPGRADE = withSystem(withFault({ upgrade: 'n2' }), {
+  members: { ...Object(ID_CLUSTER.system).members, stopSignal: 'SIGTERM' },
+});
 
 function replyWithClocks(sent: number, received: number): Project {
   return withPrintedLines(
@@ -46,6 +49,21 @@ const CASES: Record<string, VerdictCase> = {
     project: withBug(REPLACEMENT, 'abort-on-join'),
     has: ['open', 'member-exit', 'scenario.faults', 'SIGABRT'],
     healthy: REPLACEMENT,
+  },
+  'an upgrade does not excuse a crash on the stop signal': {
+    project: withBug(UPGRADE, 'abort-on-stop'),
+    has: ['violated', 'check', 'scenario.system', 'protocol/died'],
+    healthy: UPGRADE,
+  },
+  'faults that hit nothing do not excuse a silent member': {
+    project: withScenario(withBug(ID_CLUSTER, 'silent'), {
+      network: { delay: '1ms', loss: 0.001 },
+      faults: [
+        { at: '0ms', delay: '1ms', optional: true },
+        { at: '1000s', reorder: 0.5, optional: true },
+      ],
+    }),
+    has: ['open', 'serving', 'system.members', 'n2'],
   },
   'an action that fails is open': {
     project: withFault({ action: 'backup' }),

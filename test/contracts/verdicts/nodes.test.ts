@@ -54,6 +54,19 @@ function putThenCas(value: number, expectOfCas?: string): Project {
 }
 
 const CASES: Record<string, VerdictCase> = {
+  'console.assert fails a rule': {
+    project: createShop('console.assert(result.left >= 0)'),
+    has: ['violated', 'named-check', 'system.checks[0]'],
+  },
+  'a rule that returns a complaint is broken': {
+    project: createShop("assert(result.sold); if (result.left < 0) return { error: 'oversold' }"),
+    has: ['open', 'named-check', 'system.checks[0]', 'oversold'],
+    healthy: createShop('return result.left.toFixed(0) + args.item'),
+  },
+  'a loss that never occurs is a note': {
+    project: withScenario(SET, { network: { loss: 0.1 } }),
+    has: ['note', 'workload', 'scenario.network', 'loss never occurred'],
+  },
   'a crash that never fires does not excuse diverging replicas': {
     project: withFaults(DIVERGING, LATE_CRASH),
     has: ['violated', 'check', 'scenario.system', 'replica-agreement/missing-writes'],

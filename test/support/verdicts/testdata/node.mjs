@@ -11,21 +11,25 @@ const handlers = {
   cas: ({ from, to }) => (value === from ? void (value = to) : { ok: false }),
   add: ({ element }) => void elements.push(element),
   read: () => ({ value: elements }),
-  generate: () => ({ id: count }),
+  generate: (_, node) => ({ id: `${node}-${count}` }),
   buy: () => (bug === 'refuse' ? { sold: false, left: stock } : { sold: true, left: --stock }),
   stock: () => ({ left: stock }),
 };
 
-function handle(body) {
+function handle(body, node) {
   if (body.type === 'init') return void (bug = body.config.bug);
+  // As in "n2 generate 13 disk broken", where * stands for every request.
+  const [broken, type, code, ...words] = bug.split(' ');
+  if (node === broken && ['*', body.type].includes(type))
+    return { type: 'error', code: Number(code), text: words.join(' ') };
   count++;
   if (bug === 'exit' && count === 15) process.exit(1);
   if (bug === 'asert') print({ kind: 'asert', name: 'the log is sorted', ok: false });
   if (bug === `no-${body.type}` || (bug === 'give-up' && count > 2)) return { type: 'error', code: 10 };
-  return handlers[body.type](body);
+  return handlers[body.type](body, node);
 }
 
 createInterface({ input: process.stdin }).on('line', (line) => {
   const { src, dest, body } = JSON.parse(line);
-  print({ src: dest, dest: src, body: { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...handle(body) } });
+  print({ src: dest, dest: src, body: { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...handle(body, dest) } });
 });

@@ -3,6 +3,7 @@
 import itertools
 import json
 import os
+import signal
 import socketserver
 import sys
 import time
@@ -12,6 +13,8 @@ numbers = itertools.count()
 if bug == "abort-on-join" and "joining" in sys.argv and not os.path.exists("tried"):
     open("tried", "w").close()
     os.abort()
+if bug == "abort-on-stop":
+    signal.signal(signal.SIGTERM, lambda *_: os.abort())
 
 
 def log(line):
