@@ -7,7 +7,7 @@ import { digestScenarioPlan, SHIPPED_DIGESTS_FILE } from '../../src/engine/run/s
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** This script lists the scenarios that come with Touchstone, because their faults are optional. */
-const files = globSync('{scenarios,examples}/**/*.yaml', {
+const files = globSync('{scenarios,examples,bench}/**/*.yaml', {
   cwd: PACKAGE_ROOT,
   absolute: true,
   ignore: ['**/node_modules/**', '**/runs/**'],

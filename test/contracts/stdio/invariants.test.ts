@@ -57,7 +57,7 @@ test('a scenario may expect a violation, name the checker, and trigger a fault o
   const faults = 'faults: [{when: {event: assert, nth: 2}, for: 1ms, pause: n0}]';
   expect(await run(scenario(`checks: [invariants]\n${faults}`), 100)).toMatchObject({
     code: 0,
-    checkers: ['invariants'],
+    checkers: ['invariants', 'protocol', 'progress'],
   });
 });
 

@@ -1,6 +1,7 @@
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import { listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
+import { lacksOnlyLuck } from '../../../../checkers/core/obligations/obligation.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import { checkInterruptibly, EventLimitError } from '../../run/simulate.js';
@@ -100,7 +101,8 @@ export async function runTrial(
     if (violated.some((id) => selectsFinding(rule, id))) return { result: 'fail' };
     if (violated.length > 0) return { result: 'other-failure', because: violated.join(', ') };
     if (broken !== undefined) return { result: 'unknown', because: broken };
-    return verdict.verdict === 'pass'
+    // A trial removes faults on purpose.
+    return verdict.verdict === 'pass' || lacksOnlyLuck(verdict.obligations)
       ? { result: 'pass', log: log! }
       : { result: 'unknown', because: verdict.because, log: log! };
   } catch (error) {
