@@ -56,13 +56,6 @@ export function isOwnErrorCode(code: unknown): boolean {
   return Number(code) >= 1000;
 }
 
-/** Whether the text of an error is one with which servers and their drivers say that another node is in charge. */
-export function isRedirectText(text: string): boolean {
-  return /(?<![a-z])(not[ _-]?(the |a |writable)?(leader|primary|master)|read[ _-]?only(?! file)|redirect|moved \d)/i.test(
-    text,
-  );
-}
-
 /** Whether an error says only that the request was not served. An adapter reports its timeouts and exceptions so. */
 export function isUnavailableCode(code: unknown): boolean {
   return UNAVAILABLE.includes(code);

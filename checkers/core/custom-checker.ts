@@ -4,6 +4,7 @@ import {
   callUserCode,
   discardUnfinishedPromises,
   EndlessCallError,
+  isInterruption,
   runUserCheck,
   userCallLimitSeconds,
 } from '../../src/support/user-code-guards.js';
@@ -101,6 +102,7 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
           ? broken('left a promise pending or rejected. It must be synchronous: remove "async" from its callbacks')
           : normalizeFindings(history, findings);
       } catch (error) {
+        if (isInterruption(error)) return broken('was interrupted');
         return broken(error instanceof EndlessCallError ? error.message : `threw ${formatThrown(error)}`);
       }
     },

@@ -82,7 +82,7 @@ export function findMisspelledInvariants(history: History): { text: string; isFa
   return [...kinds].flatMap((k) => {
     if (Object.hasOwn(spec.events, k) || Object.hasOwn(NODE_KINDS, k) || isInvariantKind(spec, k)) return [];
     const resembles = (word: string) => k.toLowerCase().startsWith(word) || didYouMean(k, [word]) === word;
-    const meant = resembles('invariant') ? 'assert' : INVARIANT_KINDS.find(resembles);
+    const meant = ['invariant', 'check'].some(resembles) ? 'assert' : INVARIANT_KINDS.find(resembles);
     if (meant === undefined) return [];
     const claims = [
       ...Array.from(rowsOfKind(history, 'node', k), (row) => ({ by: history.process[row], body: history.body(row) })),

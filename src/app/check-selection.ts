@@ -46,7 +46,7 @@ export function selectChecks(history: History, selection: CheckSelection = {}): 
 
 function selectRequests(
   history: History,
-  { checkers, level, model, customModel }: CheckSelection = {},
+  { checkers, level, model, customModel, system }: CheckSelection = {},
 ): CheckerRequest[] {
   if (customModel !== undefined)
     return [...(checkers ?? []).filter((one) => one !== customModel.name), customModel].map((one) =>
@@ -74,7 +74,17 @@ function selectRequests(
   const all = Object.keys(CHECKERS).filter((name) => name !== invariants.name);
   const names = header.spec.checks.length > 0 ? header.spec.checks : all;
   const byDefault = names.map((name) => ({ name, options: optionsOf(name), named: false }));
-  return withInvariantsCheck(recorded.length > 0 ? recorded : byDefault, history);
+  const requests = recorded.length > 0 ? recorded : byDefault;
+  // The system file may have gained a checker since the run.
+  const added = (system?.checkers ?? [])
+    .filter(({ name }) => [...requests, ...(header.custom?.checkers ?? [])].every((known) => known.name !== name))
+    .map(({ name }) => ({
+      name,
+      options: {},
+      named: false,
+      optional: system!.spec.optionalChecks?.includes(name) === true,
+    }));
+  return withInvariantsCheck([...requests, ...added], history);
 }
 
 /** A bank's model includes its totals, as it does when no model is named. */

@@ -139,11 +139,20 @@ export function createMasker(list: readonly Secret[]) {
     return (head > 0 ? MASK : '') + piece.slice(head, piece.length - tail) + (tail > 0 ? MASK : '');
   }
 
+  /** A long error is recorded only in part, and without an ellipsis. A plain word may begin a secret by chance. */
+  function maskPrefix(token: string): string {
+    const isCut = /\d|.{12}/.test(token) && distinctive.some((form) => form.startsWith(token));
+    return isCut ? MASK : token;
+  }
+  const starts = distinctive.flatMap((form) => /^[\w+-]{8}/.exec(form)?.map(quote) ?? []);
+  const prefixes = new RegExp(`(?:${starts.join('|') || '(?!)'})[\\w+/=-]*`, 'g');
+
   const mask = (text: string): string =>
     list.length === 0
       ? text
       : text
           .replace(pattern, MASK)
+          .replace(prefixes, maskPrefix)
           .split(/(…|\.{3})/)
           .map(maskCutEnds)
           .join('');

@@ -59,11 +59,12 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
   if (isNamed || reason === 'bad-evidence' || hasCode('only-errors'))
     return obligation.open(why, { required: true, group, cause });
   if (!isListed) return obligation.note(why, { isQuiet: true });
-  if (coverage.unjudged.length > 0 && coverage.unjudged.every((one) => one.reason === 'precondition'))
-    return obligation.excused(why, { isQuiet: true });
-  return obligation.open(`${why}. Give it what it lacks, or list it as {${checker}: {optional: true}}`, {
+  const isPrevented = coverage.unjudged.length > 0 && coverage.unjudged.every((one) => one.reason === 'precondition');
+  if (isPrevented && author !== 'user') return obligation.excused(why, { isQuiet: true });
+  const remedy = isPrevented ? 'Remove that fault, declare it under "tolerates"' : 'Give the check what it lacks';
+  return obligation.open(`${why}. ${remedy}, or list the check as {${checker}: {optional: true}}`, {
     group,
-    cause: cause === 'starvation' ? 'chance' : cause,
+    cause: cause === 'starvation' || isPrevented ? 'chance' : cause,
     ...(author !== 'user' && cause === 'starvation' && { required: false, isQuiet: true, isRequiredOnce: true }),
   });
 }

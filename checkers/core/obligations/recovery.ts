@@ -2,12 +2,13 @@ import type { History } from '../../../src/history/history.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
+import { clientOperationsOf, ENDED_INFO } from '../../analysis/operations.js';
 import { lastingOutagesOf } from '../../analysis/recovery.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
 import { countAnsweredAfter } from '../exercise/exercise.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
+import { findUntoleratedFault } from '../preconditions.js';
 import { isDefect, type Obligation, obligate } from './obligation.js';
 import { countExpectedFailures, MIN_ATTEMPTS } from './operations.js';
 import { isExpected, isScenarioRun, operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
@@ -25,7 +26,8 @@ export function listRecoveryObligations(facts: RunFacts): Obligation[] {
   ];
 }
 
-function requireAnswerAfterFaults({ history, exercise: { afterFaults, operations, starved } }: RunFacts): Obligation[] {
+function requireAnswerAfterFaults({ history, exercise, author, isSelection }: RunFacts): Obligation[] {
+  const { afterFaults, operations, starved } = exercise;
   if (afterFaults === undefined || operations.tookEffect + operations.declined === 0) return [];
   const obligation = obligate('recovery', 'an operation succeeds after the faults', operationSourceOf(history));
   if (afterFaults.operations + afterFaults.finalReads > 0) return [obligation.met()];
@@ -34,6 +36,15 @@ function requireAnswerAfterFaults({ history, exercise: { afterFaults, operations
     afterFirst.operations + afterFirst.finalReads === 0 &&
     starved &&
     operations.unanswered + operations.neverStarted - countExpectedFailures(history) >= MIN_ATTEMPTS;
+  const { invoke, end } = clientOperationsOf(history);
+  const tried = invoke.findLastIndex(
+    (row, i) => row > faultImpactOf(history).lastEnd && end[i] >= 0 && !isExpected(history, i),
+  );
+  if (!required && tried >= 0 && author === 'user' && !isSelection && findUntoleratedFault(history) === undefined) {
+    const group = 'every operation after the last fault or restart failed';
+    const why = `${group}, last with "${truncateMessage(history.why(end[tried]))}". If recovery takes longer, run longer or set "calm: all" in the workload`;
+    return [obligation.open(why, { group, cause: 'chance' })];
+  }
   const why = required
     ? 'the faults left most operations unanswered, and none succeeded after a fault had ended. End the faults earlier, or run longer'
     : 'no operation succeeded after the last fault or restart, so recovery from it was not tested';
@@ -51,16 +62,19 @@ const MIN_FAILURES_IN_A_ROW = 30;
 /** An outage violates `progress` only if the scenario says how long a recovery may take. */
 function requireLastingService(history: History): Obligation {
   const obligation = obligate('recovery', 'operations keep succeeding', operationSourceOf(history));
-  const { invoke } = clientOperationsOf(history);
+  const { invoke, ending } = clientOperationsOf(history);
   const open = lastingOutagesOf(history).flatMap((outage) => {
     const { name, silentNode, since, mayBeDeclined, outlastsPatience } = outage;
     const attempts = outage.attempts.filter((i) => !isExpected(history, i));
     const length = history.time[invoke[attempts.at(-1)!]] - history.time[since];
     const isNotable = NOTABLE_OUTAGES.some((least) => attempts.length >= least.attempts && length >= least.ns);
-    if (silentNode !== undefined || !isNotable) return [];
+    // A system that stops working for no reason is no election, however fast its clients are.
+    const needed = attempts.every((i) => ending[i] === ENDED_INFO) ? MIN_ATTEMPTS : MIN_FAILURES_IN_A_ROW;
+    const isUnprovoked = faultImpactOf(history).lastEnd < 0 && !mayBeDeclined && attempts.length >= needed;
+    if (silentNode !== undefined || !(isNotable || isUnprovoked)) return [];
     // After a success without faults, a run of failures may be chance: in some designs, only the leader serves requests.
     const isFromFault = since === faultImpactOf(history).lastEnd && !mayBeDeclined;
-    if (!isFromFault && !outlastsPatience && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
+    if (!isFromFault && !isUnprovoked && !outlastsPatience && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
     const group = `"${name}" stopped succeeding`;
     const advice = mayBeDeclined
       ? 'If its error is a normal answer, map the code under "errors" in the system file'

@@ -1,7 +1,7 @@
-import { isDefiniteError } from '../../../src/history/error-codes.js';
 import { TIMED_OUT } from '../../../src/history/event.js';
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
+import { isErrorCodeWhy } from '../../../src/history/recorded-why.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { groupByKey } from '../../../src/support/collections.js';
@@ -12,17 +12,12 @@ import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { operationEffectsOf, UNANSWERED } from '../../analysis/operation-effects.js';
-import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
-import {
-  isDataErrorCode,
-  isFinalAnswerCode,
-  isOwnErrorCode,
-  isRedirectText,
-  isUnavailableCode,
-  MIN_RECOVERY_ATTEMPTS,
-} from '../../analysis/recovery.js';
+import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
+import { type ErrorMeaning, interpretError } from '../../analysis/refusals.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
-import { faultImpactOf, faultInstancesOf } from '../exercise/faults.js';
+import type { FaultInstance } from '../exercise/fault-touch.js';
+import { faultImpactOf, faultInstancesOf, scenarioFaultsOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { type Obligation, obligate } from './obligation.js';
@@ -47,7 +42,8 @@ const requestsOf = oncePerHistory((history) => {
   return groupByKey(completed, (i) => redirected.get(invoke[i]) ?? history.participants[at[i]]);
 });
 
-function requireService({ history, checks, author }: RunFacts, node: string): Obligation {
+function requireService(facts: RunFacts, node: string): Obligation {
+  const { history, checks, author } = facts;
   const { invoke, end } = clientOperationsOf(history);
   const { spec, custom } = history.header;
   const { lastEnd } = faultImpactOf(history);
@@ -57,47 +53,74 @@ function requireService({ history, checks, author }: RunFacts, node: string): Ob
   );
   // A search keeps these apart, so that runs without a restart do not vouch for those with one.
   const when = lastEnd < 0 ? '' : ` after ${kill === undefined ? 'the last fault' : 'its restart'}`;
-  const obligation = obligate('serving', `${node} answers${when}`, spec.definedAt?.members ?? 'nodes');
-  const lastAnswer = own.findLast((i) => isAnswered(history, node, i));
-  const hasAnswered = lastAnswer !== undefined && invoke[lastAnswer] > lastEnd;
-  const failed = findLastingFailures(history, node, own, lastAnswer ?? -1, hasAnswered);
+  const isWaived = checks.some(({ checker, options }) => checker === 'progress' && options.everyNode === false);
+  const obligation = obligate('serving', `${node} answers${when}`, spec.definedAt?.members ?? 'nodes', !isWaived);
+  const lastAnswer = own.findLast((i) => isAnswered(history, node, i)) ?? -1;
+  const hasAnswered = invoke[lastAnswer] > lastEnd;
+  const failed = findLastingFailures(history, node, own, lastAnswer, hasAnswered);
   const errorOf = (i: number) => `"${truncateMessage(history.why(end[i]))}"`;
   if (hasAnswered && failed.length === 0) {
-    const isClear =
-      custom === undefined || own.some((i) => isServed(history, i) || isRedirectText(history.why(end[i])));
-    if (isClear) return obligation.met();
-    const group = `${node} refused every request, and is taken for a follower`;
+    const isClear = (i: number) => invoke[i] > lastEnd && meaningOf(history, node, i) === 'answer';
+    if (custom === undefined || own.findLast(isClear) !== undefined) return obligation.met();
+    const group = `${node} refused every request${when}, and is taken for a follower`;
     return { ...obligation.met(), why: `${group}. Its last error was ${errorOf(lastAnswer)}`, group };
   }
 
-  // Such a fault may wedge a node, but does not explain one that never worked.
-  const untolerated = lastAnswer === undefined ? undefined : findUntoleratedFault(history);
+  // Such a fault may wedge a node, but does not explain another one that never worked.
+  const untolerated = lastAnswer < 0 && kill === undefined ? undefined : findUntoleratedFault(history);
   if (untolerated !== undefined && !(end[failed[0]] < untolerated.row))
     return obligation.excused(`${untolerated.why} (event ${untolerated.row})`, { isQuiet: true });
   if (failed.length === 0) {
-    const isWritten =
-      author === 'user' && kill !== undefined && kill.kind in kill.entry && kill.entry.optional !== true;
-    if (!isWritten || !(invoke[own.at(-1)!] < kill.end) || !spec.tolerates.crashes)
-      return obligation.note(`${node} got no such request`, { isQuiet: true });
-    const why = `${node} got no request after its restart, so its recovery was not tested. End the fault earlier with "for", give the system a "finalRead", or add "optional: true" to the fault`;
-    return obligation.open(why, { cause: 'chance' });
+    const text = `${node} got no request${when}`;
+    const unanswered = own.filter((i) => i > lastAnswer && !isExpected(history, i)).length;
+    const isInDoubt =
+      kill === undefined
+        ? unanswered >= Math.min(MIN_RECOVERY_ATTEMPTS, own.length || 1)
+        : isRestartUntested(history, kill, own);
+    if (author !== 'user' || !isInDoubt || lastEnd < 0) return obligation.note(text, { isQuiet: true });
+    const waiver = kill === undefined ? '' : '. "optional: true" on the fault waives this';
+    const why = `${text}, so its recovery was not tested. Make the workload outlast the fault, set workload.calm, or give the system a "finalRead"${waiver}`;
+    return obligation.open(why, { group: text, cause: 'chance' });
   }
 
-  const group = `${node} did not answer`;
-  const text = `${group}: ${pluralize(failed.length, 'request')} failed that no fault explains, last with ${errorOf(failed.at(-1)!)}`;
-  const progress = checks.find(({ checker }) => checker === 'progress');
-  const { toleratesErrors, hasAdapterErrors } = traitsOf(spec);
-  // Maelstrom lets a node ignore requests.
-  if (progress?.options.everyNode === false || (toleratesErrors && !hasAdapterErrors && mayHaveOneLeader(history)))
-    return obligation.note(text, { isQuiet: true });
+  const group = `${node} did not answer${when}`;
+  const text = `${group}: ${pluralize(failed.length, 'request')} failed, last with ${errorOf(failed.at(-1)!)}`;
+  if (isWaived || maySilentlyFollow(facts, failed)) return obligation.note(text, { group, isQuiet: author !== 'user' });
+  const isLasting = hasWaitedOut(history, failed);
+  const more = isLasting ? 'raise limits.patience' : 'run longer or set "calm: all" in the workload';
+  const advice =
+    own.some((i) => isServed(history, i)) && lastEnd >= 0
+      ? `If it needs more time to recover, ${more}`
+      : FOLLOWER_ADVICE;
+  const why = `${text}. See its log. ${advice}`;
   // A request or two may fail while a node recovers.
   const sinceFault = history.time[invoke[failed.at(-1)!]] - history.time[lastEnd];
-  if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY) {
-    const why = `${group} after the last fault: ${errorOf(failed.at(-1)!)}. If it needs more time, run longer or set workload.calm`;
-    return obligation.open(why, { group, cause: 'chance', required: author === 'user' });
-  }
-  const why = `${text}. See its log. If it need not serve, make it refuse with a definite error such as "not the leader", or add "progress: {everyNode: false}" to the checks`;
-  return obligation.open(why, { group, cause: hasWaitedOut(history, failed) ? 'defect' : 'starvation' });
+  if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY)
+    return obligation.open(author === 'user' ? why : text, { group, cause: 'chance', required: author === 'user' });
+  return obligation.open(why, { group, cause: isLasting ? 'defect' : 'starvation' });
+}
+
+const FOLLOWER_ADVICE =
+  'If it need not serve, put "not the leader" or "redirect" into the text of its error, or use "checks: [default, {progress: {everyNode: false}}]"';
+
+/** Chance decides which node a nemesis kills last, so after its crashes a request to any node will do. */
+function isRestartUntested(history: History, kill: FaultInstance, own: readonly number[]): boolean {
+  const { invoke, count } = clientOperationsOf(history);
+  if (kill.kind in kill.entry) return kill.entry.optional !== true && invoke[own.at(-1)!] < kill.end;
+  const isAsked = scenarioFaultsOf(history).some(
+    ({ kind, entry }) => isFaultGenerator(kind) && entry.optional !== true,
+  );
+  return isAsked && invoke[count - 1] < faultImpactOf(history).firstEnd;
+}
+
+/** Maelstrom lets a node ignore requests. That can be by design only in a workload that calls for a leader. */
+function maySilentlyFollow({ history, checks }: RunFacts, failed: readonly number[]): boolean {
+  return (
+    traitsOf(history.header.spec).toleratesErrors &&
+    checks.some(({ checker }) => ['linearizability', 'serializability', 'message-log'].includes(checker)) &&
+    failed.every((i) => !lastErrorsOf(history).has(i)) &&
+    mayHaveOneLeader(history)
+  );
 }
 
 /** In ns. */
@@ -125,13 +148,16 @@ function findLastingFailures(
     node,
     own.filter((i) => i > lastAnswer),
   );
-  if (!hasAnswered || failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS)) return failed;
-  if (own.filter((i) => ending[i] === ENDED_INFO).length < MIN_RECOVERY_ATTEMPTS) return [];
-  // A node that serves reads may refuse writes, but must not leave them all in doubt.
-  const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) => {
-    const last = sent.findLastIndex((i) => ending[i] !== ENDED_INFO || isAnswered(history, node, i));
-    return listUnexplained(history, node, sent.slice(last + 1));
-  });
+  const isFailure = (i: number) => meaningOf(history, node, i) === 'failure';
+  if (!hasAnswered) return failed;
+  // An error that every node gives may be a normal answer, such as "sold out".
+  const isMany = failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS);
+  if (isMany && (failed.some(isFailure) || isServedElsewhere(history, failed))) return failed;
+  if (own.filter((i) => ending[i] !== ENDED_OK).length < MIN_RECOVERY_ATTEMPTS) return [];
+  // A node that serves reads may refuse writes, but must not break on them all.
+  const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) =>
+    listUnexplained(history, node, sent.slice(sent.findLastIndex((i) => !isFailure(i)) + 1)),
+  );
   return (
     byKind.find(
       (ofKind) => ofKind.length >= MIN_ATTEMPTS || isServedElsewhere(history, ofKind) || hasWaitedOut(history, ofKind),
@@ -190,28 +216,26 @@ const mayHaveOneLeader = oncePerHistory((history) => {
   return lastUpdates.filter((i) => isServed(history, i)).length <= 1;
 });
 
-/** A definite refusal need only hint that another node is in charge. */
-const ROLE =
-  /\b(leader|primary|master|follower|backup|replica|standby|secondary|passive|coordinator|owner|wrong shard|head|tail|30[1278]|421)\b/i;
-
-/** Whether the node served a request, even too late, or turned it away on purpose. */
 function isAnswered(history: History, node: string, operation: number): boolean {
-  const { ending, args } = clientOperationsOf(history);
-  if (ending[operation] === ENDED_OK || repliedOperationsOf(history).has(operation)) return true;
+  const meaning = meaningOf(history, node, operation);
+  if (meaning !== 'refusal') return meaning === 'answer';
+  const { args, end } = clientOperationsOf(history);
+  const { spec } = history.header;
+  // An adapter reports every failure of a read as definite, so only a text makes it a refusal.
+  const isMute =
+    traitsOf(spec).hasAdapterErrors &&
+    !isUpdateIn(spec, args(operation)) &&
+    isErrorCodeWhy(history.why(end[operation]));
+  return !isMute && (spec.members?.shards !== undefined || mayHaveOneLeader(history));
+}
+
+/** A result is an answer even if it came too late. */
+function meaningOf(history: History, node: string, operation: number): ErrorMeaning {
+  const { ending, end } = clientOperationsOf(history);
+  if (ending[operation] === ENDED_OK || repliedOperationsOf(history).has(operation)) return 'answer';
   const error = lastErrorsOf(history).get(operation);
-  if (error === undefined || error[TIMED_OUT] === true) return false;
-  const [code, text] = [error.code, String(error.text ?? '')];
-  if (isRedirectText(text) || isDataErrorCode(code)) return true;
-  if (!isDefiniteError(code) && !isOwnErrorCode(code)) return false;
-  const { custom, spec, nodes } = history.header;
-  const namesOther = text.split(/\W+/).some((word) => word !== node && nodes.includes(word));
-  // The protocol of a built-in system defines its refusals.
-  if (custom === undefined || namesOther || ROLE.test(text)) return true;
-  if (!mayHaveOneLeader(history) || isFinalAnswerCode(code)) return false;
-  if (isOwnErrorCode(code) || /\b(503|unavailable)\b/i.test(text)) return true;
-  // An adapter reports a failed connection and every failure of a read as "unavailable" too.
-  if (traitsOf(spec).hasAdapterErrors) return text === '' && isUpdateIn(spec, args(operation));
-  return text === '' || isUnavailableCode(code);
+  if (error === undefined || error[TIMED_OUT] === true) return 'failure';
+  return interpretError(history.header, node, error.code, history.why(end[operation]));
 }
 
 /** The operations that got another reply than an error, such as a redirect or a late result. */

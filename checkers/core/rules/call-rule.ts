@@ -58,9 +58,17 @@ function isVerdict(value: unknown, run: UserRule['run']): boolean {
     typeof part === 'string'
       ? /\s/.test(part) || (part !== '' && String(run).includes(part))
       : [part, Object(part).ok, Object(part).valid, Object(part).pass, !Object(part).error].includes(false);
+  const asserts = /assert|expect\b|\.should\b|throw\b/.test(String(run));
+  // A list that the rule has built holds its findings, as after `filter`.
+  if (
+    Array.isArray(value) &&
+    !Object.isFrozen(value) &&
+    parts.some(asserts ? isComplaint : (part) => Object(part) === part)
+  )
+    return true;
   if (!parts.some(isComplaint)) return false;
   const returnsLiteral = /\breturn\s*['"`{[]/.test(String(run));
-  return returnsLiteral || !/assert|expect\b|\.should\b|throw\b/.test(String(run));
+  return returnsLiteral || !asserts;
 }
 
 /** The operations in the order of their completions. Those that never completed come last. */

@@ -6,7 +6,8 @@ import { finalReadsOf } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
-import { isRedirectText, isUnavailableCode } from '../../analysis/recovery.js';
+import { isUnavailableCode } from '../../analysis/recovery.js';
+import { isRedirect } from '../../analysis/refusals.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { whyNoFinalState } from '../preconditions.js';
 import type { UncheckedCode, UnknownReason } from '../verdict.js';
@@ -50,7 +51,7 @@ function isBrokenRead(history: History, operations: readonly RecordedOperation[]
   if (code === ERROR_CODES.crash.code) return true;
   if (
     code === ERROR_CODES.notSupported.code ||
-    isRedirectText(String(lastErrorsOf(history).get(operations.indexOf(read))?.text))
+    isRedirect(String(lastErrorsOf(history).get(operations.indexOf(read))?.text))
   )
     return false;
   const { invoke } = clientOperationsOf(history);

@@ -1,11 +1,4 @@
-import {
-  isFinalAnswerCode,
-  isRedirectText,
-  isUnavailableCode,
-  isUnconditional,
-} from '../../../checkers/analysis/recovery.js';
-import { predatesRevision } from '../../history/header.js';
-import type { OperationCompletion } from '../../runtime/clients/session.js';
+import { isFinalAnswerCode, isUnconditional } from '../../../checkers/analysis/recovery.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /** How the harness waits for a system once its faults have ended. Durations are in ns. */
@@ -17,8 +10,6 @@ export interface Patience {
   firstPause: number;
   /** False if a node may ignore requests, as long as another one serves them. */
   needsEveryNode: boolean;
-  /** Whether a node has answered, if only to refuse. */
-  isAnswer(completion: OperationCompletion): boolean;
   /** Whether an error shows that the system serves an operation, so that waiting would not change it. */
   acceptsError(operation: string, code: unknown): boolean;
 }
@@ -31,8 +22,7 @@ export function patienceOf({
   limits,
   checks,
   definition,
-  workloadRevision,
-}: Pick<Scenario, 'limits' | 'checks' | 'definition' | 'workloadRevision'>): Patience | undefined {
+}: Pick<Scenario, 'limits' | 'checks' | 'definition'>): Patience | undefined {
   const { patience: total, timeout, quiet } = limits;
   if (total === undefined) return undefined;
   const firstAttempt = Math.ceil(total * FIRST_ATTEMPT_SHARE);
@@ -41,10 +31,6 @@ export function patienceOf({
     firstTimeout: Math.min(timeout, firstAttempt),
     firstPause: Math.min(quiet, firstAttempt),
     needsEveryNode: checks.find(({ name }) => name === 'progress')?.options.everyNode !== false,
-    isAnswer({ timedOut, kind, errorCode, why = '' }) {
-      const isInDoubt = kind === 'info' && isUnavailableCode(errorCode) && !isRedirectText(why);
-      return !timedOut && (!isInDoubt || predatesRevision({ workloadRevision }, 5));
-    },
     acceptsError: (operation, code) => isFinalAnswerCode(code) && !isUnconditional(definition.spec, operation),
   };
 }

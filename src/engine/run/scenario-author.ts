@@ -14,6 +14,8 @@ let shipped: Set<string> | undefined;
 export function authorOf(header: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor {
   const generating = findGeneratingAuthor(header);
   if (generating !== undefined || header.scenario === null) return generating ?? 'user';
+  // The shell records what was tried at its prompt, which is no plan.
+  if (Object(header.scenario).recorded === true) return 'touchstone';
   shipped ??= new Set(JSON.parse(readFileSync(SHIPPED_DIGESTS_FILE, 'utf8')));
   return shipped.has(digestScenarioPlan(Object(header.scenario))) ? 'touchstone' : 'user';
 }

@@ -128,7 +128,7 @@ for (const [check, verdict] of [
     const faults = '[{when: {disk: write, startup: true, nth: 1}, for: 10ms, crash: sender}]';
     const { checks, broken, log } = run(program, { faults });
     expect([broken, rowsOfKind(log!, 'run', 'crash').length]).toEqual([undefined, 1]);
-    expect(checks.map((result) => result.verdict)).toEqual([verdict]);
+    expect(checks[0]).toMatchObject({ checker: 'protocol', verdict });
   });
 
 test('lets `logging` write outside the data folder', async () => {

@@ -15,6 +15,9 @@ test.each([
   ['* 14 corrupt log entry', 3],
   ['* 13 EROFS: read-only file system', 3],
   ['* 13 Cannot read leader of undefined', 3],
+  ['* 13 Cannot assign to read only property', 3],
+  ['generate 11 500 NullPointerException', 3],
+  ['* 14 key not owned here', 0],
   ['* 10', 3],
   ['generate 13 disk broken', 3],
   ['* 13 NOT_LEADER', 0],
@@ -26,6 +29,7 @@ test.each([
 });
 
 test.each([
+  ['a lasting fault on it', { faults: [{ at: '0ms', skew: { node: 'n2', by: '1ms' } }] }],
   ['a lasting fault on another node', { faults: [{ at: '0ms', skew: { node: 'n1', by: '1ms' } }] }],
   [
     'an untolerated crash of another node',

@@ -1,11 +1,14 @@
-import { MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
+import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { Patience } from '../patience.js';
 import type { DriverContext } from './driver.js';
 import { type RequestGenerator, splitMix } from './requests.js';
 
-export type CalmPorts = Pick<DriverContext, 'nodes' | 'operations' | 'clients' | 'now' | 'schedule' | 'beginCalm'>;
+export type CalmPorts = Pick<
+  DriverContext,
+  'nodes' | 'operations' | 'clients' | 'now' | 'schedule' | 'beginCalm' | 'interpretError'
+>;
 
 type CalmStep = { pause: number } | { client: string; request: OperationRequest };
 
@@ -42,13 +45,15 @@ function* probeInRounds(
   names: readonly string[],
   patience: Patience,
   requests: RequestGenerator,
-  { nodes, clients, now }: CalmPorts,
+  { nodes, clients, now, interpretError }: CalmPorts,
 ): Generator<CalmStep, undefined, OperationCompletion | undefined> {
   const unserved = new Set(names);
   const unanswered = new Set(
     patience.needsEveryNode ? nodes.flatMap((at) => names.map((name) => `${at} ${name}`)) : [],
   );
-  const hasRecovered = () => unserved.size + unanswered.size === 0;
+  // A node whose errors are all unclear may still be starting.
+  const unproven = new Set(unanswered.size > 0 ? nodes : []);
+  const hasRecovered = () => unserved.size + unanswered.size + unproven.size === 0;
   const clientNames = [...clients.keys()];
   // Nodes restart during the first pause, and the patience counts from the last restart.
   const deadline = now() + patience.firstPause + patience.total;
@@ -65,7 +70,12 @@ function* probeInRounds(
         const timeout = Math.max(patience.firstTimeout, Math.min(patience.firstTimeout * 2 ** round, deadline - now()));
         const completion = yield { client, request: { ...request, timeout } };
         if (completion?.kind === 'ok' || patience.acceptsError(name, completion?.errorCode)) unserved.delete(name);
-        if (completion === undefined || patience.isAnswer(completion)) unanswered.delete(`${at} ${name}`);
+        if (completion?.timedOut) continue;
+        const { errorCode, why = '' } = completion ?? {};
+        const meaning =
+          errorCode === undefined || isFinalAnswerCode(errorCode) ? undefined : interpretError?.(at, errorCode, why);
+        if (meaning !== 'failure') unanswered.delete(`${at} ${name}`);
+        if (meaning !== 'unclear' && meaning !== 'failure') unproven.delete(at);
       }
     }
   }

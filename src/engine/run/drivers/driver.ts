@@ -1,3 +1,4 @@
+import type { ErrorMeaning } from '../../../../checkers/analysis/refusals.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
 import type { RunPlacement } from '../../../runtime/clients/placement.js';
 import type { ClientSession } from '../../../runtime/clients/session.js';
@@ -66,6 +67,8 @@ export interface DriverContext extends WorkloadContext {
   stopIfViolated(): boolean;
   /** Ends all faults for good, and calls `then` once they are over. */
   beginCalm(then: () => void): void;
+  /** Absent before revision 5, in which any error counted as an answer. */
+  interpretError?: ((node: string, code: unknown, why: string) => ErrorMeaning) | undefined;
   /** Records the end of the warm-up. */
   recordWarmedUp(): void;
   /** Records that this many operations were due but never started. */

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { interpretError } from '../../../../checkers/analysis/refusals.js';
 import { ADMIN_CLIENT } from '../../../history/event.js';
 import { predatesRevision } from '../../../history/header.js';
 import type { Recorder } from '../../../history/recorder.js';
@@ -313,6 +314,7 @@ function createDriverContext(active: ActiveRun): DriverContext {
     },
     recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
     patience: patienceOf(run.scenario),
+    interpretError: predatesRevision(run.scenario, 5) ? undefined : (...error) => interpretError(run.header, ...error),
     beginEpisode(episode) {
       run.record({ v: 'run', k: 'episode', body: JSON.stringify(episode) });
       components.relay.startFaults(episode);

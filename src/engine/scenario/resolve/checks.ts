@@ -55,7 +55,7 @@ export function resolveChecks(
   const { fail } = Object(document.value.expect);
   const isKept = (name: string) =>
     (BASIC_CHECKS.includes(name) ||
-      `checks.${name}` in definedAt ||
+      [name, 'default'].some((entry) => `checks.${entry}` in definedAt) ||
       system?.checkers?.some((own) => own.name === name)) &&
     (!Array.isArray(fail) || fail.some((rule) => String(rule).startsWith(`${name}/`)));
   return [...listed, ...defaults.filter(({ name }) => isKept(name))];

@@ -39,8 +39,9 @@ export function compileChecks(
   const definedAt = { ...system.spec.definedAt };
   const optionalChecks: string[] = [];
   for (const [i, check] of checks.entries()) {
-    if (check === 'default') continue;
     const path = ['checks', i];
+    if (check === 'default' && document.checks !== undefined) definedAt['checks.default'] = source.locate(path);
+    if (check === 'default') continue;
     const entry =
       typeof check === 'object' && isInlineChecker(check) ? undefined : parseCheckEntry(check as CheckEntry);
     const isOwn = entry === undefined || new RegExp(CHECKER_PATH_PATTERN).test(entry.name);

@@ -1,0 +1,45 @@
+import { isDefiniteError } from '../../src/history/error-codes.js';
+import type { Header } from '../../src/history/header.js';
+import { isErrorCodeWhy } from '../../src/history/recorded-why.js';
+import { traitsOf } from '../../src/history/traits.js';
+import { isDataErrorCode, isFinalAnswerCode, isOwnErrorCode, isUnavailableCode } from './recovery.js';
+
+/**
+ * What an error says about the node that sent it. Its code does not suffice, because an adapter gives its own exceptions the
+ * codes of a server's errors. The text can therefore leave a run undecided, but never fails one.
+ *
+ * - `answer`: the node has consulted its data, or says that another one is in charge.
+ * - `refusal`: a follower might send it.
+ * - `unclear`: the request had no effect, for a reason that may or may not be by design.
+ * - `failure`: the node is broken, or has left the outcome unknown.
+ */
+export type ErrorMeaning = 'answer' | 'refusal' | 'unclear' | 'failure';
+
+const REDIRECT =
+  /(?<![a-z])(not[ _-]?(the |a |writable)?(leader|primary|master|owne[dr])|read[ _-]?only(?! file| property)|redirect|moved \d|wrong[ _-]?(shard|group|leader)|is a (standby|follower|backup|replica))/i;
+const REFUSAL =
+  /\b(leader|primary|master|follower|backup|replica|standby|secondary|passive|coordinator|head|tail|unavailable|30[1278]|421|503)\b/i;
+const FAILURE = /\b(500|internal|corrupt\w*|traceback|panic|undefined)\b|(Type|Key|Attribute)Error|NullPointer/i;
+
+export function isRedirect(text: string): boolean {
+  return REDIRECT.test(text);
+}
+
+/** `node` has sent the error. */
+export function interpretError(
+  { custom, spec, nodes }: Header,
+  node: string,
+  code: unknown,
+  why: string,
+): ErrorMeaning {
+  if (isRedirect(why) || isDataErrorCode(code)) return 'answer';
+  if ((!isDefiniteError(code) && !isOwnErrorCode(code)) || FAILURE.test(why)) return 'failure';
+  const { hasAdapterErrors, toleratesErrors } = traitsOf(spec);
+  // All of Maelstrom's nodes must support the same requests.
+  if (isFinalAnswerCode(code) && toleratesErrors && !hasAdapterErrors) return 'failure';
+  // The protocol of a built-in system defines its refusals.
+  if (custom === undefined || why.split(/\W+/).some((word) => word !== node && nodes.includes(word))) return 'answer';
+  if (REFUSAL.test(why) || isOwnErrorCode(code)) return 'refusal';
+  const isPlain = isErrorCodeWhy(why) ? !isFinalAnswerCode(code) : isUnavailableCode(code) && !hasAdapterErrors;
+  return isPlain ? 'refusal' : 'unclear';
+}
