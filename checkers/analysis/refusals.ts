@@ -30,16 +30,16 @@ export function interpretError(
   { custom, spec, nodes }: Header,
   node: string,
   code: unknown,
-  why: string,
+  text: string,
 ): ErrorMeaning {
-  if (isRedirect(why) || isDataErrorCode(code)) return 'answer';
-  if ((!isDefiniteError(code) && !isOwnErrorCode(code)) || FAILURE.test(why)) return 'failure';
+  if (isRedirect(text) || isDataErrorCode(code)) return 'answer';
+  if ((!isDefiniteError(code) && !isOwnErrorCode(code)) || FAILURE.test(text)) return 'failure';
   const { hasAdapterErrors, toleratesErrors } = traitsOf(spec);
   // All of Maelstrom's nodes must support the same requests.
   if (isFinalAnswerCode(code) && toleratesErrors && !hasAdapterErrors) return 'failure';
   // The protocol of a built-in system defines its refusals.
-  if (custom === undefined || why.split(/\W+/).some((word) => word !== node && nodes.includes(word))) return 'answer';
-  if (REFUSAL.test(why) || isOwnErrorCode(code)) return 'refusal';
-  const isPlain = isErrorCodeWhy(why) ? !isFinalAnswerCode(code) : isUnavailableCode(code) && !hasAdapterErrors;
+  if (custom === undefined || text.split(/\W+/).some((word) => word !== node && nodes.includes(word))) return 'answer';
+  if (REFUSAL.test(text) || isOwnErrorCode(code)) return 'refusal';
+  const isPlain = isErrorCodeWhy(text) ? !isFinalAnswerCode(code) : isUnavailableCode(code) && !hasAdapterErrors;
   return isPlain ? 'refusal' : 'unclear';
 }

@@ -21,7 +21,9 @@ export function listCheckObligations(facts: RunFacts): Obligation[] {
     ...nameOtherUnknowns(facts.checks.map((check) => [check, requireVerdict(facts, check)])),
     ...facts.checks.flatMap((check) => listCheckNotes(facts, check)),
     requireSafetyPass(facts),
-    ...(facts.isSelection ? [] : [...requireReadSections(facts), ...requireReadSnapshots(facts)]),
+    ...(facts.isSelection
+      ? []
+      : [...requireReadSections(facts), ...requireReadSnapshots(facts), ...requireKeptCheck(facts)]),
     ...noteMissingEvidence(facts),
   ];
 }
@@ -151,6 +153,17 @@ function requireReadSections({ history: { header } }: RunFacts): Obligation[] {
     const why = `no check reads the section "${section}", so it was not tested. Add ${readers[0]} to "checks", or remove the section`;
     return obligation.open(why, { cause: 'defect' });
   });
+}
+
+/** `invariants` runs only if a node reports one, which a fixed node may no longer do. */
+function requireKeptCheck({ history, checks }: RunFacts): Obligation[] {
+  const [name] = String(Object(scenarioFieldsOf(history).kept).rule ?? 'invariants').split('/');
+  if (name === 'invariants' || scenarioFieldsOf(history).program !== undefined) return [];
+  const obligation = obligate('check', 'the check of the kept failure runs', 'kept');
+  const why = `this failure was kept for ${name}, which is no longer checked. List it under "checks", or update or delete this file`;
+  return [
+    checks.some(({ checker }) => checker === name) ? obligation.met() : obligation.open(why, { cause: 'defect' }),
+  ];
 }
 
 function requireReadSnapshots({ history, exercise, checks, blackBox }: RunFacts): Obligation[] {

@@ -1,8 +1,14 @@
+import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
+import { canonicalJson } from '../../../src/history/json/exact-json.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { truncateText } from '../../../src/support/format-text.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
+import { finalReadsOf } from '../../analysis/final-reads.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
+import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
+import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
 import { warnSilentReplicas } from '../../invariants/convergence.js';
@@ -10,9 +16,10 @@ import { findMisspelledInvariants } from '../../invariants/events.js';
 import { formatReported } from '../../invariants/values.js';
 import type { Checker } from '../checker.js';
 import { faultImpactOf } from '../exercise/faults.js';
+import { truncateMessage } from '../findings.js';
 import { formatTimes } from '../format-times.js';
 import { warnUnusedMemberEvents } from '../member-evidence.js';
-import { warnMemberOutputGaps } from '../member-output.js';
+import { quotePrintedException, warnMemberOutputGaps } from '../member-output.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { type Obligation, obligate } from './obligation.js';
 import { operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
@@ -23,9 +30,16 @@ export function listEvidenceObligations(facts: RunFacts): Obligation[] {
   const source = systemSourceOf(history);
   const ofEvents = (what: string) => obligate('reported-events', what, source);
   const isFinalStateDue = history.header.host !== 'import' && findUntoleratedFault(history) === undefined;
+  const exception = quotePrintedException(history);
   const checkers = checks.map(({ by }) => by);
   return [
-    ...(isFinalStateDue ? [...requireReadResults(facts), ...requireAvailableData(history)] : []),
+    ...(isFinalStateDue
+      ? [...requireReadResults(facts), ...requireAvailableData(history), ...requireEveryReplica(facts)]
+      : []),
+    ...requireMappedErrors(facts),
+    ...(/assert/i.test(exception?.text ?? '') && checks.every(({ verdict }) => verdict === 'pass')
+      ? [ofEvents('no assertion of a member fails').note(exception!.text, { group: exception!.group, cause: 'defect' })]
+      : []),
     ...(isFinalStateDue ? warnSilentReplicas(history) : []).map(({ text, group }) =>
       ofEvents('every replica keeps reporting').note(text, { group }),
     ),
@@ -72,6 +86,53 @@ function requireReadResults({ history, checks, isSelection }: RunFacts): Obligat
   return [
     obligation.open(`${group}: ${unread.text}. ${advice}`, { group, cause: unread.isLasting ? 'defect' : undefined }),
   ];
+}
+
+/** Checks compare the final reads that succeeded. A node that accepts updates has no reason to lack the whole state. */
+function requireEveryReplica({ history, isSelection }: RunFacts): Obligation[] {
+  const { ending, end, at, args, isHarness } = clientOperationsOf(history);
+  const { custom, spec } = history.header;
+  if (custom === undefined || isSelection) return [];
+  const reads = finalReadsOf(history).operations.filter((i) =>
+    Object.keys(args(i)).every((key) => key === 'do' || key === 'at'),
+  );
+  const missing = reads.find((i) => {
+    const code = ending[i] === ENDED_OK ? undefined : lastErrorsOf(history).get(i)?.code;
+    if (!isFinalAnswerCode(code) || code === ERROR_CODES.notSupported.code) return false;
+    return ending.some((one, j) => one === ENDED_OK && at[j] === at[i] && !isHarness(j) && isUpdateIn(spec, args(j)));
+  });
+  if (missing === undefined) return [];
+  const obligation = obligate('final-state', 'every replica returns its state', systemSourceOf(history, 'finalRead'));
+  const group = `the final "${args(missing).do}" failed at ${args(missing).at}, which accepts updates`;
+  const why = `${group}: ${truncateMessage(history.why(end[missing]))}. Map that error under "errors", or answer with error 10 if it has no state to return`;
+  return [obligation.open(why, { group, cause: 'defect' })];
+}
+
+/** "Not found" is a result, but linearizability skips it as a failed operation unless the system file says which. */
+function requireMappedErrors({ history, checks }: RunFacts): Obligation[] {
+  const { spec, custom } = history.header;
+  const request = checks.find(({ checker }) => checker === 'linearizability')?.request;
+  if (custom === undefined || request === undefined) return [];
+  const { invoke, end, args } = clientOperationsOf(history);
+  const [effects, known] = [operationEffectsOf(history), operationsReadBy(request)];
+  const firstWrites = new Map<string, number>();
+  const skipped = effects.findIndex((effect, i) => {
+    const [name, key] = [String(args(i).do), canonicalJson(args(i).key)];
+    if (!known.has(name) || spec.definedAt?.[`operations.${name}`] === undefined) return false;
+    if (effect === TOOK_EFFECT && isUpdateIn(spec, args(i))) getOrCreate(firstWrites, key, () => end[i]);
+    const isNotFound = effect === UNANSWERED && lastErrorsOf(history).get(i)?.code === ERROR_CODES.keyDoesNotExist.code;
+    return isNotFound && firstWrites.get(key)! < invoke[i];
+  });
+  if (skipped < 0) return [];
+  const name = args(skipped).do;
+  const obligation = obligate(
+    'check',
+    `a check reads the errors of "${name}"`,
+    systemSourceOf(history, `operations.${name}`),
+    !request.optional,
+  );
+  const why = `"${name}" returned error 20 after a write, and linearizability skipped it, so lost data would go unnoticed. Give the operation "errors: {20: {value: null}}"`;
+  return [obligation.open(why, { cause: 'defect' })];
 }
 
 /** A checker does not declare what it reads, so it runs once more, and its reads are observed. */

@@ -175,7 +175,8 @@ export function listActionCalls(history: History): ReadonlyMap<string, number[]>
 /** The user wrote an action even if a search calls it. There, one call may fail by chance, and any during an outage. */
 function requireActions({ history, author }: RunFacts, faults: readonly RequestedFault[]): Obligation[] {
   return [...listActionCalls(history)].map(([name, rows]) => {
-    const caller = faults.find(({ entry, isRequired }) => isRequired && entry.action === name);
+    const callers = faults.filter(({ entry, isRequired }) => isRequired && entry.action === name);
+    const [caller, targets] = [callers.at(0), callers.flatMap(({ entry }) => entry.on)];
     const obligation = obligate(
       'action',
       `the action ${name} succeeds`,
@@ -186,7 +187,7 @@ function requireActions({ history, author }: RunFacts, faults: readonly Requeste
     // A fault may leave the choice of the member to chance, and an action may suit only the leader.
     const [member, failures] =
       [...byMember].find(
-        ([one, calls]) => [caller?.entry.on].flat().includes(one) && calls.every((row) => history.why(row)),
+        ([one, calls]) => (targets.includes(one) || targets.includes('all')) && calls.every((row) => history.why(row)),
       ) ?? [];
     const hasSucceeded = rows.some((row) => history.why(row) === '');
     if (hasSucceeded && member === undefined) return obligation.met();

@@ -47,10 +47,13 @@ export interface Obligation {
   /** `why` without what varies between seeds, if anything does. */
   group?: string | undefined;
   /**
-   * What a search makes of a run that leaves it open. `chance`: nothing, provided that another run meets it. `starvation`:
-   * generated faults may explain that, in up to half of the runs. `defect`: nothing explains it, and one run is enough.
+   * What a search makes of a run that leaves it open:
+   * - `chance`: nothing, provided that another run meets it.
+   * - `timing`: up to half of the runs may be like that.
+   * - `starvation`: the same, but only if their faults are generated.
+   * - `defect`: one such run leaves the search undecided, however little it exercised.
    */
-  cause?: 'chance' | 'starvation' | 'defect' | undefined;
+  cause?: 'chance' | 'timing' | 'starvation' | 'defect' | undefined;
   /** A search must meet it in some run, even if this run need not. */
   isRequiredOnce?: boolean | undefined;
   /** It needs no note, because another part of the report shows it or nobody can act on it. */

@@ -172,7 +172,10 @@ function requireEffect({ history, exercise, author, isSelection }: RunFacts, cou
   if (blindsChecks) return obligation.open(`${group}: ${text}`, { group, cause: 'starvation' });
   const unexplained = isSelection || declined > 0 ? undefined : findUnexplainedFailure(history, attempts);
   if (unexplained === undefined) return note;
-  if (author !== 'user') return { ...note, isRequiredOnce: author === 'search' };
+  // The default mix of a built-in system may have an operation that its configuration rules out.
+  const { workload = { mix: true } } = scenarioFieldsOf(history);
+  if (author !== 'user' || (Object(workload).mix ?? history.header.custom) === undefined)
+    return { ...note, isRequiredOnce: author === 'search' };
   const error = truncateMessage(history.why(clientOperationsOf(history).end[unexplained]));
   const waiver = operationStepsOf(history).size > 0 ? 'give its step an "expect"' : 'leave it out of workload.mix';
   const why = `${group}: ${text}, and no fault explains that (${error}). If it need not work, ${waiver}`;

@@ -43,7 +43,7 @@ function requireAnswerAfterFaults({ history, exercise, author, isSelection }: Ru
   if (!required && tried >= 0 && author === 'user' && !isSelection && findUntoleratedFault(history) === undefined) {
     const group = 'every operation after the last fault or restart failed';
     const why = `${group}, last with "${truncateMessage(history.why(end[tried]))}". If recovery takes longer, run longer or set "calm: all" in the workload`;
-    return [obligation.open(why, { group, cause: 'chance' })];
+    return [obligation.open(why, { group, cause: 'timing' })];
   }
   const why = required
     ? 'the faults left most operations unanswered, and none succeeded after a fault had ended. End the faults earlier, or run longer'

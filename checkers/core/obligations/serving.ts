@@ -13,7 +13,7 @@ import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { operationEffectsOf, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
+import { isDataErrorCode, isFinalAnswerCode, isOwnErrorCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
 import { type ErrorMeaning, interpretError } from '../../analysis/refusals.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import type { FaultInstance } from '../exercise/fault-touch.js';
@@ -48,7 +48,7 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const { spec, custom } = history.header;
   const { lastEnd } = faultImpactOf(history);
   const own = requestsOf(history).get(node) ?? [];
-  const kill = faultInstancesOf(history).find(
+  const kill = faultInstancesOf(history).findLast(
     ({ kind, options }) => findFaultKind(kind)?.stops === 'kill' && [options.nodes].flat().includes(node),
   );
   // A search keeps these apart, so that runs without a restart do not vouch for those with one.
@@ -71,16 +71,17 @@ function requireService(facts: RunFacts, node: string): Obligation {
   if (untolerated !== undefined && !(end[failed[0]] < untolerated.row))
     return obligation.excused(`${untolerated.why} (event ${untolerated.row})`, { isQuiet: true });
   if (failed.length === 0) {
-    const text = `${node} got no request${when}`;
-    const unanswered = own.filter((i) => i > lastAnswer && !isExpected(history, i)).length;
+    const text = `${node} got no request${lastEnd < 0 ? '' : ' after the last fault'}`;
+    const isDown = (i: number) => kill !== undefined && invoke[i] < kill.end;
+    const unanswered = own.filter((i) => i > lastAnswer && !isExpected(history, i) && !isDown(i)).length;
     const isInDoubt =
-      kill === undefined
-        ? unanswered >= Math.min(MIN_RECOVERY_ATTEMPTS, own.length || 1)
-        : isRestartUntested(history, kill, own);
-    if (author !== 'user' || !isInDoubt || lastEnd < 0) return obligation.note(text, { isQuiet: true });
-    const waiver = kill === undefined ? '' : '. "optional: true" on the fault waives this';
+      unanswered >= (lastAnswer < 0 ? 1 : MIN_RECOVERY_ATTEMPTS) ||
+      (kill !== undefined && isRestartUntested(history, kill, own));
+    if (author !== 'user' || !isInDoubt || lastEnd < 0)
+      return obligation.note(text, { isQuiet: author !== 'user' || kill === undefined || own.length > 0 });
+    const waiver = kill === undefined || unanswered > 0 ? '' : '. "optional: true" on the fault waives this';
     const why = `${text}, so its recovery was not tested. Make the workload outlast the fault, set workload.calm, or give the system a "finalRead"${waiver}`;
-    return obligation.open(why, { group: text, cause: 'chance' });
+    return obligation.open(why, { group: text, cause: unanswered > 0 ? 'timing' : 'chance' });
   }
 
   const group = `${node} did not answer${when}`;
@@ -96,7 +97,7 @@ function requireService(facts: RunFacts, node: string): Obligation {
   // A request or two may fail while a node recovers.
   const sinceFault = history.time[invoke[failed.at(-1)!]] - history.time[lastEnd];
   if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY)
-    return obligation.open(author === 'user' ? why : text, { group, cause: 'chance', required: author === 'user' });
+    return obligation.open(author === 'user' ? why : text, { group, cause: 'timing', required: author === 'user' });
   return obligation.open(why, { group, cause: isLasting ? 'defect' : 'starvation' });
 }
 
@@ -106,7 +107,10 @@ const FOLLOWER_ADVICE =
 /** Chance decides which node a nemesis kills last, so after its crashes a request to any node will do. */
 function isRestartUntested(history: History, kill: FaultInstance, own: readonly number[]): boolean {
   const { invoke, count } = clientOperationsOf(history);
-  if (kill.kind in kill.entry) return kill.entry.optional !== true && invoke[own.at(-1)!] < kill.end;
+  const isRepeated = faultInstancesOf(history).some(
+    ({ fault, end }) => fault === kill.fault && end < invoke[own.at(-1)!],
+  );
+  if (kill.kind in kill.entry) return kill.entry.optional !== true && !isRepeated && invoke[own.at(-1)!] < kill.end;
   const isAsked = scenarioFaultsOf(history).some(
     ({ kind, entry }) => isFaultGenerator(kind) && entry.optional !== true,
   );
@@ -149,6 +153,11 @@ function findLastingFailures(
     own.filter((i) => i > lastAnswer),
   );
   const isFailure = (i: number) => meaningOf(history, node, i) === 'failure';
+  // Among equal nodes, no role explains that one never serves what the others do.
+  const isOddOne = (sent: readonly number[]) =>
+    sent.every((i) => meaningOf(history, node, i) === 'unclear') &&
+    !mayHaveOneLeader(history) &&
+    isServedElsewhere(history, sent);
   if (!hasAnswered) return failed;
   // An error that every node gives may be a normal answer, such as "sold out".
   const isMany = failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS);
@@ -156,7 +165,11 @@ function findLastingFailures(
   if (own.filter((i) => ending[i] !== ENDED_OK).length < MIN_RECOVERY_ATTEMPTS) return [];
   // A node that serves reads may refuse writes, but must not break on them all.
   const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) =>
-    listUnexplained(history, node, sent.slice(sent.findLastIndex((i) => !isFailure(i)) + 1)),
+    listUnexplained(
+      history,
+      node,
+      sent.length >= MIN_ATTEMPTS && isOddOne(sent) ? sent : sent.slice(sent.findLastIndex((i) => !isFailure(i)) + 1),
+    ),
   );
   return (
     byKind.find(
@@ -226,15 +239,19 @@ function isAnswered(history: History, node: string, operation: number): boolean 
     traitsOf(spec).hasAdapterErrors &&
     !isUpdateIn(spec, args(operation)) &&
     isErrorCodeWhy(history.why(end[operation]));
-  return !isMute && (spec.members?.shards !== undefined || mayHaveOneLeader(history));
+  // A code of the system's own may mean "sold out".
+  const mayDecline = isOwnErrorCode(lastErrorsOf(history).get(operation)!.code);
+  return !isMute && (mayDecline || spec.members?.shards !== undefined || mayHaveOneLeader(history));
 }
 
 /** A result is an answer even if it came too late. */
 function meaningOf(history: History, node: string, operation: number): ErrorMeaning {
-  const { ending, end } = clientOperationsOf(history);
+  const { ending, end, args } = clientOperationsOf(history);
   if (ending[operation] === ENDED_OK || repliedOperationsOf(history).has(operation)) return 'answer';
   const error = lastErrorsOf(history).get(operation);
   if (error === undefined || error[TIMED_OUT] === true) return 'failure';
+  // No data can stand in the way of a new ID.
+  if (args(operation).do === 'generate' && isDataErrorCode(error.code)) return 'unclear';
   return interpretError(history.header, node, error.code, history.why(end[operation]));
 }
 

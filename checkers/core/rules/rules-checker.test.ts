@@ -87,7 +87,7 @@ test.each<[string, Always, RegExp]>([
   ['fails in an async callback', (_, earlier) => earlier.forEach(async () => assert.fail()), /left one unfinished/],
   ['fails after an await', (_, earlier) => earlier.forEach(async () => assert(await 0)), /left one unfinished/],
   ['sorts its list', (_, earlier) => (earlier as unknown[]).sort(), /test\.ts:\d+.*read-only: change a copy/],
-  ['assigns to its list', (_, earlier) => Object.assign(earlier, earlier.length > 1 ? [0] : []), /read-only/],
+  ['assigns to its list', (_, earlier) => void Object.assign(earlier, earlier.length > 1 ? [0] : []), /read-only/],
   ['sorts a result', ({ result }) => result.ids?.sort(), /read-only/],
   ['keeps state', ({ args }) => assert(known.size < known.add(args.id).size), /must keep no state/],
 ])('a rule that %s is broken', (_, rule, why) =>
@@ -172,7 +172,7 @@ test.each<[string, string, Call[], Call[][], object?]>([
   ['the final read failed', 'ambiguous', [order(1)], [[{ type: 'read', outcome: 'fail' }]]],
   ['one of two final reads failed', 'ambiguous', [order(1)], [[read([], 'n2'), { type: 'read', outcome: 'fail' }]]],
   ['a node crashes on its final read', 'ambiguous', [order(1)], [[read([1], 'n2'), { ...REFUSED, code: 13 }]]],
-  ['a node refuses its final read', 'pass', [order(1)], [[read([1], 'n2'), REFUSED]]],
+  ['a serving node fails its final read', 'ambiguous', [order(1)], [[read([1], 'n2'), REFUSED]]],
   ['a serving member fails its final read', 'ambiguous', [order(1)], [[read([1], 'n2'), REFUSED]], MEMBERS],
   [
     'a follower refuses everything',

@@ -61,7 +61,8 @@ test('runs the remaining scenarios even if every worker exits, and with code 0',
 
 test.each([
   ['fail', 1, {}],
-  ['broken', 4, { checks: ['hash-chain'] }],
+  ['fail', 1, { checks: ['hash-chain'] }],
+  ['broken', 4, { checks: ['mutual-exclusion'], expect: { fail: ['mutual-exclusion/overlap'] } }],
 ])('a node that exits at once is reported as %s, on the terminal and in the table', async (verdict, exitCode, more) => {
   const csv = join(folder, 'died.csv');
   const file = writeScenario('died', { nodes: { count: 1, run: { command: ['sh', '-c', 'exit 1'] } }, ...more });

@@ -48,6 +48,7 @@ export function planDeployment(
     system: systemReference(system),
     nodes: { ...fromFlags.nodes, count: setup.nodes.length },
     config,
+    recorded: true,
   };
   try {
     const [planned] = planRuns([parseLiveScenario(document, 'the shell', system)], request, context);

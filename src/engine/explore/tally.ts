@@ -133,10 +133,13 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   }
   const open = verdict.verdict === 'unknown' ? sortObligations(verdict.obligations.filter(isBlocking)) : [];
   const own = open.filter(({ cause }) => cause !== 'chance');
-  const lacksExercise = own.length > 0 && own.every(({ cause }) => cause === 'starvation');
+  const lacksExercise = own.length > 0 && own.every(({ cause }) => cause === 'starvation' || cause === 'timing');
   tally.starvedRuns = Number(broken === undefined && (hasFewAnswers(run) || lacksExercise));
   if (verdict.verdict === 'unknown' && broken === undefined && (own.length > 0 || open.length === 0)) {
-    const isExcused = (isGenerated || hasIdleRule(run)) && tally.starvedRuns > 0 && !own.some(isDefect);
+    const isExcused =
+      (isGenerated || own.every((one) => one.cause === 'timing' || isOfIdleRule(one, run))) &&
+      tally.starvedRuns > 0 &&
+      !own.some(isDefect);
     tally.unknown = Number(!isExcused);
     const key = own[0]?.group ?? own[0]?.why ?? verdict.because;
     setFinding(isExcused ? tally.starved : tally.undecided, key, finding(verdict.because));
@@ -151,12 +154,15 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   }
   // What a run has not exercised only distracts from the reason why it never began.
   const notes = broken !== undefined && tally.covered.operations === 0 ? [] : listSearchNotes(run, isGenerated);
-  for (const { kind, why, group = why!, cause } of notes)
+  for (const { kind, why, group = why!, cause, state, required } of notes)
     setFinding(tally.warnings, group, {
       ...finding(isAboutFaults({ kind }) ? group : why!),
       ...(cause === 'chance' && !isAboutFaults({ kind }) && { needsAllRuns: true }),
-      ...(cause === 'defect' && { needsOneRun: true }),
+      ...((cause === 'defect' || (kind === 'serving' && required && state === 'open')) && { needsOneRun: true }),
     });
+  for (const { assumes } of verdict.obligations)
+    if (assumes !== undefined)
+      setFinding(tally.warnings, `assumed that ${assumes}`, finding(`assumed that ${assumes}`));
   const quoted = log !== undefined && verdict.verdict === 'fail' ? quoteMemberError(log) : undefined;
   if (quoted !== undefined) setFinding(tally.warnings, quoted.group, finding(quoted.text));
   const planned = log === undefined ? [] : scenarioFaultsOf(log);
@@ -182,9 +188,9 @@ const isAboutFaults = ({ kind }: Pick<Obligation, 'kind'>) => kind === 'fault' |
 /** A search counts by itself what became of generated faults and load. */
 function listSearchNotes({ verdict }: TalliedRun, isGenerated: boolean): Obligation[] {
   return verdict.obligations.filter((one) =>
-    isGenerated
-      ? isNote(one) && !isAboutFaults(one) && one.kind !== 'load'
-      : isNote(one) || (isBlocking(one) && one.cause === 'chance' && !one.isQuiet),
+    isNote(one)
+      ? !isGenerated || (!isAboutFaults(one) && one.kind !== 'load')
+      : isBlocking(one) && !one.isQuiet && (one.cause === 'chance' || (one.kind === 'serving' && !isDefect(one))),
   );
 }
 
@@ -200,9 +206,12 @@ function listSharedObligations(run: TalliedRun, isGenerated: boolean, isUndecide
   });
 }
 
-/** Whether a user's rule had nothing to examine. Other seeds may exercise it, also in a scenario that is not generated. */
-function hasIdleRule({ checks }: TalliedRun): boolean {
-  return checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'idle-rule'));
+/** Whether it is open because a user's rule had nothing to examine. Other seeds may exercise it, also in a scenario that is not generated. */
+function isOfIdleRule({ kind }: Obligation, { checks }: TalliedRun): boolean {
+  return (
+    ['named-check', 'check', 'property', 'safety'].includes(kind) &&
+    checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'idle-rule'))
+  );
 }
 
 /** Returns the keys of `rules`, causes first. Those that share their first seed are ordered as in that run's report. */

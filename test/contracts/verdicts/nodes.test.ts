@@ -54,6 +54,23 @@ function putThenCas(value: number, expectOfCas?: string): Project {
 }
 
 const CASES: Record<string, VerdictCase> = {
+  'a "not found" that no check reads is open': {
+    project: withBug(REGISTER, 'n1 get 20'),
+    has: ['open', 'check', 'system.operations', 'error 20 after a write'],
+  },
+  'a replica that fails its final read is open': {
+    project: withScenario(withBug(SET, 'n2 read 20'), {
+      nodes: { count: 2 },
+      checks: [{ set: { optional: true } }],
+      workload: undefined,
+      steps: ['n1', 'n2'].map((at) => ({ client: 'c1', at, do: { add: { element: 1 } } })),
+    }),
+    has: ['open', 'final-state', 'system.finalRead', 'failed at n2'],
+  },
+  'a kept failure whose check is gone is open': {
+    project: withScenario(SET, { kept: { rule: 'unique-ids/duplicate', nearby: 1 } }),
+    has: ['open', 'check', 'scenario.kept', 'no longer checked'],
+  },
   'console.assert fails a rule': {
     project: createShop('console.assert(result.left >= 0)'),
     has: ['violated', 'named-check', 'system.checks[0]'],

@@ -41,7 +41,7 @@ test.each([
 
 test('a crashed node must get a request after its restart', async () => {
   const result = await runProject(withScenario(IDS, { faults: [{ at: '280ms', crash: 'n2' }] }));
-  expectObligation(result, ['open', 'serving', 'scenario.nodes', 'no request after its restart']);
+  expectObligation(result, ['open', 'serving', 'scenario.nodes', 'got no request']);
 });
 
 test('a search waits for a dead node, and does not take its run for a starved one', () =>

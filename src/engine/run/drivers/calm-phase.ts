@@ -1,4 +1,5 @@
-import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
+import { isFinalAnswerCode, isOwnErrorCode, MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
+import { isUpdate } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { Patience } from '../patience.js';
@@ -45,7 +46,7 @@ function* probeInRounds(
   names: readonly string[],
   patience: Patience,
   requests: RequestGenerator,
-  { nodes, clients, now, interpretError }: CalmPorts,
+  { nodes, clients, now, operations, interpretError }: CalmPorts,
 ): Generator<CalmStep, undefined, OperationCompletion | undefined> {
   const unserved = new Set(names);
   const unanswered = new Set(
@@ -53,7 +54,10 @@ function* probeInRounds(
   );
   // A node whose errors are all unclear may still be starting.
   const unproven = new Set(unanswered.size > 0 ? nodes : []);
-  const hasRecovered = () => unserved.size + unanswered.size + unproven.size === 0;
+  // One that only refuses is no follower if several others accept updates.
+  const [refusing, accepting] = [new Set(unproven), new Set<string>()];
+  const hasRecovered = () =>
+    unserved.size + unanswered.size + unproven.size + (accepting.size > 1 ? refusing.size : 0) === 0;
   const clientNames = [...clients.keys()];
   // Nodes restart during the first pause, and the patience counts from the last restart.
   const deadline = now() + patience.firstPause + patience.total;
@@ -76,6 +80,8 @@ function* probeInRounds(
           errorCode === undefined || isFinalAnswerCode(errorCode) ? undefined : interpretError?.(at, errorCode, why);
         if (meaning !== 'failure') unanswered.delete(`${at} ${name}`);
         if (meaning !== 'unclear' && meaning !== 'failure') unproven.delete(at);
+        if (meaning === undefined || meaning === 'answer' || isOwnErrorCode(errorCode)) refusing.delete(at);
+        if (completion?.kind === 'ok' && isUpdate({ do: name }, operations[name]!.readOnly)) accepting.add(at);
       }
     }
   }

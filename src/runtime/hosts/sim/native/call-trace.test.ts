@@ -23,7 +23,8 @@ test('one trace may end early', () => {
 
 test.each([
   ['AUTH s3cr3t-value..', 'AUTH ***..'],
-  ['AUTH s3cr3t-va', 'AUTH '],
+  ['AUTH s3cr3t-va', 'AUTH ***'],
+  ['AUTH s3cr3t', 'AUTH '],
   ['password=other', 'password=*****'],
 ])('the bytes "%s" are shown as "%s"', (bytes, shown) => {
   const lineOf = (text: string) => `n1 0.1 2 write = 40 "${text}" hash 0000abcd`;
