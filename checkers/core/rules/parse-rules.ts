@@ -21,27 +21,42 @@ const isSection = (key: string): key is UserRule['section'] => SECTIONS.some((se
  * export, of `always` and `eventually`, and of other exports with these keys. Throws a CheckerError.
  */
 export function mergeExportedRules(module: unknown, label: string): unknown {
-  const main = mainExportOf(module);
-  if (main === module) return main;
+  let main = mainExportOf(module);
+  if (Object(main).check && SECTIONS.some((section) => hasRule(Object(main)[section])))
+    throw new CheckerError(`${label} has both "check" and rules, which would not run`, ['one file for each']);
+  if (main === module) {
+    if (!looksLikeRules(main)) return main;
+    main = Object.fromEntries(
+      Object.entries(Object(module)).filter(([key, value]) => isSection(key) || !isRuleGroup(value)),
+    );
+  }
   const named = [module, Object(module).default].flatMap((level) =>
     level === main ? [] : Object.entries(Object(level)),
   );
+  const used = [main, ...Object.values(Object(main))].map((value) => Object(value).check);
+  const [unused] =
+    named.find(([key, value]) => key !== 'default' && isChecker(value) && !used.includes(Object(value).check)) ?? [];
+  if (unused !== undefined)
+    throw new CheckerError(`${label} also exports the checker "${unused}", which would not run`, ['one file for each']);
   const sections = named.flatMap(([key, value]): [string, unknown][] => {
     if (key === 'default' || typeof value !== 'object' || value === null) return isSection(key) ? [[key, value]] : [];
     const entries = Object.entries(looksLikeRules({ [key]: value }) ? { [key]: value } : value);
-    return entries.filter(([name, rules]) => looksLikeRules({ [name]: rules }) && hasFunction(rules));
+    return entries.filter(([name, rules]) =>
+      isSection(name) ? hasRule(rules) : looksLikeRules({ [name]: rules }) && hasFunction(rules),
+    );
   });
   if (sections.length === 0) return main;
   if (!looksLikeRules(main))
     throw new CheckerError(`${label} exports rules beside a default export that has none`, ['one file for each']);
   const merged: Record<string, unknown> = { ...(main as object) };
   for (const [section, rules] of sections) {
+    if (merged[section] === rules) continue;
     const known = Object(merged[section]);
     const added = Object.entries(Object(rules)).filter(([, run]) => !Object.values(known).includes(run));
     const [twice] = added.find(([name]) => Object.hasOwn(known, name)) ?? [];
     if (twice !== undefined) throw new CheckerError(`${label} exports two rules "${twice}"`, ['different names']);
-    // `parseRules` refuses a section that is a function.
-    merged[section] = [known, rules].find((one) => typeof one === 'function') ?? {
+    // `parseRules` refuses a section that is a function or inherits one.
+    merged[section] = [known, rules].find((one) => typeof one === 'function' || findInheritedRule(one)) ?? {
       ...known,
       ...Object.fromEntries(added),
     };
@@ -50,12 +65,28 @@ export function mergeExportedRules(module: unknown, label: string): unknown {
 }
 
 const hasFunction = (value: unknown) => Object.values(Object(value)).some((field) => typeof field === 'function');
+const hasRule = (section: unknown) => hasFunction(section) || findInheritedRule(section) !== undefined;
+const isChecker = (value: unknown) => typeof Object(value).check === 'function' && 'rules' in Object(value);
+const isRuleGroup = (value: unknown) =>
+  looksLikeRules(value) && Object.entries(Object(value)).every(([key, rules]) => isSection(key) && hasFunction(rules));
+
+/** Returns the name of a method that a section inherits, unless it is a helper that the section uses through `this`. */
+function findInheritedRule(section: unknown): string | undefined {
+  const methods: [name: string, source: string][] = [];
+  for (let level = Object(section); level !== null; level = Object.getPrototypeOf(level))
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(level)))
+      if (typeof value === 'function' && !String(value).includes('[native code]')) methods.push([name, String(value)]);
+  const helpers = methods.flatMap(([, source]) => source.match(/(?<=this\.)[\w$]+/g) ?? []);
+  const known = ['constructor', ...helpers, ...Object.keys(Object(section))];
+  return methods.find(([name]) => !known.includes(name))?.[0];
+}
 
 /** Validates a user's rules. Throws a CheckerError that lists all problems. */
 export function parseRules(module: object, label: string): UserRule[] {
   const rules = new Map<string, UserRule>();
   const problems: string[] = [];
   for (const [section, functions] of Object.entries(module)) {
+    const inherited = findInheritedRule(functions);
     if (!isSection(section)) {
       const nearest = didYouMean(section, SECTIONS);
       const hint =
@@ -64,6 +95,10 @@ export function parseRules(module: object, label: string): UserRule[] {
     } else if (typeof (functions ?? {}) !== 'object' || Array.isArray(functions))
       problems.push(
         `${section}: an object of named functions, such as {'a sentence': ${PARAMETERS[section]} => {...}}`,
+      );
+    else if (inherited !== undefined)
+      problems.push(
+        `${section}, "${inherited}": a function in a plain object, because an inherited method would not run`,
       );
     else
       for (const [name, run] of Object.entries<UserRule['run']>(functions ?? {})) {

@@ -197,11 +197,28 @@ test.each([
 
 describe('a module with a default export', () => {
   const [always, eventually] = [{ a() {} }, { b() {} }];
+  const checker = {
+    name: 'c',
+    says: 'x',
+    rules: { a: { says: 'x', kind: 'safety' }, b: { says: 'x', kind: 'safety' } },
+    needs: { n: 'x' },
+    check() {},
+  };
+  class WithHelper {
+    a = () => this.helper();
+    helper() {}
+  }
+  class WithMethod {
+    c() {}
+  }
   test.each([
     { default: { always }, eventually },
     { default: { always }, always: eventually, helper() {}, LIMITS: { always: 1 } },
     { default: { always }, more: { eventually } },
     { default: { always, eventually }, always },
+    { always, more: { eventually } },
+    { default: { always: new WithHelper(), eventually }, check() {}, event: new WithMethod() },
+    { default: { ...checker }, checker },
     { default: { default: { always }, eventually } },
   ])('runs each rule of %j once', (module) =>
     expect(Object.keys(adaptCustomChecker(module, 'x').rules)).toEqual(['a', 'b']),
@@ -212,6 +229,11 @@ describe('a module with a default export', () => {
     [{ default: { always }, eventualy: eventually }, 'did you mean "eventually"?'],
     [{ default: { always }, eventually() {} }, 'an object of named functions'],
     [{ default: { check() {} }, eventually }, 'beside a default export'],
+    [{ default: checker, second: { ...checker, check() {} } }, 'the checker "second"'],
+    [{ default: { always }, checker }, 'the checker "checker"'],
+    [{ default: { ...checker, always } }, 'both "check" and rules'],
+    [{ default: { always: new WithMethod() }, always }, 'an inherited method'],
+    [{ default: { always }, eventually: new WithMethod() }, 'an inherited method'],
   ])('is refused as %j', (module, problem) => expect(() => adaptCustomChecker(module, 'x')).toThrow(problem));
 });
 
