@@ -2,6 +2,7 @@ import assert from 'node:assert';
 import { runInNewContext } from 'node:vm';
 import { type Call, checkWithRules, historyOfCalls } from '../../../test/support/checkers/rule-histories.js';
 import { adaptCustomChecker } from '../custom-checker.js';
+import { readRecordedOperations } from './operations.js';
 import type { Rules } from './types.js';
 
 type Always = NonNullable<Rules['always']>[string];
@@ -158,6 +159,22 @@ test('a kept failure cannot pass if its own rule is idle', () => {
   const keptFor = (rule: string) => checkWithRules(rules, [order(1)], [], { scenario: { steps: [], kept: { rule } } });
   expect(keptFor('rules/idle')).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('was kept for it') });
   expect(keptFor('rules/busy').verdict).toBe('pass');
+});
+
+test('runs the always rules first', () => {
+  const ids = new Set<number>();
+  const rules: Rules = {
+    eventually: { none: () => assert(!ids.has(1)) },
+    always: { collect: ({ args }) => void ids.add(args.id) },
+  };
+  expect(checkWithRules(rules, [order(1)], [[read([1])]]).verdict).toBe('fail');
+});
+
+test('a rule that fails only once, while the run waits for it, is broken', () => {
+  let calls = 0;
+  const rules: Rules = { eventually: { once: ([{ result }]) => assert(result.length > 0 || calls++ > 0) } };
+  adaptCustomChecker(rules, 'x').acceptsFinalReads!(readRecordedOperations(historyOfCalls([read([])])), []);
+  expect(checkWithRules(rules, [order(1)], [[read([])]]).why).toContain('must keep no state');
 });
 
 const REFUSED: Call = { type: 'read', outcome: 'fail', code: 11 };

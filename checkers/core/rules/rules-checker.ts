@@ -48,10 +48,11 @@ export function createRulesChecker(name: string, rules: readonly UserRule[]): Ch
       if (eventually.length > 0 && findUnservedRead(attempts) !== undefined) return false;
       return eventually.every((rule) => {
         const convert = (list: readonly RecordedOperation[]) => list.map((one) => toRuleOperation(one, rule.realm));
+        const input = { subjects: convert(reads), others: convert(operations), pending: [] };
         // Waiting would not fix a broken rule.
-        return (
-          callRule(rule, { subjects: convert(reads), others: convert(operations), pending: [] })?.kind !== 'violated'
-        );
+        if (callRule(rule, input)?.kind !== 'violated') return true;
+        if (callRule(rule, input) === undefined) statefulRules.add(rule.run);
+        return false;
       });
     },
   };
@@ -68,7 +69,8 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
   const byRealm = new Map<unknown, CheckedRun>();
   const idle: UserRule[] = [];
   let held = 0;
-  for (const rule of rules) {
+  // An `eventually` rule may read what an `always` rule has collected.
+  for (const rule of rules.toSorted((a, b) => Number(b.section === 'always') - Number(a.section === 'always'))) {
     const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
     const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
     if (typeof result === 'string')
@@ -136,6 +138,7 @@ function readRun(history: History, recorded: readonly RecordedOperation[], realm
 
 /** A rule that was found to keep state stays broken, because that state would make it fail in the next run. */
 const statefulRules = new WeakSet<object>();
+const KEEPS_STATE = 'gave two results for the same operations. It must keep no state between calls';
 
 function checkAlways(rule: UserRule, run: CheckedRun): RuleResult {
   const { timeline } = run;
@@ -146,10 +149,7 @@ function checkAlways(rule: UserRule, run: CheckedRun): RuleResult {
       ? examined < 0 || callRule(rule, inputAt(timeline, examined))?.kind !== 'violated'
       : first.failure.kind !== 'violated' || findFirstFailure(rule, timeline)?.index === first.index;
   if (!isRepeatable) statefulRules.add(rule.run);
-  if (statefulRules.has(rule.run)) {
-    const why = 'gave two results for the same operations. It must keep no state between calls: use "earlier" instead';
-    return { unchecked: ['broken-checker', why] };
-  }
+  if (statefulRules.has(rule.run)) return { unchecked: ['broken-checker', `${KEEPS_STATE}: use "earlier" instead`] };
   if (first === undefined) return examined < 0 ? 'idle' : 'held';
   return explainFailure(rule, run, inputAt(timeline, first.index), first.failure);
 }
@@ -170,6 +170,7 @@ function checkEventually(rule: UserRule, run: CheckedRun): RuleResult {
   if (gap !== undefined) return { unchecked: [gap[0], `was not checked, because ${gap[1]}`, gap[2]] };
   const input = finalInputOf(run);
   const failure = callRule(rule, input);
+  if (failure === undefined && statefulRules.has(rule.run)) return { unchecked: ['broken-checker', KEEPS_STATE] };
   if (failure === undefined && broken !== undefined) {
     const why = `was not checked at ${broken.at}, whose final "${broken.name}" got only errors. If it refuses that read by design, answer with error 10 (not supported)`;
     return { unchecked: ['ambiguous', why, 'only-errors'] };
