@@ -11,6 +11,8 @@ export interface UserRule {
   name: string;
   section: 'always' | 'eventually';
   realm: Realm;
+  /** What is no longer called after it has exceeded the time limit. The default is `run`. */
+  limitKey?: object;
   run(...parameters: unknown[]): unknown;
 }
 
@@ -37,9 +39,17 @@ export function callRule(rule: UserRule, { subjects, others, pending }: RuleInpu
     : attempt(rule, copy(subjects), copy(others));
 }
 
-function attempt({ run }: UserRule, ...parameters: unknown[]): RuleFailure | undefined {
+const alteredLimitKeys = new WeakMap<object, object>();
+
+/** Calls a rule on an input that no run produced. If it hangs there, it can still be called on real inputs. */
+export function callRuleOnAltered(rule: UserRule, input: RuleInput): RuleFailure | undefined {
+  if (!alteredLimitKeys.has(rule.run)) alteredLimitKeys.set(rule.run, {});
+  return callRule({ ...rule, limitKey: alteredLimitKeys.get(rule.run)! }, input);
+}
+
+function attempt({ run, limitKey = run }: UserRule, ...parameters: unknown[]): RuleFailure | undefined {
   try {
-    const value = callUserCode(run, () => run(...parameters));
+    const value = callUserCode(limitKey, () => run(...parameters));
     const isUnfinished = discardUnfinishedPromises();
     if (isUnfinished || typeof (value as PromiseLike<unknown> | undefined)?.then === 'function')
       return { kind: 'async' };

@@ -11,7 +11,7 @@
 import { inspect, types } from 'node:util';
 import { groupByKey } from '../../../src/support/collections.js';
 import { ddmin } from '../../../src/support/ddmin.js';
-import { callRule, type RuleInput, type UserRule } from './call-rule.js';
+import { callRuleOnAltered, type RuleInput, type UserRule } from './call-rule.js';
 import { describeAssertion, formatThrowSite } from './failure-text.js';
 import { createView } from './idle.js';
 import { copyFrozen } from './operations.js';
@@ -37,7 +37,7 @@ export function findRuleEvidence(
   const all = [...input.others, ...input.pending];
   const calls = Math.max(MIN_CALLS, Math.min(MAX_CALLS, Math.floor(MAX_VISITED_OPERATIONS / all.length)));
   const fails = (changed: Partial<RuleInput>, withSameMessage = true) => {
-    const failure = callRule(rule, { ...input, ...changed });
+    const failure = callRuleOnAltered(rule, { ...input, ...changed });
     if (failure?.kind !== 'violated' || formatThrowSite(failure.error) !== place) return false;
     return !withSameMessage || describeAssertion(failure.error) === message;
   };
@@ -123,7 +123,7 @@ function findLastLookup(rule: UserRule, input: RuleInput): Clue[] {
   let last: [key: string, container: object] | undefined;
   const listed = new Set<object>();
   const view = createView({ onValue: (...read) => (last = read), onKeys: (container) => listed.add(container) });
-  callRule(rule, { ...input, subjects: input.subjects.map(view) });
+  callRuleOnAltered(rule, { ...input, subjects: input.subjects.map(view) });
   return last === undefined || listed.has(last[1]) || Array.isArray(last[1]) ? [] : [[undefined, last[0]]];
 }
 

@@ -5,7 +5,16 @@
  */
 
 import { getOrCreate } from '../../../src/support/collections.js';
-import { callRule, findFirstFailure, inputAt, type RuleInput, type Timeline, type UserRule } from './call-rule.js';
+import { EndlessCallError } from '../../../src/support/user-code-guards.js';
+import {
+  callRule,
+  callRuleOnAltered,
+  findFirstFailure,
+  inputAt,
+  type RuleInput,
+  type Timeline,
+  type UserRule,
+} from './call-rule.js';
 import type { RuleOperation } from './types.js';
 
 /** Returns the index of an operation for which an `always` rule examined something, or -1. */
@@ -62,7 +71,10 @@ function failsIfAltered(rule: UserRule, input: RuleInput): boolean {
     // A rule may assert that a field is absent.
     { subjects: subjects.map(createView({ missing: true })) },
   ];
-  return alterations.some((alteration) => callRule(rule, { ...input, ...alteration })?.kind === 'violated');
+  return alterations.some((alteration) => {
+    const failure = callRuleOnAltered(rule, { ...input, ...alteration });
+    return failure?.kind === 'violated' || (failure?.kind === 'broken' && failure.error instanceof EndlessCallError);
+  });
 }
 
 interface Watcher {

@@ -80,6 +80,15 @@ describe('user code that never returns', () => {
     );
   }, 120_000);
 
+  test.each([
+    ['holds', "a({outcome}) { while (outcome !== 'ok'); }", 0],
+    ['is violated', "a({result}) { while (!('value' in result)); console.assert(result.value); }", 1],
+  ])(
+    'a rule that %s, and hangs only on altered operations',
+    (_, rule, code) => expect(run({ checks: `{always: {${rule}}}` }).code).toBe(code),
+    60_000,
+  );
+
   test('a rule does not hide the violation of the next', () => {
     const checks = "{always: {spins() { for (;;); }, fails: () => require('node:assert').fail()}}";
     expect(run({ checks }).code).toBe(1);
