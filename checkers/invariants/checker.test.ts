@@ -6,7 +6,7 @@ import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { withInvariantsCheck } from '../core/run-checkers.js';
 import { rankOfRule } from '../core/violation-order.js';
 import { invariants } from './checker.js';
-import { probeHitsOf } from './events.js';
+import { findMisspelledInvariants, probeHitsOf } from './events.js';
 
 interface Reported {
   node: string;
@@ -111,4 +111,19 @@ test.each([
   ] as EventLine[];
   const { violations } = invariants.check(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, events), {});
   expect(violations[0]!.steps.some((step) => step.events.includes(0))).toBe(isCited);
+});
+
+test.each<[Reported['body'], object, boolean[]]>([
+  [{ kind: 'assertion', passed: true }, { passed: false }, [true]],
+  [{ kind: 'assertion', passed: true }, {}, [false]],
+  [{ kind: 'checkout', success: false }, {}, []],
+  [{ kind: 'monotonic', key: 'a', value: 1, converge: true }, { value: 0 }, [true]],
+  [{ kind: 'monotonic', key: 'a', value: 1, converge: true }, {}, [false]],
+  [{ kind: 'monotonic', key: 'a', value: 1, leader: true }, { value: 0 }, []],
+])('finds the misspellings in %j, if another node has %j', (body, changed, areFalse) => {
+  const history = historyOf([
+    { node: 'n1', life: 1, body },
+    { node: 'n2', life: 1, body: { ...body, ...changed } },
+  ]);
+  expect(findMisspelledInvariants(history).map(({ isFalse }) => isFalse)).toEqual(areFalse);
 });

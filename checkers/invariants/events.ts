@@ -6,6 +6,7 @@ import { groupByKey } from '../../src/support/collections.js';
 import { didYouMean } from '../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { countWipes, memberEventsOf } from '../analysis/member-events.js';
+import { areReplicas } from '../analysis/ownership.js';
 import { compareOrdered, formatReported } from './values.js';
 
 export type InvariantKind = (typeof INVARIANT_KINDS)[number];
@@ -74,8 +75,39 @@ const INVARIANT_FIELDS: Readonly<Record<InvariantKind, readonly string[]>> = {
   reached: ['name'],
 };
 
-/** Finds each undeclared kind of event that resembles an invariant in both its spelling and its fields, and whether it holds. */
-export function findMisspelledInvariants(history: History): { text: string; isFalse: boolean }[] {
+const SYNONYMS_OF_OK = ['passed', 'pass', 'holds', 'valid', 'success', 'condition'];
+
+type Misspelling = { text: string; isFalse: boolean };
+
+/** Finds the invariants that no check reads because of a misspelling, and whether they hold. */
+export function findMisspelledInvariants(history: History): Misspelling[] {
+  return [...findMisspelledKinds(history), ...findMisspelledConverges(history)];
+}
+
+/** No other field can hide a violation: the rest are required, or only relax a check. */
+function findMisspelledConverges(history: History): Misspelling[] {
+  const claims = invariantClaimsOf(history, 'monotonic').filter(({ body }) => !('converges' in body));
+  const flags = new Set(claims.flatMap(({ body }) => Object.keys(body).filter((field) => body[field] === true)));
+  return [...flags]
+    .filter((field) => didYouMean(field, ['converges']))
+    .map((field) => {
+      const byKey = groupByKey(
+        claims.filter(({ body }) => body[field] === true),
+        ({ body }) => canonicalJson([body.key]),
+      );
+      const isFalse = [...byKey.values()].some((reports) => {
+        const latest = [...new Map(reports.map(({ node, body }) => [node, body.value]))];
+        return latest.some(([a, x]) =>
+          latest.some(([b, y]) => areReplicas(history.header, a, b) && compareOrdered(x, y)),
+        );
+      });
+      const text = `nodes reported "monotonic" events with the field ${formatReported(field)}, which is not checked${isFalse ? ', and their last values differ' : ''}. Did you mean "converges"?`;
+      return { text, isFalse };
+    });
+}
+
+/** Finds each undeclared kind of event that resembles an invariant in both its spelling and its fields. */
+function findMisspelledKinds(history: History): Misspelling[] {
   const { spec } = history.header;
   const ofMembers = groupByKey(memberEventsOf(history), ({ body }) => String(body?.kind));
   const kinds = new Set([...history.kinds.flatMap(({ v, k }) => (v === 'node' ? k : [])), ...ofMembers.keys()]);
@@ -84,13 +116,18 @@ export function findMisspelledInvariants(history: History): { text: string; isFa
     const resembles = (word: string) => k.toLowerCase().startsWith(word) || didYouMean(k, [word]) === word;
     const meant = ['invariant', 'check'].some(resembles) ? 'assert' : INVARIANT_KINDS.find(resembles);
     if (meant === undefined) return [];
+    // A checkout or a checkpoint may rightly fail.
+    const synonyms = meant === 'assert' && !/^check../i.test(k) ? SYNONYMS_OF_OK : [];
+    const findFlag = (body: InvariantClaim['body']) =>
+      synonyms.map((field) => body[field]).find((flag) => typeof flag === 'boolean');
     const claims = [
       ...Array.from(rowsOfKind(history, 'node', k), (row) => ({ by: history.process[row], body: history.body(row) })),
       ...(ofMembers.get(k) ?? []).map(({ member, life, body }) => ({ by: `${member} ${life}`, body: body! })),
-    ].filter(({ body }) => INVARIANT_FIELDS[meant].every((field) => field in body));
+    ].filter(({ body }) => INVARIANT_FIELDS[meant].every((field) => field in body) || findFlag(body) !== undefined);
     if (claims.length === 0) return [];
     const latest = new Map<string, unknown>();
-    const isFalse = claims.some(({ by, body: { ok, key, value } }) => {
+    const isFalse = claims.some(({ by, body }) => {
+      const { ok = findFlag(body), key, value } = body;
       const series = canonicalJson([key, meant === 'monotonic' && by]);
       const before = latest.get(series) ?? value;
       latest.set(series, value);
