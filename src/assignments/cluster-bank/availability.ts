@@ -24,6 +24,8 @@ export interface NodeAvailability {
   addCommit(cluster: number): void;
   /** Whether the node is disconnected, or may be a leader that is. */
   mayBeDown(node: number): boolean;
+  /** Whether the node may have been disconnected at any time so far. */
+  mayHaveBeenDown(node: number): boolean;
   /** Returns a node of these clusters that is connected but not in `printed`. */
   findMissingNode(clusters: readonly number[], printed: ReadonlySet<number>): number | undefined;
   /** Returns undefined if the node must be up to date. */
@@ -44,6 +46,7 @@ export function createNodeAvailability({ nodes, config: { clusters } }: BankLayo
   const size = nodes.length / clusters;
   const numbers = nodes.map((_, i) => i + 1);
   const downSince = new Map<number, number>();
+  const everFailed = new Set<number | 'leader'>();
   const spans = new Map<number, readonly [number, number | undefined]>();
   /** Leaders of the first cluster that have failed. The input does not say which nodes they are. */
   let failedLeaders = 0;
@@ -78,6 +81,7 @@ export function createNodeAvailability({ nodes, config: { clusters } }: BankLayo
         if (availability.clusterOf(node) === cluster) commitsSinceRecovery.set(node, commits + 1);
     },
     mayBeDown: (node) => downSince.has(node) || (failedLeaders > 0 && availability.clusterOf(node) === 0),
+    mayHaveBeenDown: (node) => everFailed.has(node) || (everFailed.has('leader') && availability.clusterOf(node) === 0),
     findMissingNode: (clusters, printed) =>
       clusters.flatMap((cluster) =>
         connectedNodesOf(cluster)
@@ -106,6 +110,7 @@ export function createNodeAvailability({ nodes, config: { clusters } }: BankLayo
       }
     },
     fail(node, now) {
+      everFailed.add(node);
       if (node === 'leader') {
         failedLeaders++;
         suspectedLeaders++;

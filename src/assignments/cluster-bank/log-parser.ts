@@ -1,4 +1,4 @@
-import { isSameTransferTuple, type TransferTuple } from '../reader/transfer-tuple.js';
+import { isSameTransferTuple, type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 
 /** A transfer in a node's printed log. */
 interface PrintedLogEntry extends TransferTuple {
@@ -6,6 +6,8 @@ interface PrintedLogEntry extends TransferTuple {
   number?: number;
   /** Whether it is marked as committed or executed, in which case no other transfer can ever have its slot. */
   isChosen: boolean;
+  /** In a datastore, `P` for prepared, `C` for committed or `A` for aborted. */
+  phase?: string;
 }
 
 /** One node's log (`PrintLog`) or its list of executed transfers (`PrintDatastore`). */
@@ -17,6 +19,7 @@ export interface PrintedLog {
 const NODE_LINE = /^\W*(?:n|s|node|server)?\s*#?(\d+)\s*[:=|-]+\s*(\S.*)$/iu;
 const TRANSFER = /(?<!ballot\W*)\(\s*["']?(\w+)["']?\s*(?:,|→|-+>|=>)\s*["']?(\w+)["']?\s*[:,]\s*\$?(-?\d+)\s*\)/iu;
 const SLOT = /^seq\w*\W*(\d+)/i;
+const PHASE = /,\s*(p|c|a|prepared?|commit(?:ted)?|abort(?:ed)?)\s*[,\]]/i;
 const CHOSEN = /(?:^|\W)(?:[ce]|committed|executed)\W*$/i;
 
 /** Parses `n1: Seq=1 Txn=(1->10:3) E, Seq=2 ...`, `S1: [<1,S1>, (100, 501, 8)] -> ...` or `n1: (empty)`. */
@@ -31,12 +34,14 @@ export function parsePrintedLog(text: string): PrintedLog | undefined {
     const [matched, from, to, amount] = TRANSFER.exec(part) ?? [];
     if (matched === undefined) return [];
     const [, number] = SLOT.exec(part) ?? [];
+    const phase = format === 1 ? PHASE.exec(part.replace(matched, ''))?.[1][0].toUpperCase() : undefined;
     return [
       {
         from: normalizeAccount(from!),
         to: normalizeAccount(to!),
         amount: Number(amount),
         ...(number !== undefined && { number: Number(number) }),
+        ...(phase !== undefined && { phase }),
         isChosen: CHOSEN.test(part.replace(matched, '')),
       },
     ];
@@ -68,4 +73,14 @@ export function findLogConflict<Log extends PrintedLog>(logs: readonly Log[], cl
     }
   }
   return undefined;
+}
+
+/**
+ * Returns the keys of the transfers that a datastore shows as prepared, and with only this decision. A retried transfer may
+ * have both decisions, and without a `P`, an `A` may mean "accepted".
+ */
+export function findDecidedTransfers({ entries }: PrintedLog, decision: 'C' | 'A'): Set<string> {
+  const keysOf = (mark: string) => new Set(entries.filter(({ phase }) => phase === mark).map(transferTupleKey));
+  const [prepared, opposite] = [keysOf('P'), keysOf(decision === 'C' ? 'A' : 'C')];
+  return new Set([...keysOf(decision)].filter((key) => prepared.has(key) && !opposite.has(key)));
 }

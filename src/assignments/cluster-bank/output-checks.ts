@@ -3,7 +3,7 @@ import type { NodeAvailability } from './availability.js';
 import type { BalanceRecorder } from './balance-recorder.js';
 import type { BankLayout } from './bank-layout.js';
 import type { OutputHistoryBuilder } from './history-builder.js';
-import { findLogConflict } from './log-parser.js';
+import { findDecidedTransfers, findLogConflict } from './log-parser.js';
 import { type ClusterOutputLine, splitTables } from './output-line.js';
 import type { PossibleOwners } from './possible-owners.js';
 
@@ -18,7 +18,7 @@ export function checkPrintedSet(
   requested: ReadonlySet<string>,
   bank: BankLayout,
   { clusterOf }: NodeAvailability,
-  { reportError, accountName }: OutputHistoryBuilder,
+  { reportError, reportUnreadable, accountName }: OutputHistoryBuilder,
 ): void {
   const transfers = printed.filter((entry) => entry.kind === 'transfer');
   const done = transfers.filter(({ result }) => result === 'done').length;
@@ -50,6 +50,19 @@ export function checkPrintedSet(
       log.line,
     );
   }
+  const commits = logs.map((log) => ({ node: log.node, keys: findDecidedTransfers(log, 'C') }));
+  for (const log of logs)
+    for (const key of findDecidedTransfers(log, 'A')) {
+      const other = commits.find(
+        ({ node, keys }) => node !== log.node && clusterOf(node) === clusterOf(log.node) && keys.has(key),
+      );
+      if (other === undefined) continue;
+      const transfer = formatTransferTuple(log.entries.find((entry) => transferTupleKey(entry) === key)!, accountName);
+      // This is no violation, because the two entries may be different attempts.
+      reportUnreadable(
+        `n${log.node} shows ${transfer} as aborted on line ${log.line}, but n${other.node} shows it as committed`,
+      );
+    }
   for (const table of splitTables(printed)) {
     const rows = table.filter((entry) => entry.kind === 'table-row');
     const unknownNode = rows.find(({ node }) => node < 1 || node > bank.nodes.length);
@@ -61,11 +74,12 @@ export function checkPrintedSet(
 /**
  * Removes the response to a PrintLog or PrintDatastore command from `remaining` and checks that it contains the
  * `applied` transfers. A missing transfer only makes the verdict unknown, because a node may have trimmed its log.
+ * A datastore must also have those of earlier sets, unless its node may have caught up from a snapshot.
  */
 export function checkPrintedLogs(
   { what, line }: { what: 'PrintLog' | 'PrintDatastore'; line: number },
   remaining: LogLine[],
-  applied: readonly TransferTuple[],
+  { applied, appliedEarlier }: Record<'applied' | 'appliedEarlier', readonly TransferTuple[]>,
   availability: NodeAvailability,
   owners: PossibleOwners,
   { findMissingNode }: BalanceRecorder,
@@ -91,14 +105,22 @@ export function checkPrintedLogs(
   const logged = [...logs.values()].map(({ node, entries }) => ({
     node,
     keys: new Set(entries.map(transferTupleKey)),
+    aborted: findDecidedTransfers({ node, entries }, 'A'),
   }));
-  for (const transfer of applied) {
+  for (const [i, transfer] of [...applied, ...(isNumbered ? [] : appliedEarlier)].entries()) {
+    const mustHaveIt = (node: number) =>
+      i < applied.length ? availability.staleSpanOf(node) === undefined : !availability.mayHaveBeenDown(node);
+    const aborting = logged.find(({ node, aborted }) => mustHaveIt(node) && aborted.has(transferTupleKey(transfer)));
+    if (aborting !== undefined)
+      return reportUnreadable(
+        `${formatTransferTuple(transfer, accountName)} is shown as applied, but n${aborting.node} shows it as aborted for ${request}`,
+      );
     const clusters = owners.ever(transfer.from);
     const senderLogs = logged.filter(({ node }) => clusters.includes(availability.clusterOf(node)));
     const without = senderLogs.filter(({ keys }) => !keys.has(transferTupleKey(transfer)));
     const isNowhere = without.length === senderLogs.length;
-    const lacking = without.find(
-      ({ node }) => isNowhere || (clusters.length === 1 && availability.staleSpanOf(node) === undefined),
+    const lacking = without.find(({ node }) =>
+      mustHaveIt(node) ? isNowhere || clusters.length === 1 : isNowhere && i < applied.length,
     );
     if (lacking !== undefined)
       return reportUnreadable(

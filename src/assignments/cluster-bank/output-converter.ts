@@ -1,5 +1,5 @@
 import type { OutputWarning } from '../../systems/api/assignment.js';
-import { formatTransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
+import { formatTransferTuple, type TransferTuple, transferTupleKey } from '../reader/transfer-tuple.js';
 import { createNodeAvailability } from './availability.js';
 import { accountExists, createBalanceRecorder } from './balance-recorder.js';
 import type { BankLayout } from './bank-layout.js';
@@ -86,6 +86,8 @@ export function createOutputConverter(
     progress.finish();
   }
 
+  let appliedEarlier: readonly TransferTuple[] = [];
+
   return {
     convertSet(
       { live, contacts, commands }: TransferSet,
@@ -99,6 +101,7 @@ export function createOutputConverter(
       const prints = printed.flatMap((entry) => (entry.kind === 'reshard' ? [entry.print] : []));
       const matches = reshardPrints ?? matchReshardPrints(commands, prints);
       const lastRecovery = commands.findLastIndex(({ kind }) => kind === 'recover');
+      if (!resetsBetweenSets) appliedEarlier = appliedEarlier.concat(transfers.applied());
       transfers.startSet(contacts);
       resharding.startSet();
       if (resetsBetweenSets && setIndex > 0) {
@@ -141,7 +144,7 @@ export function createOutputConverter(
           checkPrintedLogs(
             { ...command, what: command.what },
             logs,
-            transfers.applied(),
+            { applied: transfers.applied(), appliedEarlier },
             availability,
             owners,
             balances,
