@@ -17,6 +17,7 @@ import { HistoryError } from '../../history/io/errors.js';
 import { stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
+import { PROGRAM_OUTPUT_FILE } from '../../runtime/program/program-io.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { findSecretsInFile } from '../../support/redact-bytes.js';
 import type { AppContext } from '../context.js';
@@ -151,12 +152,12 @@ export function reportRun(
 ): Report {
   const { scenario } = result;
   const baseReport = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, context.program);
-  const secretRemarks = Object.entries({ history: result.history, 'packet capture': request.pcap }).flatMap(
-    ([kind, path]) => {
-      const names = path === undefined ? [] : findSecretsInFile(path);
-      return names.length === 0 ? [] : `the ${kind} is not masked, and holds a secret from ${names.join(', ')}`;
-    },
-  );
+  const output = scenario.program && result.history && join(dirname(result.history), PROGRAM_OUTPUT_FILE);
+  const rawFiles = { history: result.history, 'packet capture': request.pcap, [`file ${PROGRAM_OUTPUT_FILE}`]: output };
+  const secretRemarks = Object.entries(rawFiles).flatMap(([kind, path]) => {
+    const names = path === undefined ? [] : findSecretsInFile(path);
+    return names.length === 0 ? [] : `the ${kind} is not masked, and holds a secret from ${names.join(', ')}`;
+  });
   const fullReport = {
     ...baseReport,
     remarks: [...(baseReport.remarks ?? []), ...secretRemarks],

@@ -13,9 +13,9 @@ import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
 import { joinTaps, type NetworkTap } from '../../runtime/network/streams/tap.js';
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
+import { maskUnlessChecked } from '../../runtime/program/program-io.js';
 import { openRealProgram } from '../../runtime/program/real-program.js';
 import { withErrorPath } from '../../support/error-path.js';
-import { maskSecrets } from '../../support/redact.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
@@ -342,6 +342,6 @@ function slugify(name: string): string {
 function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
   for (const { node, incarnation, text, file = `${node}.${incarnation}.log` } of output) {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
-    writeFileSync(join(folder, file), maskSecrets(text));
+    writeFileSync(join(folder, file), maskUnlessChecked(file, text));
   }
 }

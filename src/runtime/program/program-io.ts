@@ -1,3 +1,4 @@
+import { maskSecrets } from '../../support/redact.js';
 import { createBoundedLog } from '../hosts/process/bounded-log.js';
 import { LOG_TAIL_BYTES, trimLogTail } from '../hosts/process/output-file.js';
 import { MAX_PROGRAM_OUTPUT, type ProgramEnd } from '../hosts/program-host.js';
@@ -7,6 +8,11 @@ const INPUT_PLACEHOLDER = '{input}';
 
 /** The name of the checked output in a run's folder. */
 export const PROGRAM_OUTPUT_FILE = 'output.txt';
+
+/** Returns the text to save in a run's folder. The checked output stays raw, because masking could change its verdict. */
+export function maskUnlessChecked(file: string, text: string): string {
+  return file === PROGRAM_OUTPUT_FILE ? text : maskSecrets(text);
+}
 
 /** Returns the program's arguments, and the file that must be its stdin. */
 export function placeInput({ command }: WholeProgram, path: string): { argv: string[]; stdin: string } {

@@ -4,13 +4,12 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { watchChild } from '../../support/child-processes.js';
 import { guardGroup, isGroupAlive, releaseGroup, signalGroup } from '../../support/process-groups.js';
-import { maskSecrets } from '../../support/redact.js';
 import { inheritedEnvironment } from '../hosts/process/node-process.js';
 import { MAX_PROGRAM_OUTPUT, type ProgramEnd, type ProgramHost } from '../hosts/program-host.js';
 import { listDescendants } from '../members/real/process-tree.js';
 import { openPseudoTerminal } from '../members/real/pseudo-terminal.js';
 import type { WholeProgram } from '../node-api/whole-program.js';
-import { createOutputCollector, placeInput } from './program-io.js';
+import { createOutputCollector, maskUnlessChecked, placeInput } from './program-io.js';
 
 /** A process that has left the program's group may keep its stderr open. */
 const DRAIN_TIMEOUT_MS = 500;
@@ -72,7 +71,7 @@ async function runToEnd(program: WholeProgram, folder: string, kill: AbortSignal
   // A file from an earlier run is not this run's output.
   const version = versionOf(program.output);
   if (version !== undefined && version !== before) collector.add('file', readOutputFile(program.output!));
-  for (const { file, text } of collector.listFiles()) writeFileSync(join(folder, file), maskSecrets(text));
+  for (const { file, text } of collector.listFiles()) writeFileSync(join(folder, file), maskUnlessChecked(file, text));
   return { ...exit, ...collector.read() };
 }
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run as runInLibrary } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { addSecretVariables } from '../../../src/support/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
@@ -46,6 +47,16 @@ testNatively('a wrong output fails, also when its history is checked again', asy
   expect(text).toContain('> output line 5: ---Node states output line 6: node 1 = 301');
   expect((await call(['check', history])).text).toMatch(/^FAIL snapshot-consistency/);
   expect((await call(['replay', history])).text).toContain('replay never runs a command from a history');
+});
+
+testNatively('the checked output is saved with its secrets, and the log without', async () => {
+  addSecretVariables({ PRINTED_KEY: 'made-up-key-1' });
+  for (const host of [[], ['--sim']]) {
+    const { text, history } = await run('echo made-up-key-1', ...host);
+    const saved = ['output.txt', 'program.log'].map((file) => readFileSync(join(history, '..', file), 'utf8').trim());
+    expect(saved).toEqual(['made-up-key-1', '***']);
+    expect(text).toContain('output.txt is not masked, and holds a secret from PRINTED_KEY');
+  }
 });
 
 testNatively('a crash is reported with its last lines', async () => {
