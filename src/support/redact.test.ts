@@ -23,6 +23,9 @@ test.each([
   ['postgres', 'u:postgres@db in examples/postgres/a.yaml', 'u:***@db in examples/postgres/a.yaml'],
   ['pass', 'pass with u:pass@db and DB_PASS=pass', 'pass with u:***@db and DB_PASS=***'],
   ['a-long-made-up-token', 'got a-long-ma… or ...up-token, not a-l…', 'got ***… or ...***, not a-l…'],
+  ['a-long-made-up-token', 'got "a-long-made-u", not a-long-made-down', 'got "***", not a-long-made-down'],
+  ['k3y+made/up=token', 'got k3y+made/u, not k3y+mad', 'got ***, not k3y+mad'],
+  ['production-key-1', 'in production, got production-k', 'in production, got ***'],
   ['first-line\nsecond-line', '1 first-line\n2 second-line', '1 ***\n2 ***'],
 ])('masks the secret %j', (value, text, masked) =>
   expect(createMasker([{ value, name: 'DB_PASS' }]).mask(text)).toBe(masked),
