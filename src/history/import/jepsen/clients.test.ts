@@ -41,6 +41,19 @@ test('lists at most four kinds of skipped operations', () => {
   );
 });
 
+test.each([
+  ['#{1}', 'generate', 2, ['skipped operations that are not set operations: 2 :generate']],
+  ['1', 'add', 2, ['no successful read follows 2 of the 3 acknowledged adds']],
+  ['1', 'add', 1, []],
+])('the warnings if the last read returns %s, and :%s follows %d times', (result, f, count, warnings) => {
+  const call = (name: string, value = '1') => [
+    op(0, 'invoke', name, name === 'add' ? value : 'nil'),
+    op(0, 'ok', name, value),
+  ];
+  const lines = [call('add'), call('read', result), ...Array(count).fill(call(f))].flat();
+  expect(importWarningsOf(edn(lines))).toEqual(warnings);
+});
+
 test('gives no warning if nothing is skipped', () => {
   expect(importWarningsOf(edn(APPEND))).toEqual([]);
 });

@@ -9,6 +9,7 @@ import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory } from '../imported-events.js';
 import type { ImportOptions } from '../options.js';
 import type { LogSource } from '../source.js';
+import { addImportWarning } from '../warnings.js';
 import { readClientOperations } from './clients.js';
 import { type Argument, hasIndependentKeys } from './independent-keys.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';
@@ -109,7 +110,30 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
     obstacle === undefined ? () => convertSetToTransactions(history, operations, draft) : { unsupported: obstacle },
   );
   reportSkippedOperations(history, skipped, source, tokens, `${kind} operations`);
+  warnOfUncheckedOperations(history, kind, operations);
   return history;
+}
+
+function warnOfUncheckedOperations(
+  history: History,
+  kind: WorkloadKind,
+  operations: readonly WorkloadOperation[],
+): void {
+  const foreign = operations.filter(({ f }) => (f === 'generate') !== (kind === 'unique-ids'));
+  if (foreign.length > 0)
+    addImportWarning(
+      history,
+      `skipped operations that are not ${kind} operations: ${foreign.length} :${foreign[0]!.f}`,
+    );
+  if (kind !== 'counter') return;
+  const [adds, reads] = ['add', 'read'].map((name) =>
+    operations.filter(({ f, outcome }) => f === name && outcome === 'ok'),
+  );
+  const lastReads = new Map(reads.map(({ key, end }) => [key, end]));
+  const unread = adds.filter(({ key, invoke }) => invoke > (lastReads.get(key) ?? -1)).length;
+  // A log without final reads usually ends with a few adds.
+  if (2 * unread > adds.length)
+    addImportWarning(history, `no successful read follows ${unread} of the ${adds.length} acknowledged adds`);
 }
 
 function argumentOf(name: string): Argument | undefined {
