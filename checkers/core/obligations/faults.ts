@@ -66,7 +66,10 @@ function listFaultResults(history: History) {
       source: step === undefined ? `faults[${i}]` : `steps[${step - 1}]`,
       target: begin !== undefined && isOnProxy(history, begin) ? 'proxy' : findFaultKind(kind)?.target,
       hasFired: fired > 0,
-      ...{ kind, entry, step, hasHit },
+      kind,
+      entry,
+      step,
+      hasHit,
     };
   });
 }

@@ -1,23 +1,22 @@
 import { closedRecord } from '../../../src/support/closed-record.js';
-import { isBlocking, OBLIGATION_KINDS, OBLIGATION_STATES, type Obligation } from './obligation.js';
+import { isBlocking, isDefect, OBLIGATION_KINDS, OBLIGATION_STATES, type Obligation } from './obligation.js';
 
 /** The obligations of several runs, by `what`. */
 export type MergedObligations = Record<string, Obligation>;
 
-/** One run suffices to violate an obligation, or to meet it. An excuse in one run says nothing about the others. */
-const PRECEDENCE: Readonly<Record<Obligation['state'], number>> = { excused: 0, open: 1, met: 2, violated: 3 };
-
 /** The prefix keeps a user's text from being `__proto__`. */
 const keyOf = ({ what }: Obligation) => `:${what}`;
 
-function rankOf({ state, required, cause }: Obligation): number {
-  // Of two that are open, the required one stays. No other run makes up for a defect.
-  return PRECEDENCE[state] + (state === 'open' && required ? (cause === 'defect' ? 1.5 : 0.5) : 0);
+/** One run suffices to violate an obligation or to meet it, but none makes up for a defect. An excuse covers only its own run. */
+const PRECEDENCE = ['excused', 'open', 'blocking', 'met', 'defect', 'violated'];
+
+function rankOf(one: Obligation): number {
+  return PRECEDENCE.indexOf(isDefect(one) ? 'defect' : isBlocking(one) ? 'blocking' : one.state);
 }
 
 /** Adds the obligations of further runs. Of equal ones the first stays, so merging in the order of the seeds is associative. */
 export function mergeObligations(into: MergedObligations, from: readonly Obligation[] | MergedObligations): void {
-  // A shard's file has its texts masked, but not its keys.
+  // In a shard's file, `what` may be masked where its key is not.
   const entries: [string, Obligation][] = Array.isArray(from)
     ? from.map((one) => [keyOf(one), one])
     : Object.entries(from);

@@ -55,7 +55,10 @@ export function evaluateExploration(
   const soFar = decide(lasting);
   const { verdict, reason } = soFar.verdict === 'pass' ? decide(obligations) : soFar;
   if (reason === undefined) return { kind: 'as expected', because: formatSuccess(expected, tally), obligations };
-  const text = ofRuns.includes(reason) && verdict === 'unknown' ? `on every seed, ${reason.why}` : reason.why!;
+  const text =
+    ofRuns.includes(reason) && verdict === 'unknown'
+      ? `on every seed${tally.pass > 0 ? ' that tried it' : ''}, ${reason.why}`
+      : reason.why!;
   if (isPart && soFar.verdict === 'pass')
     return { kind: 'deferred', because: `${text}${verdict === 'fail' ? '; the' : '. The'} merge decides`, obligations };
   const kind = verdict === 'fail' ? 'not as expected' : reason.kind === 'completion' ? 'broken' : 'undecided';
