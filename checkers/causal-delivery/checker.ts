@@ -112,7 +112,8 @@ function checkCausalOrder(
     const sent = deliveries.sent[k];
     const p = incarnationAt(deliveries.at[k]);
     const cell = p * width + incarnationAt(sent);
-    if (isCausal ? hasDelivered[p] === 1 : joined[cell] > 0) compared++;
+    // A node that delivers only its own messages shows nothing about the network.
+    if (incarnationAt(sent) !== p && (isCausal ? hasDelivered[p] === 1 : joined[cell] > 0)) compared++;
     hasDelivered[p] = 1;
     const isLate = joined[cell] >= number[sent];
     if (isLate) reportLateDelivery(deliveries, k, raisedBy[cell], findings);

@@ -12,7 +12,14 @@ import { type Checker, type Findings, livenessRules, safetyRules } from '../core
 import { createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
-import { formatPrintHint, mayHaveEntered, showsAllCausality, wasReleasedBy, whyOverlapIsUncertain } from './members.js';
+import {
+  formatPrintHint,
+  mayHaveEntered,
+  showsAllCausality,
+  wasReleasedBy,
+  whyOverlapIsUncertain,
+  whySectionsAreUnordered,
+} from './members.js';
 import { createReplyTracker } from './replies.js';
 import { type CriticalSection, createSectionReader, findUnreportedSectionEvents } from './sections.js';
 
@@ -73,6 +80,8 @@ function check(history: History): Findings {
     if (doubt === undefined) reportPhysicalOverlap(state, first, second);
     else state.unjudged('physical-overlap', 'ambiguous', doubt);
   }
+  const unordered = whySectionsAreUnordered(history, reader.sections);
+  if (unordered !== undefined) state.unjudged('physical-overlap', 'ambiguous', unordered);
   const why = whySectionsAreHidden(history, spec.mutualExclusion, state.reporting, silent);
   if (why !== undefined) state.unjudged(Object.keys(mutualExclusion.rules), 'unsupported', why);
   for (const type of spec.mutualExclusion.guards?.messages ?? [])

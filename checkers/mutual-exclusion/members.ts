@@ -27,6 +27,20 @@ export function whyOverlapIsUncertain(history: History, first: CriticalSection, 
   return `${first.node} stopped just after ${second.node} entered (event ${second.entered}), so it may not have printed that it left`;
 }
 
+/** The events of one turn of a simulated machine share a time, so two short sections can overlap and still be recorded in turn. */
+export function whySectionsAreUnordered(history: History, sections: readonly CriticalSection[]): string | undefined {
+  const { header, time } = history;
+  if (header.host !== 'sim' || memberEvidenceOf(history) === undefined) return undefined;
+  const instant = sections.filter(({ entered, left }) => left !== undefined && time[entered!] === time[left]);
+  const byMoment = groupByKey(instant, ({ entered, lock }) => `${time[entered!]} ${lock}`);
+  for (const [first, ...others] of byMoment.values()) {
+    const second = others.find(({ node }) => node !== first.node);
+    if (second !== undefined)
+      return `${first.node} and ${second.node} reported whole critical sections at the same instant (event ${second.entered}). Flush each line, and stay inside for a few milliseconds`;
+  }
+  return undefined;
+}
+
 /** In ns. */
 const MAX_PRINT_DELAY = 1e9;
 

@@ -81,6 +81,10 @@ const CASES: Record<string, VerdictCase> = {
       workload: { clients: 1, operations: 10, think: '100ms', route: 'any' },
     }),
   },
+  'critical sections that are too short to be ordered are open': {
+    project: withBug(LOCK_CLUSTER, 'brief-lock'),
+    has: ['open', 'property', 'system.mutualExclusion', 'at the same instant'],
+  },
   'the assumption behind a send with an old clock is named': {
     project: replyWithClocks(1, 6),
     has: ['note', 'rule', 'system.checks[0]', 'earlier'],

@@ -24,9 +24,9 @@ def log(line):
 def answer(request):
     if name == "n2" and bug == "errors":
         return {"error": "unknown", "text": "the database is corrupt"}
-    if bug == "no-lock":
+    if bug in ("no-lock", "brief-lock"):
         log("lock taken")
-        time.sleep(0.2)
+        time.sleep(0.2 if bug == "no-lock" else 0.0003)
         log("releasing the lock")
     if request["type"] == "print":
         log(request["line"])
