@@ -114,10 +114,9 @@ function findMisspelledKinds(history: History): Misspelling[] {
   return [...kinds].flatMap((k) => {
     if (Object.hasOwn(spec.events, k) || Object.hasOwn(NODE_KINDS, k) || isInvariantKind(spec, k)) return [];
     const resembles = (word: string) => k.toLowerCase().startsWith(word) || didYouMean(k, [word]) === word;
-    const meant = ['invariant', 'check'].some(resembles) ? 'assert' : INVARIANT_KINDS.find(resembles);
+    const meant = k === 'check' || resembles('invariant') ? 'assert' : INVARIANT_KINDS.find(resembles);
     if (meant === undefined) return [];
-    // A checkout or a checkpoint may rightly fail.
-    const synonyms = meant === 'assert' && !/^check../i.test(k) ? SYNONYMS_OF_OK : [];
+    const synonyms = meant === 'assert' ? SYNONYMS_OF_OK : [];
     const findFlag = (body: InvariantClaim['body']) =>
       synonyms.map((field) => body[field]).find((flag) => typeof flag === 'boolean');
     const claims = [

@@ -44,7 +44,11 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
     sourceOfCheck(facts, check),
     (isNamed || isListed) && !request.optional,
   );
-  if (verdict === 'pass') return obligation.met();
+  const [skipped] = check.by?.isCustom ? coverage.unjudged : [];
+  if (verdict === 'pass')
+    return skipped
+      ? { ...obligation.met(), why: `${checker} did not check its rule ${skipped.rule}` }
+      : obligation.met();
   if (verdict === 'fail') return obligation.violated(`violated: ${violatedRules([check]).join(', ')}`);
 
   const hasCode = (wanted: UncheckedCode) => coverage.unjudged.some(({ code }) => code === wanted);

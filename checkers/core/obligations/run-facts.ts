@@ -82,15 +82,16 @@ export function expectsResults(history: History): boolean {
   return [...operationStepsOf(history).values()].some(({ expect }) => expect !== undefined && expect !== 'ok');
 }
 
-/** Recognizes what the search and the shrinker write by its keys and their order, which has been the same in all releases. */
+/** Recognizes what the search and the shrinker write. Before revision 5 it had no mark, but always the same keys in the same order. */
 export function findGeneratingAuthor({
   scenario,
   workloadRevision = 1,
 }: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor | undefined {
   const fields = Object(scenario);
   if ('kept' in fields) return 'touchstone';
-  if (!('revision' in fields) && workloadRevision >= 3) return undefined;
+  if (fields.generated === true) return 'workload' in fields ? 'search' : 'touchstone';
+  if (workloadRevision >= ('revision' in fields ? 5 : 3)) return undefined;
   const keys = Object.keys(fields).join(' ');
   if ('workload' in fields) return /^scenario system seed (revision|host) .*limits/.test(keys) ? 'search' : undefined;
-  return keys.startsWith('scenario system seed host ') ? 'touchstone' : undefined;
+  return /^scenario system seed host .*(revision|expect)/.test(keys) ? 'touchstone' : undefined;
 }

@@ -79,6 +79,7 @@ export function candidateToDocument(
     host: 'sim',
     ...(base.simulator && { simulator: base.simulator }),
     revision: base.revision ?? WORKLOAD_REVISION,
+    generated: true,
     nodes: nodesToDocument(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),
     ...(base.program

@@ -102,6 +102,12 @@ function topLevelSchema(
       minimum: 1,
       maximum: WORKLOAD_REVISION,
     },
+    generated: {
+      description:
+        'Marks a scenario that the search or the shrinker wrote. Its faults are optional, because a fix may keep them from firing.',
+      type: 'boolean',
+      default: false,
+    },
     ...sections,
     consistency: {
       title: 'consistency level',
