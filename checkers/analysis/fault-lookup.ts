@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { type FaultExercise, faultImpactOf, scenarioFaultsOf } from '../core/exercise/faults.js';
+import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /** Returns a function that tests whether a fault may have disturbed the system between two events. */
@@ -30,7 +31,8 @@ function listHarmlessFaults(history: History): Set<number> {
   const planned = scenarioFaultsOf(history);
   const results = groupByKey(faultImpactOf(history).faults, ({ fault }) => fault);
   const isHarmless = ({ fault, kind, fired, touched }: FaultExercise) => {
-    if (fired === 0 || touched > 0) return fired === 0;
+    if (fired === 0) return true;
+    if (touched > 0) return (kind === 'delay' || kind === 'reorder') && wereAllMessagesPrompt(history);
     const { target, cutsOffPeers } = findFaultKind(kind) ?? {};
     // A history does not show all that is slow: a sync that has not ended, or a delayed packet or message to a service.
     if (target === 'disk')
@@ -42,4 +44,19 @@ function listHarmlessFaults(history: History): Set<number> {
     return target === 'message' && isVisible && (kind === 'partition' || traitsOf(spec).recordsPeerMessages);
   };
   return new Set(planned.map((_, i) => i + 1).filter((fault) => results.get(fault)!.every(isHarmless)));
+}
+
+/** In ns. A simulated node may take as long to handle a message. */
+const MAX_PROMPT_LATENCY = 2e6;
+
+/** Such short delays do not explain a timeout of the default length. */
+function wereAllMessagesPrompt(history: History): boolean {
+  const { header, time, ref } = history;
+  const hasOwnTimeout = Object(Object(header.scenario).limits).timeout !== undefined;
+  if (header.host !== 'sim' || hasOwnTimeout || !traitsOf(header.spec).recordsPeerMessages) return false;
+  const deliveries = rowsOfKind(history, 'relay', 'deliver');
+  return (
+    deliveries.length === rowsOfKind(history, 'relay', 'send').length &&
+    deliveries.every((row) => time[row] - time[ref[row]] <= MAX_PROMPT_LATENCY)
+  );
 }

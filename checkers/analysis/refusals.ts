@@ -16,13 +16,22 @@ import { isDataErrorCode, isFinalAnswerCode, isOwnErrorCode, isUnavailableCode }
 export type ErrorMeaning = 'answer' | 'refusal' | 'unclear' | 'failure';
 
 const REDIRECT =
-  /(?<![a-z])(not[ _-]?(the |a |writable)?(leader|primary|master|owne[dr])|read[ _-]?only(?! file| property)|redirect|moved \d|wrong[ _-]?(shard|group|leader)|is a (standby|follower|backup|replica))/i;
+  /(?<![a-z])(not[ _-]?(the |a |writable)?(leader|primary|master|owne[dr])|read[ _-]?only(?! file| property| database)|moved \d|wrong[ _-]?(shard|group|leader)|is a (standby|follower|backup|replica))/i;
 const REFUSAL =
   /\b(leader|primary|master|follower|backup|replica|standby|secondary|passive|coordinator|head|tail|unavailable|30[1278]|421|503)\b/i;
-const FAILURE = /\b(500|internal|corrupt\w*|traceback|panic|undefined)\b|(Type|Key|Attribute)Error|NullPointer/i;
+const PROGRAM_ERROR = /\b(corrupt\w*|traceback|panic|undefined)\b|(Type|Key|Attribute)Error|NullPointer/i;
+const FAILURE = new RegExp(
+  `${PROGRAM_ERROR.source}|\\b(500|internal)\\b|cannot connect|connection refused|readonly database`,
+  'i',
+);
+
+/** Whether the text of an error shows a bug or damaged data, which no recovery explains. */
+export function isProgramError(text: string): boolean {
+  return PROGRAM_ERROR.test(text);
+}
 
 export function isRedirect(text: string): boolean {
-  return REDIRECT.test(text);
+  return REDIRECT.test(text) || (/redirect|go to the (leader|primary|master)/i.test(text) && !FAILURE.test(text));
 }
 
 /** `node` has sent the error. */
@@ -37,8 +46,9 @@ export function interpretError(
   const { hasAdapterErrors, toleratesErrors } = traitsOf(spec);
   // All of Maelstrom's nodes must support the same requests.
   if (isFinalAnswerCode(code) && toleratesErrors && !hasAdapterErrors) return 'failure';
+  const namesOther = text.split(/\W+/).some((word) => word !== node && nodes.includes(word));
   // The protocol of a built-in system defines its refusals.
-  if (custom === undefined || text.split(/\W+/).some((word) => word !== node && nodes.includes(word))) return 'answer';
+  if (custom === undefined || (namesOther && !/connect|reach|time|sync/i.test(text))) return 'answer';
   if (REFUSAL.test(text) || isOwnErrorCode(code)) return 'refusal';
   const isPlain = isErrorCodeWhy(text) ? !isFinalAnswerCode(code) : isUnavailableCode(code) && !hasAdapterErrors;
   return isPlain ? 'refusal' : 'unclear';

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Checker, Findings, TimeBudget } from '../../checkers/core/checker.js';
 import { createFindings, uncheckedFindings } from '../../checkers/core/findings.js';
 import { BudgetExhaustedError } from '../../checkers/core/search-budget.js';
@@ -76,16 +75,19 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
   }
 }
 
+const MAX_OTHER_OUTPUTS = 8;
+
 function checkCalls(history: History, calls: readonly Call[], guarded: GuardedModel, timeLimit?: TimeBudget): Findings {
   const { sequential, operationOf, partitionOf, callOf } = guarded;
   const completed = calls.filter(({ outcome }) => outcome === 'ok');
-  let hasObservation = completed.some(({ input, output }) => output !== null && !isDeepStrictEqual(input, output));
+  const outputs = completed.slice(-MAX_OTHER_OUTPUTS).map(({ output }) => output);
+  let hasObservation = false;
   const watched: typeof sequential = {
     ...sequential,
     step(state, op) {
       const next = sequential.step(state, op);
       hasObservation ||=
-        callOf(op).output !== undefined && (next.length === 0 || canReject(guarded, state, next[0], op));
+        callOf(op).output !== undefined && (next.length === 0 || canReject(guarded, state, next[0], op, outputs));
       return next;
     },
   };
@@ -102,7 +104,7 @@ function checkCalls(history: History, calls: readonly Call[], guarded: GuardedMo
     const subject = key === '' ? 'the state' : `the state of ${abbreviateValue(key)}`;
     return withGeneralSearch(history, {
       subject,
-      model: hasObservation ? sequential : watched,
+      model: watched,
       tasks,
       format,
       findDoubt: (failure) => auditModel(guarded, tasks, failure),
@@ -116,19 +118,23 @@ function checkCalls(history: History, calls: readonly Call[], guarded: GuardedMo
 }
 
 /**
- * A completion that only repeats its argument or nil may still be an observation, such as a read of nil or the acquire of
- * a lock. The model shows that by rejecting another result, or the same call once more.
+ * A model shows that it checks a completion by rejecting another result, such as one of the log's `outputs`, or the same call
+ * once more, such as the acquire of a lock.
  */
 function canReject(
   { sequential, operationOf, callOf }: GuardedModel,
   before: unknown,
   after: unknown,
   op: number,
+  outputs: readonly unknown[],
 ): boolean {
   const call = callOf(op);
   try {
-    const other = operationOf({ ...call, output: call.output === 0 ? 1 : 0 });
-    return sequential.step(before, other).length === 0 || sequential.step(after, op).length === 0;
+    const rejects = (output: unknown) => sequential.step(before, operationOf({ ...call, output })).length === 0;
+    return (
+      [call.output === 0 ? 1 : 0, -1, Number.MAX_SAFE_INTEGER, ...outputs].some(rejects) ||
+      sequential.step(after, op).length === 0
+    );
   } catch (error) {
     // These calls are not in the log, so the model need not expect them.
     if (error instanceof BrokenModelError) return true;

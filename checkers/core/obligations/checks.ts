@@ -161,12 +161,14 @@ function requireReadSections({ history: { header } }: RunFacts): Obligation[] {
 
 /** `invariants` runs only if a node reports one, which a fixed node may no longer do. */
 function requireKeptCheck({ history, checks }: RunFacts): Obligation[] {
-  const [name] = String(Object(scenarioFieldsOf(history).kept).rule ?? 'invariants').split('/');
+  const [name, rule] = String(Object(scenarioFieldsOf(history).kept).rule ?? 'invariants').split('/');
   if (name === 'invariants' || scenarioFieldsOf(history).program !== undefined) return [];
   const obligation = obligate('check', 'the check of the kept failure runs', 'kept');
-  const why = `this failure was kept for ${name}, which is no longer checked. List it under "checks", or update or delete this file`;
+  const why = `this failure was kept for ${name}/${rule}, which is no longer checked. List it under "checks", or update or delete this file`;
   return [
-    checks.some(({ checker }) => checker === name) ? obligation.met() : obligation.open(why, { cause: 'defect' }),
+    checks.some(({ checker, by }) => checker === name && (!by?.isCustom || rule in by.rules))
+      ? obligation.met()
+      : obligation.open(why, { cause: 'defect' }),
   ];
 }
 

@@ -10,7 +10,8 @@ import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
+import { isFinalAnswerCode, isUnavailableCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
+import { isRedirect } from '../../analysis/refusals.js';
 import { warnSilentReplicas } from '../../invariants/convergence.js';
 import { findMisspelledInvariants } from '../../invariants/events.js';
 import { formatReported } from '../../invariants/values.js';
@@ -36,6 +37,7 @@ export function listEvidenceObligations(facts: RunFacts): Obligation[] {
     ...(isFinalStateDue
       ? [...requireReadResults(facts), ...requireAvailableData(history), ...requireEveryReplica(facts)]
       : []),
+    ...excuseDisagreement(history),
     ...requireMappedErrors(facts),
     ...(/assert/i.test(exception?.text ?? '') && checks.every(({ verdict }) => verdict === 'pass')
       ? [ofEvents('no assertion of a member fails').note(exception!.text, { group: exception!.group, cause: 'defect' })]
@@ -55,6 +57,17 @@ export function listEvidenceObligations(facts: RunFacts): Obligation[] {
         cause: 'defect',
       }),
     ),
+  ];
+}
+
+function excuseDisagreement(history: History): Obligation[] {
+  const untolerated = findUntoleratedFault(history);
+  const [differing] = untolerated === undefined ? [] : finalDisagreementsOf(history).disagreements;
+  if (differing === undefined) return [];
+  const group = `the final reads differ, but ${untolerated!.why}`;
+  const why = `${group} (event ${untolerated!.row}). If it must, say so under "tolerates"`;
+  return [
+    obligate('final-reads', 'the final reads agree', systemSourceOf(history, 'finalRead')).excused(why, { group }),
   ];
 }
 
@@ -89,23 +102,38 @@ function requireReadResults({ history, checks, isSelection }: RunFacts): Obligat
 }
 
 /** Checks compare the final reads that succeeded. A node that accepts updates has no reason to lack the whole state. */
-function requireEveryReplica({ history, isSelection }: RunFacts): Obligation[] {
+function requireEveryReplica({ history, isSelection, author }: RunFacts): Obligation[] {
   const { ending, end, at, args, isHarness } = clientOperationsOf(history);
   const { custom, spec } = history.header;
   if (custom === undefined || isSelection) return [];
   const reads = finalReadsOf(history).operations.filter((i) =>
     Object.keys(args(i)).every((key) => key === 'do' || key === 'at'),
   );
+  const [unserved] =
+    [...groupByKey(reads, (i) => args(i).do)].find(([, own]) => own.every((i) => ending[i] !== ENDED_OK)) ?? [];
+  const source = systemSourceOf(history, 'finalRead');
+  // If all fail, the final state has no read at all, which is another obligation.
+  if (unserved !== undefined && spec.definedAt?.finalRead && reads.some((i) => ending[i] === ENDED_OK)) {
+    const why = `the final "${unserved}" failed at every node. If it need not work, remove it from "finalRead"`;
+    return [obligate('final-state', `the final "${unserved}" succeeds`, source).open(why)];
+  }
   const missing = reads.find((i) => {
     const code = ending[i] === ENDED_OK ? undefined : lastErrorsOf(history).get(i)?.code;
-    if (!isFinalAnswerCode(code) || code === ERROR_CODES.notSupported.code) return false;
-    return ending.some((one, j) => one === ENDED_OK && at[j] === at[i] && !isHarness(j) && isUpdateIn(spec, args(j)));
+    if (code === undefined || code === ERROR_CODES.notSupported.code || isRedirect(history.why(end[i]))) return false;
+    return ending.findLast((_, j) => at[j] === at[i] && !isHarness(j) && isUpdateIn(spec, args(j))) === ENDED_OK;
   });
   if (missing === undefined) return [];
-  const obligation = obligate('final-state', 'every replica returns its state', systemSourceOf(history, 'finalRead'));
+  const obligation = obligate('final-state', 'every replica returns its state', source);
   const group = `the final "${args(missing).do}" failed at ${args(missing).at}, which accepts updates`;
   const why = `${group}: ${truncateMessage(history.why(end[missing]))}. Map that error under "errors", or answer with error 10 if it has no state to return`;
-  return [obligation.open(why, { group, cause: 'defect' })];
+  // A node that is unavailable may still be recovering.
+  const mayRecover = isUnavailableCode(lastErrorsOf(history).get(missing)!.code);
+  return [
+    obligation.open(
+      why,
+      mayRecover ? { group, cause: 'timing', required: author === 'user' } : { group, cause: 'defect' },
+    ),
+  ];
 }
 
 /** "Not found" is a result, but linearizability skips it as a failed operation unless the system file says which. */
@@ -120,18 +148,21 @@ function requireMappedErrors({ history, checks }: RunFacts): Obligation[] {
     const [name, key] = [String(args(i).do), canonicalJson(args(i).key)];
     if (!known.has(name) || spec.definedAt?.[`operations.${name}`] === undefined) return false;
     if (effect === TOOK_EFFECT && isUpdateIn(spec, args(i))) getOrCreate(firstWrites, key, () => end[i]);
-    const isNotFound = effect === UNANSWERED && lastErrorsOf(history).get(i)?.code === ERROR_CODES.keyDoesNotExist.code;
-    return isNotFound && firstWrites.get(key)! < invoke[i];
+    const { code, text } = (effect === UNANSWERED && lastErrorsOf(history).get(i)) || {};
+    // An adapter's exception has no code of its own to map.
+    const saysSo = !isUnavailableCode(code) && /not.?found|no such|empty/i.test(String(text));
+    const isNotFound = code === ERROR_CODES.keyDoesNotExist.code || saysSo;
+    return isNotFound && (name === 'dequeue' || !isUpdateIn(spec, args(i))) && firstWrites.get(key)! < invoke[i];
   });
   if (skipped < 0) return [];
-  const name = args(skipped).do;
+  const [name, { code }] = [args(skipped).do, lastErrorsOf(history).get(skipped)!];
   const obligation = obligate(
     'check',
     `a check reads the errors of "${name}"`,
     systemSourceOf(history, `operations.${name}`),
     !request.optional,
   );
-  const why = `"${name}" returned error 20 after a write, and linearizability skipped it, so lost data would go unnoticed. Give the operation "errors: {20: {value: null}}"`;
+  const why = `"${name}" returned error ${code} after a write, and linearizability skipped it, so lost data would go unnoticed. Give the operation "errors: {${code}: {value: null}}"`;
   return [obligation.open(why, { cause: 'defect' })];
 }
 
@@ -176,7 +207,9 @@ function requireAvailableData(history: History): Obligation[] {
   const found = new Map<boolean, Obligation>();
   for (const [subject, operations] of groupByKey(calm, subjectOf)) {
     const failed = operations.slice(operations.findLastIndex(isServed) + 1);
-    const refused = failed.filter((i) => errors.has(i) && lastServed.get(`${at[i]} ${args(i).do}`)! > i);
+    const refused = failed.filter(
+      (i) => errors.has(i) && !isRedirect(history.why(end[i])) && lastServed.get(`${at[i]} ${args(i).do}`)! > i,
+    );
     if (subject === '' || refused.length < MIN_RECOVERY_ATTEMPTS) continue;
     const { code, text } = errors.get(refused.at(-1)!)!;
     const error =

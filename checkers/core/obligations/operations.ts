@@ -80,17 +80,18 @@ function mostFrequentFailureReason(
   return [...reasons.values()].sort((a, b) => b[1] - a[1])[0];
 }
 
-/** An error is a legal outcome, so one from an adapter's bug, or in a step without `expect`, would otherwise go unnoticed. */
+/** An error is a legal outcome, so one from a node's or an adapter's exception, or in a step without `expect`, would otherwise go unnoticed. */
 function noteUnprovokedErrors({ history, exercise, author }: RunFacts): Obligation[] {
   const steps = operationStepsOf(history);
   const mayHide = traitsOf(history.header.spec).hasAdapterErrors || (author === 'user' && steps.size > 0);
-  if (!mayHide || exercise.operations.unanswered === 0) return [];
-  const { end } = clientOperationsOf(history);
+  if (!isScenarioRun(history) || exercise.operations.unanswered === 0) return [];
+  const { invoke, end } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
+  const hasCrashed = (i: number) => lastErrorsOf(history).get(i)?.code === ERROR_CODES.crash.code;
   const isDisturbed = faultLookupOf(history);
   const isUnprovoked = (i: number) =>
     effects[i] === UNANSWERED &&
-    !isDisturbed(-1, end[i]) &&
+    (mayHide ? !isDisturbed(-1, end[i]) : hasCrashed(i) && !isDisturbed(invoke[i], end[i])) &&
     !isExpected(history, i) &&
     history.body(end[i]).code !== ERROR_CODES.txnConflict.code;
   const [reason, times, first] = mostFrequentFailureReason(history, isUnprovoked) ?? [];

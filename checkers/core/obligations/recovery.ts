@@ -42,7 +42,7 @@ function requireAnswerAfterFaults({ history, exercise, author, isSelection }: Ru
   );
   if (!required && tried >= 0 && author === 'user' && !isSelection && findUntoleratedFault(history) === undefined) {
     const group = 'every operation after the last fault or restart failed';
-    const why = `${group}, last with "${truncateMessage(history.why(end[tried]))}". If recovery takes longer, run longer or set "calm: all" in the workload`;
+    const why = `${group}, last with "${truncateMessage(history.why(end[tried]))}". If recovery takes longer, set "calm: all" in the workload, or run longer after the fault has ended`;
     return [obligation.open(why, { group, cause: 'timing' })];
   }
   const why = required
@@ -57,7 +57,7 @@ const NOTABLE_OUTAGES = [
   { attempts: 2, ns: 5e9 },
 ];
 
-const MIN_FAILURES_IN_A_ROW = 30;
+export const MIN_FAILURES_IN_A_ROW = 30;
 
 /** An outage violates `progress` only if the scenario says how long a recovery may take. */
 function requireLastingService(history: History): Obligation {

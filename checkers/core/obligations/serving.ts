@@ -1,3 +1,4 @@
+import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import { TIMED_OUT } from '../../../src/history/event.js';
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
@@ -14,7 +15,7 @@ import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { operationEffectsOf, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { isDataErrorCode, isFinalAnswerCode, isOwnErrorCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
-import { type ErrorMeaning, interpretError } from '../../analysis/refusals.js';
+import { type ErrorMeaning, interpretError, isProgramError } from '../../analysis/refusals.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import type { FaultInstance } from '../exercise/fault-touch.js';
 import { faultImpactOf, faultInstancesOf, scenarioFaultsOf } from '../exercise/faults.js';
@@ -22,6 +23,7 @@ import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { type Obligation, obligate } from './obligation.js';
 import { MIN_ATTEMPTS } from './operations.js';
+import { MIN_FAILURES_IN_A_ROW } from './recovery.js';
 import { isExpected, isScenarioRun, type RunFacts } from './run-facts.js';
 
 /**
@@ -44,7 +46,7 @@ const requestsOf = oncePerHistory((history) => {
 
 function requireService(facts: RunFacts, node: string): Obligation {
   const { history, checks, author } = facts;
-  const { invoke, end } = clientOperationsOf(history);
+  const { invoke, end, args } = clientOperationsOf(history);
   const { spec, custom } = history.header;
   const { lastEnd } = faultImpactOf(history);
   const own = requestsOf(history).get(node) ?? [];
@@ -61,8 +63,9 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const errorOf = (i: number) => `"${truncateMessage(history.why(end[i]))}"`;
   if (hasAnswered && failed.length === 0) {
     const isClear = (i: number) => invoke[i] > lastEnd && meaningOf(history, node, i) === 'answer';
-    if (custom === undefined || own.findLast(isClear) !== undefined) return obligation.met();
-    const group = `${node} refused every request${when}, and is taken for a follower`;
+    if (custom === undefined || own.slice(-MIN_FAILURES_IN_A_ROW).findLast(isClear) !== undefined)
+      return obligation.met();
+    const group = `${node} kept refusing requests${when}, and is taken for a follower`;
     return { ...obligation.met(), why: `${group}. Its last error was ${errorOf(lastAnswer)}`, group };
   }
 
@@ -80,15 +83,17 @@ function requireService(facts: RunFacts, node: string): Obligation {
     if (author !== 'user' || !isInDoubt || lastEnd < 0)
       return obligation.note(text, { isQuiet: author !== 'user' || kill === undefined || own.length > 0 });
     const waiver = kill === undefined || unanswered > 0 ? '' : '. "optional: true" on the fault waives this';
-    const why = `${text}, so its recovery was not tested. Make the workload outlast the fault, set workload.calm, or give the system a "finalRead"${waiver}`;
+    const why = `${text}, so its recovery was not tested. End the fault (with "for") well before the workload, set "calm: all" there, or give the system a "finalRead"${waiver}`;
     return obligation.open(why, { group: text, cause: unanswered > 0 ? 'timing' : 'chance' });
   }
 
   const group = `${node} did not answer${when}`;
-  const text = `${group}: ${pluralize(failed.length, 'request')} failed, last with ${errorOf(failed.at(-1)!)}`;
+  const text = `${group}: ${pluralize(failed.length, 'request')} failed, last "${args(failed.at(-1)!).do}" with ${errorOf(failed.at(-1)!)}`;
   if (isWaived || maySilentlyFollow(facts, failed)) return obligation.note(text, { group, isQuiet: author !== 'user' });
   const isLasting = hasWaitedOut(history, failed);
-  const more = isLasting ? 'raise limits.patience' : 'run longer or set "calm: all" in the workload';
+  const more = isLasting
+    ? 'raise limits.patience'
+    : 'set "calm: all" in the workload, or run longer after the fault has ended';
   const advice =
     own.some((i) => isServed(history, i)) && lastEnd >= 0
       ? `If it needs more time to recover, ${more}`
@@ -96,7 +101,7 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const why = `${text}. See its log. ${advice}`;
   // A request or two may fail while a node recovers.
   const sinceFault = history.time[invoke[failed.at(-1)!]] - history.time[lastEnd];
-  if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY)
+  if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY && !isProgramError(errorOf(failed.at(-1)!)))
     return obligation.open(author === 'user' ? why : text, { group, cause: 'timing', required: author === 'user' });
   return obligation.open(why, { group, cause: isLasting ? 'defect' : 'starvation' });
 }
@@ -152,7 +157,12 @@ function findLastingFailures(
     node,
     own.filter((i) => i > lastAnswer),
   );
-  const isFailure = (i: number) => meaningOf(history, node, i) === 'failure';
+  // A node that has served a kind of request cannot stop understanding it.
+  const hasForgotten = (i: number) =>
+    lastErrorsOf(history).get(i)?.code === ERROR_CODES.malformedRequest.code &&
+    own.some((j) => ending[j] === ENDED_OK && args(j).do === args(i).do);
+  const isFailure = (i: number) =>
+    ending[i] !== ENDED_OK && (meaningOf(history, node, i) === 'failure' || hasForgotten(i));
   // Among equal nodes, no role explains that one never serves what the others do.
   const isOddOne = (sent: readonly number[]) =>
     sent.every((i) => meaningOf(history, node, i) === 'unclear') &&
@@ -240,7 +250,7 @@ function isAnswered(history: History, node: string, operation: number): boolean 
     !isUpdateIn(spec, args(operation)) &&
     isErrorCodeWhy(history.why(end[operation]));
   // A code of the system's own may mean "sold out".
-  const mayDecline = isOwnErrorCode(lastErrorsOf(history).get(operation)!.code);
+  const mayDecline = isOwnErrorCode(lastErrorsOf(history).get(operation)!.code) && args(operation).do !== 'generate';
   return !isMute && (mayDecline || spec.members?.shards !== undefined || mayHaveOneLeader(history));
 }
 
@@ -251,7 +261,7 @@ function meaningOf(history: History, node: string, operation: number): ErrorMean
   const error = lastErrorsOf(history).get(operation);
   if (error === undefined || error[TIMED_OUT] === true) return 'failure';
   // No data can stand in the way of a new ID.
-  if (args(operation).do === 'generate' && isDataErrorCode(error.code)) return 'unclear';
+  if (args(operation).do === 'generate' && isDataErrorCode(error.code)) return 'failure';
   return interpretError(history.header, node, error.code, history.why(end[operation]));
 }
 

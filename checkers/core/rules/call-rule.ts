@@ -67,18 +67,26 @@ function isVerdict(value: unknown, run: UserRule['run']): boolean {
   const isComplaint = (part: unknown) =>
     typeof part === 'string'
       ? /\s/.test(part) || (part !== '' && String(run).includes(part))
-      : [part, Object(part).ok, Object(part).valid, Object(part).pass, !Object(part).error].includes(false);
+      : part === false ||
+        ['ok', 'valid', 'pass', 'error'].some(
+          (key) => key in Object(part) && (key === 'error' ? Object(part).error : Object(part)[key] === false),
+        );
   const asserts = /assert|expect\b|\.should\b|throw\b/.test(String(run));
-  // A list that the rule has built holds its findings, as after `filter`.
-  if (
-    Array.isArray(value) &&
-    !Object.isFrozen(value) &&
-    parts.some(asserts ? isComplaint : (part) => Object(part) === part)
-  )
-    return true;
+  // What a rule returns without asserting anything is its finding, as after `filter`.
+  const isSearch =
+    !asserts && /\.(filter|find|findLast)\(/.test(String(run)) && !/\.(map|forEach)\([\w.]+\)/.test(String(run));
+  if ((isSearch || cannotThrow(run)) && parts.some((part) => part && part !== true)) return true;
+  if (Array.isArray(value) && !Object.isFrozen(value) && parts.some(isComplaint)) return true;
   if (!parts.some(isComplaint)) return false;
   const returnsLiteral = /\breturn\s*['"`{[]/.test(String(run));
   return returnsLiteral || !asserts;
+}
+
+/** Whether a rule's source has no `throw`, and calls only the methods that search a list. */
+function cannotThrow(run: UserRule['run']): boolean {
+  const body = String(run).replace(/^[^{=]*\(/, '');
+  const searches = /\b(if|for|while|return)\s*\(|\.(filter|find|findLast|some|every)\(|\.(map|flatMap)\((?![\w.]+\))/g;
+  return !/throw\b|\bshould\b|native code|[\w$\])]\s*\(/.test(body.replace(searches, ' '));
 }
 
 /** The operations in the order of their completions. Those that never completed come last. */

@@ -31,7 +31,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[]): Ch
     says: rules.length === 1 ? rules[0].name : `every rule${name === 'rules' ? '' : ` of ${name}`} holds`,
     rules: Object.fromEntries(rules.map(({ id, name: says }) => [id, { says, kind: 'safety' }])),
     needs: { operations: 'a successful operation' },
-    evidence: `the run exercises each rule. A scenario that need not can list {${name}: {optional: true}} under "checks"`,
+    evidence: `the run exercises each rule. To waive that, list {${name}: {optional: true}} under "checks"`,
     check: (history) => checkRules(history, rules),
     findReadRows(history) {
       const { end } = clientOperationsOf(history);
