@@ -21,7 +21,7 @@ const REFUSAL =
   /\b(leader|primary|master|follower|backup|replica|standby|secondary|passive|coordinator|head|tail|unavailable|30[1278]|421|503)\b/i;
 const PROGRAM_ERROR = /\b(corrupt\w*|traceback|panic|undefined)\b|(Type|Key|Attribute)Error|NullPointer/i;
 const FAILURE = new RegExp(
-  `${PROGRAM_ERROR.source}|\\b(500|internal)\\b|cannot connect|connection refused|readonly database`,
+  `${PROGRAM_ERROR.source}|\\b500\\b(?! ?ms)|internal (server )?error|cannot connect|connection refused|readonly database`,
   'i',
 );
 
@@ -31,7 +31,10 @@ export function isProgramError(text: string): boolean {
 }
 
 export function isRedirect(text: string): boolean {
-  return REDIRECT.test(text) || (/redirect|go to the (leader|primary|master)/i.test(text) && !FAILURE.test(text));
+  return (
+    REDIRECT.test(text) ||
+    (/redirect|go to the (leader|primary|master)|leader is at/i.test(text) && !FAILURE.test(text))
+  );
 }
 
 /** `node` has sent the error. */

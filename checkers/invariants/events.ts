@@ -116,7 +116,7 @@ function findMisspelledKinds(history: History): Misspelling[] {
     const resembles = (word: string) => k.toLowerCase().startsWith(word) || didYouMean(k, [word]) === word;
     const meant = k === 'check' || resembles('invariant') ? 'assert' : INVARIANT_KINDS.find(resembles);
     if (meant === undefined) return [];
-    const synonyms = meant === 'assert' ? SYNONYMS_OF_OK : [];
+    const synonyms = meant === 'assert' && k !== 'check' ? SYNONYMS_OF_OK : [];
     const findFlag = (body: InvariantClaim['body']) =>
       synonyms.map((field) => body[field]).find((flag) => typeof flag === 'boolean');
     const claims = [

@@ -75,15 +75,11 @@ function selectRequests(
   const names = header.spec.checks.length > 0 ? header.spec.checks : all;
   const byDefault = names.map((name) => ({ name, options: optionsOf(name), named: false }));
   const requests = recorded.length > 0 ? recorded : byDefault;
-  // The system file may have gained a checker since the run.
-  const added = (system?.checkers ?? [])
-    .filter(({ name }) => [...requests, ...(header.custom?.checkers ?? [])].every((known) => known.name !== name))
-    .map(({ name }) => ({
-      name,
-      options: {},
-      named: false,
-      optional: system!.spec.optionalChecks?.includes(name) === true,
-    }));
+  // The system file may have gained a check since the run.
+  const { checks = [], checkOptions = {}, optionalChecks = [] } = system?.file === undefined ? {} : system.spec;
+  const added = checks
+    .filter((name) => !header.spec.checks.includes(name) && requests.every((known) => known.name !== name))
+    .map((name) => ({ name, options: checkOptions[name] ?? {}, named: true, optional: optionalChecks.includes(name) }));
   return withInvariantsCheck([...requests, ...added], history);
 }
 

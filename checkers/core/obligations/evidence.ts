@@ -7,11 +7,11 @@ import { truncateText } from '../../../src/support/format-text.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
-import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
+import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { isFinalAnswerCode, isUnavailableCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
-import { isRedirect } from '../../analysis/refusals.js';
+import { isProgramError, isRedirect } from '../../analysis/refusals.js';
 import { warnSilentReplicas } from '../../invariants/convergence.js';
 import { findMisspelledInvariants } from '../../invariants/events.js';
 import { formatReported } from '../../invariants/values.js';
@@ -136,34 +136,49 @@ function requireEveryReplica({ history, isSelection, author }: RunFacts): Obliga
   ];
 }
 
-/** "Not found" is a result, but linearizability skips it as a failed operation unless the system file says which. */
+/** "Not found" is a result, but linearizability skips it if it comes as an unmapped error or as `{ok: false}`. */
 function requireMappedErrors({ history, checks }: RunFacts): Obligation[] {
   const { spec, custom } = history.header;
   const request = checks.find(({ checker }) => checker === 'linearizability')?.request;
   if (custom === undefined || request === undefined) return [];
-  const { invoke, end, args } = clientOperationsOf(history);
+  const { invoke, end, at, args } = clientOperationsOf(history);
   const [effects, known] = [operationEffectsOf(history), operationsReadBy(request)];
-  const firstWrites = new Map<string, number>();
-  const skipped = effects.findIndex((effect, i) => {
+  const [firstWrites, writers] = [new Map<string, number>(), new Set<number>()];
+  for (const [i, effect] of effects.entries()) {
     const [name, key] = [String(args(i).do), canonicalJson(args(i).key)];
-    if (!known.has(name) || spec.definedAt?.[`operations.${name}`] === undefined) return false;
-    if (effect === TOOK_EFFECT && isUpdateIn(spec, args(i))) getOrCreate(firstWrites, key, () => end[i]);
-    const { code, text } = (effect === UNANSWERED && lastErrorsOf(history).get(i)) || {};
-    // An adapter's exception has no code of its own to map.
-    const saysSo = !isUnavailableCode(code) && /not.?found|no such|empty/i.test(String(text));
-    const isNotFound = code === ERROR_CODES.keyDoesNotExist.code || saysSo;
-    return isNotFound && (name === 'dequeue' || !isUpdateIn(spec, args(i))) && firstWrites.get(key)! < invoke[i];
-  });
-  if (skipped < 0) return [];
-  const [name, { code }] = [args(skipped).do, lastErrorsOf(history).get(skipped)!];
-  const obligation = obligate(
-    'check',
-    `a check reads the errors of "${name}"`,
-    systemSourceOf(history, `operations.${name}`),
-    !request.optional,
-  );
-  const why = `"${name}" returned error ${code} after a write, and linearizability skipped it, so lost data would go unnoticed. Give the operation "errors: {${code}: {value: null}}"`;
-  return [obligation.open(why, { cause: 'defect' })];
+    const source = spec.definedAt?.[`operations.${name}`];
+    if (!known.has(name) || source === undefined) continue;
+    const isRead = name === 'dequeue' || !isUpdateIn(spec, args(i));
+    if (!isRead && effect === TOOK_EFFECT) {
+      getOrCreate(firstWrites, key, () => end[i]);
+      writers.add(at[i]);
+    }
+    if (!isRead || effect === TOOK_EFFECT || invoke[i] < (firstWrites.get(key) ?? Infinity)) continue;
+    const skipped = describeSkippedRead(history, i, writers.has(at[i]));
+    if (skipped === undefined) continue;
+    const why = `"${name}" returned ${skipped.reply} after a write, and linearizability skipped it, so lost data would go unnoticed. ${skipped.advice}`;
+    const obligation = obligate('check', `a check reads every answer to "${name}"`, source, !request.optional);
+    return [obligation.open(why, { cause: 'defect' })];
+  }
+  return [];
+}
+
+const NOT_FOUND = /not.?found|no such|empty/i;
+
+function describeSkippedRead(history: History, read: number, isAtWriter: boolean) {
+  const { ending, result } = clientOperationsOf(history);
+  if (ending[read] === ENDED_OK) {
+    const { ok, value: _, ...others } = result(read);
+    const text = JSON.stringify(others);
+    // A follower may decline in this way too.
+    if (ok !== false || !(text === '{}' ? isAtWriter : NOT_FOUND.test(text) || isProgramError(text))) return undefined;
+    return { reply: '{ok: false}', advice: 'Return {value: null} if there is nothing, and an error to refuse' };
+  }
+  const { code, text } = lastErrorsOf(history).get(read) ?? {};
+  // An adapter's exception has no code of its own to map.
+  if (code !== ERROR_CODES.keyDoesNotExist.code && (isUnavailableCode(code) || !NOT_FOUND.test(String(text))))
+    return undefined;
+  return { reply: `error ${code}`, advice: `Give the operation "errors: {${code}: {value: null}}"` };
 }
 
 /** A checker does not declare what it reads, so it runs once more, and its reads are observed. */

@@ -10,6 +10,7 @@ import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { isDataErrorCode, isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
+import { isProgramError } from '../../analysis/refusals.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
 import { BETWEEN_CLUSTERS, findSkippedOperations, type KindExercise, kindOfOperation } from '../exercise/exercise.js';
@@ -181,7 +182,7 @@ function requireEffect({ history, exercise, author, isSelection }: RunFacts, cou
   const waiver = operationStepsOf(history).size > 0 ? 'give its step an "expect"' : 'leave it out of workload.mix';
   const why = `${group}: ${text}, and no fault explains that (${error}). If it need not work, ${waiver}`;
   // On some seed, every attempt goes to a follower. That does not explain unknown outcomes.
-  const isChance = failed > 0 || attempts.length < MIN_RECOVERY_ATTEMPTS;
+  const isChance = (failed > 0 || attempts.length < MIN_RECOVERY_ATTEMPTS) && !isProgramError(error);
   return obligation.open(why, { group, cause: isChance ? 'chance' : undefined });
 }
 

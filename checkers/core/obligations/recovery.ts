@@ -76,9 +76,10 @@ function requireLastingService(history: History): Obligation {
     const isFromFault = since === faultImpactOf(history).lastEnd && !mayBeDeclined;
     if (!isFromFault && !isUnprovoked && !outlastsPatience && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
     const group = `"${name}" stopped succeeding`;
-    const advice = mayBeDeclined
-      ? 'If its error is a normal answer, map the code under "errors" in the system file'
-      : 'A workload with "calm: all" waits for a recovery';
+    const advice =
+      mayBeDeclined || (isUnprovoked && !isNotable && needed === MIN_FAILURES_IN_A_ROW)
+        ? 'If its error is a normal answer, map the code under "errors" in the system file'
+        : 'A workload with "calm: all" waits for a recovery';
     const why = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} without any fault. ${advice}`;
     return obligation.open(why, { group, cause: outlastsPatience && mayBeDeclined ? 'defect' : 'starvation' });
   });

@@ -69,7 +69,8 @@ function isVerdict(value: unknown, run: UserRule['run']): boolean {
       ? /\s/.test(part) || (part !== '' && String(run).includes(part))
       : part === false ||
         ['ok', 'valid', 'pass', 'error'].some(
-          (key) => key in Object(part) && (key === 'error' ? Object(part).error : Object(part)[key] === false),
+          (key) =>
+            Object.hasOwn(Object(part), key) && (key === 'error' ? Object(part).error : Object(part)[key] === false),
         );
   const asserts = /assert|expect\b|\.should\b|throw\b/.test(String(run));
   // What a rule returns without asserting anything is its finding, as after `filter`.

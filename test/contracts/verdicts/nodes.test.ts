@@ -54,6 +54,19 @@ function putThenCas(value: number, expectOfCas?: string): Project {
 }
 
 const CASES: Record<string, VerdictCase> = {
+  'a declined read that no check reads is open': {
+    project: withSystem(withBug(REGISTER, 'n1 get 20'), {
+      operations: { put: { args: { value: 'unique' } }, get: { errors: { 20: { ok: false } } } },
+    }),
+    has: ['open', 'check', 'system.operations', '{ok: false} after a write'],
+  },
+  'a final read that fails at every node is open': {
+    project: withSystem(withBug(SET, 'no-stock'), {
+      operations: { ...SET_OPERATIONS, stock: { weight: 0, readOnly: true } },
+      finalRead: ['read', 'stock'],
+    }),
+    has: ['open', 'final-state', 'system.finalRead', 'failed at every node'],
+  },
   'a "not found" that no check reads is open': {
     project: withBug(REGISTER, 'n1 get 20'),
     has: ['open', 'check', 'system.operations', 'error 20 after a write'],

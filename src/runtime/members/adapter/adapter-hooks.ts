@@ -50,6 +50,7 @@ export async function callAdapterHook(
       const result = hook === 'action' ? adapter.actions![name!]!(cluster, member) : adapter[hook]!(cluster, member);
       // This is how `invoke` reports a failure.
       const { error, text = error } = Object(await result);
+      if (hook === 'action' && (await result) === false) throw new Error('it returned false');
       if (error) throw new Error(typeof text === 'string' ? text : JSON.stringify(text));
       return {};
     } catch (error) {
