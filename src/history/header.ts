@@ -19,7 +19,7 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * their leader is asked for less often. Busy places of native programs stop stalling sooner. Native machines have more files, and
  * many readings of their clock in a row take longer. A power loss keeps any subset of the unsynced pages, including those of a
  * member's first start.
- * 5: a calm phase also waits for a node whose errors are no refusal by design.
+ * 5: a calm phase also waits for a node whose errors are no refusal by design, and settling waits for delayed messages.
  */
 export const WORKLOAD_REVISION = 5;
 

@@ -79,6 +79,8 @@ export interface Relay
   hasActiveFault(): boolean;
   /** Returns the number of messages in flight or held, excluding background messages on the channels. */
   inFlight(): number;
+  /** Returns the latest arrival time of any message so far, in ns. */
+  latestDue(): number;
   /** Returns when a message other than a background message was last sent or delivered, in ns. */
   lastActivity(): number;
   /** Returns how many such messages have been sent so far, excluding those from and to the harness. */
@@ -199,6 +201,7 @@ export function createRelay(options: RelayOptions): Relay {
     watch: watcher.watch,
     hasActiveFault: () => injector.isAnyActive({ orChanging: false }),
     isUndisturbed: () => !injector.isAnyActive() && router.latestDue() < now() + LONG_DELAY,
+    latestDue: router.latestDue,
     inFlight: () => router.inFlight() + receivers.heldCount(),
     lastActivity: () => Math.max(lastPublication, receivers.lastDelivery()),
     activityCount: () => activityCount,

@@ -55,3 +55,12 @@ test('a history of revision 4 replays with the calm phase that did not wait', ()
     const history = join(PACKAGE_ROOT, 'test/support/verdicts/testdata/revision-4-dead-node.jsonl.gz');
     expect((await runCli(['replay', history, '--system', system, '--out', out])).out).toMatch(/lines matched/);
   }));
+
+test('a correct lock is not stuck while a fault has delayed its grants', async () => {
+  const system = join(PACKAGE_ROOT, 'examples/lock-service/lock.yaml');
+  const workload = { clients: 3, duration: '20s', think: '400ms' };
+  const { obligations } = await runProject({ scenario: { system, workload, faults: [{ at: '0ms', delay: '3s' }] } });
+  expect(obligations).toContainEqual(
+    expect.objectContaining({ what: 'the check mutual-exclusion passes', state: 'met' }),
+  );
+});

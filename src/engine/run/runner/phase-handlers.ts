@@ -141,9 +141,17 @@ function endFaults({ run, components: { relay } }: ActiveRun, event: 'calm' | 'h
   });
 }
 
-function settle(active: ActiveRun): void {
+/** Background messages do not keep a system from settling, but those that a fault has delayed must arrive first. */
+function findLastArrival({ run: { scenario, host }, components }: ActiveRun): number {
+  if (predatesRevision(scenario, 5) || scenario.faults.length === 0) return 0;
+  return Math.min(components.relay.latestDue(), host.now() + scenario.limits.settle);
+}
+
+function settle(active: ActiveRun, lastArrival = findLastArrival(active)): void {
+  const { host } = active.run;
   awaitRunSettled(active, (inTime) => {
     if (active.run.phase() !== 'settling') return;
+    if (inTime && host.now() < lastArrival) return void host.schedule(lastArrival, () => settle(active, 0));
     recordSettled(active, inTime);
     active.run.advanceTo('final reads');
   });
