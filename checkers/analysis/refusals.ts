@@ -31,6 +31,7 @@ export function isProgramError(text: string): boolean {
 }
 
 export function isRedirect(text: string): boolean {
+  if (/\bpanic\b|(Type|Key|Attribute)Error/.test(text)) return false;
   return (
     REDIRECT.test(text) ||
     (/redirect|go to the (leader|primary|master)|leader is at/i.test(text) && !FAILURE.test(text))
@@ -52,7 +53,8 @@ export function interpretError(
   const namesOther = text.split(/\W+/).some((word) => word !== node && nodes.includes(word));
   // The protocol of a built-in system defines its refusals.
   if (custom === undefined || (namesOther && !/connect|reach|time|sync/i.test(text))) return 'answer';
-  if (REFUSAL.test(text) || isOwnErrorCode(code)) return 'refusal';
   const isPlain = isErrorCodeWhy(text) ? !isFinalAnswerCode(code) : isUnavailableCode(code) && !hasAdapterErrors;
-  return isPlain ? 'refusal' : 'unclear';
+  if (!isPlain && !REFUSAL.test(text) && !isOwnErrorCode(code)) return 'unclear';
+  // Each shard has a leader, so it says nothing that other nodes accept updates.
+  return spec.members?.shards === undefined ? 'refusal' : 'answer';
 }

@@ -8,7 +8,7 @@ import { checkPartitions } from '../../checkers/linearizability/report-partition
 import type { TimedOp } from '../../checkers/linearizability/search.js';
 import { type Call, callLogOf } from '../history/call-log.js';
 import type { History } from '../history/history.js';
-import { getOrCreate } from '../support/collections.js';
+import { addIfAbsent, getOrCreate, groupByKey } from '../support/collections.js';
 import { fingerprintOf } from '../support/fingerprint.js';
 import { runUserCheck, userCallLimitSeconds } from '../support/user-code-guards.js';
 import { auditModel } from './audit-model.js';
@@ -80,14 +80,21 @@ const MAX_OTHER_OUTPUTS = 8;
 function checkCalls(history: History, calls: readonly Call[], guarded: GuardedModel, timeLimit?: TimeBudget): Findings {
   const { sequential, operationOf, partitionOf, callOf } = guarded;
   const completed = calls.filter(({ outcome }) => outcome === 'ok');
-  const outputs = completed.slice(-MAX_OTHER_OUTPUTS).map(({ output }) => output);
+  const byFunction = groupByKey(completed, ({ f }) => f);
+  const probed = new Set<number>();
+  // A search tries a call in many states, and one of them is enough for the other outputs.
+  const outputsFor = (op: number) =>
+    addIfAbsent(probed, op)
+      ? (byFunction.get(callOf(op).f) ?? []).slice(-MAX_OTHER_OUTPUTS).map(({ output }) => output)
+      : [];
   let hasObservation = false;
   const watched: typeof sequential = {
     ...sequential,
     step(state, op) {
       const next = sequential.step(state, op);
       hasObservation ||=
-        callOf(op).output !== undefined && (next.length === 0 || canReject(guarded, state, next[0], op, outputs));
+        callOf(op).output !== undefined &&
+        (next.length === 0 || canReject(guarded, state, next[0], op, outputsFor(op)));
       return next;
     },
   };

@@ -4,6 +4,7 @@ import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { truncateText } from '../../../src/support/format-text.js';
+import { askedNodeOf } from '../../analysis/asked-members.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
@@ -103,7 +104,7 @@ function requireReadResults({ history, checks, isSelection }: RunFacts): Obligat
 
 /** Checks compare the final reads that succeeded. A node that accepts updates has no reason to lack the whole state. */
 function requireEveryReplica({ history, isSelection, author }: RunFacts): Obligation[] {
-  const { ending, end, at, args, isHarness } = clientOperationsOf(history);
+  const { invoke, ending, end, args, isHarness } = clientOperationsOf(history);
   const { custom, spec } = history.header;
   if (custom === undefined || isSelection) return [];
   const reads = finalReadsOf(history).operations.filter((i) =>
@@ -120,7 +121,11 @@ function requireEveryReplica({ history, isSelection, author }: RunFacts): Obliga
   const missing = reads.find((i) => {
     const code = ending[i] === ENDED_OK ? undefined : lastErrorsOf(history).get(i)?.code;
     if (code === undefined || code === ERROR_CODES.notSupported.code || isRedirect(history.why(end[i]))) return false;
-    return ending.findLast((_, j) => at[j] === at[i] && !isHarness(j) && isUpdateIn(spec, args(j))) === ENDED_OK;
+    return (
+      ending.findLast(
+        (_, j) => askedNodeOf(history, invoke[j]) === args(i).at && !isHarness(j) && isUpdateIn(spec, args(j)),
+      ) === ENDED_OK
+    );
   });
   if (missing === undefined) return [];
   const obligation = obligate('final-state', 'every replica returns its state', source);
@@ -163,13 +168,13 @@ function requireMappedErrors({ history, checks }: RunFacts): Obligation[] {
   return [];
 }
 
-const NOT_FOUND = /not.?found|no such|empty/i;
+const NOT_FOUND = /^(?!.*(leader|primary|master)).*(not.?found|no such|empty)/i;
 
 function describeSkippedRead(history: History, read: number, isAtWriter: boolean) {
   const { ending, result } = clientOperationsOf(history);
   if (ending[read] === ENDED_OK) {
     const { ok, value: _, ...others } = result(read);
-    const text = JSON.stringify(others);
+    const text = JSON.stringify(others, (_key, field) => field || undefined);
     // A follower may decline in this way too.
     if (ok !== false || !(text === '{}' ? isAtWriter : NOT_FOUND.test(text) || isProgramError(text))) return undefined;
     return { reply: '{ok: false}', advice: 'Return {value: null} if there is nothing, and an error to refuse' };

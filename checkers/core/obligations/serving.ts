@@ -83,7 +83,7 @@ function requireService(facts: RunFacts, node: string): Obligation {
     if (author !== 'user' || !isInDoubt || lastEnd < 0)
       return obligation.note(text, { isQuiet: author !== 'user' || kill === undefined || own.length > 0 });
     const waiver = kill === undefined || unanswered > 0 ? '' : '. "optional: true" on the fault waives this';
-    const why = `${text}, so its recovery was not tested. End the fault (with "for") well before the workload, set "calm: all" there, or give the system a "finalRead"${waiver}`;
+    const why = `${text}, so its recovery was not tested. Set "calm: all" in the workload, give the system a "finalRead", or let the workload outlast the fault's "for" by more than limits.timeout${waiver}`;
     return obligation.open(why, { group: text, cause: unanswered > 0 ? 'timing' : 'chance' });
   }
 
@@ -157,10 +157,11 @@ function findLastingFailures(
     node,
     own.filter((i) => i > lastAnswer),
   );
+  let served: Set<unknown> | undefined;
   // A node that has served a kind of request cannot stop understanding it.
   const hasForgotten = (i: number) =>
     lastErrorsOf(history).get(i)?.code === ERROR_CODES.malformedRequest.code &&
-    own.some((j) => ending[j] === ENDED_OK && args(j).do === args(i).do);
+    (served ??= new Set(own.flatMap((j) => (ending[j] === ENDED_OK ? [args(j).do] : [])))).has(args(i).do);
   const isFailure = (i: number) =>
     ending[i] !== ENDED_OK && (meaningOf(history, node, i) === 'failure' || hasForgotten(i));
   // Among equal nodes, no role explains that one never serves what the others do.
@@ -251,7 +252,7 @@ function isAnswered(history: History, node: string, operation: number): boolean 
     isErrorCodeWhy(history.why(end[operation]));
   // A code of the system's own may mean "sold out".
   const mayDecline = isOwnErrorCode(lastErrorsOf(history).get(operation)!.code) && args(operation).do !== 'generate';
-  return !isMute && (mayDecline || spec.members?.shards !== undefined || mayHaveOneLeader(history));
+  return !isMute && (mayDecline || mayHaveOneLeader(history));
 }
 
 /** A result is an answer even if it came too late. */

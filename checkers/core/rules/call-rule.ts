@@ -53,7 +53,7 @@ function attempt({ run, limitKey = run }: UserRule, ...parameters: unknown[]): R
     const isUnfinished = discardUnfinishedPromises();
     if (isUnfinished || typeof (value as PromiseLike<unknown> | undefined)?.then === 'function')
       return { kind: 'async' };
-    return value !== undefined && isVerdict(value, run) ? { kind: 'returned', value } : undefined;
+    return value !== undefined && value !== true && isVerdict(value, run) ? { kind: 'returned', value } : undefined;
   } catch (error) {
     discardUnfinishedPromises();
     return { kind: isAssertionError(error) ? 'violated' : 'broken', error };
@@ -75,7 +75,9 @@ function isVerdict(value: unknown, run: UserRule['run']): boolean {
   const asserts = /assert|expect\b|\.should\b|throw\b/.test(String(run));
   // What a rule returns without asserting anything is its finding, as after `filter`.
   const isSearch =
-    !asserts && /\.(filter|find|findLast)\(/.test(String(run)) && !/\.(map|forEach)\([\w.]+\)/.test(String(run));
+    !asserts &&
+    /\.(filter|find|findLast)\(/.test(String(run)) &&
+    !/\.(map|forEach)\([\w.]+\)|\w\(\w+\.(filter|find)/.test(String(run));
   if ((isSearch || cannotThrow(run)) && parts.some((part) => part && part !== true)) return true;
   if (Array.isArray(value) && !Object.isFrozen(value) && parts.some(isComplaint)) return true;
   if (!parts.some(isComplaint)) return false;
@@ -84,7 +86,7 @@ function isVerdict(value: unknown, run: UserRule['run']): boolean {
 }
 
 /** Whether a rule's source has no `throw`, and calls only the methods that search a list. */
-function cannotThrow(run: UserRule['run']): boolean {
+export function cannotThrow(run: UserRule['run']): boolean {
   const body = String(run).replace(/^[^{=]*\(/, '');
   const searches = /\b(if|for|while|return)\s*\(|\.(filter|find|findLast|some|every)\(|\.(map|flatMap)\((?![\w.]+\))/g;
   return !/throw\b|\bshould\b|native code|[\w$\])]\s*\(/.test(body.replace(searches, ' '));

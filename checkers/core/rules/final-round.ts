@@ -31,11 +31,15 @@ export function readFinalRound(history: History, operations: readonly RecordedOp
   const attempts = listLastAttempts(finalReadsOf(history).operations.map((i) => operations[i]));
   const explainFailed = (read: RecordedOperation | undefined): WhyUnchecked | undefined =>
     read && ['ambiguous', `the final "${read.name}" at ${read.at} did not succeed`];
+  // One failure of each kind at each node is enough, however many keys there are.
+  const failed = new Map(
+    attempts.filter(({ kind }) => kind !== 'ok').map((read) => [`${read.at} ${read.name} ${read.kind}`, read]),
+  );
   return {
     reads: attempts.filter(({ kind }) => kind === 'ok'),
     gap: whyNoRound(history, attempts.length) ?? explainFailed(findUnservedRead(attempts)),
     // A rule that holds says nothing about this node.
-    broken: attempts.find((read) => read.kind !== 'ok' && isBrokenRead(history, operations, read)),
+    broken: [...failed.values()].find((read) => isBrokenRead(history, operations, read)),
     // What a rule misses may be at the node that did not reply.
     doubt: explainFailed(attempts.find(({ kind }) => kind !== 'ok')),
   };

@@ -35,10 +35,13 @@ export function formatSavedScenario(
     if (!('together' in step)) return [...pause, withExpectation(step, completions[0])];
     return [...pause, { together: (step.together as Fields[]).map((one, j) => withExpectation(one, completions[j])) }];
   });
-  const { steps: _, recorded: _recorded, ...settings } = document as Fields;
-  return formatScenarioYaml(steps.length === 0 ? { ...document } : { ...settings, recorded: true, steps }, [
-    `${HEADING} Each operation expects the result that it had in the session.`,
-  ]);
+  const { steps: placeholder, recorded: _recorded, ...settings } = document as Fields;
+  return formatScenarioYaml(
+    steps.length === 0
+      ? { ...settings, ...(placeholder !== undefined && { steps: placeholder }) }
+      : { ...settings, recorded: true, steps },
+    [`${HEADING} Each operation expects the result that it had in the session.`],
+  );
 }
 
 function withExpectation(step: Fields, completion: ObservedStep['completions'][number] | undefined): Fields {

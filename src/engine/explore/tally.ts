@@ -137,7 +137,7 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   tally.starvedRuns = Number(broken === undefined && (hasFewAnswers(run) || lacksExercise));
   if (verdict.verdict === 'unknown' && broken === undefined && (own.length > 0 || open.length === 0)) {
     const isExcused =
-      (isGenerated || own.every((one) => one.cause === 'timing' || isOfIdleRule(one, run))) &&
+      (isGenerated || (own.length > 0 && own.every((one) => one.cause === 'timing' || isOfIdleRule(one, run)))) &&
       tally.starvedRuns > 0 &&
       !own.some(isDefect);
     tally.unknown = Number(!isExcused);

@@ -121,7 +121,9 @@ export function requireCompletion(
     return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(stuck!)];
   if (stopped !== stuck) return [...obligations, RUN_COMPLETES.open(stopped)];
   const explained = obligations.map((one) =>
-    isBlocking(one) && one.cause === 'starvation' ? { ...one, required: false, isQuiet: true } : one,
+    isBlocking(one) && (one.cause === 'starvation' || one.cause === 'timing')
+      ? { ...one, required: false, isQuiet: true }
+      : one,
   );
   return [...explained, RUN_COMPLETES.open(`${stopped} (limits.settle)`)];
 }

@@ -67,7 +67,7 @@ export interface DriverContext extends WorkloadContext {
   stopIfViolated(): boolean;
   /** Ends all faults for good, and calls `then` once they are over. */
   beginCalm(then: () => void): void;
-  /** Absent before revision 5, in which any error counted as an answer. */
+  /** Absent up to revision 4, in which any error counted as an answer. */
   interpretError?: ((node: string, code: unknown, why: string) => ErrorMeaning) | undefined;
   /** Records the end of the warm-up. */
   recordWarmedUp(): void;

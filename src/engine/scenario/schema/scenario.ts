@@ -133,7 +133,7 @@ function topLevelSchema(
     program: PROGRAM_SCHEMA,
     recorded: {
       description:
-        'Whether the expect of each step is a result that was observed, rather than intended. Operations that never succeed then make the verdict unknown, as they do without expect.',
+        'Whether the expect of each step is a result that was observed, rather than intended. It then excuses no operation that never succeeds, and the faults are optional.',
       type: 'boolean',
       default: false,
     },
