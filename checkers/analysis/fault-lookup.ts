@@ -31,7 +31,7 @@ function listHarmlessFaults(history: History): Set<number> {
   const planned = scenarioFaultsOf(history);
   const results = groupByKey(faultImpactOf(history).faults, ({ fault }) => fault);
   const isHarmless = ({ fault, kind, fired, touched }: FaultExercise) => {
-    if (fired === 0) return true;
+    if (fired === 0 || Number.parseFloat(String(planned[fault - 1].entry.delay)) === 0) return true;
     if (touched > 0) return (kind === 'delay' || kind === 'reorder') && wereAllMessagesPrompt(history);
     const { target, cutsOffPeers } = findFaultKind(kind) ?? {};
     // A history does not show all that is slow: a sync that has not ended, or a delayed packet or message to a service.

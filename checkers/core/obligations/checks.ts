@@ -15,7 +15,7 @@ import {
   systemSourceOf,
 } from './run-facts.js';
 
-/** No check may fail, one that somebody named must decide, and at least one of safety must pass. */
+/** No check may fail, each named check must decide, and at least one safety check must pass. */
 export function listCheckObligations(facts: RunFacts): Obligation[] {
   return [
     ...nameOtherUnknowns(facts.checks.map((check) => [check, requireVerdict(facts, check)])),

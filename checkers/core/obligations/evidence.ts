@@ -153,7 +153,7 @@ function requireMappedErrors({ history, checks }: RunFacts): Obligation[] {
     const [name, key] = [String(args(i).do), canonicalJson(args(i).key)];
     const source = spec.definedAt?.[`operations.${name}`];
     if (!known.has(name) || source === undefined) continue;
-    const isRead = name === 'dequeue' || !isUpdateIn(spec, args(i));
+    const isRead = name === 'dequeue' || !isUpdateIn(spec, { do: name });
     if (!isRead && effect === TOOK_EFFECT) {
       getOrCreate(firstWrites, key, () => end[i]);
       writers.add(at[i]);

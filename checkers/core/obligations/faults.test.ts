@@ -1,6 +1,7 @@
 import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
+import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { concludeRun } from './conclude.js';
 
 const runWarningsOf = (history: History) => concludeRun([], [], history, { author: 'touchstone' }).remarks;
@@ -108,4 +109,16 @@ test('warns that the system never settled, but only if it had operations', () =>
   ]);
   expect(warningsFor(unsettled)).toEqual([]);
   expect(warningsFor(...operation)).toEqual([]);
+});
+
+test.each([
+  ['0ms', false],
+  ['1s', true],
+])('a delay of %s explains a timeout: %s', (delay, explains) => {
+  const history = historyFromEvents({ nodes: ['n1', 'n2'], scenario: { faults: [{ at: '0ms', delay }] } }, [
+    BEGIN,
+    SEND,
+    END,
+  ]);
+  expect(faultLookupOf(history)(0, 2)).toBe(explains);
 });
