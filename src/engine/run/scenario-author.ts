@@ -31,7 +31,7 @@ export function digestScenarioPlan({
 }: Record<string, unknown>): string {
   const plan = [Object(nodes).count, workload, steps, network, faults ?? (steps === undefined && scenario)];
   // The parser turns a number into a name, and a percentage into a fraction, where it expects one.
-  const text = JSON.stringify(plan)
+  const text = JSON.stringify(plan, (key, value) => (key === 'optional' && value ? undefined : value))
     .replaceAll('"', '')
     .replace(/([\d.]+)%/g, (_, percent) => String(percent / 100));
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
