@@ -101,6 +101,7 @@ export function caveatsOf(report: Report): string[] {
 }
 
 const MAX_OPEN_OBLIGATIONS = 3;
+const FAULT_OBLIGATIONS = ['action', 'fault', 'fault-effect'];
 
 /** Names the required obligations that are open, each with the line that asks for it. */
 export function formatOpenObligations(obligations: readonly Obligation[]): string[] {
@@ -108,9 +109,10 @@ export function formatOpenObligations(obligations: readonly Obligation[]): strin
   // A run that has not ended explains all others.
   if (open.some(({ kind }) => kind === 'completion')) return [];
   // One cause often leaves several obligations of a line open.
-  const lines = [...groupByKey(open, ({ source }) => source)].map(
-    ([source, [first]], i) =>
-      `${i > 0 && first!.group ? `Also: ${first!.group}` : `Open: ${first!.what}`} (${source}).`,
+  const lines = [
+    ...groupByKey(open, ({ source, kind }) => `${source} ${FAULT_OBLIGATIONS.includes(kind)}`).values(),
+  ].map(
+    ([first], i) => `${i > 0 && first!.group ? `Also: ${first!.group}` : `Open: ${first!.what}`} (${first!.source}).`,
   );
   const more = lines.splice(MAX_OPEN_OBLIGATIONS).length;
   return more > 0 ? [...lines, `--json lists ${more} more.`] : lines;

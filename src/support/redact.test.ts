@@ -37,9 +37,9 @@ test('finds secrets by the names of variables, and within their values', () => {
 });
 
 test('masks only the free text of a document', () => {
-  addSecrets([{ value: 'budget' }]);
-  const fixed = { budget: 1, reason: 'budget', rule: 'budget' };
-  expect(maskDocument([{ ...fixed, summary: 'budget. Cause', cause: { offset: 8 } }])).toEqual([
+  addSecrets([{ value: 'zephyr' }]);
+  const fixed = { zephyr: 1, reason: 'zephyr', rule: 'zephyr' };
+  expect(maskDocument([{ ...fixed, summary: 'zephyr. Cause', cause: { offset: 8 } }])).toEqual([
     { ...fixed, summary: '***. Cause', cause: { offset: 5 } },
   ]);
 });

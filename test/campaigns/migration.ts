@@ -77,6 +77,7 @@ export function randomMigrationScenario(seed: number): Scenario {
   const reads = { balance: 1, 'balance-linearizable': 2, 'balance-eventual': 1, 'balance-own-writes': 1 };
   const scenario = {
     scenario: 'accounts migrate under random faults',
+    generated: true,
     system: 'paxos-bank',
     seed,
     nodes: { count: size * clusters },

@@ -15,9 +15,7 @@ import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { createProgramSimulator } from '../../runtime/program/simulated-program.js';
 import { epochOfDate } from '../../support/member-date.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
-import { withFatalSigterm } from '../../support/sigterm.js';
 import type { System } from '../../systems/api/system.js';
-import { SYSTEMS } from '../catalog/registry.js';
 import { faultModelOf } from '../scenario/conditions.js';
 import { withSimulator } from '../scenario/overrides.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
@@ -310,11 +308,7 @@ export function startSimulation(
     advance(shouldPause) {
       let isPaused = false;
       try {
-        const run = () => simulator.run(() => runner.finished() || (isPaused = shouldPause()));
-        // A program in a system file runs in this thread, and may never return.
-        const { program } = scenario.definition;
-        if (program === undefined || Object.values(SYSTEMS).some((one) => one.program === program)) run();
-        else withFatalSigterm(run);
+        simulator.run(() => runner.finished() || (isPaused = shouldPause()));
       } finally {
         if (!isPaused) simulator.close();
       }

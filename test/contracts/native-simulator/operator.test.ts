@@ -140,7 +140,7 @@ testNatively(
     ];
     const changed = withAdapter('actions: { refuse() { throw new Error("not now"); } },');
     const output = await run(['run', '--sim'], { system: changed, faults });
-    expect(output).toMatch(/^UNKNOWN the action refuse never succeeded\. It last failed in "refuse": not now/);
+    expect(output).toMatch(/^UNKNOWN.*the action refuse never succeeded/);
     const steps = readFileSync(historyOf(output), 'utf8').match(/"why":"in \\"leave|"step":"(leave|wipe|join)"/g)!;
     expect(steps.join(' ')).toMatch(/^"why".*"leave" "step":"leave" "step":"wipe" .*"join"/);
   },

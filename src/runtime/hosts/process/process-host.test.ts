@@ -97,9 +97,9 @@ const KINDS = findNatsServer() === undefined ? ['embedded', 'url'] : ['embedded'
 /** For `url`, starts a separate broker that stands in for one that the user runs. */
 async function choiceOf(kind: string): Promise<BrokerChoice> {
   if (kind !== 'url') return kind as 'embedded' | 'server';
-  const broker = await startEmbeddedBroker({ users: [{ user: 'me', password: 'it is me' }] });
+  const broker = await startEmbeddedBroker({ users: [{ user: 'me', password: 'pw 7 of me' }] });
   open.push({ close: broker.stop });
-  return parseBrokerAddress(broker.url.replace('//', '//me:it%20is%20me@'));
+  return parseBrokerAddress(broker.url.replace('//', '//me:pw%207%20of%20me@'));
 }
 
 test.each(KINDS)(
