@@ -100,6 +100,7 @@ const BACKGROUND_FAULTS = [
 function transferScenario(system: string, seed: number) {
   return {
     scenario: 'a process crashes between two protocol steps',
+    generated: true,
     system,
     seed,
     nodes: { count: 6 },

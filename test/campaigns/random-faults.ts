@@ -43,6 +43,7 @@ function scenarioOf(name: string, seed: number): Scenario {
   const reads = required.map(([operation]) => [operation, 1]);
   const scenario = {
     scenario: name,
+    generated: true,
     system,
     seed,
     nodes: { count: size * clusters },
