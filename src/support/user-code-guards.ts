@@ -113,7 +113,7 @@ export function callUserCode<Result>(code: object, call: () => Result): Result {
 export function discardUnfinishedPromises(): boolean {
   const { promises } = running;
   if (promises.length === 0) return false;
-  // Nothing else tells the state of a promise synchronously.
+  // This is the only way to read the state of a promise synchronously.
   const isUnfinished = promises.some((promise) =>
     /^[^{]*\{\s*<(pending|rejected)>/.test(inspect(promise, { depth: 0 })),
   );

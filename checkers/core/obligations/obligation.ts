@@ -56,7 +56,7 @@ export interface Obligation {
   cause?: 'chance' | 'timing' | 'starvation' | 'defect' | undefined;
   /** A search must meet it in some run, even if this run need not. */
   isRequiredOnce?: boolean | undefined;
-  /** It needs no note, because another part of the report shows it or nobody can act on it. */
+  /** It needs no note, because another part of the report shows it or the user cannot act on it. */
   isQuiet?: boolean | undefined;
   /** The property that `--black-box` has assumed in its place. */
   assumes?: string | undefined;

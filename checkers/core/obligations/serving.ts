@@ -28,7 +28,7 @@ import { isExpected, isScenarioRun, type RunFacts } from './run-facts.js';
 
 /**
  * Each node or member that clients use must answer after the last fault. A follower answers by turning a request away, so the
- * difficulty is to tell it from a server that is broken: both may reply to everything with an error.
+ * difficulty is to distinguish it from a server that is broken: both may reply to everything with an error.
  */
 export function listServingObligations(facts: RunFacts): Obligation[] {
   const { history, isSelection } = facts;

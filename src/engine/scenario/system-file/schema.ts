@@ -61,7 +61,7 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
   return orEmpty(recordSchema(properties, []));
 }
 
-/** Tells the path of a user's checker from the name of a built-in one. */
+/** Distinguishes the path of a user's checker from the name of a built-in one. */
 export const CHECKER_PATH_PATTERN = String.raw`[/\\]|\.[cm]?[jt]s$`;
 
 function checksSchema({ checkers }: Registries): GrammarSchema {
