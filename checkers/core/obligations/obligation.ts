@@ -90,7 +90,7 @@ export function lacksOnlyLuck(obligations: readonly Obligation[]): boolean {
 }
 
 export function isNote({ state, required, why, isQuiet }: Obligation): boolean {
-  return why !== undefined && !isQuiet && state !== 'violated' && !(state === 'open' && required);
+  return why !== undefined && !isQuiet && state !== 'violated' && !isBlocking({ state, required });
 }
 
 export type ObligationDetails = Partial<Omit<Obligation, 'kind' | 'what' | 'source' | 'state' | 'why'>>;
