@@ -7,7 +7,7 @@ import { getOrCreate } from '../support/collections.js';
  */
 
 /** The latest revision. All changes between two releases share one. */
-export const WORKLOAD_REVISION = 5;
+export const WORKLOAD_REVISION = 6;
 
 export const REVISION_CHANGES = {
   randomPace: [2, 'The gaps between paced operations are random, not even.'],
@@ -79,6 +79,8 @@ export const REVISION_CHANGES = {
   lastingInodes: [5, 'A file keeps its inode number and its reserved space.'],
   countedBytecodes: [5, 'A Python thread on a native machine is preempted after a number of bytecodes.'],
   reliableDatagrams: [5, 'Partitions hold datagrams and delays keep their order, if the system relies on that.'],
+
+  longStartups: [6, "A member's start-up is longer, and may read its installed files and probe the machine."],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */
