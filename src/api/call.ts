@@ -19,6 +19,7 @@ import { escapeTerminal } from '../report/escape.js';
 import type { Report } from '../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { discardPooledProcesses } from '../runtime/hosts/sim/lockstep/pool.js';
+import { discardCommandCache } from '../support/command-cache.js';
 import { realDelay } from '../support/real-timers.js';
 import { addSecretVariables } from '../support/redact.js';
 import type { System } from '../systems/api/system.js';
@@ -65,8 +66,9 @@ export async function performCall<Options extends CommonOptions, T>(
     const given = [subject, ...Object.values(options ?? {})].filter((value) => typeof value === 'string');
     throw trimUserErrorStack(error, apiFunction, describeInstalledExamples(given));
   } finally {
-    // Processes are not kept for the next call, because the caller may change the node's code before then.
+    // Nothing is kept for the next call, because the caller may change the node's code before then.
     discardPooledProcesses();
+    discardCommandCache();
   }
 }
 

@@ -9,6 +9,7 @@ import {
 } from '../../runtime/hosts/sim/lockstep/hang-detector.js';
 import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
 import { type Activity, beginActivity, observeActivities } from '../../support/activity.js';
+import { shareCommandCache } from '../../support/command-cache.js';
 import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 import { addSecrets, listSecrets, type Secret } from '../../support/redact.js';
@@ -145,7 +146,7 @@ function forkWorker({ entry, isHosting, isRealTime }: WorkerSettings): ChildProc
     serialization: 'advanced',
     detached: true,
     // Under Jest, the default would lack the changes that a test has made.
-    env: process.env,
+    env: { ...process.env, ...shareCommandCache() },
     execArgv: [...SIMULATION_V8_FLAGS, ...(isHosting ? HOSTING_V8_FLAGS : []), ...NODE_LINK_FLAGS],
   });
   // A simulation blocks its event loop, so the worker would not notice that its parent was killed.
@@ -167,6 +168,7 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
     options.isRealTime,
     process.cwd(),
     process.env,
+    shareCommandCache(),
   ]);
   const children = new Set<ChildProcess>();
   let isClosed = false;

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { discardCommandCache } from '../../../support/command-cache.js';
 import { createCondition } from './condition.js';
 import type { QueueConnection } from './connection.js';
 import { type AnnouncedJob, createJobDirectory } from './job-directory.js';
@@ -76,6 +77,8 @@ export async function runQueueWorker(connection: QueueConnection, options: Queue
     } finally {
       job.visitedAt = performance.now();
       current = undefined;
+      // The files of the next job may have been edited.
+      discardCommandCache();
     }
   }
 

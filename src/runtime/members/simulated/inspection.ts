@@ -1,9 +1,11 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
+import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import type { ExitStatus } from '../../hosts/host.js';
 import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
 import type { Simulator } from '../../hosts/sim/simulator.js';
 import type { Inspection, InspectionRequest } from '../api/inspection.js';
-import { copyDisk, createExitListener } from './install.js';
+import { fillDisk, freezeDisk, readDisk } from './disk-copy.js';
+import { createExitListener } from './install.js';
 import type { SimulatedMember } from './member.js';
 import { createCommandProgram, type MemberSetup } from './programs.js';
 
@@ -52,7 +54,8 @@ export function inspectCluster(
   if (on !== undefined) {
     const { disk, clock, latestCode } = simulator.machineOf(on);
     latestCode?.flushMappings?.();
-    copyDisk(disk, simulator.machineOf(MACHINE).disk, clock.epoch + Math.floor(simulator.now() / 1e9));
+    const copy = freezeDisk(readDisk(disk), LATEST_SETTINGS);
+    fillDisk(simulator.machineOf(MACHINE).disk, copy, clock.epoch + Math.floor(simulator.now() / 1e9));
   }
 
   const partition = network.listCuts();

@@ -21,8 +21,7 @@ export function leftoversOf(disk: SimulatedDisk): Leftovers {
 }
 
 /** Completes the copy of an installed disk. An installation may do what it likes with its temporary files. */
-export function copyInstallLeftovers(source: SimulatedDisk, disk: SimulatedDisk): void {
-  const { scratchFiles, pipes } = leftoversOf(source);
+export function copyInstallLeftovers({ scratchFiles, pipes }: Leftovers, disk: SimulatedDisk): void {
   leftoversOf(disk).pipes = new Map(pipes);
   leftoversOf(disk).scratchFiles = new Set([...scratchFiles].filter((path) => !/^(\/var)?\/tmp\//.test(path)));
 }

@@ -1,0 +1,90 @@
+import { createHash } from 'node:crypto';
+import { existsSync, linkSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { guardFolder, removeGuardedFolder } from './process-groups.js';
+
+/**
+ * Files that the processes of one command share, such as the results of `install`. They end with the command, because the user
+ * may then edit what they were made from. They only save work, so one that cannot be written or has vanished is no error.
+ */
+
+const FOLDER_VARIABLE = 'TOUCHSTONE_COMMAND_CACHE';
+const LOCK_POLL_MS = 20;
+
+let ownFolder: string | undefined;
+
+/** Returns the variables with which a worker process shares this process's cache. */
+export function shareCommandCache(): Record<string, string> {
+  const folder = findFolder();
+  return folder === undefined ? {} : { [FOLDER_VARIABLE]: folder };
+}
+
+export function discardCommandCache(): void {
+  if (ownFolder !== undefined) removeGuardedFolder(ownFolder);
+  ownFolder = undefined;
+}
+
+function findFolder(): string | undefined {
+  const inherited = process.env[FOLDER_VARIABLE];
+  if (inherited !== undefined || ownFolder !== undefined) return inherited ?? ownFolder;
+  ownFolder = attempt(() => mkdtempSync(join(tmpdir(), 'touchstone-command-')));
+  if (ownFolder !== undefined) guardFolder(ownFolder);
+  return ownFolder;
+}
+
+/** One file of the cache. Its first contents stay. */
+export interface CacheEntry {
+  /** Returns its path, if it has been written. */
+  locate(): string | undefined;
+  read(): Buffer | undefined;
+  /** Returns whether this call has created it. */
+  write(contents: Uint8Array | string): boolean;
+  remove(): void;
+}
+
+/** `key` must be JSON. */
+export function openCacheEntry(...key: unknown[]): CacheEntry {
+  const folder = findFolder();
+  if (folder === undefined) return { locate: () => undefined, read: () => undefined, write: () => false, remove() {} };
+  const path = join(folder, createHash('sha256').update(JSON.stringify(key)).digest('hex'));
+  return {
+    locate: () => (existsSync(path) ? path : undefined),
+    read: () => attempt(() => readFileSync(path)),
+    write(contents) {
+      if (existsSync(path)) return false;
+      // No reader may see a part of the file.
+      const partial = `${path}.${process.pid}`;
+      const isCreated = attempt(() => {
+        writeFileSync(partial, contents);
+        linkSync(partial, path);
+        return true;
+      });
+      rmSync(partial, { force: true });
+      return isCreated ?? false;
+    },
+    remove: () => rmSync(path, { force: true }),
+  };
+}
+
+/** Runs `work` once no other process of the command is running it for the same key. Only Linux waits. */
+export function withCacheLock<Result>(key: unknown, work: () => Result): Result {
+  const lock = openCacheEntry('lock', key);
+  // A process that has ended has no executable, even before it is reaped.
+  const isHeldByOther = () => existsSync(`/proc/${lock.read()}/exe`);
+  while (!lock.write(String(process.pid)) && isHeldByOther())
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_POLL_MS);
+  try {
+    return work();
+  } finally {
+    lock.remove();
+  }
+}
+
+function attempt<Result>(action: () => Result): Result | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
