@@ -78,8 +78,11 @@ export function createMemberProgram(
     // A variable that the user has listed arrives even if a machine would drop it, as it does CI.
     variables: { ...pickVariables(environment, plan.members.inheritEnv), ...NO_PROXY, ...EVENT_FILES, PATH },
   };
+  const link = createNativeLinkCommand([labelOf(command), `(member ${scope.member.name})`], program);
   return {
-    ...createNativeLinkCommand([labelOf(command), `(member ${scope.member.name})`], program),
+    ...link,
+    // An installed member gets the process that it had before, whose data folder still has most of its files.
+    ...(group.install !== undefined && { key: link.key + scope.member.name }),
     environment,
     server: { ...server, variables: expandMemberVariables(group, scope), outputs: Object.values(EVENT_FILES) },
   };
