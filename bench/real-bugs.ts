@@ -3,7 +3,8 @@ import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
 import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
-import { resetSnapshots, simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
+import { discardCommandCache } from '../src/support/command-cache.js';
+import { simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
 import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
 import { checkInSimulation } from '../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
@@ -69,7 +70,7 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   };
   for (let seed = firstSeed; missing.size > 0 && spent() < budget; seed++) {
     const scenario = scenarioOfSeed(source, seed);
-    const { result } = simulateFromSnapshots(scenario, () => checkInSimulation(scenario));
+    const { result } = simulateFromSnapshots(scenario, (snapshots) => checkInSimulation(scenario, Infinity, {}, { snapshots }));
     const tally = tallyRun(result, { isGenerated: true });
     if (Object.keys(tally.rules).length > 0) {
       saveScenarioDocument(scenario, folder, `seed-${seed}`);
@@ -96,7 +97,7 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   if (Object.keys(total.rules).length > 0)
     console.log(`    to see a failure: npx touchstone check ${relative('.', folder)}/seed-N.jsonl`);
   discardPooledProcesses();
-  resetSnapshots();
+  discardCommandCache();
   for (const name of Object.keys(variables)) delete process.env[name];
   Object.assign(process.env, environment);
 }

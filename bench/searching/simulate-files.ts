@@ -4,6 +4,7 @@ import type { digestRun } from '../../src/engine/explore/determinism.js';
 import type { simulateFromSnapshots } from '../../src/engine/explore/snapshot-runs.js';
 import type { openScenario } from '../../src/engine/run/open-scenario.js';
 import type { checkInSimulation } from '../../src/engine/run/simulate.js';
+import type { SnapshotUse } from '../../src/runtime/hosts/sim/native/snapshots.js';
 
 // Usage: simulate-files.js CHECKOUT snapshots|plain FILE... Simulates and checks scenarios in one process, as a worker of
 // that checkout's search does. Prints each verdict and digest as JSON.
@@ -24,13 +25,13 @@ const snapshots = mode === 'snapshots' ? await load('explore/snapshot-runs.js') 
 
 const runs = files.map((file) => {
   const scenario = opener.openScenario(file);
-  const simulate = () => simulator.checkInSimulation(scenario);
+  const simulate = (snapshots?: SnapshotUse) => simulator.checkInSimulation(scenario, Infinity, {}, { snapshots });
   const restored = snapshots?.simulateFromSnapshots(scenario, simulate);
   const { verdict, serialize } = restored?.result ?? simulate();
   return {
     verdict: verdict.verdict,
     digest: determinism.digestRun(serialize()),
-    isRestored: restored?.isExact === false,
+    isRestored: restored?.use?.isRestored === true,
   };
 });
 process.stdout.write(JSON.stringify(runs), () => process.exit());

@@ -19,7 +19,7 @@ import { escapeTerminal } from '../report/escape.js';
 import type { Report } from '../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { discardPooledProcesses } from '../runtime/hosts/sim/lockstep/pool.js';
-import { discardCommandCache } from '../support/command-cache.js';
+import { withCommandCache } from '../support/command-cache.js';
 import { realDelay } from '../support/real-timers.js';
 import { addSecretVariables } from '../support/redact.js';
 import type { System } from '../systems/api/system.js';
@@ -61,14 +61,13 @@ export async function performCall<Options extends CommonOptions, T>(
     const all = [...COMMON_OPTIONS, ...names];
     const system = all.includes('system' as never) && { system: 'string or object' };
     validateOptions(options, name, { ...optionTypesOf(all), ...system, signal: 'object', onProgress: 'function' });
-    return await work(toRequest(options, all), toContext(options));
+    return await withCommandCache(() => work(toRequest(options, all), toContext(options)));
   } catch (error) {
     const given = [subject, ...Object.values(options ?? {})].filter((value) => typeof value === 'string');
     throw trimUserErrorStack(error, apiFunction, describeInstalledExamples(given));
   } finally {
-    // Nothing is kept for the next call, because the caller may change the node's code before then.
+    // Processes are not kept for the next call, because the caller may change the node's code before then.
     discardPooledProcesses();
-    discardCommandCache();
   }
 }
 

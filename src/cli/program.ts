@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { EXIT } from '../app/exit-code.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
-import { discardCommandCache } from '../support/command-cache.js';
+import { withCommandCache } from '../support/command-cache.js';
 import { VERSION } from '../support/package-root.js';
 import { maskSecrets, redactUrls } from '../support/redact.js';
 import type { AddCommand } from './command.js';
@@ -65,11 +65,10 @@ export async function runCommandLine(args: readonly string[], console: CliConsol
       program.outputHelp({ error: true });
       return EXIT.badInput;
     }
-    await program.parseAsync([...args], { from: 'user' });
+    await withCommandCache(() => program.parseAsync([...args], { from: 'user' }));
   } catch (error) {
     code = handleCliError(error, console);
   }
-  discardCommandCache();
   if (code === EXIT.badInput) for (const hint of describeInstalledExamples(args)) console.err(`${hint}\n`);
   return translateExitCode(args, code);
 }

@@ -13,6 +13,17 @@ const FOLDER_VARIABLE = 'TOUCHSTONE_COMMAND_CACHE';
 const LOCK_POLL_MS = 20;
 
 let ownFolder: string | undefined;
+let activeCommands = 0;
+
+/** Runs a command. Calls of the library that overlap share a cache, which ends with the last. */
+export async function withCommandCache<Result>(command: () => Promise<Result>): Promise<Result> {
+  activeCommands++;
+  try {
+    return await command();
+  } finally {
+    if (--activeCommands === 0) discardCommandCache();
+  }
+}
 
 /** Returns the variables with which a worker process shares this process's cache. */
 export function shareCommandCache(): Record<string, string> {

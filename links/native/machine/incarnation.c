@@ -14,8 +14,10 @@ bool is_disk_full;
 // A machine that is still busy after this time lets the others catch up.
 #define LONGEST_STEP (2 * MILLISECOND)
 
-// A start-up is one step, which must not look like a hang.
-#define LONGEST_STARTUP (20 * MILLISECOND)
+// A start-up is one step, during which the machine gets no input.
+#define LONGEST_STARTUP ((revision.long_startups ? 200 : 20) * MILLISECOND)
+// It reports its progress this often, so that it does not look like a hang.
+#define STARTUP_REPORT_INTERVAL (5 * MILLISECOND)
 
 // A machine that nothing has reached yet counts as booting for this long. See pass_reading_time.
 #define LONGEST_BOOT SECOND
@@ -101,7 +103,16 @@ static void settle(void) {
 // Nothing outside the machine takes part in a start-up. It ends early if the program waits for long.
 static void run_startup(void) {
   begin_startup();
-  while (startup_phase == STARTING && exit_code < 0 && shared->now < shared->started_at + LONGEST_STARTUP) {
+  long reported_at = shared->now;
+  while (startup_phase == STARTING && exit_code < 0) {
+    if (shared->now >= shared->started_at + LONGEST_STARTUP) {
+      note_startup_end("length", "");
+      break;
+    }
+    if (shared->now > reported_at + STARTUP_REPORT_INTERVAL) {
+      ask_simulator("progress");
+      reported_at = shared->now;
+    }
     if (run_some_thread()) continue;
     recheck_waiting_threads();
     if (run_some_thread()) continue;

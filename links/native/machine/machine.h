@@ -71,7 +71,7 @@ typedef struct {
   uint64_t seed, startup_seed;
   long uptime, epoch, timer_slack, max_busy_calls, max_cpu_time, max_memory;
   int cores, real_core;
-  bool has_terminal, has_startup, uses_snapshots;
+  bool has_terminal, has_startup, uses_snapshots, has_dated_snapshot, is_as_installed;
   const char *hostname, *address, *cwd, *home, *forwarders;
   Strings arguments, environment, private_folders, files, sys_files, pipes, inodes, outputs, lost_files, stalled_calls;
 } Settings;
@@ -81,6 +81,7 @@ typedef struct {
   bool machine_files, hidden_file_reports, slow_reading_streaks, busy_loop_limit, empty_reads_poll;
   bool shared_sync_errors, whole_disk_sync, async_io, direct_io_alignment, whole_lines;
   bool ethernet, time_wait, listen_backlog, listener_shutdown, socket_buffers, ranked_receivers, reset_poll_error;
+  bool long_startups;
   bool closed_udp_ports, counted_bytecodes, tcp_send_queue, lasting_inodes;
 } Revision;
 extern Revision revision;

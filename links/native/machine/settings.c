@@ -14,6 +14,7 @@ static void enable_change(const char *name) {
   if (equals(name, "machineFiles")) revision.machine_files = true;
   else if (equals(name, "hiddenFileReports")) revision.hidden_file_reports = true;
   else if (equals(name, "slowReadingStreaks")) revision.slow_reading_streaks = true;
+  else if (equals(name, "longStartups")) revision.long_startups = true;
   else if (equals(name, "busyLoopLimit")) revision.busy_loop_limit = true;
   else if (equals(name, "wholeLines")) revision.whole_lines = true;
   else if (equals(name, "emptyReadsPoll")) revision.empty_reads_poll = true;
@@ -41,6 +42,8 @@ static void apply_setting(const char *key, char *value) {
   else if (equals(key, "uptime")) settings.uptime = parse_number(value);
   else if (equals(key, "epoch")) settings.epoch = parse_number(value);
   else if (equals(key, "snapshots")) settings.uses_snapshots = true;
+  else if (equals(key, "dated")) settings.has_dated_snapshot = true;
+  else if (equals(key, "installed")) settings.is_as_installed = true;
   else if (equals(key, "slack")) settings.timer_slack = parse_number(value);
   else if (equals(key, "max-calls")) settings.max_busy_calls = parse_number(value);
   else if (equals(key, "max-cpu")) settings.max_cpu_time = parse_number(value);

@@ -110,6 +110,12 @@ void drop_surplus(void);
 Socket *create_socket_state(long id, int family, int type);
 // Returns NULL unless the descriptor stands for a TCP or UDP socket.
 Socket *socket_of(int fd);
+// Returns false unless the address is that of a Unix socket with a path.
+bool read_socket_path(const Thread *thread, long address, long length, char path[PATH_MAX]);
+// A start-up may create and bind sockets. These serve it and its snapshot.
+bool binds_any_loopback_port(const Thread *thread, const long *args);
+void restore_socket(const Thread *thread, long fd, int family, int type);
+void restore_binding(const Thread *thread, const long *args);
 // Returns a copy of the program's descriptor for a connection, or -1.
 int borrow_socket(const Socket *socket);
 int take_socket_error(Socket *socket, int fd);

@@ -78,8 +78,7 @@ Outcome create_socket(Thread *thread, const long *args) {
   return DONE;
 }
 
-// Returns false unless the address is that of a Unix socket with a path.
-static bool read_socket_path(const Thread *thread, long address, long length, char path[PATH_MAX]) {
+bool read_socket_path(const Thread *thread, long address, long length, char path[PATH_MAX]) {
   struct sockaddr_un name = {0};
   if (!read_memory(thread, address, &name, MIN((unsigned)length, sizeof name))) return false;
   if (name.sun_family != AF_UNIX || name.sun_path[0] == '\0') return false;
@@ -110,6 +109,25 @@ Outcome bind_socket(Thread *thread, const long *args) {
   if (!is_wildcard(address) && !is_loopback(address) && !is_same_host(address, own_address))
     return finish(thread, -EADDRNOTAVAIL);
   return finish(thread, socket->local.port != 0 ? -EINVAL : claim_port(socket, fd, address));
+}
+
+bool binds_any_loopback_port(const Thread *thread, const long *args) {
+  SCOPED_FD fd = borrow_descriptor(thread, args[0]);
+  const Socket *socket = socket_of(fd);
+  Address address;
+  if (!socket || read_address(thread, socket, args[1], args[2], &address) < 0) return false;
+  return socket->type == SOCK_STREAM && address.port == 0 && is_loopback(address);
+}
+
+void restore_socket(const Thread *thread, long fd, int family, int type) {
+  attach_socket(thread, fd, create_socket_state(next_socket_id(), family, type & TYPE_BITS));
+}
+
+void restore_binding(const Thread *thread, const long *args) {
+  SCOPED_FD fd = borrow_descriptor(thread, args[0]);
+  Address address;
+  read_address(thread, socket_of(fd), args[1], args[2], &address);
+  claim_port(socket_of(fd), fd, address);
 }
 
 // A TCP socket can be used again after a refusal or shutdown, but a Unix socket cannot. The program gets a new one

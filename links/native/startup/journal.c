@@ -1,5 +1,6 @@
 // The calls of a start-up that change what the kernel knows about a process, apart from its memory and its threads.
 // Repeating them restores its descriptors, signal handlers and limits.
+#include <netinet/in.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
@@ -14,12 +15,13 @@
 enum { KERNEL_SIGACTION_SIZE = 32, THREAD_NAME_SIZE = 16 };
 
 typedef struct {
-  enum { UNSAVED, FORGOTTEN, FORGOTTEN_UNLESS_STORED, REPEATED, REPEATED_BY_THREAD } treatment;
+  enum { UNSAVED, FORGOTTEN, FORGOTTEN_IF_HARMLESS, FORGOTTEN_UNLESS_STORED, REPEATED, REPEATED_BY_THREAD } treatment;
   // The argument that points to `size` bytes, and the one that points to an unused result. Each is 0 for none.
   int input, size, output;
 } CallRule;
 
 #define FORGET(call) [SYS_##call] = {FORGOTTEN}
+#define PROBE(call) [SYS_##call] = {FORGOTTEN_IF_HARMLESS}
 // Arguments count from 1 here.
 #define INSPECT(call, path) [SYS_##call] = {FORGOTTEN_UNLESS_STORED, path}
 #define REPEAT(call, ...) [SYS_##call] = {REPEATED, __VA_ARGS__}
@@ -51,7 +53,12 @@ static const CallRule call_rules[CALL_COUNT] = {
     FORGET(geteuid),
     FORGET(getgid),
     FORGET(getegid),
+    FORGET(getresuid),
+    FORGET(getresgid),
     FORGET(getgroups),
+    FORGET(getpgid),
+    FORGET(getsid),
+    FORGET(getpriority),
     FORGET(capget),
     FORGET(uname),
     FORGET(getrlimit),
@@ -84,6 +91,13 @@ static const CallRule call_rules[CALL_COUNT] = {
     FORGET(newfstatat),
     FORGET(fadvise64),
 
+    // These end a start-up, unless probes.c allows them.
+    PROBE(writev),
+    PROBE(statfs),
+    PROBE(connect),
+    PROBE(getsockname),
+    PROBE(getsockopt),
+
     // The link does not see these unless it records, so they cannot end a start-up.
     INSPECT(access, 1),
     INSPECT(readlink, 1),
@@ -100,6 +114,10 @@ static const CallRule call_rules[CALL_COUNT] = {
     REPEAT(eventfd2),
     REPEAT(epoll_create1),
     REPEAT(fcntl),
+    REPEAT(socket),
+    REPEAT(bind, 2, sizeof(struct sockaddr_in6)),
+    REPEAT(socketpair, 4, 2 * sizeof(int)),
+    REPEAT(chdir, 1),
     REPEAT(open, 1),
     REPEAT(openat, 2),
     REPEAT(read, 2),
@@ -151,7 +169,9 @@ static int find_treatment(const Thread *thread, long number, const long *args) {
   struct epoll_event event;
   unsigned command = args[1];
   switch (number) {
-    case SYS_read: return is_pipe_or_eventfd(thread, args[0]) ? REPEATED : FORGOTTEN;
+    case SYS_chdir: return is_stored_path(thread, AT_FDCWD, args[0]) ? UNSAVED : REPEATED;
+    case SYS_read:
+    case SYS_write: return is_pipe_or_eventfd(thread, args[0]) ? REPEATED : FORGOTTEN;
     case SYS_rt_sigaction: return args[1] == 0 ? FORGOTTEN : REPEATED;
     case SYS_fcntl:
       if (command == F_GETFD || command == F_GETFL) return FORGOTTEN;
@@ -179,8 +199,11 @@ bool add_to_journal(const Thread *thread, Syscall call, long result) {
   if (rule->treatment == FORGOTTEN_UNLESS_STORED) return !looks_at_data(thread, rule, call.args);
   int treatment = find_treatment(thread, number, call.args);
   // Even the error of an unknown call may depend on the run.
-  if (rule->treatment != UNSAVED && result < 0) return true;
-  if (treatment == UNSAVED || treatment == FORGOTTEN) return treatment == FORGOTTEN;
+  if (rule->treatment != UNSAVED && number != SYS_chdir && result < 0) return true;
+  if (treatment == UNSAVED) return false;
+  if (treatment == FORGOTTEN || treatment == FORGOTTEN_IF_HARMLESS) return true;
+  // The kernel has been asked for a Unix socket instead.
+  if (number == SYS_socket) call = thread->call;
   // Most files are only read, and closed at once.
   if (number == SYS_close && is_open_call(last_entry.call.number) && last_entry.result == (int)call.args[0]) {
     journal.end -= (long)sizeof last_entry + last_entry.size;
@@ -191,7 +214,7 @@ bool add_to_journal(const Thread *thread, Syscall call, long result) {
   long address = rule->input == 0 ? 0 : call.args[rule->input - 1];
   long size = number == SYS_read || number == SYS_write ? result : rule->size;
   if (size > PATH_MAX) return false;
-  if (is_open_call(number) && read_string(thread, address, bytes)) size = (long)strlen(bytes) + 1;
+  if ((is_open_call(number) || number == SYS_chdir) && read_string(thread, address, bytes)) size = (long)strlen(bytes) + 1;
   else if (!read_memory(thread, address, bytes, size)) size = 0;
   if (is_open_call(number)) highest_opened_fd = MAX(highest_opened_fd, result);
   if (number == SYS_read || number == SYS_write) call.args[2] = size;
@@ -210,6 +233,18 @@ void save_journal(Queue *image, const Thread *thread) {
   enqueue(image, journal.bytes, journal.end);
 }
 
+static void repeat_entry(Thread *thread, const JournalEntry *entry) {
+  const long *args = entry->call.args;
+  if (entry->call.number == SYS_bind) {
+    restore_binding(thread, args);
+  } else if (entry->call.number == SYS_socket && (int)args[0] != AF_UNIX) {
+    repeat_call(thread, (Syscall){SYS_socket, {AF_UNIX, args[1]}}, entry->result);
+    restore_socket(thread, entry->result, (int)args[0], (int)args[1]);
+  } else {
+    repeat_call(thread, entry->call, entry->result);
+  }
+}
+
 void replay_journal(const char **image, long scratch) {
   JournalEntry entry;
   while (TAKE(image, entry), entry.tid != 0) {
@@ -220,6 +255,6 @@ void replay_journal(const char **image, long scratch) {
     write_memory(threads, scratch, *image, entry.size);
     *image += entry.size;
     // The thread may have ended before the snapshot.
-    if (thread) repeat_call(thread, entry.call, entry.result);
+    if (thread) repeat_entry(thread, &entry);
   }
 }

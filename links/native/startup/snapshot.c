@@ -6,7 +6,7 @@
 
 #include "startup/startup.h"
 
-#define MAX_IMAGE_SIZE (60L << 20)
+#define MAX_IMAGE_SIZE (320L << 20)
 #define THREAD_FLAGS (CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM)
 // See proc_pid_pagemap(5).
 #define PAGE_IS_USED (3UL << 62)
@@ -180,6 +180,7 @@ bool save_snapshot(Queue *image) {
   PUT(image, (SavedRegion){0});
   for_each_region(threads, save_pages);
   PUT(image, (SavedPages){0});
+  if (!can_save) note_startup_end("memory", "");
   return can_save;
 }
 

@@ -1,11 +1,15 @@
 // The start-up of a member, and snapshots of it. README.md explains both.
 #pragma once
-#include "files/files.h"
+#include "network/network.h"
 
 // startup.c. The functions that other folders call are in threads.h.
 // Returns whether a path that a call names is one whose contents may differ between runs.
 bool is_stored_path(const Thread *thread, long folder, long address);
 bool is_pipe_or_eventfd(const Thread *thread, long fd);
+
+// probes.c
+// Returns whether a call only asks what the machine offers, or prints to the log.
+bool is_harmless_call(const Thread *thread, const long *args);
 
 // journal.c
 // Returns whether a call belongs to a start-up, whatever its arguments.
@@ -19,7 +23,7 @@ void save_journal(Queue *image, const Thread *thread);
 void replay_journal(const char **image, long scratch);
 
 // snapshot.c
-// Returns false if the program cannot be saved.
+// Returns false, and notes the cause, if the program cannot be saved.
 bool save_snapshot(Queue *image);
 // Turns the only thread, whose program has just been loaded, into the saved process.
 void restore_snapshot(const char *image);

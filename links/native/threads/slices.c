@@ -123,6 +123,7 @@ void end_slice(Thread *thread) {
   PythonLoop *loop = &thread->loop;
   if (startup_phase != STARTED) {
     startup_phase = ENDING;
+    note_startup_end("threads", "");
     yield_thread(thread);
   } else if (slice_phase != IN_SLICE) {
     if (slice_phase == FOLLOWING_CHANGES || compare_heap(thread, add_heap_change)) follow_heap_changes(thread);

@@ -284,6 +284,10 @@ void continue_startup_after_exec(void);
 // Ends the start-up before a call that does not belong to it.
 void check_startup_call(const Thread *thread);
 void record_call(const Thread *thread, Syscall call, long result);
+// Keeps what a recorded start-up prints, which a restored one must print too.
+void record_output(const char *frame, const char *bytes, long size);
+// Remembers why the start-up ends or cannot be saved. README.md lists the causes.
+void note_startup_end(const char *cause, const char *detail);
 // Call this between two turns.
 void end_startup(void);
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { type DerivedSuite, deriveSuite, type ScriptTracer } from '../../engine/explore/derived/derive-suite.js';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
+import { allowSnapshots } from '../../engine/explore/snapshot-runs.js';
 import { recordInterruptibly } from '../../engine/run/simulate.js';
 import { DERIVED_PREFIX } from '../../report/conformance/conformance-run.js';
 import { slugify } from '../../support/slug.js';
@@ -35,7 +36,8 @@ export async function saveDerivedSuite(
   const progress = context.openProgress();
   const trace: ScriptTracer = async (scenario) => {
     progress.show('finding the steps', scenario.name);
-    const options = { capturesTraffic: true, skipsSettling: true, cutAt: { steps: MAX_TRACE_STEPS } };
+    const snapshots = allowSnapshots(scenario, 'dated');
+    const options = { capturesTraffic: true, skipsSettling: true, cutAt: { steps: MAX_TRACE_STEPS }, snapshots };
     const recording = await recordInterruptibly(signal, scenario, Infinity, options);
     return recording?.stepRows?.length === scenario.steps!.length ? recording : undefined;
   };

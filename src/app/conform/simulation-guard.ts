@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { repeatIfDue, repeatThoroughly } from '../../engine/explore/determinism.js';
+import { listFindingIds } from '../../../checkers/core/finding-id.js';
+import { isInSample, repeatIfDue, repeatThoroughly } from '../../engine/explore/determinism.js';
 import { countEarlierOccurrences, createSeedTally, mergeTally } from '../../engine/explore/tally.js';
 import { traceDivergence } from '../../engine/explore/traced-runs.js';
 import type { EarlyStop } from '../../engine/explore/try-seeds.js';
@@ -12,6 +13,7 @@ import { EXIT, exitCodeOf } from '../exit-code.js';
 import { describeEarlyStop, formatDivergence } from '../explore/early-stop.js';
 import { tallyReport } from '../explore/tally-report.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
+import type { RepetitionPolicy } from '../run/confirm-run.js';
 import type { FinishedRun } from '../run/execute-runs.js';
 import { withReportedSimulator } from '../run/native-fallback.js';
 import type { PlannedRun } from '../run/plan-runs.js';
@@ -20,6 +22,8 @@ import type { PlannedRun } from '../run/plan-runs.js';
 export interface SimulationGuard {
   /** Repeats the run if that is due. A run that its seed does not reproduce is returned as broken, with a `stop`. */
   review(run: FinishedRun): FinishedRun;
+  /** A native run is repeated where it ran, which knows the snapshots that it has used. */
+  repetitionOf(index: number): RepetitionPolicy;
   /** Returns the first reason to stop. */
   stopReason(): EarlyStop['reason'] | 'workers' | undefined;
   /** Explains that reason to the user, or returns undefined if there is none. */
@@ -41,16 +45,21 @@ export function createSimulationGuard(
   /** What to do if the first stop is due to a difference between a worker and this machine. */
   let machineAdvice: string | undefined;
   const earlier = createSeedTally();
+  const confirmed = new Set<string>();
 
   function checkDeterminism(run: FinishedRun): FinishedRun {
     const { index, report } = run;
     const { hostChoice } = planned[index]!;
     const scenario = withReportedSimulator(planned[index]!.scenario, report);
     if (hostChoice.kind !== 'sim' || !hasUserPrograms(scenario) || report.history === undefined) return run;
-    const history = readFileSync(report.history);
     const tally = tallyReport(report);
     const occurrences = countEarlierOccurrences(tally, earlier);
     mergeTally(earlier, tally);
+    if (run.isConfirmed) {
+      for (const id of listFindingIds(report.checks)) confirmed.add(id);
+      return run;
+    }
+    const history = readFileSync(report.history);
     const divergence =
       index === 0 ? repeatThoroughly(scenario, history) : repeatIfDue(scenario, () => history, index, occurrences);
     if (divergence === undefined) return run;
@@ -85,6 +94,7 @@ export function createSimulationGuard(
       if (run.stop !== undefined) firstStopped = run;
       return run;
     },
+    repetitionOf: (index) => ({ confirmed: [...confirmed], isSampled: index === 0 || isInSample(index) }),
     stopReason: () => (machineAdvice === undefined ? firstStopped?.stop?.reason : 'workers'),
     explain() {
       if (firstStopped?.stop === undefined) return undefined;

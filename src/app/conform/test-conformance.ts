@@ -189,6 +189,7 @@ async function runSuite(
   });
   const { interrupted, isCutShort } = await executeRuns(planned, jobs, request, context, {
     review: guard.review,
+    repetitionOf: guard.repetitionOf,
     shouldStop(finished) {
       const isGivenUp = remote !== undefined && finished.worker === undefined;
       // All derived scenarios start in the same way, and each attempt may take a minute.

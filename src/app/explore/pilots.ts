@@ -14,6 +14,8 @@ import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js'
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { readAdapterFeatures } from '../../runtime/members/adapter/adapter-process.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { takeStartupNotes } from '../../runtime/hosts/sim/native/slow-startups.js';
 import { beginActivity, withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
 import { type RunRequest, requirementsOf } from '../options/run-request.js';
@@ -80,6 +82,7 @@ export function calibrateProfile(
 ) {
   const alone = runEachOperationAlone(pilot, searchSetupsOf(pilot.definition)[0], 'lead' in declared.events, runs);
   for (const text of describeLoneOperations(alone, pilot.members!.members.prints)) context.onNotice(text);
+  for (const note of takeStartupNotes()) context.onNotice(escapeTerminal(note));
   const slow = fitProfileToOperations(declared, alone, pilot.nodes.length);
   return { profile: slow ?? declared, slowRun: slow && alone[0].run };
 }

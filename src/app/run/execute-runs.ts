@@ -9,6 +9,7 @@ import { EXIT, exitCodeOf } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
 import { UsageError } from '../usage-error.js';
+import type { RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice } from './host-choice.js';
 import type { PlannedRun } from './plan-runs.js';
 import { type RunHooks, rerunArguments } from './run-one.js';
@@ -27,6 +28,8 @@ export interface FinishedRun {
   stop?: EarlyStop | undefined;
   /** Set if the run passed in a worker, so that nothing needs to read its history. */
   coverage?: RunCoverage | undefined;
+  /** Set if repeating the run would show nothing new. */
+  isConfirmed?: boolean | undefined;
   /** The name of the `touchstone worker` that simulated the run, if any. */
   worker?: string | undefined;
   /** Returns the history. A worker does not send its history back, so this may read it from disk. */
@@ -42,6 +45,8 @@ export interface RunObserver {
   onRun(run: FinishedRun): void;
   /** Called as soon as a run ends. If it returns true, no more runs start. Active runs still finish. */
   shouldStop?(run: FinishedRun): boolean;
+  /** Says which native runs are repeated. It is called when one is about to start. */
+  repetitionOf?(index: number): RepetitionPolicy;
   /** Keeps the runs in this process, so `jobs` must be 1. */
   hooks?: RunHooks;
 }
@@ -90,7 +95,8 @@ export function executeRuns(
   }
 
   return context.interruptible(async (signal) => {
-    const sink = { tasks, signal, isStopped: () => isStopped, finish, abort };
+    const sharingOf = (index: number) => ({ sharesStartups: tasks.length > 1, ...observer.repetitionOf?.(index) });
+    const sink = { tasks, signal, isStopped: () => isStopped, sharingOf, finish, abort };
     let isCutShort = false;
     if (typeof jobs === 'function') ({ isCutShort } = await jobs(sink));
     else if (observer.hooks === undefined && needsWorkers(planned, jobs, request))
@@ -113,7 +119,7 @@ async function runInThisProcess(sink: RunSink, context: AppContext, hooks: RunHo
   const shared = withSignal(context, sink.signal);
   for (const task of sink.tasks) {
     if (sink.signal.aborted || sink.isStopped()) return;
-    const { result, run } = await performRunTask(task, shared, hooks);
+    const { result, run } = await performRunTask(task, shared, { ...sink.sharingOf(task.index), ...hooks });
     sink.finish(result, run?.log);
     // A simulation never returns to the event loop, where an interrupt is handled.
     await setImmediate();
@@ -130,12 +136,13 @@ function toFinishedRun(
     const report = buildAbortedReport(task, result.errorText.trim(), context, result.code === EXIT.badInput);
     return { ...result, report, loadHistory: () => undefined };
   }
-  const { index, report, interrupted, stop, coverage, worker } = result;
+  const { index, report, interrupted, stop, coverage, isConfirmed, worker } = result;
   return {
     index,
     report,
     stop,
     coverage,
+    isConfirmed,
     worker,
     code: interrupted ? EXIT.interrupted : exitCodeOf(report),
     loadHistory: () => history ?? (report.history === undefined ? undefined : readHistoryFile(report.history)),

@@ -45,6 +45,7 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
       flags: request.flags,
       program: context.program,
       secrets: listSecrets(),
+      sharing: sink.sharingOf(index),
       showsProgress: jobs === 1,
       isHostable: programs !== undefined,
       hosting: programs?.isPaused ? undefined : programs?.known,

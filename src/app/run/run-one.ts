@@ -1,30 +1,29 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
-import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
-import { firstDivergence } from '../../engine/explore/determinism.js';
-import { traceDivergence } from '../../engine/explore/traced-runs.js';
+import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import type { RunProgress } from '../../engine/run/runner/progress.js';
-import { recordInterruptibly } from '../../engine/run/simulate.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { HistoryError } from '../../history/io/errors.js';
-import { stringifySafely } from '../../report/escape.js';
+import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
+import { takeStartupNotes } from '../../runtime/hosts/sim/native/slow-startups.js';
+import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { PROGRAM_OUTPUT_FILE } from '../../runtime/program/program-io.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { findSecretsInFile } from '../../support/redact-bytes.js';
 import type { AppContext } from '../context.js';
-import { formatCallDifference } from '../explore/early-stop.js';
 import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
+import { type ConfirmedRun, confirmRun, hasFailedRun, type RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
 import { describeNativeFallback, ensureNativeFallback } from './native-fallback.js';
 import type { PlannedRun } from './plan-runs.js';
@@ -32,7 +31,7 @@ import { buildRunReport } from './run-report.js';
 import { createProgramPreparer } from './simulated-programs.js';
 
 /** Lets a command add to the progress line and the report of a run in this process. */
-export interface RunHooks {
+export interface RunHooks extends RepetitionPolicy {
   /** The longest time between progress lines when the output is not a terminal. */
   logIntervalMs?: number;
   /** Returns the text of the progress line, or undefined for the usual one. */
@@ -43,11 +42,12 @@ export interface RunHooks {
   recorded?(): RecordedSimulation;
   /** Set if a search has already shown that the run repeats. */
   isConfirmed?: boolean;
+  /** Set if other runs follow, which repays saving the members' start-ups. */
+  sharesStartups?: boolean | undefined;
 }
 
-export interface CompletedRun {
+export interface CompletedRun extends ConfirmedRun {
   report: Report;
-  result: RunResult;
   interrupted: boolean;
 }
 
@@ -84,20 +84,23 @@ export async function runAndReport(
         pcap: request.pcap,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
-      let result = await runInSuitableSimulator(scenario, options, () => (recorded = hooks.recorded?.()), context);
-      if (scenario.kept !== undefined) {
+      const snapshots = hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, 'all') : undefined;
+      const takeRecorded = () => (recorded = hooks.recorded?.());
+      const first = await runInSuitableSimulator(scenario, { ...options, snapshots }, takeRecorded, context);
+      for (const note of takeStartupNotes()) context.onNotice(escapeTerminal(note));
+      const confirm = async (result: RunResult, given: ScenarioRunOptions, policy: RepetitionPolicy) =>
+        hooks.isConfirmed ? { result, isConfirmed: true } : confirmRun(result, given, policy, context);
+      let { result, isConfirmed } = await confirm(first.result, first.options, hooks);
+      if (scenario.kept !== undefined && !hasFailedRun(result)) {
         const { runNearbySchedules } = await import('./run-nearby.js');
         // The runs of a command share the cores.
-        result = await runNearbySchedules(
-          result,
-          { ...options, recorded },
-          Math.ceil(availableParallelism() / (request.jobs ?? 1)),
-        );
+        const jobs = Math.ceil(availableParallelism() / (request.jobs ?? 1));
+        result = await runNearbySchedules(result, { ...options, recorded }, jobs);
+        if (hasFailedRun(result)) ({ result, isConfirmed } = await confirm(result, options, {}));
       }
-      if (!signal.aborted && !hooks.isConfirmed) result = await confirmNativeFailure(result, options, context);
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
       const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
-      return { report, result, interrupted: signal.aborted };
+      return { report, result, isConfirmed, interrupted: signal.aborted };
     });
   } catch (error) {
     // Touchstone recorded this history itself, so a parse error is an internal error.
@@ -107,39 +110,28 @@ export async function runAndReport(
   }
 }
 
-/** If a language's link refuses a program, here or on a worker, repeats the run here in the native simulator. */
+/**
+ * If a language's link refuses a program, here or on a worker, repeats the run here in the native simulator. If that refuses a
+ * restored member, repeats the run without snapshots. Returns the run with the options that it had.
+ */
 async function runInSuitableSimulator(
   scenario: Scenario,
   options: ScenarioRunOptions,
   takeRecorded: () => RecordedSimulation | undefined,
-  { onNotice }: AppContext,
-): Promise<RunResult> {
+  context: AppContext,
+): Promise<{ result: RunResult; options: ScenarioRunOptions }> {
   try {
-    return await runScenario(scenario, { ...options, recorded: takeRecorded() });
+    return { result: await runScenario(scenario, { ...options, recorded: takeRecorded() }), options };
   } catch (error) {
+    if (isDueToSnapshots(error, options.snapshots) && !(error instanceof LinkLimitError)) {
+      reviewSnapshots(options.snapshots, false);
+      return runInSuitableSimulator(scenario, { ...options, snapshots: undefined }, takeRecorded, context);
+    }
     ensureNativeFallback(error, scenario);
-    onNotice(describeNativeFallback(error));
-    return runScenario(createProgramPreparer(onNotice)(withSimulator(scenario, 'native'), options.host), options);
+    context.onNotice(describeNativeFallback(error));
+    const native = createProgramPreparer(context.onNotice)(withSimulator(scenario, 'native'), options.host);
+    return { result: await runScenario(native, options), options };
   }
-}
-
-/** Withdraws the verdict of a failing native run that does not repeat, because something has escaped the simulator. */
-async function confirmNativeFailure(
-  result: RunResult,
-  { signal, onProgress }: ScenarioRunOptions,
-  { onNotice }: AppContext,
-): Promise<RunResult> {
-  const { scenario, host, history, verdict, unmet } = result;
-  const hasFailed = verdict.verdict === 'fail' || unmet.length > 0;
-  if (!hasFailed || host !== 'sim' || !hasNativeNodes(scenario) || history === undefined) return result;
-  onProgress?.('repeating the failing run');
-  const repeated = await recordInterruptibly(signal, scenario, Infinity, {});
-  const divergence = repeated && firstDivergence(readFileSync(history), repeated.serialize());
-  if (divergence === undefined) return result;
-  const traced = traceDivergence(scenario, { seed: scenario.seed, ...divergence });
-  onNotice(['Note: the run did not repeat.', ...formatCallDifference(traced)].join('\n'));
-  const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
-  return { ...result, checks: [], unmet: [], verdict: concludeIncomplete(because), asExpected: false, broken: because };
 }
 
 /** Builds the report of a run that took `seconds`, and writes verdict.json to the run's directory. */

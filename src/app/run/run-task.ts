@@ -6,6 +6,7 @@ import type { Report } from '../../report/report.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
+import type { RepetitionPolicy } from './confirm-run.js';
 import type { PlannedRun } from './plan-runs.js';
 import { type RunHooks, rerunArguments, runAndReport } from './run-one.js';
 
@@ -15,9 +16,12 @@ export interface RunTask extends PlannedRun {
   request: RunRequest;
 }
 
+/** How a run depends on the others of its command. */
+export type RunSharing = Pick<RunHooks, 'sharesStartups' | keyof RepetitionPolicy>;
+
 /** The run's report, or the message and exit code of the error that prevented it. */
 export type RunTaskResult = { index: number; stop?: EarlyStop | undefined; worker?: string } & (
-  | { report: Report; interrupted: boolean; coverage?: RunCoverage | undefined }
+  | { report: Report; interrupted: boolean; isConfirmed?: boolean; coverage?: RunCoverage | undefined }
   | { errorText: string; code: number }
 );
 
@@ -27,6 +31,8 @@ export interface RunSink {
   signal: AbortSignal;
   /** Whether the observer wants no more runs. */
   isStopped(): boolean;
+  /** Call this when the run is about to start. */
+  sharingOf(index: number): RunSharing;
   finish(result: RunTaskResult, history?: History): void;
   /** Reports a run that has no result. `why` is a clause. */
   abort(index: number, why: string, interrupted?: boolean): void;
@@ -40,7 +46,7 @@ export async function performRunTask(
 ): Promise<{ result: RunTaskResult; run?: RunResult }> {
   const { index, scenario, request } = task;
   try {
-    const { report, result, interrupted } = await runAndReport(
+    const { report, result, interrupted, isConfirmed } = await runAndReport(
       task,
       rerunArguments(task, request),
       request,
@@ -48,7 +54,7 @@ export async function performRunTask(
       hooks,
     );
     return {
-      result: { index, report, interrupted, stop: findEarlyStop(scenario.seed, { result }) },
+      result: { index, report, interrupted, isConfirmed, stop: findEarlyStop(scenario.seed, { result }) },
       run: result,
     };
   } catch (error) {

@@ -15,7 +15,7 @@ import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { checkOverridesOf, type OptionFlags, parseRunRequest, type RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
-import { performRunTask, type RunTask, type RunTaskResult } from './run-task.js';
+import { performRunTask, type RunSharing, type RunTask, type RunTaskResult } from './run-task.js';
 
 export interface WorkerRunTask extends Pick<RunTask, 'index' | 'hostChoice'> {
   scenario: PortableScenario;
@@ -23,6 +23,7 @@ export interface WorkerRunTask extends Pick<RunTask, 'index' | 'hostChoice'> {
   program: readonly string[];
   /** The secrets that the parent knows, which the saved logs must not show either. */
   secrets: Secret[];
+  sharing: RunSharing;
   showsProgress: boolean;
   isHostable: boolean;
   hosting: KnownRun | undefined;
@@ -53,7 +54,8 @@ serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
   const task = { index, hostChoice, scenario: fromPortableScenario(given.scenario), request };
   const recorded = hosting && (await recordHostedPass(task, hosting));
   if (hosting !== undefined && recorded === undefined) return {};
-  const { result, run } = await performRunTask(task, createContext(given), recorded && { recorded: () => recorded });
+  const hooks = { ...given.sharing, ...(recorded && { recorded: () => recorded }) };
+  const { result, run } = await performRunTask(task, createContext(given), hooks);
   if (run?.log === undefined || !hasPassed(run)) return { result };
   // The coverage saves the parent from reading the history.
   if ('report' in result && !result.interrupted && findUnsupportedFeature(run.log) === undefined)

@@ -95,9 +95,13 @@ export function repeatIfDue(
   const interval = isHostingEnabled() ? HOSTED_SAMPLE_INTERVAL : SAMPLE_INTERVAL;
   const isSampled = scenario.workload?.episodes
     ? position % EPISODE_SAMPLE.interval === EPISODE_SAMPLE.offset
-    : position % interval === interval - 1;
+    : isInSample(position, interval);
   const isDue = (occurrences < MAX_REPEATED_FAILURES && reusesProcesses(scenario)) || isSampled;
   return isDue ? repeatRun(scenario, history(), options) : undefined;
+}
+
+export function isInSample(position: number, interval = SAMPLE_INTERVAL): boolean {
+  return position % interval === interval - 1;
 }
 
 function repeatInNewProcesses(

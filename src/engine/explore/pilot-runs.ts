@@ -4,6 +4,7 @@ import { withActivity } from '../../support/activity.js';
 import { checkRecording, type Recording, recordInSimulation } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { deriveScenario } from './generate/setups.js';
+import { allowSnapshots } from './snapshot-runs.js';
 
 /** What a pilot run has shown. */
 export interface PilotObservation extends Recording {
@@ -62,6 +63,7 @@ function record(scenario: Scenario, maxSteps: number | undefined): PilotObservat
   const recording = recordInSimulation(scenario, Infinity, {
     ...(maxSteps !== undefined && { skipsSettling: true, cutAt: { steps: maxSteps } }),
     capturesTraffic: scenario.faults.length === 0,
+    snapshots: allowSnapshots(scenario, 'dated'),
     onTimer: (ns) => timers.push(ns / 1e6),
   });
   return { ...recording, timers };

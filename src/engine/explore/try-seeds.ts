@@ -1,5 +1,6 @@
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
@@ -12,7 +13,7 @@ import { countEventsToRepeat, type Divergence, repeatIfDue, repeatThoroughly } f
 import { setAsideKnown } from './kept/known-findings.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SkippedSeeds } from './seed-range.js';
-import { simulateFromSnapshots, stopUsingSnapshots } from './snapshot-runs.js';
+import { reviewSnapshots, simulateFromSnapshots } from './snapshot-runs.js';
 import {
   countEarlierOccurrences,
   createSeedTally,
@@ -105,16 +106,18 @@ export function trySeeds(
   }
   const isNewFailure = (result: RunResult) => !result.hung && countOccurrences(result) === 0;
 
-  function runSeed(seeded: Scenario): SeedRun {
+  function runSeed(seeded: Scenario, usesSnapshots = true): SeedRun {
     const startedAt = performance.now();
-    const simulate = () => {
-      const once = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements));
+    const simulate = (snapshots?: SnapshotUse) => {
+      const once = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements, { snapshots }));
       // The test of the snapshots repeats a run too.
       if (!once.asExpected && hasUserPrograms(seeded))
         onUnconfirmed?.({ first: seeded.seed, tally: tallySeed(once, policy), orders: [] });
       return once;
     };
-    const { result, isExact } = simulateFromSnapshots(seeded, simulate, isNewFailure);
+    const { result, use } = usesSnapshots
+      ? simulateFromSnapshots(seeded, simulate, { isRepeatedAnyway: isNewFailure })
+      : { result: simulate(), use: undefined };
     let repeated: RecordedSimulation | undefined;
     const record = () => repeated ?? toRecordedSimulation(result, result.serialize(), performance.now() - startedAt);
     // Built-in nodes are repeated on the first seed only.
@@ -123,9 +126,9 @@ export function trySeeds(
     const onRepeated = (again: RecordedSimulation) => void (repeated = again);
     const capturesTraffic = policy.keepsRuns && Number.isFinite(occurrences);
     const divergence = repeatIfDue(seeded, result.serialize, seeded.seed, occurrences, { onRepeated, capturesTraffic });
-    if (divergence === undefined || isExact) return { result, record, divergence };
-    stopUsingSnapshots();
-    return runSeed(seeded);
+    if (!use?.isRestored) return { result, record, divergence };
+    if (repeated !== undefined) reviewSnapshots(use, divergence === undefined);
+    return divergence === undefined ? { result, record } : runSeed(seeded, false);
   }
 
   for (let seed = first; seed < first + count && batch.stop === undefined; seed++)

@@ -30,11 +30,11 @@ import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { formatRunProgress, type RunProgress } from './runner/progress.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
-import { advanceInSlices, type Simulation, type SimulationOutcome, startSimulation } from './simulate.js';
+import { advanceInSlices, type Simulation, type SimulationOutcome, type SnapshotOption, startSimulation } from './simulate.js';
 import { startTrafficCapture, writeTraffic } from './traffic.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
 
-export interface ScenarioRunOptions {
+export interface ScenarioRunOptions extends SnapshotOption {
   host: { kind: 'sim' } | { kind: 'nats'; broker: string; external?: ExternalNodes };
   /** The folder in which the run's own folder is created. */
   out: string;
@@ -279,7 +279,7 @@ async function runProcesses(
 async function runSimulated(
   scenario: Scenario,
   path: string,
-  { onProgress, signal, recorded, pcap }: ScenarioRunOptions,
+  { onProgress, signal, recorded, pcap, snapshots }: ScenarioRunOptions,
   { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
   trafficTap: NetworkTap | undefined,
 ): Promise<SimulationOutcome> {
@@ -293,6 +293,7 @@ async function runSimulated(
   try {
     const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver, {
       tap,
+      snapshots,
     });
     onStart?.({ path, header: simulation.header, runner: simulation.runner });
     await advanceInSlices(simulation, signal, {

@@ -7,6 +7,7 @@ import { memorySink } from '../../history/io/recorder/sinks.js';
 import type { HistorySink } from '../../history/recorder.js';
 import { revisionOf } from '../../history/revisions.js';
 import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime/hosts/sim/lockstep/environment.js';
+import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
@@ -42,6 +43,11 @@ export interface CaptureOption {
   capturesTraffic?: boolean | undefined;
 }
 
+export interface SnapshotOption {
+  /** Lets members be restored from snapshots. See snapshot-runs.ts. */
+  snapshots?: SnapshotUse | undefined;
+}
+
 /** Simulates a scenario and checks it, keeping the serialized history in memory. Throws NotSimulableError. */
 export function runInSimulation(scenario: Scenario, overrides?: CheckOverrides): RunResult {
   const sink = memorySink();
@@ -73,10 +79,10 @@ export function checkInSimulation(
   scenario: Scenario,
   maxEvents = Infinity,
   overrides?: CheckOverrides,
-  { skipsSettling, budget, capturesTraffic }: Shortcuts & CaptureOption = {},
+  { budget, ...options }: Shortcuts & CaptureOption & SnapshotOption = {},
 ): CheckedRecording {
   const run = withAdapterFallback(scenario, (chosen) =>
-    recordInSimulation(chosen, maxEvents, { skipsSettling, capturesTraffic }),
+    recordInSimulation(chosen, maxEvents, options),
   );
   return checkRecording(scenario, run, overrides, budget);
 }
@@ -84,12 +90,12 @@ export function checkInSimulation(
 /** Like checkInSimulation, but lets the event loop run now and then. Returns undefined soon after `signal` is aborted. */
 export async function checkInterruptibly(
   signal: AbortSignal | undefined,
-  ...[scenario, maxEvents = Infinity, overrides, { skipsSettling, budget, capturesTraffic } = {}]: Parameters<
+  ...[scenario, maxEvents = Infinity, overrides, { budget, ...options } = {}]: Parameters<
     typeof checkInSimulation
   >
 ): Promise<CheckedRecording | undefined> {
   const record = (chosen: Scenario) =>
-    recordInterruptibly(signal, chosen, maxEvents, { skipsSettling, capturesTraffic });
+    recordInterruptibly(signal, chosen, maxEvents, options);
   const run = await record(scenario).catch((error) => record(fallBackAfter(error, scenario)));
   return run && checkRecording(scenario, run, overrides, budget);
 }
@@ -133,6 +139,7 @@ export function checkRecording(
 
 export interface RecordingOptions
   extends CaptureOption,
+    SnapshotOption,
     Pick<Shortcuts, 'skipsSettling'>,
     Pick<SimulatorOptions, 'onTimer'> {
   /** Aborts the run at this many events, or this many steps of the simulator after start-up. */
@@ -161,7 +168,7 @@ export async function recordInterruptibly(
 function startRecording(
   scenario: Scenario,
   maxEvents: number,
-  { skipsSettling, onTimer, cutAt, capturesTraffic }: RecordingOptions,
+  { skipsSettling, onTimer, cutAt, capturesTraffic, snapshots }: RecordingOptions,
 ) {
   const capture = capturesTraffic ? startTrafficCapture(scenario) : undefined;
   const { steps: lastStep = Infinity, events: lastEvent = Infinity } = cutAt ?? {};
@@ -173,7 +180,7 @@ function startRecording(
     scenario,
     (header) => (now) => (recorder = createMemoryRecorder(header, now)),
     undefined,
-    { onTimer, tap: capture?.tap },
+    { onTimer, tap: capture?.tap, snapshots },
   );
   function cutIfDue(): void {
     if (runner.phase() !== 'starting') steps++;
@@ -261,7 +268,7 @@ export function startSimulation(
   scenario: Scenario,
   recorderOf: (header: Header) => RunnerOptions['recorder'],
   driver: ScenarioDriver = createScenarioDriver(scenario),
-  observers: Pick<SimulatorOptions, 'onTimer' | 'tap'> = {},
+  { snapshots, ...observers }: Pick<SimulatorOptions, 'onTimer' | 'tap'> & SnapshotOption = {},
 ): Simulation {
   const system = scenario.definition;
   if (scenario.host === 'nats')
@@ -292,7 +299,7 @@ export function startSimulation(
     programs,
     inbox: scenario.network.inbox,
     stalls: planStalls(scenario),
-    ...(plan && { memberMachine: { timerSlack, sharesStartup: revision.sharedStartups } }),
+    ...(plan && { memberMachine: { timerSlack, sharesStartup: revision.sharedStartups, snapshots } }),
     ...observers,
     decodesTraffic: needsDecodedTraffic(scenario),
     udp: revision.reliableDatagrams ? udpGuaranteesOf(scenario) : undefined,

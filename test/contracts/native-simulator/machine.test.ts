@@ -6,7 +6,7 @@ import { digestRun } from '../../../src/engine/explore/determinism.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
-import { withSnapshots } from '../../../src/runtime/hosts/sim/native/startup.js';
+import { allowSnapshots } from '../../../src/engine/explore/snapshot-runs.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
@@ -48,8 +48,9 @@ for (const habit of ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'h
     const scenario = openScenario(writeProject(withHabit(habit)).scenario);
     const run = checkInSimulation(scenario);
     expect([run.broken, run.verdict.verdict]).toEqual([undefined, 'pass']);
-    const { result, isExact } = withSnapshots(() => checkInSimulation(scenario));
-    expect([isExact, digestRun(result.serialize())]).toEqual([false, digestRun(run.serialize())]);
+    const snapshots = allowSnapshots(scenario, 'all')!;
+    const restored = checkInSimulation(scenario, Infinity, {}, { snapshots });
+    expect([snapshots.isRestored, digestRun(restored.serialize())]).toEqual([true, digestRun(run.serialize())]);
     expect(existsSync(join(homedir(), '.habits-test'))).toBe(false);
   });
 

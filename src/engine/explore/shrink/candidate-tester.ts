@@ -135,7 +135,7 @@ export function createCandidateTester(
           maxEvents,
           checkMs,
           skipsSettling,
-          allowsSnapshots: true,
+          isConfirmedLater: true,
           ...(purpose === 'fails' && { rule }),
         };
       },

@@ -69,8 +69,7 @@ function createLocalRunner(signal: AbortSignal | undefined): VariantRunner {
       // A simulation blocks the event loop, so an abort can arrive only here.
       await setImmediate();
       const variant = signal?.aborted ? undefined : build();
-      // Snapshots would outlive the search in this process, and so an edit of the programs.
-      return variant && simulateVariant({ ...variant, allowsSnapshots: false });
+      return variant && simulateVariant(variant);
     },
     async close() {},
   };

@@ -22,8 +22,8 @@ export interface Variant {
   /** Asks for the evidence, if this rule is violated. */
   rule?: string;
   needsDigest?: boolean;
-  /** Lets a worker restore members from snapshots. The caller must then confirm a failure. */
-  allowsSnapshots?: boolean;
+  /** Set if the caller confirms the failure that it keeps, which may then stem from a snapshot. */
+  isConfirmedLater?: boolean;
 }
 
 /** The result of a variant, as plain data. */
@@ -65,8 +65,11 @@ export function simulateVariant(variant: Variant): VariantResult {
   }
   const shortcuts = { skipsSettling, budget: checkMs === Infinity ? undefined : { isOver } };
   try {
-    const simulate = () => withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, shortcuts));
-    const run = variant.allowsSnapshots ? simulateFromSnapshots(scenario, simulate).result : simulate();
+    const { result: run } = simulateFromSnapshots(
+      scenario,
+      (snapshots) => withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, { ...shortcuts, snapshots })),
+      { mustBeExact: ({ asExpected, verdict }) => !variant.isConfirmedLater && !asExpected && verdict.verdict !== 'unknown' },
+    );
     const violation = rule === undefined ? undefined : findRuleViolation(run.checks, rule);
     const incarnations = run.log!.processes.filter(({ role }) => role === 'node').length;
     return {

@@ -27,6 +27,8 @@ export interface SimulatedCode {
   outputText?(): string;
   /** Passes the code's stores through memory maps to the disk. */
   flushMappings?(): void;
+  /** Called when the cluster of a member is ready. */
+  finishStartup?(): void;
   /** Whether the code has failed in the step whose effects are being applied. */
   isFailing?(): boolean;
   /** Sends a signal to all processes of a native machine. */

@@ -28,7 +28,7 @@ export interface SimulatorOptions {
   layout?: NetworkLayout;
   /** Where goroutines stall. By default they do not. */
   stalls?: LinkStalls;
-  memberMachine?: Pick<NativeServer, 'timerSlack' | 'sharesStartup'>;
+  memberMachine?: Pick<NativeServer, 'timerSlack' | 'sharesStartup' | 'snapshots'>;
   /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
   onTimer?: ((delay: number) => void) | undefined;
   tap?: NetworkTap | undefined;

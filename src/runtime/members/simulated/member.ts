@@ -52,7 +52,7 @@ export interface SimulatedMember
 export interface SimulatedMemberPorts {
   /** The simulator is created later, because it needs the programs. */
   simulator(): Simulator;
-  machine: Pick<NativeServer, 'canStall' | 'timerSlack' | 'sharesStartup'>;
+  machine: Pick<NativeServer, 'canStall' | 'timerSlack' | 'sharesStartup' | 'snapshots'>;
   terminals: MemberTerminals;
   onEvent(line: MemberLine): void;
   onExit(why: string): void;
@@ -95,6 +95,8 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   function createProgram(): LinkCommand {
     return createMemberProgram(setup.group.command, setup, {
       ...ports.machine,
+      // The members of a group differ only in their settings.
+      programId: JSON.stringify([setup.plan.folder, setup.group.command]),
       onCode: (path) => LIBRARY_PATH.test(path) || executables.add(path),
       onTerminalOutput: setup.group.terminal ? (bytes) => terminal!.read(bytes) : undefined,
       onOutput(index, bytes) {
@@ -178,6 +180,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
       restart = simulator().schedule(simulator().now() + RESTART_DELAY, start);
     },
     finishStartup() {
+      machine().latestCode?.finishStartup?.();
       machine().latestCode?.flushMappings?.();
       if (!revision.volatileStartup) machine().disk.writeBack();
       diskTrace.counts.clear();

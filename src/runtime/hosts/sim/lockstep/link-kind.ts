@@ -30,6 +30,8 @@ export interface LinkKind {
   explainExit(code: number, frame: Frame): string;
   /** Refuses the program if the simulator may have caused its exit. */
   reviewExit?(hasFailed: boolean, outputTail: string): void;
+  /** See SimulatedCode. */
+  finishStartup?(): void;
   end?(): void;
 }
 
@@ -47,6 +49,8 @@ export interface LinkedNode {
   command: LinkCommand;
   context: IncarnationContext;
   output: LinkOutput;
+  /** See LinkProcess. */
+  readCpuMs(): number | undefined;
   /** Runs the step that handles the current delivery. */
   step(words: InputWords, payload?: Uint8Array): void;
   /** Runs a step that neither a delivery nor a timer has caused. */

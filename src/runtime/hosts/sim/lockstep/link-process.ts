@@ -10,6 +10,7 @@ import { NotSimulableError } from '../not-simulable-error.js';
 import { createScratchFolder } from './data-folder.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';
+import { sampleProcessTree } from './hang-detector.js';
 import type { InputWords } from './hosted/link-api.js';
 import type { ProcessEnd, ProcessMonitor } from './monitor.js';
 import { refuseProgram } from './refusal.js';
@@ -33,6 +34,8 @@ export interface LinkProcess {
   endIncarnation(): void;
   /** Returns and forgets what the process has written to its real stdout and stderr. */
   takeDirectOutput(): string;
+  /** Returns the CPU time of the process and its descendants, if the system reports it. This is slow. */
+  readCpuMs?(): number | undefined;
   /** Kills the process and removes its files. Does nothing the second time. */
   terminate(): void;
 }
@@ -40,8 +43,11 @@ export interface LinkProcess {
 /** The frames of a step, followed by either the frame that ended the step or the end of the process. */
 export type StepResult = { frames: Frame[]; last: Frame } | { frames: Frame[]; last?: undefined; end: ProcessEnd };
 
-/** Answers a question that a link asks during a step. `frame` takes the question's place among the frames of the step. */
-export type Answerer = (question: Frame) => { payload: Uint8Array; frame?: Frame };
+/**
+ * Answers a question that a link asks during a step. `frame` takes the question's place among the frames of the step. With
+ * `isProgress`, the step's time limit begins again.
+ */
+export type Answerer = (question: Frame) => { payload: Uint8Array; frame?: Frame; isProgress?: boolean };
 
 const LAST_WORDS = new Set(['idle', 'block', 'exit', 'unsupported', 'ready']);
 export const MAX_STEP_FRAMES = 200_000;
@@ -121,8 +127,9 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
       if (next?.words[0] !== 'ask') return next;
       if (answer === undefined) throw malformedFrame(next.words);
       monitor.unwatch();
-      const { payload, frame } = answer(next);
-      monitor.resume(pid);
+      const { payload, frame, isProgress } = answer(next);
+      if (isProgress) monitor.watch(pid, false, stackSignal);
+      else monitor.resume(pid);
       write(encodeFrame('answer', payload));
       if (frame !== undefined) return frame;
     }
@@ -165,6 +172,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
     hasLink: () => hasLink,
     isUsable: () => state !== 'terminated',
     isAhead: () => false,
+    readCpuMs: () => sampleProcessTree(pid)?.cpuMs,
     awaitReady() {
       if (command.adapter && core !== findSharedCore()) core = moveToSharedCore(pid);
       const result = exchange();

@@ -67,9 +67,10 @@ function createBrokerTransport({ output }: LinkedNode, broker: NodeBroker): Link
 }
 
 function createMachine(
-  { command, context, output, interrupt }: LinkedNode,
+  node: LinkedNode,
   createTransport: (broker: NodeBroker | undefined) => LinkTransport,
 ): Required<LinkKind> {
+  const { command, context, output, interrupt } = node;
   const sockets = createMachineSockets(command, context);
   let questions: QuestionHandler;
   let startup: Startup | undefined;
@@ -131,13 +132,14 @@ function createMachine(
         natsVariables: sockets.broker?.variables,
       });
       const { sharesStartup, timerSlack = 0 } = command.server ?? {};
+      const inodes = context.revision.lastingInodes ? listInodeRecords(context.disk) : [];
       // A restored program would skip the calls in which it looks for a lost file.
-      if (sharesStartup) startup = planStartup(context, settings, lostFiles.length === 0);
+      if (sharesStartup) startup = planStartup(node, settings, inodes, lostFiles.length === 0);
       const realCore = findSharedCore();
       const records = [
         ...settings,
         ...(startup?.records ?? []),
-        ...(context.revision.lastingInodes ? listInodeRecords(context.disk) : []),
+        ...inodes,
         `seed=${seed}`,
         `slack=${timerSlack}`,
         ...listBounds(),
@@ -150,9 +152,7 @@ function createMachine(
       const topic = question.words[1];
       if (topic === 'port' || topic === 'acknowledged') return { payload: sockets.answer(question) };
       if (topic === 'disk') return { payload: Buffer.from(context.disk.hasFailedSync() ? 'failed' : '') };
-      return topic === 'snapshot' || topic === 'keep'
-        ? { payload: startup!.answer(question) }
-        : questions.answer(question);
+      return startup?.answer(question) ?? questions.answer(question);
     },
     applyFrame(frame) {
       const [word, name] = frame.words;
@@ -180,6 +180,7 @@ function createMachine(
       const lookup = findFatalLookup(lookups, context.clock.monotonic(), outputTail);
       if (lookup !== undefined) throw refuseNatively(command, 'hidden', lookup.path, outputTail, lookup.program);
     },
+    finishStartup: () => startup?.finish(),
     end() {
       if (context.isHealed()) sockets.refuseMissingService();
     },

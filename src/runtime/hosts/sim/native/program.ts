@@ -5,6 +5,7 @@ import { type GoRunCommand, parseGoRunCommand } from '../lockstep/wasi/go-comman
 import { forgetGoModule } from '../lockstep/wasi/go-modules.js';
 import { NotSimulableError } from '../not-simulable-error.js';
 import { findCachedFolder } from './cache.js';
+import type { SnapshotUse } from './snapshots.js';
 
 /** What the native link starts for a command. Build tools and version managers have already run, outside the simulator. */
 export interface NativeProgram {
@@ -34,6 +35,10 @@ export interface NativeServer {
   timerSlack?: number;
   /** Whether its start-up is the same in many runs. See startup.ts. */
   sharesStartup?: boolean;
+  /** Lets such a start-up be restored. */
+  snapshots?: SnapshotUse | undefined;
+  /** The same for servers that run the same code. */
+  programId?: string;
   /** Whether its processes also have the stalls of brief-stalls.ts. */
   stallsBriefly?: boolean;
 }

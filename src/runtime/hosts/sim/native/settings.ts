@@ -55,6 +55,7 @@ const LINK_CHANGES: readonly (keyof RevisionSettings)[] = [
   'machineFiles',
   'hiddenFileReports',
   'slowReadingStreaks',
+  'longStartups',
   'busyLoopLimit',
   'emptyReadsPoll',
   'sharedSyncErrors',

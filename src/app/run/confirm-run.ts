@@ -1,0 +1,86 @@
+import { readFileSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { listFindingIds } from '../../../checkers/core/finding-id.js';
+import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
+import { firstDivergence } from '../../engine/explore/determinism.js';
+import { allowSnapshots, needsExactRun, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
+import { traceDivergence } from '../../engine/explore/traced-runs.js';
+import { hasNativeNodes } from '../../engine/run/native-nodes.js';
+import type { RunResult } from '../../engine/run/result.js';
+import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
+import { recordInterruptibly } from '../../engine/run/simulate.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import type { AppContext } from '../context.js';
+import { formatCallDifference } from '../explore/early-stop.js';
+
+/**
+ * Something may escape the native simulator, and a snapshot may change a run. One repetition shows both, so a run is simulated
+ * at most twice unless the two differ.
+ */
+
+/** Which native runs are repeated. By default, those that fail. */
+export interface RepetitionPolicy {
+  /** Findings that an earlier run has confirmed. A run that has only these is not repeated. */
+  confirmed?: readonly string[] | undefined;
+  /** Repeats the run even if it passes. */
+  isSampled?: boolean | undefined;
+}
+
+export interface ConfirmedRun {
+  result: RunResult;
+  /** Set if another repetition would show nothing new. */
+  isConfirmed: boolean;
+}
+
+export function hasFailedRun({ verdict, unmet }: RunResult): boolean {
+  return verdict.verdict === 'fail' || unmet.length > 0;
+}
+
+/** Repeats a native run if that is due. A failure that does not repeat loses its verdict. `options` are those of the run. */
+export async function confirmRun(
+  result: RunResult,
+  options: ScenarioRunOptions,
+  policy: RepetitionPolicy,
+  context: AppContext,
+): Promise<ConfirmedRun> {
+  const { scenario, host, history, broken } = result;
+  const { signal, snapshots } = options;
+  if (host !== 'sim' || !hasNativeNodes(scenario) || history === undefined || signal?.aborted)
+    return { result, isConfirmed: false };
+  const hasFailed = hasFailedRun(result);
+  const findings = listFindingIds(result.checks);
+  const isKnown = result.unmet.length === 0 && findings.every((id) => policy.confirmed?.includes(id));
+  // Each repetition of a hang would wait for the time limit again.
+  const isDue = !result.hung && (policy.isSampled === true || (hasFailed && !isKnown));
+  if (!isDue && !needsExactRun(snapshots, hasFailed || broken !== undefined))
+    return { result, isConfirmed: broken === undefined && (hasFailed || snapshots?.isRestored === true) };
+
+  if (isDue && findings.length > 0 && !result.asExpected && scenario.members !== undefined)
+    context.onNotice(escapeTerminal(`${scenario.name}: violates ${findings.join(', ')}. Confirming that with a second run.`));
+  options.onProgress?.(hasFailed ? 'repeating the failing run' : 'repeating the run');
+  // New processes also show a dependence on what an earlier run has left in the adapter's.
+  if (policy.isSampled) discardPooledProcesses();
+  const repeated = await recordInterruptibly(signal, scenario, Infinity, {
+    snapshots: isDue ? undefined : allowSnapshots(scenario, 'dated'),
+  });
+  if (repeated === undefined) return { result, isConfirmed: false };
+  const divergence = firstDivergence(readFileSync(history), repeated.serialize());
+  if (snapshots?.isRestored) reviewSnapshots(snapshots, divergence === undefined);
+  if (divergence === undefined) return { result, isConfirmed: true };
+  if (snapshots?.isRestored) {
+    const plain = { ...options, snapshots: undefined };
+    rmSync(dirname(history), { recursive: true });
+    return confirmRun(await runScenario(scenario, plain), plain, policy, context);
+  }
+  // The caller repeats a pass again, and explains the difference.
+  if (!hasFailed) return { result, isConfirmed: false };
+  const traced = traceDivergence(scenario, { seed: scenario.seed, ...divergence });
+  context.onNotice(['Note: the run did not repeat.', ...formatCallDifference(traced)].join('\n'));
+  const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
+  const verdict = concludeIncomplete(because);
+  return {
+    result: { ...result, checks: [], unmet: [], verdict, asExpected: false, broken: because },
+    isConfirmed: false,
+  };
+}

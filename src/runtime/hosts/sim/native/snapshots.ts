@@ -1,0 +1,93 @@
+import { type CacheEntry, openCacheEntry } from '../../../../support/command-cache.js';
+import { sum } from '../../../../support/numbers.js';
+
+/**
+ * Keeps the snapshots of start-ups, for all processes of a command. Between runs with the same settings, a start-up differs only
+ * in the time of day at which it begins:
+ *
+ * - A dated snapshot serves the starts at the time at which it was recorded, and changes nothing. That is the first start of a
+ *   member in most runs with one seed.
+ * - An undated snapshot serves all other starts. Its program has seen a wrong time, so it changes the run if that matters.
+ */
+
+/** Lets one run use snapshots, and collects what it has used. */
+export interface SnapshotUse {
+  /** `kind` stands for the first starts of one program, or for its restarts. */
+  allowsUndated(kind: string): boolean;
+  isRestored: boolean;
+  undatedKinds: Set<string>;
+}
+
+export interface StartupIdentity {
+  /** See NativeServer. */
+  programId: string;
+  /** A digest of all that the program can see and that does not depend on the seed. */
+  machine: string;
+  /** The settings that depend on the block of seeds. */
+  seeded: readonly string[];
+  block: number;
+  incarnation: number;
+  /** The wall clock at the start. */
+  wall: number;
+}
+
+/** The place of one snapshot, which may not have been recorded yet. */
+export interface SnapshotSlot {
+  isDated: boolean;
+  /** Returns the path of its file, if there is one, and notes that the run uses it. */
+  take(): string | undefined;
+  /** False if a start-up on this machine could not be saved, or was too short. Another seed is unlikely to change that. */
+  canBeSaved(): boolean;
+  /** The image is empty if the start-up could not be saved. */
+  keep(image: Uint8Array): void;
+}
+
+/** For the snapshots that this process has recorded. */
+const MAX_KEPT_BYTES = 2 ** 30;
+
+let kept: { entry: CacheEntry; block: number; size: number }[] = [];
+
+/** Returns undefined if the member must start normally. */
+export function chooseSnapshot(use: SnapshotUse, identity: StartupIdentity): SnapshotSlot | undefined {
+  const { programId, machine, seeded, block, incarnation, wall } = identity;
+  const isDated = incarnation === 1 && isFirstDate(machine, JSON.stringify([seeded, wall]));
+  const kind = JSON.stringify([programId, incarnation === 1]);
+  if (!isDated && !use.allowsUndated(kind)) return undefined;
+  const entry = openCacheEntry('snapshot', machine, seeded, isDated);
+  const [unsaved, unkept] = [openCacheEntry('unsaved', machine), openCacheEntry('unkept', machine, seeded)];
+  return {
+    isDated,
+    take() {
+      const path = entry.locate();
+      use.isRestored ||= path !== undefined;
+      if (path !== undefined && !isDated) use.undatedKinds.add(kind);
+      return path;
+    },
+    canBeSaved: () => unsaved.locate() === undefined && unkept.locate() === undefined,
+    keep(image) {
+      if (image.length === 0) unsaved.write('');
+      else if (makeRoom(block, image.length) && entry.write(image)) kept.push({ entry, block, size: image.length });
+      // On a full disk, the member only starts more slowly.
+      else if (entry.locate() === undefined) unkept.write('');
+    },
+  };
+}
+
+/** Each machine gets one dated snapshot. In a search, whose seeds all start at other times, more would only cost time. */
+function isFirstDate(machine: string, date: string): boolean {
+  const first = openCacheEntry('first start', machine);
+  first.write(date);
+  return first.read()?.toString() === date;
+}
+
+/** The first incarnations are the most frequent, so only the snapshots of other blocks make room for a new one. */
+function makeRoom(block: number, size: number): boolean {
+  kept = kept.filter(({ entry }) => entry.locate() !== undefined);
+  let excess = sum(kept.map((one) => one.size)) + size - MAX_KEPT_BYTES;
+  for (const old of kept) {
+    if (excess <= 0 || old.block === block) continue;
+    old.entry.remove();
+    excess -= old.size;
+  }
+  return excess <= 0;
+}
