@@ -11,6 +11,7 @@ import { benchReportPage } from './report-page.js';
 import { benchReshard } from './reshard.js';
 import { benchRuns } from './runs.js';
 import { benchSearching } from './searching.js';
+import { benchServices } from './services.js';
 import { benchSessions } from './sessions.js';
 import { benchSharded } from './sharded.js';
 import { benchShrinking } from './shrinking.js';
@@ -42,6 +43,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   reshard: benchReshard,
   runs: ({ beside }) => benchRuns(beside),
   searching: benchSearching,
+  services: benchServices,
   sessions: ({ beside }) => benchSessions(1_000_000, beside),
   sharded: ({ only, beside }) => benchSharded(only, beside),
   shrinking: benchShrinking,
@@ -55,7 +57,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
 };
 
 /** A search that ends kills its workers, whose programs become orphans. These benchmarks must count their CPU time too. */
-const BENCHES_WITH_ORPHANS = ['finding', 'real-bugs', 'searching', 'waiting'];
+const BENCHES_WITH_ORPHANS = ['finding', 'real-bugs', 'searching', 'services', 'waiting'];
 
 const HELP = `
 For the transactions benchmark, --only selects rows by these keywords:
@@ -65,6 +67,7 @@ For finding, --only selects rows by their beginning, such as raft/, raft+facts/f
 For linearizability, --only selects a part: built-in, porcupine or porcupine-hard (users' models beside Porcupine, which needs Go)
 For real-bugs, --only selects bugs by their beginning, such as pysyncobj or etcd/14370
 For searching, --only selects programs (etcd, pysyncobj, shop, h2, sqlite) and parts (scenarios, search, short), or hosting
+For services, --only selects rows: http-service, nats-service, django, gunicorn, explore, shrink
 For sharded, --only selects loads: within, 20%, 80%, reads
 For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
@@ -95,11 +98,11 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all but real-bugs)`)
   .option(
     '--only <keywords...>',
-    'finding, linearizability, outputs, real-bugs, searching, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions, waiting: select rows by keyword',
+    'finding, linearizability, outputs, real-bugs, searching, services, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions, waiting: select rows by keyword',
   )
   .option(
     '--beside <folder>',
-    'runs, searching, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for searching, sharded, shrinking and waiting, with the same source layout)',
+    'runs, searching, services, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for searching, services, sharded, shrinking and waiting, with the same source layout)',
   )
   .option(
     '--seed <n>',
