@@ -82,8 +82,6 @@ static const CallRule call_rules[CALL_COUNT] = {
     FORGET(clock_nanosleep),
     FORGET(poll),
     FORGET(ppoll),
-    FORGET(epoll_wait),
-    FORGET(epoll_pwait),
     FORGET(pread64),
     FORGET(stat),
     FORGET(lstat),
@@ -125,6 +123,8 @@ static const CallRule call_rules[CALL_COUNT] = {
     REPEAT(pipe2, 1, 2 * sizeof(int)),
     REPEAT(ioctl, 3, sizeof(int)),
     REPEAT(epoll_ctl, 4, sizeof(struct epoll_event)),
+    REPEAT(epoll_wait, 2),
+    REPEAT(epoll_pwait, 2),
     REPEAT(rt_sigaction, 2, KERNEL_SIGACTION_SIZE, 3),
     REPEAT(prlimit64, 3, sizeof(struct rlimit), 4),
     [SYS_set_robust_list] = {REPEATED_BY_THREAD},
@@ -142,6 +142,7 @@ typedef struct {
 static Queue journal;
 static JournalEntry last_entry;
 static long highest_opened_fd;
+static bool has_edge_trigger;
 
 static bool is_answered_without_kernel(long number) {
   Handler *handler = call_table[number].handler;
@@ -150,9 +151,12 @@ static bool is_answered_without_kernel(long number) {
 
 bool needs_recording(long number) { return number >= CALL_COUNT || (number >= 0 && call_rules[number].treatment != FORGOTTEN); }
 
+static bool is_epoll_wait(long number) { return number == SYS_epoll_wait || number == SYS_epoll_pwait; }
+
 bool is_startup_call(long number) {
   if (number < 0 || number >= CALL_COUNT) return false;
-  return number == SYS_read || call_rules[number].treatment == FORGOTTEN || is_answered_without_kernel(number);
+  return number == SYS_read || is_epoll_wait(number) || call_rules[number].treatment == FORGOTTEN ||
+         is_answered_without_kernel(number);
 }
 
 void clear_journal(void) {
@@ -175,11 +179,15 @@ static int find_treatment(const Thread *thread, long number, const long *args) {
     case SYS_rt_sigaction: return args[1] == 0 ? FORGOTTEN : REPEATED;
     case SYS_fcntl:
       if (command == F_GETFD || command == F_GETFL) return FORGOTTEN;
-      return command == F_SETFD || command == F_SETFL || command == F_DUPFD_CLOEXEC ? REPEATED : UNSAVED;
+      return command == F_SETFD || command == F_SETFL || command == F_DUPFD || command == F_DUPFD_CLOEXEC ? REPEATED : UNSAVED;
     case SYS_ioctl: return command == TCGETS ? FORGOTTEN : command == FIONBIO || command == FIOCLEX ? REPEATED : UNSAVED;
     case SYS_prctl: return (int)args[0] == PR_SET_NAME ? REPEATED_BY_THREAD : (int)args[0] == PR_SET_VMA ? FORGOTTEN : UNSAVED;
-    // Registering again would also raise the edges that have been consumed.
-    case SYS_epoll_ctl: return READ(thread, args[3], event) && event.events & (EPOLLET | EPOLLONESHOT) ? UNSAVED : REPEATED;
+    case SYS_epoll_ctl:
+      has_edge_trigger |= READ(thread, args[3], event) && event.events & (EPOLLET | EPOLLONESHOT);
+      return REPEATED;
+    // A wait consumes the edges that it returns.
+    case SYS_epoll_wait:
+    case SYS_epoll_pwait: return has_edge_trigger ? REPEATED : FORGOTTEN;
     default: return is_answered_without_kernel(number) ? FORGOTTEN : call_rules[number].treatment;
   }
 }
@@ -190,6 +198,12 @@ static void append_entry(JournalEntry entry, const char *bytes) {
   last_entry = entry;
   PUT(&journal, entry);
   enqueue(&journal, bytes, entry.size);
+}
+
+// Its repetition does not block, and writes the events to the scratch memory.
+static bool add_epoll_wait(const Thread *thread, long fd, long count) {
+  if (count > 0) append_entry((JournalEntry){thread->tid, {SYS_epoll_wait, {fd, 0, count, 0}}, count, 0}, "");
+  return count <= (long)(PATH_MAX / sizeof(struct epoll_event));
 }
 
 bool add_to_journal(const Thread *thread, Syscall call, long result) {
@@ -210,6 +224,7 @@ bool add_to_journal(const Thread *thread, Syscall call, long result) {
     last_entry = (JournalEntry){0};
     return true;
   }
+  if (is_epoll_wait(number)) return add_epoll_wait(thread, call.args[0], result);
   char bytes[PATH_MAX];
   long address = rule->input == 0 ? 0 : call.args[rule->input - 1];
   long size = number == SYS_read || number == SYS_write ? result : rule->size;
@@ -250,7 +265,7 @@ void replay_journal(const char **image, long scratch) {
   while (TAKE(image, entry), entry.tid != 0) {
     const CallRule *rule = &call_rules[entry.call.number];
     Thread *thread = rule->treatment == REPEATED_BY_THREAD ? find_thread(entry.tid) : threads;
-    if (entry.size > 0) entry.call.args[rule->input - 1] = scratch;
+    if (entry.size > 0 || is_epoll_wait(entry.call.number)) entry.call.args[rule->input - 1] = scratch;
     if (is_open_call(entry.call.number)) write_fixed_file(*image);
     write_memory(threads, scratch, *image, entry.size);
     *image += entry.size;

@@ -57,7 +57,7 @@ export async function confirmRun(
     return { result, isConfirmed: broken === undefined && (hasFailed || snapshots?.isRestored === true) };
 
   if (isDue && findings.length > 0 && !result.asExpected && scenario.members !== undefined)
-    context.onNotice(escapeTerminal(`${scenario.name}: violates ${findings.join(', ')}. Confirming that with a second run.`));
+    context.onNotice(escapeTerminal(`Found ${findings.join(', ')} in "${scenario.name}". Confirming it with a second run.`));
   options.onProgress?.(hasFailed ? 'repeating the failing run' : 'repeating the run');
   // New processes also show a dependence on what an earlier run has left in the adapter's.
   if (policy.isSampled) discardPooledProcesses();

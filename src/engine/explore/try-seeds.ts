@@ -5,7 +5,7 @@ import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-s
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
 import type { RecordedSimulation } from '../run/run.js';
-import { checkInSimulation, runInSimulation } from '../run/simulate.js';
+import { type CheckedRecording, checkInSimulation, runInSimulation } from '../run/simulate.js';
 import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
 import { hashDeliveryOrder } from './coverage.js';
@@ -116,7 +116,7 @@ export function trySeeds(
       return once;
     };
     const { result, use } = usesSnapshots
-      ? simulateFromSnapshots(seeded, simulate, { isRepeatedAnyway: isNewFailure })
+      ? simulateFromSnapshots<CheckedRecording>(seeded, simulate, { isRepeatedAnyway: isNewFailure })
       : { result: simulate(), use: undefined };
     let repeated: RecordedSimulation | undefined;
     const record = () => repeated ?? toRecordedSimulation(result, result.serialize(), performance.now() - startedAt);

@@ -91,6 +91,11 @@ export function expandMemberCommand(template: string, scope: TemplateScope): str
   return replaceShell(joinLines(expandMemberTemplate(template, { ...scope, quote: quoteForSh })));
 }
 
+/** A start-up ends when the shell forks, so `cd FOLDER && PROGRAM` must replace the shell as a single program does. */
+export function replaceShellAfterCd(command: string): string {
+  return command.replace(/^(cd\s[^;&|\n]*&&\s*)(.+)$/, (_, cd, program) => cd + replaceShell(program));
+}
+
 /** A shell would die on the stop signal at once, and take its program with it. A trap runs only when that has ended. */
 export function awaitProgramOnStop(command: string): string {
   return /(^|[\n;&])\s*exec\s.*$/.test(command.trim()) ? command : `trap exit TERM INT QUIT; ${command}`;

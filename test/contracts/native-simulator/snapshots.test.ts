@@ -1,14 +1,18 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { digestRun } from '../../../src/engine/explore/determinism.js';
-import { simulateFromSnapshots } from '../../../src/engine/explore/snapshot-runs.js';
+import { allowSnapshots, simulateFromSnapshots } from '../../../src/engine/explore/snapshot-runs.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { recordInSimulation } from '../../../src/engine/run/simulate.js';
+import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
-import { withSnapshots } from '../../../src/runtime/hosts/sim/native/startup.js';
+import { takeStartupNotes } from '../../../src/runtime/hosts/sim/native/slow-startups.js';
+import type { SnapshotUse } from '../../../src/runtime/hosts/sim/native/snapshots.js';
+import { discardCommandCache } from '../../../src/support/command-cache.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
@@ -19,47 +23,94 @@ const NODE = `${process.execPath} ${TESTDATA}/startup.mjs {host} {port.client}`;
 const parent = mkdtempSync(join(tmpdir(), 'snapshots-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 afterAll(discardPooledProcesses);
+afterEach(discardCommandCache);
+
+const INSTALL = 'echo text >settings';
 
 /** Reads before and after a restart. */
-function openRestart(command: string, seed: number) {
+function writeRestart(members: object, seeds: readonly number[], fields: object = {}) {
   const folder = mkdtempSync(join(parent, 'project-'));
-  const [system, file] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
-  const members = { ports: ['client'], command };
-  writeFileSync(system, JSON.stringify({ name: 'a', extends: 'g-set', adapter: `${TESTDATA}/adapter.mjs`, members }));
+  const system = join(folder, 'system.yaml');
+  const definition = { name: 'a', extends: 'g-set', adapter: `${TESTDATA}/adapter.mjs` };
+  writeFileSync(system, JSON.stringify({ ...definition, members: { ports: ['client'], ...members } }));
   const read = { client: 'c1', at: 'n0', do: 'read' };
-  const faults = [{ at: `${100 + seed}ms`, for: '100ms', crash: 'n0' }];
-  writeFileSync(file, JSON.stringify({ system, seed, steps: [read, { wait: '1s' }, read], faults }));
-  const scenario = openScenario(file);
-  return { scenario, simulate: () => recordInSimulation(scenario, Infinity, {}) };
+  return seeds.map((seed, i) => {
+    const file = join(folder, `${i}.yaml`);
+    const faults = [{ at: `${100 + i}ms`, for: '100ms', crash: 'n0' }];
+    const steps = [read, { wait: '1s' }, read];
+    writeFileSync(file, JSON.stringify({ scenario: `s${i}`, system, seed, steps, faults, ...fields }));
+    return file;
+  });
 }
 
-for (const [name, command] of Object.entries({
-  Python: PYTHON,
-  'Node.js': NODE,
+const openRestarts = (...given: Parameters<typeof writeRestart>) =>
+  writeRestart(...given).map((file) => openScenario(file));
+const simulate = (scenario: Scenario, snapshots?: SnapshotUse) => recordInSimulation(scenario, Infinity, { snapshots });
+const digestOf = (scenario: Scenario, snapshots?: SnapshotUse) => digestRun(simulate(scenario, snapshots).serialize());
+
+for (const [name, members] of Object.entries({
+  Python: { command: PYTHON },
+  'Node.js': { command: `cd /usr && ${NODE}` },
+  'Python that prints and probes': { command: `${PYTHON} probes`, install: INSTALL },
 }))
   testNatively(`a member in ${name} runs the same from a snapshot that another seed has taken`, async () => {
-    for (const seed of [1, 2]) {
-      const { simulate } = openRestart(command, seed);
-      const { result, isExact } = withSnapshots(simulate);
-      expect([isExact, result.broken]).toEqual([false, undefined]);
-      expect(digestRun(result.serialize())).toBe(digestRun(simulate().serialize()));
-      const [before, after] = Array.from(rowsOfKind(result.log, 'client', 'ok'), (row) => result.log.body(row));
+    for (const scenario of openRestarts(members, [1, 2, 3])) {
+      const use = allowSnapshots(scenario, 'all')!;
+      const [restored, plain] = [simulate(scenario, use), simulate(scenario)];
+      expect([use.isRestored, restored.broken]).toEqual([true, undefined]);
+      expect(digestRun(restored.serialize())).toBe(digestRun(plain.serialize()));
+      expect(restored.output).toEqual(plain.output);
+      const [before, after] = Array.from(rowsOfKind(restored.log, 'client', 'ok'), (row) => restored.log.body(row));
       expect(after).toBeDefined();
       expect(after).not.toEqual(before);
     }
   });
 
-testNatively('a member whose start-up may depend on its data starts normally', async () => {
-  const { simulate } = openRestart(`test -r flag || exec ${NODE}`, 1);
-  const { result, isExact } = withSnapshots(simulate);
-  expect(isExact).toBe(true);
-  expect(digestRun(result.serialize())).toBe(digestRun(simulate().serialize()));
+testNatively('a start-up lasts beyond the probes, but not in a scenario of revision 5', async () => {
+  // The member reads the time after its probes. Within an undated snapshot, that time is wrong.
+  const members = { command: `${PYTHON} probes dated`, install: INSTALL };
+  const seesWrongTime = ([scenario]: Scenario[]) =>
+    digestOf(scenario!, allowSnapshots(scenario!, 'all')) !== digestOf(scenario!);
+  expect(seesWrongTime(openRestarts(members, [1]))).toBe(true);
+  expect(seesWrongTime(openRestarts(members, [1], { revision: 5 }))).toBe(false);
 });
 
-testNatively('a search does without snapshots if a member depends on the time of its start', async () => {
-  const { scenario, simulate } = openRestart(`${PYTHON} dated`, 1);
-  const plain = digestRun(simulate().serialize());
-  expect(digestRun(withSnapshots(simulate).result.serialize())).not.toBe(plain);
-  const { result, isExact } = simulateFromSnapshots(scenario, simulate);
-  expect([isExact, digestRun(result.serialize())]).toEqual([true, plain]);
+testNatively('a restart that may depend on changed data does not use the snapshot of an installed folder', async () => {
+  const command = `test -r flag && exit 3; exec ${NODE} flag`;
+  const [scenario] = openRestarts({ command, install: INSTALL }, [1]);
+  const use = allowSnapshots(scenario!, 'all')!;
+  const restored = simulate(scenario!, use);
+  expect(use.isRestored).toBe(true);
+  expect(rowsOfKind(restored.log, 'run', 'member-exit')).toHaveLength(1);
+  expect(digestRun(restored.serialize())).toBe(digestOf(scenario!));
 });
+
+testNatively('a member that depends on the time of its start gets only dated snapshots', async () => {
+  for (const scenario of openRestarts({ command: `${PYTHON} dated` }, [1, 1])) {
+    const { result, use } = simulateFromSnapshots(scenario, (snapshots) => simulate(scenario, snapshots));
+    expect([use?.isRestored, use?.undatedKinds.size]).toEqual([true, 0]);
+    expect(digestRun(result.serialize())).toBe(digestOf(scenario));
+  }
+});
+
+testNatively('the files of one command have the histories that each has alone', async () => {
+  const files = writeRestart({ command: `${PYTHON} dated` }, [1, 1, 2]);
+  const out = join(parent, 'runs');
+  await runCli(['run', ...files, '--sim', '--jobs', '2', '--out', out]);
+  expect(readdirSync(out).sort()).toEqual(['s0-seed-1', 's1-seed-1', 's2-seed-2']);
+  const saved = readdirSync(out)
+    .sort()
+    .map((name) => digestRun(readFileSync(join(out, name, 'history.jsonl'))));
+  expect(saved).toEqual(files.map((file) => digestOf(openScenario(file))));
+});
+
+for (const [command, explanation] of [
+  [`${PYTHON} unsaved`, 'it has no snapshot, because the system call inotify_init cannot be saved'],
+  [`echo >flag; exec ${PYTHON}`, 'its snapshot ends at the system call openat /run/data/flag'],
+])
+  testNatively(`a slow start-up is explained once: ${explanation}`, async () => {
+    const scenarios = openRestarts({ command }, [1, 2]);
+    takeStartupNotes();
+    for (const scenario of scenarios) simulate(scenario, allowSnapshots(scenario, 'all'));
+    expect(takeStartupNotes(0)).toEqual([expect.stringContaining(explanation)]);
+  });

@@ -25,6 +25,7 @@ import {
   expandMemberVariables,
   NO_PROXY,
   planMembers,
+  replaceShellAfterCd,
 } from '../cluster-layout.js';
 import { memberSearchPath, pickVariables, selectMemberEnvironment } from '../requirements.js';
 
@@ -68,11 +69,12 @@ export function createMemberProgram(
   const managed = found && getOrCreate(shimTargets, found, () => resolveShim(found));
   const PATH = managed ? `${dirname(managed)}${delimiter}${searchPath}` : searchPath;
   const environment = selectMemberEnvironment(plan, readUserEnvironment());
+  const script = machine.revision.longStartups ? replaceShellAfterCd(command) : command;
   const program = {
     argv: [
       '/bin/sh',
       '-c',
-      template === group.command && machine.revision.gracefulStops ? awaitProgramOnStop(command) : command,
+      template === group.command && machine.revision.gracefulStops ? awaitProgramOnStop(script) : command,
     ],
     cwd: NATIVE_DATA_FOLDER,
     // A variable that the user has listed arrives even if a machine would drop it, as it does CI.

@@ -1,5 +1,6 @@
-"""A member with much state from before its first socket: startup.py HOST PORT [dated]. Its reads show that state."""
+"""A member with much state from before its first socket: startup.py HOST PORT [FLAG...]. Its reads show that state."""
 
+import ctypes
 import json
 import os
 import random
@@ -11,7 +12,22 @@ import threading
 import time
 
 host, port, *flags = sys.argv[1:]
+if "probes" in flags:
+    # As libraries do while they are imported.
+    print("loading", os.listdir("."), open("settings").read(), flush=True)
+    os.chdir("/usr")
+    with socket.socket(socket.AF_INET) as probe:
+        probe.bind(("127.0.0.1", 0))
+    with socket.socket(socket.AF_UNIX) as probe:
+        probe.connect_ex("/no/such/socket")
+    ctypes.CDLL(None).statfs(b"/no/such/folder", ctypes.create_string_buffer(256))
+    pair = socket.socketpair()
+    edges, counter = select.epoll(), os.eventfd(1)
+    edges.register(counter, select.EPOLLIN | select.EPOLLET)
+    assert len(edges.poll(0)) == 1
 started = int(time.time()) if "dated" in flags else 0
+if "unsaved" in flags:
+    ctypes.CDLL(None).inotify_init()
 source = open(__file__, "rb", buffering=0)
 source.read(5)
 reader, writer = os.pipe()
@@ -28,6 +44,7 @@ with socket.create_server((host, int(port))) as server:
     thread.join()
     os.kill(os.getpid(), signal.SIGUSR1)
     assert (source.read(6), len(poller.poll(0)), os.read(reader, 99)) == (b"member", 1, b"queued")
+    assert "probes" not in flags or (edges.poll(0), os.getcwd()) == ([], "/usr")
     assert signals and time.gmtime().tm_year == 2024
     state = [started, os.getpid(), random.randrange(10**9), hashes[0] % 10**9, int(time.monotonic() * 1e6)]
     while True:

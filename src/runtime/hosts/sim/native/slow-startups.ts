@@ -21,18 +21,21 @@ const CAUSES: Readonly<Record<string, (detail: string) => string>> = {
   wait: () => 'its snapshot ends where it first waits',
 };
 
-const notes: string[] = [];
+const measured: { member: string; programId: string; cpuMs: number; end: StartupEnd }[] = [];
 
-/** `cpuMs` is what the member has needed until its cluster was ready. Each program gets one note in a command. */
-export function noteSlowStartup(member: string, programId: string, cpuMs: number, { cause, detail }: StartupEnd): void {
-  if (cpuMs < SLOW_STARTUP_MS || !openCacheEntry('slow start-up', programId).write('')) return;
-  notes.push(
-    `Note: each start of ${member} takes ${(cpuMs / 1000).toFixed(1)} CPU seconds: ${CAUSES[cause]!(detail)}. ` +
-      'A single process that loads its code first starts fastest (see docs/reference/native.md#start-ups).',
-  );
+/** `cpuMs` is what the member has needed until its cluster was ready. */
+export function noteStartupCost(member: string, programId: string, cpuMs: number, end: StartupEnd): void {
+  measured.push({ member, programId, cpuMs, end });
 }
 
-/** Returns the notes since the last call. */
-export function takeStartupNotes(): string[] {
-  return notes.splice(0);
+/** Explains the slow start-ups since the last call. Each program gets one note in a command. */
+export function takeStartupNotes(minCpuMs = SLOW_STARTUP_MS): string[] {
+  return measured
+    .splice(0)
+    .filter(({ cpuMs, programId }) => cpuMs >= minCpuMs && openCacheEntry('slow start-up', programId).write(''))
+    .map(
+      ({ member, cpuMs, end }) =>
+        `Note: each start of ${member} takes ${(cpuMs / 1000).toFixed(1)} CPU seconds: ${CAUSES[end.cause]!(end.detail)}. ` +
+        'A single process that loads its code first starts fastest (see docs/reference/native.md#start-ups).',
+    );
 }

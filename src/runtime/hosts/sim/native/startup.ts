@@ -4,7 +4,7 @@ import type { SimulatedDisk } from '../disk.js';
 import type { Frame } from '../lockstep/frames.js';
 import type { LinkedNode } from '../lockstep/link-kind.js';
 import type { Answerer } from '../lockstep/link-process.js';
-import { noteSlowStartup, type StartupEnd } from './slow-startups.js';
+import { noteStartupCost, type StartupEnd } from './slow-startups.js';
 import { chooseSnapshot } from './snapshots.js';
 
 /** Makes the start-up of a member the same in many runs. See "Start-ups" in links/native/README.md. */
@@ -43,7 +43,14 @@ export function planStartup(
   const identifyMachine = () => digest([...settings, ...(isInstalled ? [...inodes, ...describeFiles(disk)] : [])]);
   const snapshot =
     snapshots && allowsSnapshot
-      ? chooseSnapshot(snapshots, { programId, machine: identifyMachine(), seeded, block, incarnation, wall: clock.wall() })
+      ? chooseSnapshot(snapshots, {
+          programId,
+          machine: identifyMachine(),
+          seeded,
+          block,
+          incarnation,
+          wall: clock.wall(),
+        })
       : undefined;
   const parts: Buffer[] = [];
   /** Set if this incarnation has tried to record the snapshot. */
@@ -74,7 +81,7 @@ export function planStartup(
     },
     finish() {
       if (recording?.cpuMs === undefined) return;
-      noteSlowStartup(node, programId, (readCpuMs() ?? 0) - recording.cpuMs, recording.end);
+      noteStartupCost(node, programId, (readCpuMs() ?? 0) - recording.cpuMs, recording.end);
     },
   };
 }
@@ -91,7 +98,7 @@ function isAsInstalled(disk: SimulatedDisk): boolean {
 
 function describeFiles(disk: SimulatedDisk): string[] {
   return [{ path: '.', inode: disk.find('.')! }, ...disk.listing()].map(({ path, inode }) =>
-    JSON.stringify([path, inode.contents?.origin()!.digest(), inode.target, disk.attributes.get(path)]),
+    JSON.stringify([path, inode.contents?.origin()?.digest(), inode.target, disk.attributes.get(path)]),
   );
 }
 
