@@ -47,6 +47,11 @@ test('explore takes a scenario object, reports progress, and saves and shrinks a
   expect(existsSync(/rerun +npx touchstone run (\S+)/.exec(result.explain())![1]!)).toBe(true);
 });
 
+test('conform runs only the scenarios that a text selects', async () => {
+  const { runs, search } = await conform('mutex-ledger', { sim: true, only: ['contend'], seeds: 1, out });
+  expect([runs.map(({ scenario }) => scenario), search]).toEqual([['three clients contend for the ledger'], undefined]);
+});
+
 test('conform applies a custom checker, and a baseline excuses its failures', async () => {
   const never: Checker = {
     name: 'never',

@@ -51,6 +51,7 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
     'checkers',
     'config',
     'first',
+    'only',
     'seeds',
     'failFast',
     'jobs',

@@ -124,6 +124,8 @@ export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 
   config?: readonly string[];
   /** Run only this many of the easiest scenarios. */
   first?: number;
+  /** Run only the scenarios whose title contains one of these texts, in any case. No generated search follows. */
+  only?: readonly string[];
   /** The number of seeds for each scenario. The default is 1, or 5 with `sim` unless the scenario is derived. */
   seeds?: number;
   /** Start no more runs after the first one that fails or cannot complete. */

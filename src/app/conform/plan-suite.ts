@@ -17,6 +17,8 @@ export interface PlannedSuite {
   plan: ConformancePlan;
   /** The scenarios that will run, in order. `derivedSeeds` is the number of runs of one that is derived. */
   selected: (PlannedRun & { derivedSeeds: number | undefined })[];
+  /** The titles of the scenarios that `--only` leaves out. */
+  unselected: string[];
   baseline: Baseline | undefined;
 }
 
@@ -51,7 +53,9 @@ export async function planSuite(
   const derived = suite?.scenarios.map(({ scenario }) => scenario) ?? [];
   const seeds = written.length > 0 ? usualSeeds : (request.seeds ?? 1);
   const derivedSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
-  const { selected, scenarios } = selectScenarios(system.name, written, request, context.env, derived);
+  // After an interrupt nothing runs, and the suite may lack the scenarios that the user has named.
+  const choice = signal.aborted ? { ...request, only: undefined } : request;
+  const { selected, scenarios, unselected } = selectScenarios(system.name, written, choice, context.env, derived);
   if (selected.length * seeds > MAX_PLANNED_RUNS)
     throw new UsageError(
       (nameOf) => `${nameOf('--seeds')} ${seeds} would start more than ${MAX_PLANNED_RUNS} runs. Use fewer seeds.`,
@@ -64,6 +68,7 @@ export async function planSuite(
   if (suite !== undefined) plan.derived = { ...suite, seeds: derivedSeeds };
   return {
     plan,
+    unselected,
     baseline: readBaseline(request.baseline, plan),
     selected: planRuns(selected, request, context).map((run, i) => ({
       ...run,

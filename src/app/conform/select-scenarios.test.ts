@@ -44,3 +44,34 @@ test('throws if the only scenario needs the simulator', () => {
     selectScenarios('mutex-ledger', [writeScenario('reference-only.yaml', 1, { host: 'sim' })], {}, {}),
   ).toThrow('found no reference scenario of mutex-ledger');
 });
+
+describe('only', () => {
+  const select = (only: string[], first?: number) => {
+    const written = [
+      writeScenario('a.yaml', 1, { scenario: 'Leader crashes' }),
+      writeScenario('b.yaml', 2, { scenario: 'slow network' }),
+      writeScenario('c.yaml', 3, { scenario: 'torn write', host: 'sim' }),
+    ];
+    const derived = [writeScenario('derived-d.yaml', 1, { scenario: 'book: the leader loses a reply' })];
+    return selectScenarios('mutex-ledger', written, { only, first }, {}, derived);
+  };
+
+  test('selects written and derived scenarios by any of the texts, and --first counts among them', () => {
+    expect(select(['LEADER']).unselected).toEqual(['slow network', 'torn write']);
+    expect(select(['network', 'book:']).selected).toHaveLength(2);
+    expect(select(['network', 'book:'], 1).scenarios).toEqual([
+      { name: 'a', skipped: 'only' },
+      { name: 'b', number: 1 },
+      { name: 'c', skipped: 'simulation-only' },
+      { name: 'derived-d', skipped: 'first' },
+    ]);
+  });
+
+  test.each([
+    ['netwrok', "is in no scenario's title. The nearest titles are:\n  slow network\n"],
+    ['torn', 'matches only scenarios that can run only in simulation'],
+    [' ', 'is empty'],
+  ])('refuses "%s", even beside a text that matches', (text, problem) => {
+    expect(() => select(['leader', text])).toThrow(`--only "${text}" ${problem}`);
+  });
+});

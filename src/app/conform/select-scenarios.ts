@@ -2,7 +2,10 @@ import { openScenario } from '../../engine/run/open-scenario.js';
 import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
+import { SKIP_REASONS } from '../../report/conformance/render-summary.js';
 import type { ConformanceScenario, SkipReason } from '../../report/conformance/summary.js';
+import { editDistance } from '../../support/did-you-mean.js';
+import { sum } from '../../support/numbers.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -23,30 +26,72 @@ export function openConformanceScenarios(system: System): Scenario[] {
 /**
  * Selects the scenarios among `candidates` that will run, starting with those that have the fewest operations,
  * faults and nodes. Those that need an optional feature come next, and then the `derived` ones. `scenarios` also lists the
- * others, each with its reason. Throws UsageError if none can run.
+ * others, each with its reason. `unselected` has the titles that `only` leaves out. Throws UsageError if none can run.
  */
 export function selectScenarios(
   system: string,
   candidates: readonly Scenario[],
-  options: HostFlags & Pick<RunRequest, 'first'>,
+  options: HostFlags & Pick<RunRequest, 'first' | 'only'>,
   env: AppContext['env'],
   derived: readonly Scenario[] = [],
-): { selected: Scenario[]; scenarios: ConformanceScenario[] } {
+): { selected: Scenario[]; scenarios: ConformanceScenario[]; unselected: string[] } {
   const maxCount = options.first ?? Infinity;
   const references = [...candidates].sort(
     (a, b) => (a.features?.length ?? 0) - (b.features?.length ?? 0) || estimateEffort(a) - estimateEffort(b),
   );
+  const all = [...references, ...derived];
+  const { only = [] } = options;
+  for (const text of only) ensureMatches(text, all, (scenario) => whyUnsupported(scenario, options, env));
+  const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => hasInTitle(scenario, text));
   const selected: Scenario[] = [];
-  const scenarios = [...references, ...derived].map((reference): ConformanceScenario => {
+  const scenarios = all.map((reference): ConformanceScenario => {
     const name = scenarioNameOf(reference.file);
-    const skipped = whyUnsupported(reference, options, env) ?? (selected.length < maxCount ? undefined : 'first');
+    const skipped =
+      whyUnsupported(reference, options, env) ??
+      (!isWanted(reference) ? 'only' : selected.length < maxCount ? undefined : 'first');
     if (skipped !== undefined) return { name, skipped };
     selected.push(reference);
     return { name, number: selected.length };
   });
   if (selected.length === 0)
     throw new UsageError(`found no reference scenario of ${system} that can run here, so nothing would be tested.`);
-  return { selected, scenarios };
+  return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
+}
+
+function hasInTitle({ name }: Scenario, text: string): boolean {
+  return name.toLowerCase().includes(text.toLowerCase());
+}
+
+const MAX_NEAR_TITLES = 5;
+
+/** Throws UsageError unless a text of `--only` selects a scenario that can run. A typo would otherwise test less than was meant. */
+function ensureMatches(
+  text: string,
+  scenarios: readonly Scenario[],
+  whySkipped: (scenario: Scenario) => SkipReason | undefined,
+): void {
+  const refuse = (problem: string) => new UsageError((nameOf) => `${nameOf('--only')} "${text}" ${problem}`);
+  if (text.trim() === '') throw refuse('is empty. Give a part of a title.');
+  const reasons = scenarios.filter((scenario) => hasInTitle(scenario, text)).map(whySkipped);
+  if (scenarios.length === 0 || reasons.includes(undefined)) return;
+  if (reasons.length > 0) throw refuse(`matches only scenarios ${SKIP_REASONS[reasons[0]!]}.`);
+  const titles = listNearTitles(text, scenarios).map((title) => `\n  ${title}`);
+  throw refuse(`is in no scenario's title. The nearest titles are:${titles.join('')}`);
+}
+
+/** Compares word by word, because the text is only a part of a title. It may also come from a file's name, which reports show. */
+function listNearTitles(text: string, scenarios: readonly Scenario[]): string[] {
+  const wordsOf = (phrase: string) => phrase.toLowerCase().split(/[^\p{L}\p{N}]+/u);
+  const given = wordsOf(text);
+  function measureDistance({ name, file }: Scenario): number {
+    const words = wordsOf(`${name} ${scenarioNameOf(file)}`);
+    return sum(given.map((word) => Math.min(...words.map((other) => editDistance(word, other)))));
+  }
+  return scenarios
+    .map((scenario) => ({ title: scenario.name, distance: measureDistance(scenario) }))
+    .sort((a, b) => a.distance - b.distance)
+    .slice(0, MAX_NEAR_TITLES)
+    .map(({ title }) => title);
 }
 
 function estimateEffort({ workload, steps = [], faults, nodes }: Scenario): number {

@@ -8,7 +8,7 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
 import type { SkippedSuite } from '../../report/ci/junit.js';
 import { type ConformanceRun, measureCoverage } from '../../report/conformance/conformance-run.js';
-import { describeUnsupportedFeature } from '../../report/conformance/render-summary.js';
+import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
 import { type ConformanceSummary, summarizeConformance } from '../../report/conformance/summary.js';
 import type { Report } from '../../report/report.js';
 import { type AppContext, withSignal } from '../context.js';
@@ -55,6 +55,8 @@ export interface ConformanceResults {
   summary: ConformanceSummary;
   /** The scenarios that need an optional feature which the programs lack. */
   skipped: SkippedSuite[];
+  /** The scenarios that `--only` leaves out. */
+  unselected: SkippedSuite[];
   interrupted: boolean;
   /** The generated search that followed the scenarios, if one was due. */
   search?: ConformanceSearch | undefined;
@@ -106,8 +108,10 @@ export async function testConformance(
   const { runs, summary } = results;
   let [code, conclusion] = [worstExitCode(codes), ''];
   const canSearch = summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
-  // A baseline has no line for a known bug that a search finds again, and `--first` and `--workers` ask to spare this machine.
-  const wantsSearch = request.baseline === undefined && request.first === undefined && hooks.distribute === undefined;
+  // A baseline has no line for a known bug that a search finds again, and the other options ask to spare this machine.
+  const wantsSearch = [request.baseline, request.first, request.only?.[0], hooks.distribute].every(
+    (one) => one === undefined,
+  );
   let searchFailure: Report | undefined;
   if (canSearch && wantsSearch && !results.interrupted && (code === EXIT.asExpected || code === EXIT.undecided))
     results.search = await searchAfterScenarios(nameOrPath, summary, request, searching, (report, history) => {
@@ -149,7 +153,7 @@ const UNKNOWN_STEPS =
   'Fix next: no scenario failed, but some steps got no faults, because the run that looks for them was too long. Lower limits.patience, or make idle members poll less often.';
 
 async function runSuite(
-  { plan, selected, baseline }: PlannedSuite,
+  { plan, selected, unselected: titles, baseline }: PlannedSuite,
   request: RunRequest,
   context: AppContext,
   hooks: ConformHooks,
@@ -212,7 +216,8 @@ async function runSuite(
     name: selected[number - 1]!.scenario.name,
     why: describeUnsupportedFeature(feature),
   }));
-  return { results: { runs, plannedRuns: planned.length, summary, skipped, interrupted }, codes, guard };
+  const unselected = titles.map((name) => ({ name, why: SKIP_REASONS.only }));
+  return { results: { runs, plannedRuns: planned.length, summary, skipped, unselected, interrupted }, codes, guard };
 }
 
 function hasNotStarted({ broken, exercise }: Report): boolean {

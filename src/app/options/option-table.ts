@@ -200,6 +200,11 @@ export const RUN_OPTIONS = {
     value: VALUES.text,
   },
   first: { flag: '--first <n>', help: 'run only the n easiest scenarios', value: VALUES.positive },
+  only: {
+    flag: '--only <text>',
+    help: 'run only the scenarios whose title contains this text, in any case (repeatable)',
+    value: VALUES.list,
+  },
   failFast: {
     flag: '--fail-fast',
     help: 'start no more runs after the first one that fails or cannot complete',

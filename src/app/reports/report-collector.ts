@@ -21,6 +21,8 @@ export interface ReportExtras {
   markdown?: string | undefined;
   /** Goes into the JUnit file. */
   skipped?: readonly SkippedSuite[];
+  /** The scenarios that the user has left out. They go into the JUnit and CSV files. */
+  unselected?: readonly SkippedSuite[];
   html?: HtmlWriteOptions;
 }
 
@@ -58,13 +60,14 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
     },
     renderMarkdown: toMarkdown,
     write(extras = {}) {
+      const { skipped = [], unselected = [] } = extras;
       if (files.junit !== undefined)
         writeOutputFile(
           '--junit',
           files.junit,
-          renderJunit(reports, extras.skipped, (report) => failureTexts.get(report) ?? report.because),
+          renderJunit(reports, [...skipped, ...unselected], (report) => failureTexts.get(report) ?? report.because),
         );
-      if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(reports));
+      if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(reports, unselected));
       if (files.markdown !== undefined) writeOutputFile('--markdown', files.markdown, toMarkdown(extras));
       htmlWriter.write(extras.html);
     },

@@ -124,3 +124,28 @@ test("a file that extends bank gets the bank's scenarios, and each rerun command
     expect(json).not.toContain('"checker": "linearizability"');
   }
 });
+
+describe('--only', () => {
+  const only = ['conform', 'mutex-ledger', '--only', 'CONTEND'];
+
+  test('every report lists the other scenarios, and no search follows', async () => {
+    const formats = ['junit', 'csv', 'markdown', 'html', 'badge'];
+    const files = formats.flatMap((format) => [`--${format}`, join(folder, format)]);
+    const { code, out, err } = await runCli([...only, '--sim', '--seeds', '1', '--out', folder, '--json', ...files]);
+    const { conformance, search } = JSON.parse(out);
+    const { total, started } = conformance.scenarios;
+    expect([code, search, conformance.notRun[0].reason]).toEqual([0, undefined, 'only']);
+    const [junit, csv, markdown, html, badge] = formats.map((format) => readFileSync(join(folder, format), 'utf8'));
+    for (const text of [err, markdown, html]) expect(text).toContain('scenarios not run because of --only');
+    for (const text of [junit, csv]) expect(text.match(/not run because of --only/g)).toHaveLength(total - started);
+    expect(badge).toContain(`${total - started} not run`);
+  });
+
+  test('a baseline keeps its entries for the other scenarios', async () => {
+    const args = [...only, '--node', 'false', '--out', folder, '--baseline', baseline];
+    expect((await runCli(args)).out).toMatch(/does not cover the \d+ scenarios that --only left out/);
+    const gaps = `${readFileSync(baseline, 'utf8')}reference-crashes: protocol/died\n`;
+    writeFileSync(baseline, gaps);
+    expect([(await runCli(args)).code, readFileSync(baseline, 'utf8')]).toEqual([0, gaps]);
+  });
+});

@@ -53,6 +53,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     ),
     declareOption('config', "set a key of the system's configuration in the derived scenarios (repeatable)"),
     'first',
+    'only',
     declareOption(
       'seeds',
       `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived)`,
@@ -85,9 +86,10 @@ Examples:
   touchstone conform branch-bank --node "node my_node.js" --black-box --html conformance.html
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
   touchstone conform ./lock.yaml --sim
+  touchstone conform ./shop.yaml --sim --only checkout --only "lost reply"
 
 With --sim, if no scenario fails, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
-It is left out with --first, --baseline or --workers.
+It is left out with --first, --only, --baseline or --workers.
 
 For a system file, conform runs the scenarios of that system in the folder "scenarios" beside it, except those that
 expect a failure. If the file extends a built-in system, it also runs that system's reference scenarios. To test a bank
@@ -123,12 +125,12 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     onSearchFailure: (report, history) => reports.add(report, history),
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
     onSummary(results, next) {
-      const { summary, skipped, plannedRuns, search } = results;
+      const { summary, skipped, unselected, plannedRuns, search } = results;
       lines.flush();
       print(`\n${formatConformanceResults(results, layout)}\n`);
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
       const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary), subject, next };
-      reports.write({ markdown: renderSummaryMarkdown(summary), skipped, html });
+      reports.write({ markdown: renderSummaryMarkdown(summary), skipped, unselected, html });
       const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
       if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, hasSearchFailed));
     },

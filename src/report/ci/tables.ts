@@ -3,6 +3,7 @@ import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
 import { type Report, reportTitle } from '../report.js';
 import { countViolations, numberViolations } from '../violations.js';
+import type { SkippedSuite } from './junit.js';
 
 /** One report as a table row. The field names are the CSV column names. */
 export interface TableRow {
@@ -35,11 +36,13 @@ export function toTableRow(report: Report): TableRow {
 const COLUMNS = ['name', 'verdict', 'rule', 'sentence', 'line'] as const;
 
 /** Renders RFC 4180 CSV with a header row. Formulas, and control characters other than line feeds, are escaped. */
-export function renderCsv(reports: readonly Report[]): string {
+export function renderCsv(reports: readonly Report[], skipped: readonly SkippedSuite[] = []): string {
   const columns = [...COLUMNS, ...Object.keys(reports[0]?.metrics ?? {})];
-  const rows = reports
-    .map((report): Record<string, string> => ({ ...report.metrics, ...toTableRow(report) }))
-    .map((row) => columns.map((column) => csvCell(row[column] ?? '')).join(','));
+  const records: Record<string, string>[] = [
+    ...reports.map((report) => ({ ...report.metrics, ...toTableRow(report) })),
+    ...skipped.map(({ name, why }) => ({ name: maskSecrets(name), verdict: 'skipped', sentence: why })),
+  ];
+  const rows = records.map((row) => columns.map((column) => csvCell(row[column] ?? '')).join(','));
   return `${[columns.join(','), ...rows].join('\r\n')}\r\n`;
 }
 

@@ -45,7 +45,8 @@ const USER_NODES = {
   none: ['Your node: without --node, every node is the reference implementation.'],
 };
 
-const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
+/** Each phrase follows the word "scenarios". */
+export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   interrupted: 'not run because of the interrupt',
   'fail-fast': 'not run because of --fail-fast',
   'not-started': 'not run because the members do not start',
@@ -54,6 +55,7 @@ const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   nondeterministic: 'not run because a program is not deterministic',
   workers: 'not run because the workers did not finish the job',
   first: 'not run because of --first',
+  only: 'not run because of --only',
   'unsupported-fault': 'with a fault that this broker does not support',
   'unsupported-feature': 'not supported by your program',
   'simulation-only': 'that can run only in simulation (--sim)',

@@ -7,6 +7,7 @@ import { isNotExercised } from './table.js';
 /** Why a scenario did not run, or did not run with every seed. */
 export type SkipReason =
   | 'first'
+  | 'only'
   | 'fail-fast'
   | 'interrupted'
   | 'simulation-only'

@@ -231,7 +231,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['init', 'setting', '--language --database --template'],
   ['shell', 'setting', '--input'],
   ['list', 'setting', '--diff'],
-  ['conform', 'setting', '--first --seeds --badge'],
+  ['conform', 'setting', '--first --only --seeds --badge'],
   ['explore', 'setting', '--without-faults --generate --first-seed --no-fail-fast --shrink --rule --save-failures'],
   ['replay', 'setting', '--at --on'],
   [

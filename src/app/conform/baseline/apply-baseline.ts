@@ -88,8 +88,11 @@ export function createBaseline(
   print(
     `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
   );
-  const omitted = countSkipped('first');
-  if (omitted > 0) print(`The baseline does not cover the ${pluralize(omitted, 'scenario')} that --first left out.\n`);
+  for (const flag of ['first', 'only']) {
+    const omitted = countSkipped(flag);
+    if (omitted > 0)
+      print(`The baseline does not cover the ${pluralize(omitted, 'scenario')} that --${flag} left out.\n`);
+  }
   return EXIT.asExpected;
 }
 
