@@ -88,7 +88,12 @@ function toContext({ signal, onProgress }: CommonOptions): AppContext {
 }
 
 /** Opens the scenario that a function was given: a path, the name of a bundled scenario, or an object. */
-export function openScenarioArgument(given: string | object, functionName: string, replacement?: System): Scenario {
+export function openScenarioArgument(
+  given: string | object,
+  functionName: string,
+  replacement?: System,
+  config?: Scenario['config'],
+): Scenario {
   if (typeof given !== 'string') {
     if (typeof given !== 'object' || given === null || Array.isArray(given))
       throw new UsageError(
@@ -99,12 +104,14 @@ export function openScenarioArgument(given: string | object, functionName: strin
       replacement ??
       (typeof named === 'object' && named !== null ? resolveSystemOption(named as SystemOption) : undefined);
     const text = JSON.stringify(system === undefined ? given : { ...given, system: system.name }, undefined, 2);
-    return parseScenario(text, `the scenario passed to ${functionName}`, SCENARIO_CONTEXT, system ?? openSystemFile);
+    return parseScenario(text, `the scenario passed to ${functionName}`, SCENARIO_CONTEXT, system ?? openSystemFile, {
+      config,
+    });
   }
   const files = resolveScenarioFiles([given]);
   if (files.length !== 1)
     throw new UsageError(`${functionName} expects one scenario, but ${given} matches ${files.length}.`);
-  return openScenario(files[0]!, replacement);
+  return openScenario(files[0]!, replacement, config);
 }
 
 /** Returns the result of a run. Throws UsageError if it has no history, because no node could start. */

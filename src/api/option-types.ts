@@ -66,7 +66,7 @@ export interface WholeProgramOptions {
 
 /** The options of `run`. They correspond to the flags of `touchstone run`. */
 export interface RunOptions extends CommonOptions, WholeProgramOptions {
-  /** With `program`: describes the bank of the input, such as `['clusters=5']`. */
+  /** Replaces keys of the scenario's `config`, such as `['items=1000']`. With `program`, describes the bank of the input. */
   config?: readonly string[];
   /** Replaces the scenario's system. A system object's `program` and `mutants` run only in the simulator. */
   system?: SystemOption;

@@ -1,4 +1,5 @@
 import { runWholeProgram, wantsWholeProgram } from '../app/assignment/program-scenario.js';
+import { openWithSettings } from '../app/options/deployment-settings.js';
 import { WHOLE_PROGRAM_OPTIONS } from '../app/options/option-table.js';
 import { planRuns } from '../app/run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../app/run/run-one.js';
@@ -24,13 +25,16 @@ export async function run(scenario: string | object, options: RunOptions = {}): 
   return await performCall(
     { apiFunction: run, name: 'run', subject: scenario, options, names },
     async (request, context) => {
-      if (wantsWholeProgram(request, ['input', 'sets', 'config'])) {
+      if (wantsWholeProgram(request, ['input', 'sets'])) {
         if (request.sim !== true) await ensureTimersAdvance();
         const { report, result } = await runWholeProgram(scenario, request, context);
         return createRunResult(report, result.log, result.scenario);
       }
       const replacement = options.system ? resolveSystemOption(options.system) : undefined;
-      const [planned] = planRuns([openScenarioArgument(scenario, 'run', replacement)], request, context);
+      const opened = openWithSettings(request.config, (config) =>
+        openScenarioArgument(scenario, 'run', replacement, config),
+      );
+      const [planned] = planRuns([opened], request, context);
       if (planned.hostChoice.kind === 'nats') {
         ensureLoadableByProcesses(planned.scenario);
         await ensureTimersAdvance();

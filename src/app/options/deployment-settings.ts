@@ -1,5 +1,6 @@
 import { createScenarioDocument } from '../../engine/scenario/document.js';
-import type { ScenarioProblem } from '../../engine/scenario/scenario-error.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { ScenarioError, type ScenarioProblem } from '../../engine/scenario/scenario-error.js';
 import { MAX_SCENARIO_NODES } from '../../engine/scenario/schema/nodes.js';
 import { readYaml } from '../../engine/scenario/yaml/tree.js';
 import { parseCountFlag } from '../bench/bench-flags.js';
@@ -23,6 +24,22 @@ export function applyDeploymentFlags(count: number, config: Record<string, unkno
     },
     config: Object.fromEntries([...Object.entries(config), ...(flags.config ?? []).flatMap(parseSettings)]),
   };
+}
+
+/** Opens a scenario with the settings of `--config`. Throws UsageError if it is valid only without them, and otherwise what `open` throws. */
+export function openWithSettings(
+  flags: readonly string[] = [],
+  open: (config?: Scenario['config']) => Scenario,
+): Scenario {
+  if (flags.length === 0) return open();
+  try {
+    return open(Object.fromEntries(flags.flatMap(parseSettings)));
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    const { file } = open();
+    const problem = error.problems[0]!;
+    throw flagProblemError('--config', { ...problem, message: `in ${file}, ${problem.message}` });
+  }
 }
 
 /** Reports a problem in a generated scenario against the flag that caused it. */

@@ -5,6 +5,7 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
+import { openWithSettings } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, ensureDirectoryWritable } from '../reports/output-paths.js';
 import { UsageError } from '../usage-error.js';
@@ -73,13 +74,17 @@ export function planSeeds(
   }));
 }
 
-/** Loads every scenario, and throws one ScenarioError with the problems of all of them. */
-export function openScenarios(files: readonly string[], system: System | undefined): Scenario[] {
+/** Loads every scenario with the `settings` of `--config`, and throws one ScenarioError with the problems of all of them. */
+export function openScenarios(
+  files: readonly string[],
+  system: System | undefined,
+  settings?: readonly string[],
+): Scenario[] {
   const problems = [];
   const scenarios: Scenario[] = [];
   for (const file of files) {
     try {
-      scenarios.push(openScenario(file, system));
+      scenarios.push(openWithSettings(settings, (config) => openScenario(file, system, config)));
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;
       problems.push(...error.problems);

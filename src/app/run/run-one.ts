@@ -172,7 +172,10 @@ export function reportRun(
 export function rerunArguments(
   { scenario, hostChoice }: PlannedRun,
   request: RunRequest,
-  source: readonly string[] = [asPathArgument(scenario.file), ...formatOptions(request.flags, ['system'])],
+  source: readonly string[] = [
+    asPathArgument(scenario.file),
+    ...formatOptions(request.flags, scenario.hasConfigOverride ? ['system', 'config'] : ['system']),
+  ],
 ): string[] {
   return [
     'run',

@@ -332,3 +332,28 @@ test('reports a timeout that is shorter than the network delay in ms, with its s
     /after \d[\d.]* ms, but the client had given up after 1 ms\. The scenario's limits\.timeout sets this timeout/,
   );
 });
+
+describe('--config', () => {
+  const writeBank = (name?: string) =>
+    writeScenario({ system: 'paxos-bank', config: { items: 4, initialBalance: 7 } }, name);
+
+  test('replaces single keys, also in workers, and the history and the rerun command have them', async () => {
+    const { code, out } = await run(writeBank(), writeBank('other.yaml'), '--config', 'items=6', '--json');
+    const [{ history, again }] = JSON.parse(out).runs;
+    const header = JSON.parse(readFileSync(history, 'utf8').split('\n')[0]);
+    expect([code, header.scenario.config]).toEqual([0, { items: 6, initialBalance: 7 }]);
+    expect(Object.keys(header.accounts)).toHaveLength(6);
+    expect(again).toMatch(/--config '?items=6/);
+    expect((await runCli(['replay', history])).code).toBe(0);
+  });
+
+  test('an error is attributed to the flag or to the file, whichever has it', async () => {
+    const flag = await run(writeBank(), '--config', 'itmes=6');
+    expect([flag.code, flag.err]).toEqual([
+      2,
+      expect.stringMatching(/^--config: in \S+small.yaml, .*Did you mean items/),
+    ]);
+    const file = await run(writeScenario({ system: 'paxos-bank', netwrok: {} }), '--config', 'items=6');
+    expect([file.code, file.err]).toEqual([2, expect.stringMatching(/small\.yaml:1:\d+/)]);
+  });
+});

@@ -1,5 +1,4 @@
 import { Option } from 'commander';
-import { INPUT_CONFIG_HELP } from '../../app/assignment/input-settings.js';
 import { runWholeProgram, wantsWholeProgram } from '../../app/assignment/program-scenario.js';
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
@@ -46,7 +45,10 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
       '--input <file>',
       'run this assignment input (- for standard input, which is answered as it arrives) and print the assignment output on stdout',
     ),
-    declareOption('config', INPUT_CONFIG_HELP),
+    declareOption(
+      'config',
+      "set a key of the scenarios' configuration, such as items=1000, or describe the bank that --input is for (repeatable)",
+    ),
     'sets',
     ...(['program', 'programOutput', 'patterns', 'programTimeout'] as const),
     ...EXTERNAL_OPTIONS,
@@ -58,8 +60,6 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
       const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
       if (isInput && options.pcap !== undefined)
         throw new UsageError('--pcap cannot be combined with --input. Run a scenario of a system with members.');
-      if (!isInput && options.config !== undefined)
-        throw new UsageError('--config requires --system and --input. A scenario has its own "config".');
       if (!isInput && options.sets !== undefined)
         throw new UsageError('--sets selects sets of an assignment input, so it requires --system and --input.');
       finish(await (isInput ? runAssignmentInput : runScenarioFiles)(files, options, console));
@@ -74,6 +74,7 @@ Examples:
   touchstone run my-scenario.yaml --node ./my_node --black-box --min-ok 90%
   touchstone run shard-bank/reference-payments --client "python3 my_client.py"
   touchstone run my-scenario.yaml --sim --seed 42 --json
+  touchstone run my-scenario.yaml --sim --config items=1000
   touchstone run failures/oversold.yaml --sim --pcap oversold.pcapng
   touchstone run tests shard-bank --nats server
   touchstone run my-scenario.yaml --external n2,n3 --listen 0.0.0.0
@@ -117,9 +118,14 @@ export async function runScenarioFiles(
   const onSkipped = (why: string): void => console.err(`skipped: ${escapeTerminal(why)}\n`);
   let planned: PlannedRun[];
   try {
-    planned = planRuns(openScenarios(found, resolveSystemFlag(request.system)), request, contextOf(console), {
-      onSkipped,
-    });
+    planned = planRuns(
+      openScenarios(found, resolveSystemFlag(request.system), request.config),
+      request,
+      contextOf(console),
+      {
+        onSkipped,
+      },
+    );
   } catch (error) {
     if (error instanceof ScenarioError) reportInvalidScenarios(error, flags, console);
     throw error;

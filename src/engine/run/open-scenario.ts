@@ -18,9 +18,12 @@ export const SCENARIO_CONTEXT: ScenarioRegistries = { checkers: CHECKER_REGISTRY
 /** For scenarios from a history or an assignment input, whose operations may name unknown nodes and accounts. */
 export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTEXT, allowUnknownNames: true };
 
-/** Reads a scenario file, and the system file that it names unless `system` replaces it. Throws ScenarioError. */
-export function openScenario(path: string, system?: System): Scenario {
-  const loaded = loadScenario(path, SCENARIO_CONTEXT, system ?? ((file) => openNamedSystem(path, file)));
+/**
+ * Reads a scenario file, and the system file that it names unless `system` replaces it. The keys of `config` replace the file's.
+ * Throws ScenarioError.
+ */
+export function openScenario(path: string, system?: System, config?: Scenario['config']): Scenario {
+  const loaded = loadScenario(path, SCENARIO_CONTEXT, system ?? ((file) => openNamedSystem(path, file)), config);
   const scenario = loaded.kept === undefined ? loaded : withCommandsFrom(dirname(path), loaded);
   if (system?.file === undefined) return scenario;
   // The history records the source, and a replay must not take the system that was replaced.

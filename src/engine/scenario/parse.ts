@@ -14,7 +14,7 @@ import { listSourceLines } from './source-lines.js';
 import { isSystemPath } from './system-file/load.js';
 import type { FieldError } from './validate/field-error.js';
 import { createSchemaValidator, type SchemaValidator } from './validate/validator.js';
-import { readYaml } from './yaml/tree.js';
+import { readYaml, type YamlNode } from './yaml/tree.js';
 
 const MAX_PROBLEMS = 20;
 
@@ -23,14 +23,15 @@ export type SystemSource = System | ((path: string) => System);
 
 /**
  * Parses and validates a scenario. `file` is the name used in error messages, and `registries` lists the systems,
- * faults and checkers that the scenario may name. Throws a ScenarioError with all errors in file order.
+ * faults and checkers that the scenario may name. The keys of `config` replace those in the text. Throws a ScenarioError
+ * with all errors in file order.
  */
 export function parseScenario(
   text: string,
   file: string,
   registries: ScenarioRegistries,
   source?: SystemSource,
-  { isFile = false } = {},
+  { isFile = false, config }: { isFile?: boolean; config?: Scenario['config'] | undefined } = {},
 ): Scenario {
   const document = createScenarioDocument(file, text);
   const tree = readYaml(text, (offset, message, expected, nearest) =>
@@ -54,7 +55,7 @@ export function parseScenario(
   }
   const complete = withSystem({ systems: SYSTEMS, faults: FAULTS, ...registries }, document.value.system, source);
   const system = Object.entries(complete.systems).find(([name]) => name === document.value.system)?.[1];
-  document.setTree(expandShortForms(tree, complete, system));
+  document.setTree(withConfig(expandShortForms(tree, complete, system), config));
   const { find } = validatorOf(registries, complete, document.value.system);
   const first = find(document.value, document.fractionAt);
   const correctable = first.filter(({ correction }) => correction !== undefined);
@@ -68,7 +69,18 @@ export function parseScenario(
   }
   const scenario = resolveScenario(document, complete);
   if (document.problems(1).length > 0) return reject(document);
+  if (config !== undefined) scenario.hasConfigOverride = true;
   return isFile ? { ...scenario, lines: listSourceLines(document) } : scenario;
+}
+
+/** The settings enter before validation, because accounts, members and defaults are resolved from them. */
+function withConfig(tree: YamlNode, config: Scenario['config'] | undefined): YamlNode {
+  if (config === undefined || tree.kind !== 'map') return tree;
+  const added = readYaml(JSON.stringify(config), () => {});
+  const { key = tree.start, value: own = added } = tree.entries.get('config') ?? {};
+  if (own?.kind !== 'map' || added?.kind !== 'map') return tree;
+  const value = { ...own, entries: new Map([...own.entries, ...added.entries]) };
+  return { ...tree, entries: new Map(tree.entries).set('config', { key, value }) };
 }
 
 /** Whether YAML text defines a system rather than a scenario. */

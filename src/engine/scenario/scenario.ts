@@ -62,6 +62,8 @@ export interface Scenario {
   members?: MembersPlan;
   /** Set if the scenario was read from a history, which may come from anyone. Its commands are never executed. */
   isRecorded?: true;
+  /** Set if `config` has settings from outside `file`, which a command must repeat to get the same run. */
+  hasConfigOverride?: true;
   /** The checks to run. `named` is false for those that come from the spec's default list. */
   checks: CheckRequest[];
   expect: ScenarioExpectation;

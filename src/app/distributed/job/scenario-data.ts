@@ -40,6 +40,7 @@ const FIELD_ORIGINS = {
   outside: 'worker',
   members: 'worker',
   isRecorded: 'never',
+  hasConfigOverride: 'never',
   live: 'never',
   program: 'never',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
