@@ -62,13 +62,11 @@ export function createProgressLine(
       const columns = progressColumns(console);
       const name = escapeTerminal(label);
       const line = `${columns === undefined ? name : truncateToWidth(name, Math.floor(columns / 2))}: ${escapeTerminal(text)}`;
-      // The text must fit on one row, because a wrapped line cannot be overwritten.
-      const fit = (margin: number) =>
-        columns === undefined ? line : truncateToWidth(line, Math.max(1, columns - 1 - margin));
       const isTerminal = columns !== undefined;
-      console.ticker?.setStatus(progress, { label, line: fit(ELAPSED_COLUMNS), isTerminal, logIntervalMs });
+      const formatLine = (detail: string | undefined) => fitLine(line, detail, columns, ELAPSED_COLUMNS);
+      console.ticker?.setStatus(progress, { label, formatLine, isTerminal, logIntervalMs });
       if (!isTerminal || isMinor) return;
-      console.err(`${ERASE_LINE}${fit(0)}`);
+      console.err(`${ERASE_LINE}${fitLine(line, console.ticker?.currentDetail(), columns, 0)}`);
       isVisible = true;
     },
     clear() {
@@ -78,6 +76,14 @@ export function createProgressLine(
     },
   };
   return progress;
+}
+
+/** On a terminal, the text must fit on one row, because a wrapped line cannot be overwritten. `line` keeps at least a third of it. */
+function fitLine(line: string, detail: string | undefined, columns: number | undefined, margin: number): string {
+  const ending = detail === undefined ? '' : `; ${escapeTerminal(detail)}`;
+  if (columns === undefined) return line + ending;
+  const width = Math.max(1, columns - 1 - margin);
+  return truncateToWidth(truncateToWidth(line, Math.max(Math.ceil(width / 3), width - ending.length)) + ending, width);
 }
 
 /** Shows an activity if it takes a while. Returns the function that ends it. */

@@ -39,7 +39,7 @@ const console: CliConsole = {
   program: detectInvocation(process.cwd(), process.env.PATH, realpathSync(process.argv[1]!)),
 };
 
-observeActivities((activity) => showActivity(console, activity));
+observeActivities((activity) => showActivity(console, activity), ticker?.setDetail);
 
 const args = process.argv.slice(2);
 const reportError = (error: unknown): number => translateExitCode(args, handleCliError(error, console));

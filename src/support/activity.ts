@@ -12,10 +12,23 @@ export interface Activity {
 /** Returns the function to call when the activity has ended. */
 export type ActivityObserver = (activity: Activity) => () => void;
 
-let observer: ActivityObserver | undefined;
+/** Receives the calls of `setActivityDetail`. */
+export type DetailObserver = (detail: string | undefined, worker?: object) => void;
 
-export function observeActivities(given: ActivityObserver | undefined): void {
+let observer: ActivityObserver | undefined;
+let detailObserver: DetailObserver | undefined;
+
+export function observeActivities(given: ActivityObserver | undefined, onDetail?: DetailObserver): void {
   observer = given;
+  detailObserver = onDetail;
+}
+
+/**
+ * Sets or removes a clause on how far the innermost work has got, in this process or in `worker`. It is added to whichever
+ * progress line is shown, so that a simulation need not know what it is for.
+ */
+export function setActivityDetail(detail: string | undefined, worker?: object): void {
+  detailObserver?.(detail, worker);
 }
 
 /** Returns the function that ends the activity. */

@@ -84,6 +84,7 @@ const KNOWS_MEMBERS = [
   'src/app/run/host-choice.ts',
   'src/app/run/simulated-programs.ts',
   'src/engine/run/outside.ts',
+  'src/engine/run/process-programs.ts',
   'src/engine/run/runner/components.ts',
   'src/engine/run/runner/phase-handlers.ts',
   'src/engine/run/simulate.ts',

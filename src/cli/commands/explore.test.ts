@@ -214,7 +214,7 @@ test.each([
     interruptible: (work) => work(controller.signal),
     ticker: {
       ...ticker,
-      setStatus: (_, status) => status?.line.includes(progress) && controller.abort(),
+      setStatus: (_, status) => status?.formatLine(undefined).includes(progress) && controller.abort(),
       setNotice: (notice) => notices.push(controller.signal.aborted ? undefined : notice),
     },
   });

@@ -108,10 +108,39 @@ test('on a terminal, a line that stands still is redrawn, and erased before othe
   ]);
 });
 
+test('a line ends with the detail of this process, or else of the worker that has had one longest', () => {
+  const { console, ticker, written, wait } = fakeConsole();
+  const [slow, fast] = [{}, {}];
+  showActivity(console, PILOT);
+  ticker.setDetail('seed 1 at 2 s', slow);
+  ticker.setDetail('seed 2 at 1 s', fast);
+  wait(4);
+  ticker.setDetail('seed 1 at 3 s', slow);
+  wait(10);
+  ticker.setDetail('seed 9 at 0 s');
+  wait(20);
+  ticker.setDetail(undefined);
+  ticker.setDetail(undefined, slow);
+  wait(31);
+  expect(written.map((line) => line.replace('pilot runs: run 1; ', ''))).toEqual([
+    'seed 1 at 3 s\n',
+    'seed 9 at 0 s\n',
+    'seed 2 at 1 s (35 s)\n',
+    'seed 2 at 1 s (65 s)\n',
+  ]);
+});
+
+test('a narrow terminal keeps room for the detail', () => {
+  const { console, ticker, written } = fakeConsole(40);
+  ticker.setDetail('seed 1 at 2 s');
+  createProgressLine(console).show('search', 'a text that is much too long for one row');
+  expect(written).toEqual([expect.stringMatching(/Ksearch: a text .{1,9}; seed 1 at 2 s$/)]);
+});
+
 test('the longest texts fit into the shared memory', () => {
   const { ticker, console, written } = fakeConsole();
   const text = '\u0001'.repeat(100_000);
-  ticker.setStatus({}, { label: text, line: text, isTerminal: false });
+  ticker.setStatus({}, { label: text, formatLine: () => text, isTerminal: false });
   ticker.setNotice(text);
   console.err('done');
   expect(written).toEqual(['done']);

@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import type { DetailObserver } from '../../support/activity.js';
 import { compiledEntry } from '../../support/package-root.js';
 import {
   createBoardMemory,
@@ -16,7 +17,10 @@ import { FIRST_LINE_MS, takeNotice } from './schedule.js';
  */
 export interface ProgressTicker {
   /** Sets or removes the status of one task. That of the task which changed last is shown. */
-  setStatus(task: object, status: Omit<ProgressStatus, 'shownAt'> | undefined): void;
+  setStatus(task: object, status: TaskStatus | undefined): void;
+  /** The detail of this process is shown, or else that of the worker which has had one longest. */
+  setDetail: DetailObserver;
+  currentDetail(): string | undefined;
   /** Starts the thread now, because the main thread may not get to it later. */
   expectBlocking(): void;
   /** Sets or withdraws escaped lines for standard error. They appear once the command has taken a few seconds. */
@@ -25,6 +29,10 @@ export interface ProgressTicker {
   flushNotice(): void;
   /** All other output must be printed by `print` inside this function, so that the ticker keeps out of its way. */
   aroundOutput(print: () => void): void;
+}
+
+interface TaskStatus extends Omit<ProgressStatus, 'shownAt' | 'line'> {
+  formatLine(detail: string | undefined): string;
 }
 
 /** Starting the thread costs as much as a short command's work, so it waits this long. */
@@ -38,7 +46,9 @@ export function createProgressTicker(
   const startedAt = now();
   const memory = createBoardMemory({ startedAt, printedAt: startedAt, isDrawn: false });
   const board = openProgressBoard(memory);
-  const statuses = new Map<object, ProgressStatus>();
+  const statuses = new Map<object, TaskStatus & { shownAt: number }>();
+  const details = new Map<object | undefined, { text: string; shownAt: number }>();
+  const chooseDetail = () => details.get(undefined) ?? [...details.values()][0];
   let hasThread = false;
   setTimeout(() => statuses.size > 0 && ensureThread(), THREAD_DELAY_MS).unref();
 
@@ -51,21 +61,34 @@ export function createProgressTicker(
     board.update((state) => state.notice === undefined || writeError(takeNotice(state, now())));
   }
 
+  function publishStatus(): void {
+    const [status, detail] = [[...statuses.values()].at(-1), chooseDetail()];
+    if (status !== undefined && now() - startedAt >= THREAD_DELAY_MS) ensureThread();
+    board.update((state) => {
+      state.status = status && {
+        ...status,
+        label: status.label.slice(0, MAX_TEXT_LENGTH),
+        line: status.formatLine(detail?.text).slice(0, MAX_TEXT_LENGTH),
+        shownAt: Math.max(status.shownAt, detail?.shownAt ?? 0),
+      };
+      if (status !== undefined || !state.isDrawn) return;
+      writeError(ERASE_LINE);
+      state.isDrawn = false;
+    });
+  }
+
   return {
     setStatus(task, status) {
       if (!statuses.delete(task) && status === undefined) return;
-      if (status !== undefined) {
-        const [label, line] = [status.label.slice(0, MAX_TEXT_LENGTH), status.line.slice(0, MAX_TEXT_LENGTH)];
-        statuses.set(task, { ...status, label, line, shownAt: now() });
-        if (now() - startedAt >= THREAD_DELAY_MS) ensureThread();
-      }
-      board.update((state) => {
-        state.status = [...statuses.values()].at(-1);
-        if (state.status !== undefined || !state.isDrawn) return;
-        writeError(ERASE_LINE);
-        state.isDrawn = false;
-      });
+      if (status !== undefined) statuses.set(task, { ...status, shownAt: now() });
+      publishStatus();
     },
+    setDetail(text, worker) {
+      if (text !== undefined) details.set(worker, { text, shownAt: now() });
+      else if (!details.delete(worker)) return;
+      publishStatus();
+    },
+    currentDetail: () => chooseDetail()?.text,
     expectBlocking: ensureThread,
     setNotice(notice) {
       board.update((state) => void (state.notice = notice?.slice(-MAX_TEXT_LENGTH)));

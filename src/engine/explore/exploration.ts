@@ -1,5 +1,6 @@
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RecordedSimulation } from '../run/run.js';
+import type { InterruptedRun } from '../run/simulation-watch.js';
 import { type BehaviourSample, listBehaviours } from './behaviours.js';
 import type { OrderSample } from './order-sample.js';
 import type { SeedRange, SkippedSeeds } from './seed-range.js';
@@ -48,6 +49,10 @@ export interface ExploreOptions {
   /** Stops the exploration early. Results collected so far are kept. */
   signal?: AbortSignal;
   onProgress?(progress: Exploration): void;
+  /** Receives each result as it arrives. A lower seed may yet stop the exploration, so that it does not count. */
+  onBatch?(result: SeedBatchResult): void;
+  /** Receives the runs that `signal` has cut short. They do not count. */
+  onInterruptedRun?(run: InterruptedRun): void;
 }
 
 /** Returns an exploration as one result in plain JSON, which another collector can add. */

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { nodeArgvOf } from '../../runtime/hosts/sim/lockstep/hosted/node-script.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { hasNativeNodes } from '../run/native-nodes.js';
-import { toPortableScenario } from '../run/open-system.js';
+import { fromPortableScenario, toPortableScenario } from '../run/open-system.js';
 import { createExplorationCollector } from './collector.js';
 import { digestRun } from './determinism.js';
 import type { Exploration, ExploreOptions } from './exploration.js';
@@ -10,7 +10,7 @@ import type { ScenarioSource } from './scenario-source.js';
 import { listViolatedRules } from './tally.js';
 import { runFirstSeed, type SeedBatchResult } from './try-seeds.js';
 import { hasHostablePrograms, hasUserPrograms, userCommandsOf } from './user-programs.js';
-import type { ExploreTask } from './worker.js';
+import type { ExploreTask, InterruptedTask } from './worker.js';
 import { discardSpareWorker, runWorkerPool } from './worker-pool.js';
 
 /** Batches make messages to the workers rare. A user's program is so much slower that it gets one seed at a time. */
@@ -26,6 +26,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   if (signal?.aborted) return collector.finish();
   const stopper = new AbortController();
   const collect = (result: SeedBatchResult): void => {
+    if (!collector.isComplete()) options.onBatch?.(result);
     collector.add(result);
     if (collector.isComplete()) stopper.abort();
   };
@@ -52,11 +53,12 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
     pending = undefined;
   }
 
-  await runWorkerPool<ExploreTask, SeedBatchResult>({
+  await runWorkerPool<ExploreTask, SeedBatchResult | InterruptedTask, SeedBatchResult>({
     entry: 'src/engine/explore/worker.ts',
     jobs,
     isHosting: hosting !== undefined,
     signal: signal === undefined ? stopper.signal : AbortSignal.any([signal, stopper.signal]),
+    stopsSimulations: () => signal?.aborted === true && options.onInterruptedRun !== undefined,
     next() {
       const isFirstSeed = assigned === 0;
       if (assigned === seeds || !(isFirstSeed || collector.wantsMore())) return undefined;
@@ -82,6 +84,10 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
       if (failures.length > 0) unconfirmed.set(first, failures.join(', '));
     },
     onResult(result) {
+      if ('interrupted' in result) {
+        const { scenario, recorded } = result.interrupted;
+        return options.onInterruptedRun?.({ scenario: fromPortableScenario(scenario), recorded });
+      }
       unconfirmed.delete(result.first);
       if (pending !== undefined) collect(pending.batch);
       pending = undefined;
@@ -90,10 +96,12 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
       collect(result);
     },
     onHostingFailure() {
+      if (signal?.aborted) return false;
       confirmFirstSeed();
       return true;
     },
     onTaskError(task, problem) {
+      if (signal?.aborted) return;
       // A worker returns only an error's text. Running the seed here throws it again with its class, which sets the exit code.
       if (task.isFirstSeed) runFirstSeed(scenario, firstSeed, options);
       throw new Error(problem);

@@ -1,6 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { availableParallelism } from 'node:os';
+import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
+import { availableParallelism, devNull, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { NODE_LINK_FLAGS } from '../../runtime/hosts/sim/lockstep/environment.js';
 import {
   createHangDetector,
@@ -8,11 +11,13 @@ import {
   sampleProcessTree,
 } from '../../runtime/hosts/sim/lockstep/hang-detector.js';
 import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
-import { type Activity, beginActivity, observeActivities } from '../../support/activity.js';
+import { type Activity, beginActivity, observeActivities, setActivityDetail } from '../../support/activity.js';
 import { shareCommandCache } from '../../support/command-cache.js';
 import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 import { addSecrets, listSecrets, type Secret } from '../../support/redact.js';
+import { openUnnamedFile } from '../../support/unnamed-file.js';
+import { stopSimulationsWhen } from '../run/simulation-watch.js';
 
 /**
  * A task with a `hosting` field asks for its Node.js programs to be hosted in the worker. Such a program may hang, crash the
@@ -51,6 +56,11 @@ export interface WorkerPoolOptions<Task, TaskResult, Interim = TaskResult> {
    * killed at once.
    */
   killSignal?: 'SIGINT';
+  /**
+   * Asked on abort. If it returns true, the workers get no signal. Their simulations throw RunInterruptedError instead, and
+   * their results are still accepted.
+   */
+  stopsSimulations?(): boolean;
 }
 
 /**
@@ -96,14 +106,23 @@ type WorkerReply<TaskResult> = { result: TaskResult; secrets: Secret[] } | { err
 type WorkerMessage<TaskResult, Interim> =
   | WorkerReply<TaskResult>
   | { activity: Activity | undefined }
+  | { detail: string | undefined }
   | { interim: Interim };
+
+/** A worker that simulates handles neither signals nor messages. Its parent asks it to stop by writing to this unnamed file. */
+const STOP_DESCRIPTOR = 4;
+const stopFiles = new WeakMap<ChildProcess, number>();
 
 /** Worker side: runs the parent's tasks one at a time until the parent disconnects. */
 export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | Promise<TaskResult>): void {
-  observeActivities((activity) => {
-    sendToParent({ activity });
-    return () => sendToParent({ activity: undefined });
-  });
+  observeActivities(
+    (activity) => {
+      sendToParent({ activity });
+      return () => sendToParent({ activity: undefined });
+    },
+    (detail) => sendToParent({ detail }),
+  );
+  stopSimulationsWhen(() => fstatSync(STOP_DESCRIPTOR).size > 0);
   process.on('message', async (task: Task) => {
     let reply: WorkerReply<TaskResult>;
     try {
@@ -141,14 +160,18 @@ function takeSpareWorker(kind: string): ChildProcess | undefined {
 }
 
 function forkWorker({ entry, isHosting, isRealTime }: WorkerSettings): ChildProcess {
+  const stopFile = openStopFile();
   // A worker in its own process group does not receive the terminal's Ctrl-C, so only the parent decides how to react.
   const child = fork(compiledEntry(entry), {
     serialization: 'advanced',
     detached: true,
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc', stopFile],
     // Under Jest, the default would lack the changes that a test has made.
     env: { ...process.env, ...shareCommandCache() },
     execArgv: [...SIMULATION_V8_FLAGS, ...(isHosting ? HOSTING_V8_FLAGS : []), ...NODE_LINK_FLAGS],
   });
+  stopFiles.set(child, stopFile);
+  child.on('exit', () => closeSync(stopFile));
   // A simulation blocks its event loop, so the worker would not notice that its parent was killed.
   if (!isRealTime && child.pid !== undefined) {
     guardGroup(child.pid);
@@ -172,6 +195,7 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
   ]);
   const children = new Set<ChildProcess>();
   let isClosed = false;
+  let acceptsLateResults = killSignal !== undefined;
   let [started, retried, hasStoppedHosting] = [0, 0, false];
   const isStopped = (): boolean => isClosed || signal?.aborted === true;
   const killAll = (exitSignal: NodeJS.Signals): void => {
@@ -201,7 +225,7 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
       if (task === undefined || isStopped()) break;
       if (child === undefined || !child.connected || child.killed || !children.has(child)) child = startWorker();
       const reply = await sendTask<TaskResult, Interim>(child, task, options.onInterimResult);
-      if (isClosed || (signal?.aborted && (killSignal === undefined || 'cause' in reply))) break;
+      if (isClosed || (signal?.aborted && (!acceptsLateResults || 'cause' in reply))) break;
       if ('result' in reply) {
         addSecrets(reply.secrets);
         options.onResult(reply.result, task);
@@ -231,7 +255,10 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
   }
 
   function interrupt(): void {
-    killAll(killSignal ?? 'SIGKILL');
+    if (options.stopsSimulations?.()) {
+      acceptsLateResults = true;
+      for (const child of children) requestStop(child);
+    } else killAll(killSignal ?? 'SIGKILL');
     setTimeout(() => killAll('SIGKILL'), INTERRUPT_GRACE_MS[options.isRealTime ? 'realTime' : 'simulated']).unref();
   }
 
@@ -242,6 +269,24 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
     isClosed = true;
     signal?.removeEventListener('abort', interrupt);
     killAll('SIGKILL');
+  }
+}
+
+/** Built-in nodes need no temporary folder, so a search must work without one. */
+function openStopFile(): number {
+  try {
+    return openUnnamedFile(join(tmpdir(), `touchstone-stop-${randomUUID()}`));
+  } catch {
+    return openSync(devNull, 'r');
+  }
+}
+
+function requestStop(child: ChildProcess): void {
+  try {
+    writeSync(stopFiles.get(child)!, '.');
+  } catch {
+    // The temporary folder is full or missing.
+    child.kill('SIGKILL');
   }
 }
 
@@ -265,6 +310,7 @@ function sendTask<TaskResult, Interim>(
     const activityEnds: (() => void)[] = [];
     const onMessage = (message: WorkerMessage<TaskResult, Interim>): void => {
       if ('interim' in message) onInterimResult?.(message.interim);
+      else if ('detail' in message) setActivityDetail(message.detail, child);
       else if (!('activity' in message)) finish(message);
       else if (message.activity === undefined) activityEnds.pop()?.();
       else {
@@ -279,6 +325,7 @@ function sendTask<TaskResult, Interim>(
       child.off('message', onMessage).off('exit', onExit).off('error', reject);
       clearInterval(timer);
       for (const end of activityEnds) end();
+      setActivityDetail(undefined, child);
       resolve(outcome);
     };
     const onExit = (code: number | null, signal: string | null): void => finish({ cause: signal ?? `code ${code}` });

@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { enableHosting, HostingError } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import { fromPortableScenario, type PortableScenario, toPortableScenario } from '../run/open-system.js';
+import { type InterruptedRun, RunInterruptedError } from '../run/simulation-watch.js';
 import { digestRun } from './determinism.js';
 import type { FaultChoice } from './generate/fault-model.js';
 import { measureProfile, observeCalmRun } from './generate/pilot.js';
@@ -40,6 +41,11 @@ export interface ExploreTaskResult extends SeedBatchResult {
   histories?: Map<number, Uint8Array>;
 }
 
+/** The reply in place of a result if the pool has stopped the simulation. */
+export interface InterruptedTask {
+  interrupted: Pick<InterruptedRun, 'recorded'> & { scenario: PortableScenario };
+}
+
 /** The pilot runs of a search, with hosted programs. `digest` is that of the first run, in their own processes. */
 export interface PilotTask {
   pilot: PortableScenario;
@@ -53,13 +59,20 @@ export interface PilotTaskResult {
 }
 
 // Worker process: runs one batch of seeds at a time, and possibly the pilot runs before them.
-serveTasks<ExploreTask | PilotTask, ExploreTaskResult | PilotTaskResult>((task) => {
+serveTasks<ExploreTask | PilotTask, ExploreTaskResult | PilotTaskResult | InterruptedTask>((task) =>
+  performTask(task).catch((error) => {
+    if (!(error instanceof RunInterruptedError)) throw error;
+    return { interrupted: { ...error.run, scenario: toPortableScenario(error.run.scenario) } };
+  }),
+);
+
+async function performTask(task: ExploreTask | PilotTask): Promise<ExploreTaskResult | PilotTaskResult> {
   if ('pilot' in task) return enableHosting(() => runPilots(task));
   if (task.hosting === undefined) return runTask(task);
   const { seed, digest } = task.hosting;
   const openKnown = () => scenarioOfSeed(sourceOf(task), seed);
   return performHosted(openKnown, digest, () => runHosted(task));
-});
+}
 
 function runPilots({ faults, hosting: { digest }, ...task }: PilotTask): PilotTaskResult {
   const [pilot, runs] = [fromPortableScenario(task.pilot), createPilotRuns()];

@@ -31,6 +31,7 @@ import type { RunResult } from './result.js';
 import { formatRunProgress, type RunProgress } from './runner/progress.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
 import { advanceInSlices, type Simulation, type SimulationOutcome, type SnapshotOption, startSimulation } from './simulate.js';
+import type { InterruptedRun } from './simulation-watch.js';
 import { startTrafficCapture, writeTraffic } from './traffic.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
 
@@ -85,6 +86,7 @@ export interface StartedRun {
 
 const newRunId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12);
 const PROGRESS_EVERY_MS = 200;
+const HISTORY_FILE = 'history.jsonl';
 
 /**
  * Runs a scenario, records it to `<out>/<scenario>-<run>/history.jsonl`, seals the history, and then checks it. A failure
@@ -98,8 +100,8 @@ export async function runScenario(
   const sim = options.host.kind === 'sim';
   rejectUnsupportedFaults(scenario, options.host);
   const run = sim ? `seed-${scenario.seed}` : newRunId();
-  const folder = createRunFolder(options.out, `${slugify(scenario.name, 60)}-${run}`);
-  const path = join(folder, 'history.jsonl');
+  const folder = createRunFolder(options.out, scenario, run);
+  const path = join(folder, HISTORY_FILE);
   const base = { scenario, seed: scenario.seed, host: options.host.kind };
   const cleanups: ((needsEvidence: boolean) => void)[] = [];
   const capture = sim && options.recorded === undefined ? startTrafficCapture(scenario) : undefined;
@@ -149,6 +151,15 @@ export async function runScenario(
   } finally {
     for (const cleanup of cleanups) cleanup(!hasPassed && options.signal?.aborted !== true);
   }
+}
+
+/** Writes the history and the logs of a simulation to a new folder in `out`, without checking it. Returns that folder. */
+export function writeUncheckedRun({ scenario, recorded }: InterruptedRun, out: string): string {
+  const folder = createRunFolder(out, scenario, `seed-${scenario.seed}`);
+  const path = join(folder, HISTORY_FILE);
+  withErrorPath(path, () => writeFileSync(path, recorded.history));
+  writeNodeOutput(folder, recorded.outcome.output);
+  return folder;
 }
 
 function rejectUnsupportedFaults(scenario: Scenario, host: ScenarioRunOptions['host']): void {
@@ -321,7 +332,8 @@ function reportProgress(progress: RunProgress, onProgress: ScenarioRunOptions['o
 }
 
 /** Creates a new folder, adding a numeric suffix if necessary, so that a run never overwrites another. */
-function createRunFolder(out: string, name: string): string {
+function createRunFolder(out: string, scenario: Scenario, run: string): string {
+  const name = `${slugify(scenario.name, 60)}-${run}`;
   mkdirSync(out, { recursive: true });
   for (let attempt = 1; ; attempt++) {
     const folder = join(out, attempt === 1 ? name : `${name}.${attempt}`);

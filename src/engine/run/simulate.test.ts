@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { memorySink } from '../../history/io/recorder/sinks.js';
-import type { HistorySink } from '../../history/recorder.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { withSeed } from '../scenario/overrides.js';
 import { openScenario } from './open-scenario.js';
@@ -35,12 +34,12 @@ test('throws the OS error if the disk is full, instead of blaming a node', () =>
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   for (const capacity of [0, 100_000]) {
     let written = 0;
-    const sink: HistorySink = {
-      write(chunk) {
+    const sink = {
+      ...memorySink(),
+      write(chunk: Uint8Array) {
         written += chunk.length;
         if (written > capacity) throw full;
       },
-      close() {},
     };
     expect(() => simulate(contention, sink)).toThrow(full);
   }

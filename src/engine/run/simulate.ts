@@ -4,33 +4,31 @@ import type { History } from '../../history/history.js';
 import { parseHistory } from '../../history/io/read.js';
 import { createMemoryRecorder, type MemoryRecorder } from '../../history/io/recorder/memory-recorder.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
-import type { HistorySink } from '../../history/recorder.js';
 import { revisionOf } from '../../history/revisions.js';
-import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime/hosts/sim/lockstep/environment.js';
 import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import { createClusterSimulator } from '../../runtime/members/simulated/cluster-simulator.js';
-import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { createProgramSimulator } from '../../runtime/program/simulated-program.js';
 import { epochOfDate } from '../../support/member-date.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import { withFatalSigterm } from '../../support/sigterm.js';
-import type { System } from '../../systems/api/system.js';
 import { isBuiltInProgram } from '../catalog/registry.js';
 import { faultModelOf, udpGuaranteesOf } from '../scenario/conditions.js';
 import { withSimulator } from '../scenario/overrides.js';
-import type { NodeRun, Scenario } from '../scenario/scenario.js';
+import type { Scenario } from '../scenario/scenario.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
-import { createRunHeader, scenarioProcesses, wholeProgramOf } from './header.js';
+import { createRunHeader, wholeProgramOf } from './header.js';
 import { explainCertificateDate } from './members/certificate-date.js';
 import { describeNativeInputs } from './native-inputs.js';
-import { chooseAdapterSimulator, chooseTimerSlack, runsNatively } from './native-nodes.js';
+import { chooseAdapterSimulator, chooseTimerSlack } from './native-nodes.js';
 import { findAdapterNeeds } from './outside.js';
+import { simulatedPrograms } from './process-programs.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
+import { type InterruptedRun, RunInterruptedError, watchSimulation } from './simulation-watch.js';
 import { planStalls } from './stall-plan.js';
 import { needsDecodedTraffic, startTrafficCapture } from './traffic.js';
 import { findHiddenHandler, findUnsupportedFault } from './unsupported-faults.js';
@@ -144,24 +142,28 @@ export interface RecordingOptions
     Pick<SimulatorOptions, 'onTimer'> {
   /** Aborts the run at this many events, or this many steps of the simulator after start-up. */
   cutAt?: { steps?: number; events?: number };
+  /** Receives the run if the signal of `recordInterruptibly` cuts it short. */
+  onInterrupted?: ((run: InterruptedRun) => void) | undefined;
 }
 
 /** Like checkInSimulation, but without the checks, and without the fallback for a refused adapter. */
 export function recordInSimulation(scenario: Scenario, maxEvents: number, options: RecordingOptions): Recording {
-  const { advance, finish } = startRecording(scenario, maxEvents, options);
+  const { advance, finish, isStopped, toInterruptedRun } = startRecording(scenario, maxEvents, options);
   advance(() => false);
+  if (isStopped()) throw new RunInterruptedError(toInterruptedRun());
   return finish();
 }
 
 /** Like recordInSimulation, but can be interrupted as checkInterruptibly can. */
 export async function recordInterruptibly(
   signal: AbortSignal | undefined,
-  ...recording: Parameters<typeof recordInSimulation>
+  ...[scenario, maxEvents, options]: Parameters<typeof recordInSimulation>
 ): Promise<Recording | undefined> {
   await yieldToEventLoop();
   if (signal?.aborted) return undefined;
-  const { finish, ...simulation } = startRecording(...recording);
+  const { finish, ...simulation } = startRecording(scenario, maxEvents, options);
   await advanceInSlices(simulation, signal);
+  if (signal?.aborted) options.onInterrupted?.(simulation.toInterruptedRun());
   return signal?.aborted ? undefined : finish();
 }
 
@@ -176,7 +178,7 @@ function startRecording(
   let steps = 0;
   const stepCounts: number[] = [];
   let isCut = false;
-  const { runner, advance, outcome } = startSimulation(
+  const { runner, advance, outcome, isStopped } = startSimulation(
     scenario,
     (header) => (now) => (recorder = createMemoryRecorder(header, now)),
     undefined,
@@ -191,6 +193,8 @@ function startRecording(
   }
   return {
     runner,
+    isStopped,
+    toInterruptedRun: () => ({ scenario, recorded: { history: recorder.serialize(), outcome: outcome() } }),
     advance: (shouldPause: () => boolean) =>
       advance(() => {
         if (shouldPause()) return true;
@@ -231,7 +235,11 @@ export async function advanceInSlices(
 }
 
 /** Simulates a scenario and records it to `sink`, which is then sealed and closed. Rethrows the sink's errors. */
-export function simulate(scenario: Scenario, sink: HistorySink, options: CaptureOption = {}): SimulationOutcome {
+export function simulate(
+  scenario: Scenario,
+  sink: ReturnType<typeof memorySink>,
+  options: CaptureOption = {},
+): SimulationOutcome {
   if (chooseAdapterSimulator(scenario) !== 'portable') return simulateOnce(scenario, sink, options);
   // A refused attempt must not reach the sink.
   const { outcome, buffer } = withAdapterFallback(scenario, (chosen) => {
@@ -243,12 +251,18 @@ export function simulate(scenario: Scenario, sink: HistorySink, options: Capture
   return outcome;
 }
 
-function simulateOnce(scenario: Scenario, sink: HistorySink, { capturesTraffic }: CaptureOption): SimulationOutcome {
+function simulateOnce(
+  scenario: Scenario,
+  sink: ReturnType<typeof memorySink>,
+  { capturesTraffic }: CaptureOption,
+): SimulationOutcome {
   const capture = capturesTraffic ? startTrafficCapture(scenario) : undefined;
   const simulation = startSimulation(scenario, (header) => sinkRecorderFactory(sink, header), undefined, {
     tap: capture?.tap,
   });
   simulation.advance(() => false);
+  if (simulation.isStopped())
+    throw new RunInterruptedError({ scenario, recorded: { history: sink.bytes(), outcome: simulation.outcome() } });
   return { ...simulation.outcome(), ...(capture && { traffic: capture.decode() }) };
 }
 
@@ -259,6 +273,8 @@ export interface Simulation {
   runner: Pick<Runner, 'phase' | 'progress' | 'abort' | 'flush' | 'broken' | 'silent'>;
   /** Simulates until the run is over, and returns true, or until `shouldPause`, which is asked before each step. */
   advance(shouldPause: () => boolean): boolean;
+  /** Returns whether the run was aborted on request. See `stopSimulationsWhen`. */
+  isStopped(): boolean;
   /** Call when the run is over. Rethrows the recorder's errors. */
   outcome(): SimulationOutcome;
 }
@@ -294,6 +310,7 @@ export function startSimulation(
     ...(date && { date }),
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
+  const watch = watchSimulation(scenario.seed, () => simulator.now());
   const options: SimulatorOptions = {
     seed: scenario.seed,
     programs,
@@ -301,6 +318,7 @@ export function startSimulation(
     stalls: planStalls(scenario),
     ...(plan && { memberMachine: { timerSlack, sharesStartup: revision.sharedStartups, snapshots } }),
     ...observers,
+    onStep: watch.onStep,
     decodesTraffic: needsDecodedTraffic(scenario),
     udp: revision.reliableDatagrams ? udpGuaranteesOf(scenario) : undefined,
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
@@ -308,7 +326,7 @@ export function startSimulation(
     epoch: epochOfDate(date),
   };
   const program = wholeProgramOf(scenario);
-  const simulator = plan
+  const simulator: Simulator = plan
     ? createClusterSimulator(
         { plan, config: scenario.config, adapterSimulator: adapterSimulator!, ...findAdapterNeeds(scenario) },
         options,
@@ -327,16 +345,24 @@ export function startSimulation(
     header,
     simulator,
     runner,
+    isStopped: watch.isStopped,
     advance(shouldPause) {
       let isPaused = false;
+      function isOverOrPaused(): boolean {
+        if (watch.shouldStop()) runner.abort('interrupted');
+        return runner.finished() || (isPaused = shouldPause());
+      }
       try {
-        const run = () => simulator.run(() => runner.finished() || (isPaused = shouldPause()));
+        const run = () => simulator.run(isOverOrPaused);
         // A program in a system file runs in this thread, and may never return.
         const { program } = scenario.definition;
         if (program === undefined || isBuiltInProgram(program)) run();
         else withFatalSigterm(run);
       } finally {
-        if (!isPaused) simulator.close();
+        if (!isPaused) {
+          watch.end();
+          simulator.close();
+        }
       }
       return !isPaused;
     },
@@ -354,27 +380,4 @@ export function startSimulation(
       };
     },
   };
-}
-
-function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions['programs'] {
-  const toLinkCommand = createLinkCommandFactory();
-  return Object.fromEntries(
-    scenarioProcesses(scenario.members ? { ...scenario, nodes: [] } : scenario).map(({ id, run }) => {
-      if (!('command' in run)) return [id, builtInProgram(system, id, run)];
-      return [
-        id,
-        runsNatively(scenario, run)
-          ? { ...createNativeLinkCommand(run.command), transport: run.transport ?? 'nats' }
-          : toLinkCommand(run.command, run.transport),
-      ];
-    }),
-  );
-}
-
-/** Returns the program of a node that runs the reference implementation or a mutant. */
-export function builtInProgram(system: System, id: string, run: NodeRun): NodeProgram<never> {
-  if ('command' in run) throw new Error(`${id} runs an external program, not a built-in one`);
-  const program = 'mutant' in run ? system.mutants[run.mutant]!.program : system.program;
-  if (program === undefined) throw new Error(`${system.name} has no reference implementation for ${id}`);
-  return program as NodeProgram<never>;
 }

@@ -1,9 +1,9 @@
 import { createScenarioDriver } from '../../../src/engine/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/engine/run/header.js';
 import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { builtInProgram } from '../../../src/engine/run/process-programs.js';
 import { sinkRecorderFactory } from '../../../src/engine/run/recording.js';
 import { createRunner } from '../../../src/engine/run/runner/runner.js';
-import { builtInProgram } from '../../../src/engine/run/simulate.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import type { Group, SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';

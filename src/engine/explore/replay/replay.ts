@@ -3,7 +3,8 @@ import { memorySink } from '../../../history/io/recorder/sinks.js';
 import type { NodeProgram } from '../../../runtime/node-api/program.js';
 import type { System } from '../../../systems/api/system.js';
 import { parseRecordedScenario } from '../../run/open-scenario.js';
-import { builtInProgram, simulate } from '../../run/simulate.js';
+import { builtInProgram } from '../../run/process-programs.js';
+import { simulate } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { type ReplayDifference, replayNodes } from './replay-nodes.js';
 

@@ -9,8 +9,8 @@ import { parseScenario } from '../../scenario/parse.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { createRunHeader } from '../header.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
+import { builtInProgram } from '../process-programs.js';
 import { sinkRecorderFactory } from '../recording.js';
-import { builtInProgram } from '../simulate.js';
 import { formatRunProgress } from './progress.js';
 import { createRunner } from './runner.js';
 

@@ -54,6 +54,8 @@ export interface IncarnationContext {
   isHealed(): boolean;
   /** Reports that a goroutine has begun to stall. */
   stalled(stall: RecordedStall): void;
+  /** See SimulatorOptions. */
+  onStep?: ((node: string, isStartup: boolean) => void) | undefined;
   /** Reports text that the code has just printed. */
   printed(text: string): void;
   /** Returns virtual time, in ns. */

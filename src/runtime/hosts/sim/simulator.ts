@@ -31,6 +31,8 @@ export interface SimulatorOptions {
   memberMachine?: Pick<NativeServer, 'timerSlack' | 'sharesStartup' | 'snapshots'>;
   /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
   onTimer?: ((delay: number) => void) | undefined;
+  /** Called before the simulator waits for a user's program. `isStartup` marks the first step of a native one, which may be long. */
+  onStep?: IncarnationContext['onStep'];
   tap?: NetworkTap | undefined;
   /** Whether the listener gets the messages on the machines' connections. */
   decodesTraffic?: boolean;
@@ -161,6 +163,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       network,
       stalls,
       revision,
+      onStep: options.onStep,
       isHealed: () => isHealed,
       stalled: (stall) => listener.stalled?.(node, incarnation, stall),
       printed: (text) => isAlive() && listener.printed?.(node, incarnation, text),
