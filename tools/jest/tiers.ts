@@ -24,7 +24,7 @@ export const SLOW_TESTS = [
   'src/app/history-report',
   'src/app/explore/{explore-system,failure-needs,fault-choice,keep-failure,known-failures}',
   'src/cli/main',
-  'test/contracts/cli/{counters,github-action,log-meaning,misbehaving-nodes,one-screen}',
+  'test/contracts/cli/{counters,github-action,interrupts,log-meaning,misbehaving-nodes,one-screen}',
   'src/cli/commands/{bench,check,conform,explore,init,selftest,shell,worker}',
   'src/app/distributed/{conformance/run-recording,job/admit-job}',
   'src/engine/explore/{explore,hosting,pilot-runs,generate/generate,shrink/shrink,shrink/slice-search}',

@@ -2,8 +2,10 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { type DerivedSuite, deriveSuite, type ScriptTracer } from '../../engine/explore/derived/derive-suite.js';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
+import { createPilotRuns } from '../../engine/explore/pilot-runs.js';
 import { allowSnapshots } from '../../engine/explore/snapshot-runs.js';
 import { recordInterruptibly } from '../../engine/run/simulate.js';
+import type { InterruptedRun } from '../../engine/run/simulation-watch.js';
 import { DERIVED_PREFIX } from '../../report/conformance/conformance-run.js';
 import { slugify } from '../../support/slug.js';
 import type { System } from '../../systems/api/system.js';
@@ -12,6 +14,7 @@ import { isSingleMachine, restrictSetups } from '../explore/explore-system.js';
 import { calibrateProfile, readDeclaredProfile } from '../explore/pilots.js';
 import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
+import { saveInterruptedRun } from '../run/interrupted-run.js';
 import { planRuns } from '../run/plan-runs.js';
 import { formatScenarioFor } from '../scenario-files.js';
 
@@ -32,13 +35,15 @@ export async function saveDerivedSuite(
   const [setup] = restrictSetups(system, request);
   const [{ scenario: pilot }] = planRuns([createPilotScenario(system, setup, {}, request.sim)], request, context);
   const declared = await readDeclaredProfile(pilot, { faults: {}, isAlone: isSingleMachine(system, [setup]) }, context);
-  const profile = pilot.host === 'sim' ? calibrateProfile(pilot, declared, context).profile : declared;
+  const onInterrupted = (run: InterruptedRun) => saveInterruptedRun(run, request.out, context);
+  const runs = createPilotRuns(signal, onInterrupted);
+  const profile = pilot.host === 'sim' ? (await calibrateProfile(pilot, declared, context, runs)).profile : declared;
   const progress = context.openProgress();
   const trace: ScriptTracer = async (scenario) => {
     progress.show('finding the steps', scenario.name);
     const snapshots = allowSnapshots(scenario, 'dated');
     const options = { capturesTraffic: true, skipsSettling: true, cutAt: { steps: MAX_TRACE_STEPS }, snapshots };
-    const recording = await recordInterruptibly(signal, scenario, Infinity, options);
+    const recording = await recordInterruptibly(signal, scenario, Infinity, { ...options, onInterrupted });
     return recording?.stepRows?.length === scenario.steps!.length ? recording : undefined;
   };
   const suite = await deriveSuite({ pilot, setup, profile }, trace).finally(progress.clear);

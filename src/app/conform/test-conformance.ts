@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { dirname } from 'node:path';
 import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
@@ -16,6 +17,7 @@ import { EXIT, worstExitCode } from '../exit-code.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from '../explore/shrink-failures.js';
 import type { RunRequest } from '../options/run-request.js';
 import { executeRuns, type FinishedRun, type RunExecutor } from '../run/execute-runs.js';
+import { describeInterruptedRun } from '../run/interrupted-run.js';
 import { probeLanguageLinks, withNativeFallback, withReportedSimulator } from '../run/native-fallback.js';
 import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
 import { resolveSystemArgument } from '../system-argument.js';
@@ -188,6 +190,8 @@ async function runSuite(
       run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
     runs.push(run);
     codes.push(finished.code);
+    const { seed, history: path } = run.report;
+    if (run.interrupted && path !== undefined) context.onNotice(describeInterruptedRun(seed, dirname(path)));
     // The guard explains the first stop at the end. Parallel runs that stopped too would only repeat it.
     hooks.onRun?.(run, history, finished.stop === undefined ? finished.errorText : undefined);
   });

@@ -23,7 +23,8 @@ import type { ExploreReport } from './explore-report.js';
 import { keepUnshrunkFailures } from './keep-failure.js';
 import { findKeptFile, reviewKeptFailures, savesToKnownFolder, withKnownFailures } from './known-failures.js';
 import { planExploration } from './plan-exploration.js';
-import { saveFailingRuns, saveRemainingScenarios } from './save-failing-runs.js';
+import { createProvisionalFiles, type ProvisionalFiles } from './provisional-files.js';
+import { createFailingRunSaver, type FailingRunSaver, saveRemainingScenarios } from './save-failing-runs.js';
 import { type PlannedSearch, type SearchResult, type SeedSearch, searchSeeds } from './search-seeds.js';
 import { selectSeeds } from './seed-selection.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from './shrink-failures.js';
@@ -88,12 +89,21 @@ export async function explorePlanned(
   findNeeds?: NeedsFinder,
 ): Promise<ExploredScenario> {
   const searching = planned.review?.interrupted ? withSignal(context, AbortSignal.abort()) : context;
-  const searched = await search(planned, request, searching, hooks);
+  const provisional = createProvisionalFiles(request);
+  const saver = createFailingRunSaver(planned, request, context, provisional);
+  const searched = await search(planned, request, searching, hooks, saver).catch((error) => {
+    // The search starts again in another simulator. After any other error, the files are all that is left of it.
+    if (error instanceof LinkLimitError) {
+      saver.discardUnlisted();
+      provisional.releaseAll();
+    }
+    throw error;
+  });
   const { report, onSaved, saveRemoteHistories } = searched;
   const { hostChoice, exploration, outcome, hasRemoteHistories } = report;
   const { stop } = exploration;
   const isReproducible = hostChoice.kind === 'sim' && !hasRemoteHistories && stop?.reason !== 'nondeterministic';
-  if (isReproducible && !exploration.interrupted) await markAlreadyKept(report, request, context);
+  if (isReproducible && !exploration.interrupted) await markAlreadyKept(report, request, context, provisional);
   const isRepeatable = isReproducible && !exploration.interrupted;
   const rules = isRepeatable ? rulesToShrink(report, request) : [];
   const hasFailure =
@@ -104,16 +114,20 @@ export async function explorePlanned(
 
   let { error } = searched;
   error ??= await catchWriteError(async () => {
-    if (isReproducible) await saveFailingRuns(report, request, context, onSaved);
+    if (isReproducible) await saver.finish(report, onSaved);
+    saver.discardUnlisted();
     for (const [seed, path] of saveRemoteHistories?.() ?? []) report.histories.set(seed, path);
     saveRemainingScenarios(report, request.out);
   });
   hooks.onExplored?.(report);
   error ??= await catchWriteError(async () => {
-    if (request.shrink === true) await shrinkRules(report, rules, request, context, hooks);
+    if (request.shrink === true) await shrinkRules(report, rules, request, context, hooks, provisional.release);
     if (request.saveFailures !== undefined && !exploration.interrupted)
-      await keepUnshrunkFailures(report, rules, request, context);
+      await keepUnshrunkFailures(report, rules, request, context, provisional.release);
   });
+  if (!isReproducible || (error === undefined && !exploration.interrupted)) provisional.releaseAll();
+  for (const [finding, path] of provisional.paths)
+    context.onNotice(`Note: ${ruleOfFinding(finding)} is kept in ${path} without shrinking.`);
   if (findNeeds !== undefined && hasFailure && !exploration.interrupted) {
     const progress = context.openProgress({ isMinor: true });
     progress.show('rerunning', 'finding out which faults the failure needs');
@@ -129,7 +143,13 @@ export async function explorePlanned(
 }
 
 /** Runs the seeds. `onSaved` adds a saved run to the report, and `error` is from writing the result of a shard. */
-async function search(planned: PlannedSearch, request: RunRequest, context: AppContext, hooks: ExploreHooks) {
+async function search(
+  planned: PlannedSearch,
+  request: RunRequest,
+  context: AppContext,
+  hooks: ExploreHooks,
+  saver: FailingRunSaver,
+) {
   const { scenario, hostChoice, review } = planned;
   const histories = new Map<number, string>();
   const savedRuns = new Map<number, Report>();
@@ -141,7 +161,7 @@ async function search(planned: PlannedSearch, request: RunRequest, context: AppC
     savedRuns.set(report.seed, report);
     hooks.onSaved?.(report, history);
   };
-  const searchHere = (seeds: ExploreOptions) => searchSeeds(planned, seeds, request, context, onSaved);
+  const searchHere = (seeds: ExploreOptions) => searchSeeds(planned, seeds, request, context, onSaved, saver);
   const { exploration, shard, saveRemoteHistories }: SearchResult = hooks.search
     ? await hooks.search(planned, request, searchHere)
     : { exploration: await searchHere(selectSeeds(request, hostChoice).options) };
@@ -163,19 +183,25 @@ async function search(planned: PlannedSearch, request: RunRequest, context: AppC
 }
 
 /** Notes the findings that a file in the folder of `--save-failures` already shows. */
-async function markAlreadyKept(report: ExploreReport, request: RunRequest, context: AppContext): Promise<void> {
+async function markAlreadyKept(
+  report: ExploreReport,
+  request: RunRequest,
+  context: AppContext,
+  provisional: ProvisionalFiles,
+): Promise<void> {
   const { saveFailures: folder } = request;
   if (folder === undefined) return;
   const findings = listViolatedRules(report.exploration.tally);
   const review = savesToKnownFolder(request)
     ? report.review!
-    : await reviewKeptFailures(report.scenario, folder, request, context, findings);
+    : await reviewKeptFailures(report.scenario, folder, request, context, findings, [...provisional.paths.values()]);
   report.exploration.interrupted = review.interrupted;
   report.alreadyKept = new Map();
   for (const finding of findings) {
     const file = findKeptFile(review, finding);
     if (file === undefined) continue;
     report.alreadyKept.set(finding, file);
+    provisional.release(finding);
     context.onNotice(
       `Note: ${file} still fails in the same way, so no second file is kept. To search past it, add --known ${folder}.`,
     );
@@ -189,6 +215,7 @@ async function shrinkRules(
   request: RunRequest,
   context: AppContext,
   observer: ShrinkObserver,
+  onKept: (rule: string) => void,
 ): Promise<void> {
   for (const rule of rules) {
     if (exploration.interrupted) return;
@@ -198,6 +225,7 @@ async function shrinkRules(
     const kept = alreadyKept?.get(rule);
     const own = kept === undefined ? request : { ...request, saveFailures: undefined };
     const file = await shrinkFailure(failures, rule, own, context, observer, exploration.recordings);
+    if ('kept' in file) onKept(rule);
     shrunk.push(kept === undefined || 'problem' in file ? file : { ...file, kept });
     exploration.interrupted = 'interrupted' in file;
   }

@@ -11,7 +11,7 @@ import { ScenarioError } from '../../engine/scenario/scenario-error.js';
 import { listFaultKinds } from '../../history/fault-kinds.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { SearchSetup, System } from '../../systems/api/system.js';
-import { type AppContext, createSilentContext } from '../context.js';
+import { type AppContext, createSilentContext, withSignal } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { applyDeploymentFlags, flagProblemError } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -120,6 +120,11 @@ async function exploreGenerated(
   const early = reportsPilotFirst ? findFailedPilot(measurement, request, known) : undefined;
   if (early !== undefined) return reportPilot(early);
   const source = { ...planned.scenario, generator: { setups, profile, faults } };
+  if (measurement.interrupted) {
+    // No seed runs. Nor may a shard or a job begin, because the profile is incomplete.
+    const stopped = withSignal(context, AbortSignal.abort());
+    return explorePlanned({ ...planned, scenario: source }, request, stopped, { ...hooks, search: undefined });
+  }
   const explored = await explorePlanned({ ...planned, scenario: source }, request, context, hooks, findNeeds);
   const mayHideFailure =
     (explored.code === EXIT.asExpected || explored.code === EXIT.undecided) && explored.error === undefined;

@@ -10,6 +10,7 @@ import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { checkInterruptibly } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { History } from '../../history/history.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AppContext } from '../context.js';
 import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
@@ -52,7 +53,7 @@ async function measureAndKeep(
   const { checks = [], log } = run ?? (await checkInterruptibly(signal, failing, Infinity, options.overrides)) ?? {};
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
-  const schedules = searchHostOf(failing.definition, true).hasCostlyRuns ? COSTLY_SCHEDULES : SCHEDULES;
+  const schedules = schedulesOf(failing);
   let [tried, failures, events] = [0, 0, 0];
   const candidates = listNearbySchedules(failing.source as ScenarioFields, schedules.max);
   for await (const nearby of tryNearbySchedules(failing, candidates, options)) {
@@ -62,13 +63,27 @@ async function measureAndKeep(
     onProgress(`${failures} of ${pluralize(tried, 'nearby schedule')} failed`);
     if (failures === schedules.failures || events > MAX_EVENTS) break;
   }
-  const hit = listFaultsHit(log!);
-  const idle = failing.faults.map(({ number }) => number).filter((number) => !hit.includes(number));
-  const kept = { rule, nearby: Math.max(schedules.min, tried), ...(idle.length > 0 && { idle }) };
-  const path = writeKeptFailure(failing, kept, violation.summary, folder);
+  const path = writeKeptRun(failing, log!, { rule, summary: violation.summary, tried }, folder);
   if (failures < FRAGILE_BELOW && !signal.aborted)
     onNotice(`Warning: ${failures} of ${tried} schedules near ${path} fail, so an unrelated edit may hide this bug.`);
   return path;
+}
+
+function schedulesOf({ definition }: Scenario): typeof SCHEDULES {
+  return searchHostOf(definition, true).hasCostlyRuns ? COSTLY_SCHEDULES : SCHEDULES;
+}
+
+/** Writes the kept file of a failing run, and returns its path. `tried` is the number of nearby schedules that were needed. */
+export function writeKeptRun(
+  failing: Scenario,
+  log: History,
+  { rule, summary, tried = 0 }: { rule: string; summary: string; tried?: number },
+  folder: string,
+): string {
+  const hit = listFaultsHit(log);
+  const idle = failing.faults.map(({ number }) => number).filter((number) => !hit.includes(number));
+  const kept = { rule, nearby: Math.max(schedulesOf(failing).min, tried), ...(idle.length > 0 && { idle }) };
+  return writeKeptFailure(failing, kept, summary, folder);
 }
 
 /** Keeps the whole scenario of the first failing seed, for each of `rules` that has no shrunk one. */
@@ -77,6 +92,7 @@ export async function keepUnshrunkFailures(
   rules: readonly string[],
   request: RunRequest,
   context: AppContext,
+  onKept: (rule: string) => void,
 ): Promise<void> {
   if (rules.length === 0 && outcome.kind === 'not as expected')
     context.onNotice('Note: no failure was kept. That needs a violated rule, in a run that this machine can repeat.');
@@ -85,7 +101,9 @@ export async function keepUnshrunkFailures(
       const [seed] = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], exploration.stop);
       if (seed === undefined || alreadyKept?.has(rule) || signal.aborted) continue;
       const kept = await keepFailure({ scenario: scenarioOfSeed(scenario, seed) }, rule, request, context, signal);
-      if (kept !== undefined) context.onNotice(`Note: seed ${seed} is kept in ${kept} without shrinking.`);
+      if (kept === undefined) continue;
+      onKept(rule);
+      context.onNotice(`Note: seed ${seed} is kept in ${kept} without shrinking.`);
     }
     exploration.interrupted = signal.aborted;
   });

@@ -26,18 +26,20 @@ export interface KeptReview {
   interrupted: boolean;
 }
 
-/** Runs the kept failures in a folder, or only those with the rule of one of `findings`. */
+/** Runs the kept failures in a folder, or only those with the rule of one of `findings`. Leaves out the `ignored` files. */
 export function reviewKeptFailures(
   searched: Scenario,
   folder: string,
   request: RunRequest,
   context: AppContext,
   findings?: readonly string[],
+  ignored: readonly string[] = [],
 ): Promise<KeptReview> {
   return context.interruptible(async (signal) => {
     const files: KeptReview['files'] = [];
     for (const one of openKeptFailures(searched, folder)) {
       if (signal.aborted) break;
+      if (ignored.includes(one.file)) continue;
       if ('problem' in one) files.push({ file: one.file, state: 'unknown', signatures: [], because: one.problem });
       else if (findings?.map(ruleOfFinding).includes(ruleOfFinding(one.kept!.rule)) ?? true)
         files.push(await runKeptFailure(one, request, withSignal(withMinorProgress(context), signal)));

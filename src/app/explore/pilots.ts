@@ -20,6 +20,7 @@ import { beginActivity, withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
 import { type RunRequest, requirementsOf } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
+import { saveInterruptedRun } from '../run/interrupted-run.js';
 import { withNativeFallback } from '../run/native-fallback.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { UsageError } from '../usage-error.js';
@@ -43,7 +44,7 @@ interface PilotRun {
   /** The run without faults, if it has been checked. */
   first?: FirstSeed;
   /** Measures the system, which may take further runs. */
-  measure(): Promise<Measurement>;
+  measure(): Promise<Measurement & { interrupted?: boolean }>;
 }
 
 interface NodePilotRun extends PilotRun {
@@ -60,27 +61,32 @@ export const runMemberPilot: Pilot = async (unplanned, search, request, context)
   const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
   const assumed = await readDeclaredProfile(pilot, search, context);
   const isSimulated = hostChoice.kind === 'sim';
-  const runs = createPilotRuns();
-  function measureInSimulator() {
-    const { profile, slowRun } = calibrateProfile(pilot, assumed, context, runs);
+  async function measureInSimulator(signal: AbortSignal): ReturnType<PilotRun['measure']> {
+    const runs = createPilotRuns(signal, (run) => saveInterruptedRun(run, request.out, context));
+    const { profile: fitted, slowRun } = await calibrateProfile(pilot, assumed, context, runs);
+    // A run that was not finished says nothing about the system.
+    const onNotice = (text: string) => void (signal.aborted || context.onNotice(text));
     // The usual run without faults would cost a slow program as much as a seed.
-    return measureMemberProfile(pilot, profile, context.onNotice, runs, slowRun);
+    const profile = await measureMemberProfile(pilot, fitted, onNotice, runs, slowRun);
+    return {
+      profile,
+      interrupted: signal.aborted,
+      listViolations: () => (signal.aborted ? [] : runs.listViolations(pilot)),
+    };
   }
-  const measure = async () => ({
-    profile: isSimulated ? measureInSimulator() : assumed,
-    listViolations: () => runs.listViolations(pilot),
-  });
+  const measure = async () =>
+    isSimulated ? context.interruptible(measureInSimulator) : { profile: assumed, listViolations: () => [] };
   return { pilot, hostChoice, request, measure };
 };
 
 /** Simulates each operation alone, and shows what it printed. If they are slow, fits the profile to them and returns their first run. */
-export function calibrateProfile(
-  pilot: Scenario,
-  declared: SystemProfile,
-  context: AppContext,
-  runs = createPilotRuns(),
-) {
-  const alone = runEachOperationAlone(pilot, searchSetupsOf(pilot.definition)[0], 'lead' in declared.events, runs);
+export async function calibrateProfile(pilot: Scenario, declared: SystemProfile, context: AppContext, runs: PilotRuns) {
+  const alone = await runEachOperationAlone(
+    pilot,
+    searchSetupsOf(pilot.definition)[0],
+    'lead' in declared.events,
+    runs,
+  );
   for (const text of describeLoneOperations(alone, pilot.members!.members.prints)) context.onNotice(text);
   for (const note of takeStartupNotes()) context.onNotice(escapeTerminal(note));
   const slow = fitProfileToOperations(declared, alone, pilot.nodes.length);

@@ -5,12 +5,15 @@ import type { ExplorationShard } from '../../engine/explore/seed-range.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
+import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
+import { saveInterruptedRun } from '../run/interrupted-run.js';
 import type { PlannedRun } from '../run/plan-runs.js';
 import { exploreOnBrokers } from './explore-on-brokers.js';
 import { formatExploreProgress } from './explore-report.js';
 import type { KeptReview } from './known-failures.js';
+import type { FailingRunSaver } from './save-failing-runs.js';
 
 /** A source of scenarios and the host chosen for them. */
 export interface PlannedSearch extends PlannedRun {
@@ -41,16 +44,21 @@ export function searchSeeds(
   request: RunRequest,
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
+  saver: FailingRunSaver,
 ): Promise<Exploration> {
-  return withSearchProgress(planned.scenario, context, (signal, showProgress) => {
-    const options = {
+  return withSearchProgress(planned.scenario, context, async (signal, showProgress) => {
+    const options: ExploreOptions & { signal: AbortSignal } = {
       ...seeds,
       signal,
       onProgress: (soFar: Exploration) => showProgress(formatExploreProgress(planned.scenario, soFar)),
+      onBatch: (batch) => saver.add(batch, signal),
+      onInterruptedRun: (run) => saveInterruptedRun(run, request.out, context),
     };
-    return planned.hostChoice.kind === 'sim'
-      ? explore(planned.scenario, options)
-      : exploreOnBrokers(planned, options, request, context, onSaved);
+    if (planned.hostChoice.kind !== 'sim') return exploreOnBrokers(planned, options, request, context, onSaved);
+    const exploration = await explore(planned.scenario, options).finally(saver.flush);
+    // Saving blocks the event loop, where an interrupt is handled.
+    await yieldToEventLoop();
+    return { ...exploration, interrupted: signal.aborted };
   });
 }
 

@@ -1,7 +1,13 @@
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
-import { withActivity } from '../../support/activity.js';
-import { checkRecording, type Recording, recordInSimulation } from '../run/simulate.js';
+import { beginActivity, withActivity } from '../../support/activity.js';
+import {
+  checkRecording,
+  type Recording,
+  type RecordingOptions,
+  recordInSimulation,
+  recordInterruptibly,
+} from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { deriveScenario } from './generate/setups.js';
 import { allowSnapshots } from './snapshot-runs.js';
@@ -20,6 +26,8 @@ export interface PilotRuns {
    * Throws NotSimulableError.
    */
   observe(scenario: Scenario, maxSteps?: number): PilotObservation;
+  /** Like `observe`, but never hosted. Returns undefined once the signal of these runs is aborted. */
+  observeInterruptibly(scenario: Scenario, maxSteps?: number): Promise<PilotObservation | undefined>;
   /** Checks the runs that had `maxSteps`. Returns the first with each set of findings, as a scenario that runs to its end. */
   listViolations(pilot: Scenario): PilotViolation[];
 }
@@ -31,17 +39,32 @@ export interface PilotViolation {
 
 export const PILOT_LABEL = 'pilot runs';
 
-export function createPilotRuns(): PilotRuns {
+export function createPilotRuns(signal?: AbortSignal, onInterrupted?: RecordingOptions['onInterrupted']): PilotRuns {
   const runs = new Map<string, { scenario: Scenario; isPartial: boolean; observation: PilotObservation }>();
+  const keyOf = ({ source, seed, stalls }: Scenario, maxSteps?: number) =>
+    JSON.stringify([source, seed, stalls, maxSteps]);
+  const describeNextRun = () => `run ${runs.size + 1}, which measures the system before the first seed`;
   return {
     observe(scenario, maxSteps) {
-      const key = JSON.stringify([scenario.source, scenario.seed, scenario.stalls, maxSteps]);
+      const key = keyOf(scenario, maxSteps);
       if (!runs.has(key)) {
-        const text = `run ${runs.size + 1}, which measures the system before the first seed`;
-        const observation = withActivity(PILOT_LABEL, text, () => withHostedNodes(() => record(scenario, maxSteps)));
+        const observation = withActivity(PILOT_LABEL, describeNextRun(), () =>
+          withHostedNodes(() => record(scenario, maxSteps)),
+        );
         runs.set(key, { scenario, isPartial: maxSteps !== undefined, observation });
       }
       return runs.get(key)!.observation;
+    },
+    async observeInterruptibly(scenario, maxSteps) {
+      const key = keyOf(scenario, maxSteps);
+      if (!runs.has(key)) {
+        const { options, timers } = planRecording(scenario, maxSteps);
+        const end = beginActivity({ label: PILOT_LABEL, text: describeNextRun() });
+        const run = await recordInterruptibly(signal, scenario, Infinity, { ...options, onInterrupted }).finally(end);
+        if (run !== undefined)
+          runs.set(key, { scenario, isPartial: maxSteps !== undefined, observation: { ...run, timers } });
+      }
+      return runs.get(key)?.observation;
     },
     listViolations(pilot) {
       const violations: PilotViolation[] = [];
@@ -59,14 +82,20 @@ export function createPilotRuns(): PilotRuns {
 }
 
 function record(scenario: Scenario, maxSteps: number | undefined): PilotObservation {
+  const { options, timers } = planRecording(scenario, maxSteps);
+  return { ...recordInSimulation(scenario, Infinity, options), timers };
+}
+
+/** A run with these options fills `timers`. */
+function planRecording(scenario: Scenario, maxSteps: number | undefined) {
   const timers: number[] = [];
-  const recording = recordInSimulation(scenario, Infinity, {
+  const options: RecordingOptions = {
     ...(maxSteps !== undefined && { skipsSettling: true, cutAt: { steps: maxSteps } }),
     capturesTraffic: scenario.faults.length === 0,
     snapshots: allowSnapshots(scenario, 'dated'),
     onTimer: (ns) => timers.push(ns / 1e6),
-  });
-  return { ...recording, timers };
+  };
+  return { options, timers };
 }
 
 /** Keeps the short timeouts of a measuring run from being held against the system. */

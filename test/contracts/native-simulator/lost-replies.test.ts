@@ -76,7 +76,7 @@ testNatively('the search of a service aims at its database, and never mentions a
   const pilot = createPilotScenario(definition, setups[0]!, {}, true);
   const notes: string[] = [];
   const assumed = assumeMemberProfile(false, listGeneratedKinds('simulatedMembers'), true);
-  const profile = measureMemberProfile(pilot, assumed, (note) => notes.push(note));
+  const profile = await measureMemberProfile(pilot, assumed, (note) => notes.push(note));
   const generate = (fields: object) =>
     JSON.stringify(
       Array.from({ length: 24 }, (_, seed) => generateScenario({ pilot, setups, profile, ...fields }, seed).source),

@@ -162,7 +162,7 @@ testNatively('a pilot run that violates an invariant is reported in place of the
 });
 
 testNatively('the pilot notes that a search may test no failover', async () => {
-  const notesAfter = (prefix: string) => {
+  const notesAfter = async (prefix: string) => {
     const command = `${prefix}; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
     const pilot = createPilotScenario(
       openSystemFile(writeProject({}, { count: 2, command }).system),
@@ -171,12 +171,12 @@ testNatively('the pilot notes that a search may test no failover', async () => {
       true,
     );
     const notes: string[] = [];
-    measureMemberProfile(pilot, assumeMemberProfile(false, ['partition'], true), (note) => notes.push(note));
+    await measureMemberProfile(pilot, assumeMemberProfile(false, ['partition'], true), (note) => notes.push(note));
     return notes;
   };
-  expect(notesAfter('true')).toEqual([]);
+  expect(await notesAfter('true')).toEqual([]);
   const lead = `test {name} = n0 && echo '{"kind":"lead"}' >> $TOUCHSTONE_EVENTS`;
-  expect(notesAfter(lead)).toEqual([expect.stringContaining('no isolated leader was replaced')]);
+  expect(await notesAfter(lead)).toEqual([expect.stringContaining('no isolated leader was replaced')]);
 });
 
 testNatively('a failure is shrunk to its evidence, with the actual time and target of its fault', async () => {

@@ -134,7 +134,7 @@ sample(test.skip, testOnNats)('the search aims at an acknowledgement, and shrink
   const system = openSystemFile(join(folder, 'consumer/system.yaml'));
   const setups = searchSetupsOf(system);
   const pilot = createPilotScenario(system, setups[0]!, {}, true);
-  const profile = measureMemberProfile(
+  const profile = await measureMemberProfile(
     pilot,
     assumeMemberProfile(false, listGeneratedKinds('simulatedMembers'), true),
     () => {},

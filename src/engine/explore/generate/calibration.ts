@@ -39,12 +39,12 @@ const MIN_TIMEOUT_MS = 120_000;
 const WAIT = '10s';
 
 /** Returns nothing for servers, whose start is too costly to repeat for each operation. */
-export function runEachOperationAlone(
+export async function runEachOperationAlone(
   pilot: Scenario,
   setup: SearchSetup,
   hasLeader: boolean,
   runs: PilotRuns,
-): LoneOperation[] {
+): Promise<LoneOperation[]> {
   if (!pilot.members!.members.terminal && pilot.definition.spec.evidence === undefined) return [];
   const statedMs = pilot.definition.limits?.timeout === undefined ? 0 : pilot.limits.timeout / 1e6;
   const settings = {
@@ -55,7 +55,7 @@ export function runEachOperationAlone(
   const scripts = scriptEachAlone({ pilot, setup, hasLeader, waits: { between: WAIT, last: WAIT } });
   for (const { subjects, steps } of scripts) {
     if (measured.some(({ name }) => subjects.includes(name))) continue;
-    const run = observeMembers(createStepScenario(pilot, steps, settings), runs);
+    const run = await observeMembers(createStepScenario(pilot, steps, settings), runs);
     const operations = run === undefined ? [] : measureRequests(run);
     measured.push(...operations);
     // Further runs would be as costly, or fail in the same way.
@@ -63,7 +63,7 @@ export function runEachOperationAlone(
   }
   if (!setup.anyNode || setup.clients !== 1 || scripts.length === 0) return measured;
   const requests = scripts[0].steps.filter((step) => !('wait' in step));
-  const run = observeMembers(createStepScenario(pilot, requests, settings), runs);
+  const run = await observeMembers(createStepScenario(pilot, requests, settings), runs);
   return [...measured, ...(run ? measureRequests(run) : []).map((one) => ({ ...one, hasMoved: true }))];
 }
 

@@ -29,16 +29,16 @@ const CUT_FAILOVER =
  * Improves the assumed profile of simulated members with two runs: one without faults, and one in which the leader is
  * isolated. If a run fails, the first seed will report why. `onNotice` receives what the user should know about the search.
  */
-export function measureMemberProfile(
+export async function measureMemberProfile(
   pilot: Scenario,
   assumed: SystemProfile,
   onNotice: (text: string) => void,
   runs = createPilotRuns(),
   knownCalmRun?: PilotObservation,
-): SystemProfile {
+): Promise<SystemProfile> {
   if (pilot.nodes.length >= MANY_MEMBERS)
     onNotice(`Note: each run of ${pilot.nodes.length} members can take minutes, and up to two pilot runs come first.`);
-  const calmRun = knownCalmRun ?? observeMembers({ ...pilot, seed: 1 }, runs);
+  const calmRun = knownCalmRun ?? (await observeMembers({ ...pilot, seed: 1 }, runs));
   if (calmRun === undefined) return assumed;
   const calm = calmRun.log;
   const workloadStart = workloadStartTime(calm);
@@ -46,7 +46,9 @@ export function measureMemberProfile(
   const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
   const canFailOver = members.length > 1 && assumed.faultKinds!.includes('partition');
   const isolation =
-    hasLeader && canFailOver ? observeMembers(createFailoverScenario(pilot, shard, members.length), runs) : undefined;
+    hasLeader && canFailOver
+      ? await observeMembers(createFailoverScenario(pilot, shard, members.length), runs)
+      : undefined;
   const failoverMs = isolation && measureFailover(isolation);
   if (hasLeader && canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
     onNotice(isolation?.isCut ? CUT_FAILOVER : NO_FAILOVER);
@@ -122,9 +124,10 @@ function measureFailover({ log: history }: PilotObservation): number | undefined
   return failovers.length === 0 ? undefined : Math.min(...failovers);
 }
 
-export function observeMembers(scenario: Scenario, runs: PilotRuns): PilotObservation | undefined {
+/** Returns undefined if the run is refused or interrupted. */
+export async function observeMembers(scenario: Scenario, runs: PilotRuns): Promise<PilotObservation | undefined> {
   try {
-    return runs.observe(scenario, MAX_STEPS);
+    return await runs.observeInterruptibly(scenario, MAX_STEPS);
   } catch (error) {
     // After a LinkLimitError, the search starts again with a native adapter, so that no seed pays for a refused attempt.
     if (error instanceof NotSimulableError && !(error instanceof LinkLimitError)) return undefined;
