@@ -96,7 +96,7 @@ export function trySeeds(
   earlier = createSeedTally(),
   requirements?: CheckOverrides,
   policy: SearchPolicy = {},
-  onUnconfirmed?: (run: SeedBatchResult) => void,
+  onUnconfirmed?: (run: SeedBatchResult, record: () => RecordedSimulation) => void,
 ): SeedBatchResult {
   const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
 
@@ -112,7 +112,9 @@ export function trySeeds(
       const once = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements, { snapshots }));
       // The test of the snapshots repeats a run too.
       if (!once.asExpected && hasUserPrograms(seeded))
-        onUnconfirmed?.({ first: seeded.seed, tally: tallySeed(once, policy), orders: [] });
+        onUnconfirmed?.({ first: seeded.seed, tally: tallySeed(once, policy), orders: [] }, () =>
+          toRecordedSimulation(once, once.serialize(), performance.now() - startedAt),
+        );
       return once;
     };
     const { result, use } = usesSnapshots

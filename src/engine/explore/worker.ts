@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { enableHosting, HostingError } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import { fromPortableScenario, type PortableScenario, toPortableScenario } from '../run/open-system.js';
+import type { RecordedSimulation } from '../run/run.js';
 import { type InterruptedRun, RunInterruptedError } from '../run/simulation-watch.js';
 import { digestRun } from './determinism.js';
 import type { FaultChoice } from './generate/fault-model.js';
@@ -58,11 +59,16 @@ export interface PilotTaskResult {
   violations: { scenario: PortableScenario; rules: string[] }[];
 }
 
+/** The latest run that has failed once. If its repetition is interrupted, it is worth more than that fragment. */
+let unconfirmed: { seed: number; record(): RecordedSimulation | undefined } | undefined;
+
 // Worker process: runs one batch of seeds at a time, and possibly the pilot runs before them.
 serveTasks<ExploreTask | PilotTask, ExploreTaskResult | PilotTaskResult | InterruptedTask>((task) =>
   performTask(task).catch((error) => {
     if (!(error instanceof RunInterruptedError)) throw error;
-    return { interrupted: { ...error.run, scenario: toPortableScenario(error.run.scenario) } };
+    const { scenario, recorded } = error.run;
+    const whole = unconfirmed?.seed === scenario.seed ? unconfirmed.record() : undefined;
+    return { interrupted: { scenario: toPortableScenario(scenario), recorded: whole ?? recorded } };
   }),
 );
 
@@ -101,12 +107,16 @@ function runTask(task: ExploreTask): ExploreTaskResult {
   const source = sourceOf(task);
   if (task.isFirstSeed) {
     const { batch, confirm } = runFirstSeed(source, first, task);
+    unconfirmed = { seed: first, record: () => batch.recordings?.get(first) };
     sendInterimResult({ first, tally: batch.tally, orders: [] });
     return confirm();
   }
   const seeded = (seed: number) => scenarioOfSeed(source, seed);
   const policy = searchPolicyOf(source, failFast, keepsRuns || keepHistories);
-  const result = trySeeds(seeded, first, count, earlier, requirements, policy, sendInterimResult);
+  const result = trySeeds(seeded, first, count, earlier, requirements, policy, (failed, record) => {
+    unconfirmed = { seed: failed.first, record };
+    sendInterimResult(failed);
+  });
   if (keepHistories !== true) return result;
   const { recordings = [], ...batch } = result;
   return { ...batch, histories: new Map([...recordings].map(([seed, { history }]) => [seed, gzipSync(history)])) };

@@ -72,24 +72,46 @@ test('conform does too', async () => {
 
 const testNatively = testUnlessMissing(probeNativeLink());
 
+/** Writes a system whose only member never syncs. */
+function writeStore(): string {
+  const testdata = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
+  const members = {
+    count: 1,
+    ports: ['client'],
+    command: `python3 -S ${testdata}/member.py {host} {port.client} set`,
+  };
+  return write('system.yaml', {
+    name: 'store',
+    adapter: join(testdata, 'adapter.mjs'),
+    extends: 'g-set',
+    members,
+  });
+}
+
 for (const command of ['explore', 'conform'])
   testNatively(`${command} names the busy member, and saves a run that prepares the search`, async () => {
-    const testdata = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
-    const members = {
-      count: 1,
-      ports: ['client'],
-      command: `python3 -S ${testdata}/member.py {host} {port.client} set`,
-    };
-    const system = write('system.yaml', {
-      name: 'store',
-      adapter: join(testdata, 'adapter.mjs'),
-      extends: 'g-set',
-      members,
-    });
-    const { detail, saved } = await interruptInRun(command, system, '--sim');
+    const { detail, saved } = await interruptInRun(command, writeStore(), '--sim');
     expect(detail).toMatch(/^seed 1 at [\d.]+ virtual s, \w+ is busy$/);
     expect(readdirSync(saved)).toEqual(expect.arrayContaining(['history.jsonl', 'scenario.yaml']));
   });
+
+testNatively('a failing run is saved whole if its repetition is interrupted', async () => {
+  const scenario = write('s.yaml', {
+    system: writeStore(),
+    workload: { clients: 2, think: '30ms', duration: '300ms', calm: 'all' },
+    faults: [{ at: '200ms', for: '50ms', 'power-loss': 'all' }],
+    limits: { patience: '3s' },
+  });
+  const controller = new AbortController();
+  observeActivities(({ label }) => {
+    if (label === 'repeating') controller.abort();
+    return () => {};
+  });
+  const args = ['explore', scenario, '--sim', '--first-seed=1', '--seeds=1', '--out', join(folder, 'runs')];
+  expect((await runCli(args, { interruptible: (work) => work(controller.signal) })).code).toBe(EXIT.interrupted);
+  const { code, out } = await runCli(['check', join(folder, 'runs', list('runs')[0]!, 'history.jsonl')]);
+  expect([code, out]).toEqual([EXIT.notAsExpected, expect.stringContaining('set/lost')]);
+});
 
 test.each(['mutex-ledger/reference-contention', 'paxos-bank/reference-payments', 'shard-bank/reference-payments'])(
   'wherever %s is interrupted, its history neither passes nor fails',
