@@ -3,12 +3,12 @@ import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
 import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
-import { discardCommandCache } from '../src/support/command-cache.js';
 import { simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
 import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
 import { checkInSimulation } from '../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
 import { groupByKey } from '../src/support/collections.js';
+import { discardCommandCache } from '../src/support/command-cache.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { planGeneratedSource } from './generated-source.js';
 import { REAL_BUGS, type RealBug } from './real-bugs/catalog.js';
@@ -70,7 +70,9 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   };
   for (let seed = firstSeed; missing.size > 0 && spent() < budget; seed++) {
     const scenario = scenarioOfSeed(source, seed);
-    const { result } = simulateFromSnapshots(scenario, (snapshots) => checkInSimulation(scenario, Infinity, {}, { snapshots }));
+    const { result } = simulateFromSnapshots(scenario, (snapshots) =>
+      checkInSimulation(scenario, Infinity, {}, { snapshots }),
+    );
     const tally = tallyRun(result, { isGenerated: true });
     if (Object.keys(tally.rules).length > 0) {
       saveScenarioDocument(scenario, folder, `seed-${seed}`);

@@ -11,11 +11,11 @@ import { type FirstSeed, runFirstSeed, type SeedBatchResult } from '../../engine
 import { checkRecording } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { takeStartupNotes } from '../../runtime/hosts/sim/native/slow-startups.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { readAdapterFeatures } from '../../runtime/members/adapter/adapter-process.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
-import { escapeTerminal } from '../../report/escape.js';
-import { takeStartupNotes } from '../../runtime/hosts/sim/native/slow-startups.js';
 import { beginActivity, withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
 import { type RunRequest, requirementsOf } from '../options/run-request.js';

@@ -5,6 +5,7 @@ import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.
 import { firstDivergence } from '../../engine/explore/determinism.js';
 import { allowSnapshots, needsExactRun, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
 import { traceDivergence } from '../../engine/explore/traced-runs.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
@@ -56,8 +57,10 @@ export async function confirmRun(
   if (!isDue && !needsExactRun(snapshots, hasFailed || broken !== undefined))
     return { result, isConfirmed: broken === undefined && (hasFailed || snapshots?.isRestored === true) };
 
-  if (isDue && findings.length > 0 && !result.asExpected && scenario.members !== undefined)
-    context.onNotice(escapeTerminal(`Found ${findings.join(', ')} in "${scenario.name}". Confirming it with a second run.`));
+  if (isDue && findings.length > 0 && !result.asExpected && searchHostOf(scenario.definition, true).hasCostlyRuns)
+    context.onNotice(
+      escapeTerminal(`Found ${findings.join(', ')} in "${scenario.name}". Confirming it with a second run.`),
+    );
   options.onProgress?.(hasFailed ? 'repeating the failing run' : 'repeating the run');
   // New processes also show a dependence on what an earlier run has left in the adapter's.
   if (policy.isSampled) discardPooledProcesses();

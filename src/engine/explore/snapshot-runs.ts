@@ -2,6 +2,7 @@ import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { withActivity } from '../../support/activity.js';
 import { openCacheEntry } from '../../support/command-cache.js';
+import { hasNativeNodes } from '../run/native-nodes.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { firstDivergence } from './determinism.js';
 
@@ -16,8 +17,8 @@ const withdrawn = (kind: string) => openCacheEntry('snapshots withdrawn', kind);
 const trusted = (kind: string) => openCacheEntry('snapshots trusted', kind);
 
 /** Returns what lets one run use snapshots, if it may. With `dated`, the run is the same as without them. */
-export function allowSnapshots({ members }: Scenario, which: 'dated' | 'all'): SnapshotUse | undefined {
-  if (members === undefined || allWithdrawn().locate() !== undefined) return undefined;
+export function allowSnapshots(scenario: Scenario, which: 'dated' | 'all'): SnapshotUse | undefined {
+  if (!hasNativeNodes(scenario) || allWithdrawn().locate() !== undefined) return undefined;
   const allowsUndated = (kind: string) => which === 'all' && withdrawn(kind).locate() === undefined;
   return { allowsUndated, isRestored: false, undatedKinds: new Set() };
 }

@@ -30,7 +30,13 @@ import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { formatRunProgress, type RunProgress } from './runner/progress.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
-import { advanceInSlices, type Simulation, type SimulationOutcome, type SnapshotOption, startSimulation } from './simulate.js';
+import {
+  advanceInSlices,
+  type Simulation,
+  type SimulationOutcome,
+  type SnapshotOption,
+  startSimulation,
+} from './simulate.js';
 import type { InterruptedRun } from './simulation-watch.js';
 import { startTrafficCapture, writeTraffic } from './traffic.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';

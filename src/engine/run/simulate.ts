@@ -79,21 +79,16 @@ export function checkInSimulation(
   overrides?: CheckOverrides,
   { budget, ...options }: Shortcuts & CaptureOption & SnapshotOption = {},
 ): CheckedRecording {
-  const run = withAdapterFallback(scenario, (chosen) =>
-    recordInSimulation(chosen, maxEvents, options),
-  );
+  const run = withAdapterFallback(scenario, (chosen) => recordInSimulation(chosen, maxEvents, options));
   return checkRecording(scenario, run, overrides, budget);
 }
 
 /** Like checkInSimulation, but lets the event loop run now and then. Returns undefined soon after `signal` is aborted. */
 export async function checkInterruptibly(
   signal: AbortSignal | undefined,
-  ...[scenario, maxEvents = Infinity, overrides, { budget, ...options } = {}]: Parameters<
-    typeof checkInSimulation
-  >
+  ...[scenario, maxEvents = Infinity, overrides, { budget, ...options } = {}]: Parameters<typeof checkInSimulation>
 ): Promise<CheckedRecording | undefined> {
-  const record = (chosen: Scenario) =>
-    recordInterruptibly(signal, chosen, maxEvents, options);
+  const record = (chosen: Scenario) => recordInterruptibly(signal, chosen, maxEvents, options);
   const run = await record(scenario).catch((error) => record(fallBackAfter(error, scenario)));
   return run && checkRecording(scenario, run, overrides, budget);
 }

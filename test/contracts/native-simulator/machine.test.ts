@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { digestRun } from '../../../src/engine/explore/determinism.js';
+import { allowSnapshots } from '../../../src/engine/explore/snapshot-runs.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
-import { allowSnapshots } from '../../../src/engine/explore/snapshot-runs.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';

@@ -67,8 +67,12 @@ export function simulateVariant(variant: Variant): VariantResult {
   try {
     const { result: run } = simulateFromSnapshots(
       scenario,
-      (snapshots) => withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, { ...shortcuts, snapshots })),
-      { mustBeExact: ({ asExpected, verdict }) => !variant.isConfirmedLater && !asExpected && verdict.verdict !== 'unknown' },
+      (snapshots) =>
+        withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, { ...shortcuts, snapshots })),
+      {
+        mustBeExact: ({ asExpected, verdict }) =>
+          !variant.isConfirmedLater && !asExpected && verdict.verdict !== 'unknown',
+      },
     );
     const violation = rule === undefined ? undefined : findRuleViolation(run.checks, rule);
     const incarnations = run.log!.processes.filter(({ role }) => role === 'node').length;
