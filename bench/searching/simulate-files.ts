@@ -31,7 +31,7 @@ const runs = files.map((file) => {
   return {
     verdict: verdict.verdict,
     digest: determinism.digestRun(serialize()),
-    isRestored: restored?.use?.isRestored === true,
+    isRestored: (restored?.use?.restored.length ?? 0) > 0,
   };
 });
 process.stdout.write(JSON.stringify(runs), () => process.exit());

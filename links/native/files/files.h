@@ -30,6 +30,8 @@ typedef struct Inode {
 
 // inodes.c
 Inode *inode_at(dev_t device, ino_t number);
+// A start-up sees fewer files than this.
+enum { FIRST_NUMBER_AFTER_STARTUP = 100000 };
 // Continues the numbers at a fixed one, whichever files have been seen.
 void skip_inode_numbers(void);
 // Gives the entries of the data folder the numbers and the reserved space that they had in the previous incarnation.

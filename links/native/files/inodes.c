@@ -3,9 +3,6 @@
 
 #include "files/files.h"
 
-// A start-up makes too few calls to see this many files.
-enum { FIRST_NUMBER_AFTER_STARTUP = 100000 };
-
 Inode *changed_inodes;
 static int last_inode_number;
 static int highest_restored_number;

@@ -71,18 +71,22 @@ Outcome get_status(Thread *thread, const long *args) {
   bool has_folder = thread->call.number == SYS_newfstatat;
   long address = args[1 + has_folder];
   struct stat status;
+  char path[PATH_MAX];
   // The link can inspect a descriptor by itself, which saves a stop. A path may lead elsewhere in the link.
   SCOPED_FD fd = thread->call.number == SYS_fstat || has_empty_path(thread, args) ? borrow_descriptor(thread, args[0]) : -1;
   if (fd >= 0 && syscall(SYS_fstat, fd, &status) == 0) {
     normalize_status(&status, true);
+    if (is_recording) read_descriptor_path(fd, path);
+    if (is_recording) record_inode_number(path, &status);
     return FINISH_WITH(thread, address, status);
   }
   if (thread->call.number != SYS_fstat) refuse_lost_file(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder]);
   long result = perform(thread);
-  char path[PATH_MAX];
   if (result == -ENOENT && read_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path)) report_if_hidden(path);
   if (result < 0 || !READ(thread, address, status)) return DONE;
   normalize_status(&status, has_folder && args[3] & AT_EMPTY_PATH);
+  if (is_recording && read_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path))
+    record_inode_number(path, &status);
   WRITE(thread, address, status);
   return DONE;
 }

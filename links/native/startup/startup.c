@@ -21,6 +21,8 @@ static char *stored_image;
 static long stored_size;
 // For each write: the name of its frame with a zero byte, the size, and the bytes.
 static Queue recorded_output;
+// For each file that the program has inspected: its path with a zero byte, and a SeenFile.
+static Queue recorded_files;
 static const char *end_cause = "wait";
 static char end_detail[PATH_MAX + 64];
 
@@ -98,12 +100,41 @@ static const char *repeat_output(const char *image) {
   return image + 1;
 }
 
+typedef struct {
+  int number;
+  bool is_link;
+} SeenFile;
+
+void record_inode_number(const char *path, const struct stat *status) {
+  SeenFile file = {(int)status->st_ino, S_ISLNK(status->st_mode)};
+  static bool is_recorded[FIRST_NUMBER_AFTER_STARTUP];
+  // The files of the data folder have higher numbers, from the simulator.
+  if (path[0] != '/' || file.number >= FIRST_NUMBER_AFTER_STARTUP || is_recorded[file.number]) return;
+  is_recorded[file.number] = true;
+  enqueue(&recorded_files, path, (long)strlen(path) + 1);
+  PUT(&recorded_files, file);
+}
+
+// The program may compare a file with one that it has seen, as the dynamic linker does. Returns the rest of the image.
+static const char *restore_inode_numbers(const char *image) {
+  while (*image != '\0') {
+    const char *path = image;
+    SeenFile file;
+    struct stat status;
+    image += strlen(path) + 1;
+    TAKE(&image, file);
+    if (fstatat(AT_FDCWD, path, &status, file.is_link ? AT_SYMLINK_NOFOLLOW : 0) == 0)
+      inode_at(status.st_dev, status.st_ino)->number = file.number;
+  }
+  return image + 1;
+}
+
 void continue_startup_after_exec(void) {
   exec_count++;
   clear_journal();
   clear_queue(&recorded_output);
   if (!stored_image || memcmp(stored_image, &exec_count, sizeof exec_count) != 0) return;
-  restore_snapshot(repeat_output(stored_image + sizeof exec_count));
+  restore_snapshot(restore_inode_numbers(repeat_output(stored_image + sizeof exec_count)));
   munmap(stored_image, stored_size);
   startup_phase = ENDING;
 }
@@ -155,13 +186,19 @@ void check_startup_call(const Thread *thread) {
   note_call("call", thread, thread->call);
 }
 
+// An empty name ends the list.
+static void save_list(Queue *image, Queue *list) {
+  enqueue(list, "", 1);
+  enqueue(image, list->bytes, list->end);
+}
+
 void end_startup(void) {
   if (exit_code < 0) remove_bytecode_counter();
   if (is_recording) {
     Queue image = {0};
     PUT(&image, exec_count);
-    enqueue(&recorded_output, "", 1);
-    enqueue(&image, recorded_output.bytes, recorded_output.end);
+    save_list(&image, &recorded_output);
+    save_list(&image, &recorded_files);
     bool is_worthwhile = exit_code < 0 && shared->now >= shared->started_at + SHORTEST_SAVED_STARTUP;
     if (!is_worthwhile || !save_snapshot(&image)) image.end = 0;
     hand_over_snapshot(&image);

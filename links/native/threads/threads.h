@@ -286,6 +286,8 @@ void check_startup_call(const Thread *thread);
 void record_call(const Thread *thread, Syscall call, long result);
 // Keeps what a recorded start-up prints, which a restored one must print too.
 void record_output(const char *frame, const char *bytes, long size);
+// Keeps the number that a recorded start-up has seen for a file.
+void record_inode_number(const char *path, const struct stat *status);
 // Remembers why the start-up ends or cannot be saved. README.md lists the causes.
 void note_startup_end(const char *cause, const char *detail);
 // Call this between two turns.

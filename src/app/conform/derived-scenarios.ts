@@ -16,6 +16,7 @@ import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { saveInterruptedRun } from '../run/interrupted-run.js';
 import { planRuns } from '../run/plan-runs.js';
+import { reportSlowStartups } from '../run/simulated-programs.js';
 import { formatScenarioFor } from '../scenario-files.js';
 
 const MAX_NAME_LENGTH = 100;
@@ -44,6 +45,7 @@ export async function saveDerivedSuite(
     const snapshots = allowSnapshots(scenario, 'dated');
     const options = { capturesTraffic: true, skipsSettling: true, cutAt: { steps: MAX_TRACE_STEPS }, snapshots };
     const recording = await recordInterruptibly(signal, scenario, Infinity, { ...options, onInterrupted });
+    reportSlowStartups(context);
     return recording?.stepRows?.length === scenario.steps!.length ? recording : undefined;
   };
   const suite = await deriveSuite({ pilot, setup, profile }, trace).finally(progress.clear);

@@ -11,8 +11,6 @@ import { type FirstSeed, runFirstSeed, type SeedBatchResult } from '../../engine
 import { checkRecording } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isAutomaticSimulator } from '../../engine/scenario/simulator-choice.js';
-import { escapeTerminal } from '../../report/escape.js';
-import { takeStartupNotes } from '../../runtime/hosts/sim/native/slow-startups.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { readAdapterFeatures } from '../../runtime/members/adapter/adapter-process.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
@@ -23,6 +21,7 @@ import type { HostChoice } from '../run/host-choice.js';
 import { saveInterruptedRun } from '../run/interrupted-run.js';
 import { withNativeFallback } from '../run/native-fallback.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
+import { reportSlowStartups } from '../run/simulated-programs.js';
 import { UsageError } from '../usage-error.js';
 import { describeLoneOperations } from './calibration-text.js';
 import { listInjectableFaults, selectDeclaredFaults } from './fault-choice.js';
@@ -68,6 +67,7 @@ export const runMemberPilot: Pilot = async (unplanned, search, request, context)
     const onNotice = (text: string) => void (signal.aborted || context.onNotice(text));
     // The usual run without faults would cost a slow program as much as a seed.
     const profile = await measureMemberProfile(pilot, fitted, onNotice, runs, slowRun);
+    reportSlowStartups(context);
     return {
       profile,
       interrupted: signal.aborted,
@@ -88,7 +88,6 @@ export async function calibrateProfile(pilot: Scenario, declared: SystemProfile,
     runs,
   );
   for (const text of describeLoneOperations(alone, pilot.members!.members.prints)) context.onNotice(text);
-  for (const note of takeStartupNotes()) context.onNotice(escapeTerminal(note));
   const slow = fitProfileToOperations(declared, alone, pilot.nodes.length);
   return { profile: slow ?? declared, slowRun: slow && alone[0].run };
 }

@@ -3,7 +3,13 @@ import { dirname } from 'node:path';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
 import { firstDivergence } from '../../engine/explore/determinism.js';
-import { allowSnapshots, needsExactRun, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
+import {
+  allowSnapshots,
+  hasUntestedSnapshot,
+  hasWrongDate,
+  isRestored,
+  reviewSnapshots,
+} from '../../engine/explore/snapshot-runs.js';
 import { traceDivergence } from '../../engine/explore/traced-runs.js';
 import { searchHostOf } from '../../engine/run/host-traits.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
@@ -47,15 +53,21 @@ export async function confirmRun(
 ): Promise<ConfirmedRun> {
   const { scenario, host, history, broken } = result;
   const { signal, snapshots } = options;
-  if (host !== 'sim' || !hasNativeNodes(scenario) || history === undefined || signal?.aborted)
-    return { result, isConfirmed: false };
+  if (host !== 'sim' || !hasNativeNodes(scenario) || history === undefined) return { result, isConfirmed: false };
   const hasFailed = hasFailedRun(result);
   const findings = listFindingIds(result.checks);
   const isKnown = result.unmet.length === 0 && findings.every((id) => policy.confirmed?.includes(id));
   // Each repetition of a hang would wait for the time limit again.
   const isDue = !result.hung && (policy.isSampled === true || (hasFailed && !isKnown));
-  if (!isDue && !needsExactRun(snapshots, hasFailed || broken !== undefined))
-    return { result, isConfirmed: broken === undefined && (hasFailed || snapshots?.isRestored === true) };
+  const mayStemFromDate = hasWrongDate(snapshots) && (hasFailed || broken !== undefined);
+  const interrupted = () => ({
+    result:
+      hasFailed && mayStemFromDate ? withoutVerdict(result, 'interrupted before its failure was confirmed') : result,
+    isConfirmed: false,
+  });
+  if (signal?.aborted) return interrupted();
+  if (!isDue && !mayStemFromDate && !hasUntestedSnapshot(snapshots))
+    return { result, isConfirmed: broken === undefined && (hasFailed || isRestored(snapshots)) };
 
   if (isDue && findings.length > 0 && !result.asExpected && searchHostOf(scenario.definition, true).hasCostlyRuns)
     context.onNotice(
@@ -63,15 +75,15 @@ export async function confirmRun(
     );
   options.onProgress?.(hasFailed ? 'repeating the failing run' : 'repeating the run');
   // New processes also show a dependence on what an earlier run has left in the adapter's.
-  if (policy.isSampled) discardPooledProcesses();
+  if (isDue) discardPooledProcesses();
   const repeated = await recordInterruptibly(signal, scenario, Infinity, {
-    snapshots: isDue ? undefined : allowSnapshots(scenario, 'dated'),
+    snapshots: isDue ? undefined : allowSnapshots(scenario, 'tested'),
   });
-  if (repeated === undefined) return { result, isConfirmed: false };
+  if (repeated === undefined) return interrupted();
   const divergence = firstDivergence(readFileSync(history), repeated.serialize());
-  if (snapshots?.isRestored) reviewSnapshots(snapshots, divergence === undefined);
+  reviewSnapshots(snapshots, divergence === undefined);
   if (divergence === undefined) return { result, isConfirmed: true };
-  if (snapshots?.isRestored) {
+  if (isRestored(snapshots)) {
     const plain = { ...options, snapshots: undefined };
     rmSync(dirname(history), { recursive: true });
     return confirmRun(await runScenario(scenario, plain), plain, policy, context);
@@ -81,9 +93,9 @@ export async function confirmRun(
   const traced = traceDivergence(scenario, { seed: scenario.seed, ...divergence });
   context.onNotice(['Note: the run did not repeat.', ...formatCallDifference(traced)].join('\n'));
   const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
-  const verdict = concludeIncomplete(because);
-  return {
-    result: { ...result, checks: [], unmet: [], verdict, asExpected: false, broken: because },
-    isConfirmed: false,
-  };
+  return { result: withoutVerdict(result, because), isConfirmed: false };
+}
+
+function withoutVerdict(result: RunResult, because: string): RunResult {
+  return { ...result, checks: [], unmet: [], verdict: concludeIncomplete(because), asExpected: false, broken: because };
 }

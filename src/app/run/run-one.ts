@@ -11,10 +11,9 @@ import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { HistoryError } from '../../history/io/errors.js';
-import { escapeTerminal, stringifySafely } from '../../report/escape.js';
+import { stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
-import { takeStartupNotes } from '../../runtime/hosts/sim/native/slow-startups.js';
 import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { PROGRAM_OUTPUT_FILE } from '../../runtime/program/program-io.js';
 import { withErrorPath } from '../../support/error-path.js';
@@ -28,7 +27,7 @@ import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-cho
 import { describeNativeFallback, ensureNativeFallback } from './native-fallback.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
-import { createProgramPreparer } from './simulated-programs.js';
+import { createProgramPreparer, reportSlowStartups } from './simulated-programs.js';
 
 /** Lets a command add to the progress line and the report of a run in this process. */
 export interface RunHooks extends RepetitionPolicy {
@@ -84,10 +83,13 @@ export async function runAndReport(
         pcap: request.pcap,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
-      const snapshots = hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, 'all') : undefined;
+      // A kept failure may depend on the time at which a member starts.
+      const choice = scenario.kept === undefined ? 'all' : 'dated';
+      const snapshots =
+        hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, choice) : undefined;
       const takeRecorded = () => (recorded = hooks.recorded?.());
       const first = await runInSuitableSimulator(scenario, { ...options, snapshots }, takeRecorded, context);
-      for (const note of takeStartupNotes()) context.onNotice(escapeTerminal(note));
+      reportSlowStartups(context);
       const confirm = async (result: RunResult, given: ScenarioRunOptions, policy: RepetitionPolicy) =>
         hooks.isConfirmed ? { result, isConfirmed: true } : confirmRun(result, given, policy, context);
       let { result, isConfirmed } = await confirm(first.result, first.options, hooks);

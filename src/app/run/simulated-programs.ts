@@ -5,12 +5,14 @@ import { runsNatively } from '../../engine/run/native-nodes.js';
 import { isSystemCommand } from '../../engine/run/open-system.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { escapeTerminal } from '../../report/escape.js';
 import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
 import { ensureLanguageSupported } from '../../runtime/hosts/sim/lockstep/unsupported-languages.js';
 import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
 import { rebuildGoModule } from '../../runtime/hosts/sim/lockstep/wasi/go-modules.js';
 import { findNativeLink } from '../../runtime/hosts/sim/native/build.js';
 import { prepareNativeProgram } from '../../runtime/hosts/sim/native/program.js';
+import { takeStartupNotes } from '../../runtime/hosts/sim/native/slow-startups.js';
 import { adviseJvmFlags } from '../../runtime/members/simulated/jvm-advice.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import { withActivity } from '../../support/activity.js';
@@ -109,4 +111,9 @@ function prepareForSimulator(command: readonly string[], transport: Transport, o
 /** Go's linker begins a module with a section of this name. */
 function isStockGoModule(module: Buffer): boolean {
   return module.subarray(0, 64).includes('go:buildid');
+}
+
+/** Call this after runs in this process that may have recorded a snapshot. */
+export function reportSlowStartups({ onNotice }: AppContext): void {
+  for (const note of takeStartupNotes()) onNotice(escapeTerminal(note));
 }

@@ -1,4 +1,4 @@
-import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
+import type { SnapshotKind, SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { withActivity } from '../../support/activity.js';
 import { openCacheEntry } from '../../support/command-cache.js';
@@ -8,30 +8,45 @@ import { firstDivergence } from './determinism.js';
 
 /**
  * Decides which runs of a command may restore members from snapshots. An undated snapshot changes a run if the program depends on
- * the time of day at which it started. The first run with each kind of them is therefore repeated without, and if the two
- * differ, the command does without that kind. A failure counts only once a run without undated snapshots has shown it.
+ * the time of day at which it started, and any snapshot does if it lacks something. The first run with each kind of snapshot is
+ * therefore repeated without, and if the two differ, the command does without that kind. A failure counts only once a run
+ * without undated snapshots has shown it.
  */
 
-const allWithdrawn = () => openCacheEntry('snapshots withdrawn');
-const withdrawn = (kind: string) => openCacheEntry('snapshots withdrawn', kind);
-const trusted = (kind: string) => openCacheEntry('snapshots trusted', kind);
+const withdrawn = (kind: SnapshotKind) => openCacheEntry('snapshots withdrawn', kind);
+const trusted = (kind: SnapshotKind) => openCacheEntry('snapshots trusted', kind);
+const isTrusted = (kind: SnapshotKind) => trusted(kind).locate() !== undefined;
 
-/** Returns what lets one run use snapshots, if it may. With `dated`, the run is the same as without them. */
-export function allowSnapshots(scenario: Scenario, which: 'dated' | 'all'): SnapshotUse | undefined {
-  if (!hasNativeNodes(scenario) || allWithdrawn().locate() !== undefined) return undefined;
-  const allowsUndated = (kind: string) => which === 'all' && withdrawn(kind).locate() === undefined;
-  return { allowsUndated, isRestored: false, undatedKinds: new Set() };
+const CHOICES = {
+  all: () => true,
+  dated: ({ isDated }) => isDated,
+  /** For the repetition that tests the others. */
+  tested: (kind) => kind.isDated && isTrusted(kind),
+} satisfies Record<string, SnapshotUse['allows']>;
+
+/** Returns what lets one run use snapshots, if it may. */
+export function allowSnapshots(scenario: Scenario, choice: keyof typeof CHOICES): SnapshotUse | undefined {
+  if (!hasNativeNodes(scenario) || process.env.TOUCHSTONE_NO_SNAPSHOTS) return undefined;
+  return { allows: (kind) => CHOICES[choice](kind) && withdrawn(kind).locate() === undefined, restored: [] };
 }
 
-/** Whether a run must be repeated without undated snapshots. `mustBeExact` asks for that whenever it has used one. */
-export function needsExactRun(use: SnapshotUse | undefined, mustBeExact: boolean): boolean {
-  return [...(use?.undatedKinds ?? [])].some((kind) => mustBeExact || trusted(kind).locate() === undefined);
+export function isRestored(use: SnapshotUse | undefined): boolean {
+  return use !== undefined && use.restored.length > 0;
 }
 
-/** Notes whether a run was the same as its repetition with fewer snapshots. */
+export function hasWrongDate(use: SnapshotUse | undefined): boolean {
+  return use?.restored.some(({ isDated }) => !isDated) === true;
+}
+
+export function hasUntestedSnapshot(use: SnapshotUse | undefined): boolean {
+  return use?.restored.every(isTrusted) === false;
+}
+
+/** Notes whether a run was the same as its repetition. Of the snapshots that may have changed it, the undated ones go first. */
 export function reviewSnapshots(use: SnapshotUse | undefined, isFaithful: boolean): void {
-  for (const kind of use?.undatedKinds ?? []) (isFaithful ? trusted : withdrawn)(kind).write('');
-  if (!isFaithful && use?.undatedKinds.size === 0) allWithdrawn().write('');
+  for (const kind of use?.restored ?? [])
+    if (isFaithful) trusted(kind).write('');
+    else if (!kind.isDated || !hasWrongDate(use)) withdrawn(kind).write('');
 }
 
 interface SimulatedRun {
@@ -42,34 +57,34 @@ interface SimulatedRun {
 export interface SnapshotPolicy<Run> {
   /** Whether the caller repeats the run without snapshots, and calls `reviewSnapshots`. */
   isRepeatedAnyway?(run: Run): boolean;
-  mustBeExact?(run: Run): boolean;
+  choice?: 'all' | 'dated';
 }
 
 /** Returns the result of `simulate`, and the snapshots that it has used. */
 export function simulateFromSnapshots<Run extends SimulatedRun>(
   scenario: Scenario,
   simulate: (snapshots?: SnapshotUse) => Run,
-  { isRepeatedAnyway, mustBeExact }: SnapshotPolicy<Run> = {},
+  { isRepeatedAnyway, choice = 'all' }: SnapshotPolicy<Run> = {},
 ): { result: Run; use?: SnapshotUse | undefined } {
-  const use = allowSnapshots(scenario, 'all');
+  const use = allowSnapshots(scenario, choice);
   let result: Run | undefined;
   try {
     result = simulate(use);
   } catch (error) {
     if (!isDueToSnapshots(error, use)) throw error;
   }
-  if (result === undefined || (result.hung && use?.isRestored)) {
+  if (result === undefined || (result.hung && isRestored(use))) {
     reviewSnapshots(use, false);
     return { result: simulate() };
   }
-  if (!needsExactRun(use, mustBeExact?.(result) === true) || isRepeatedAnyway?.(result)) return { result, use };
-  const dated = allowSnapshots(scenario, 'dated');
-  const exact = withActivity('repeating', `seed ${scenario.seed}, to test its snapshots`, () => simulate(dated));
+  if (!hasUntestedSnapshot(use) || isRepeatedAnyway?.(result)) return { result, use };
+  const tested = allowSnapshots(scenario, 'tested');
+  const exact = withActivity('repeating', `seed ${scenario.seed}, to test its snapshots`, () => simulate(tested));
   reviewSnapshots(use, firstDivergence(result.serialize(), exact.serialize()) === undefined);
-  return { result: exact, use: dated };
+  return { result: exact, use: tested };
 }
 
 /** Whether a run that has thrown `error` deserves another attempt without snapshots. */
 export function isDueToSnapshots(error: unknown, use: SnapshotUse | undefined): boolean {
-  return error instanceof NotSimulableError && use?.isRestored === true;
+  return error instanceof NotSimulableError && isRestored(use);
 }

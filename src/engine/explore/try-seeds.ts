@@ -13,7 +13,7 @@ import { countEventsToRepeat, type Divergence, repeatIfDue, repeatThoroughly } f
 import { setAsideKnown } from './kept/known-findings.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SkippedSeeds } from './seed-range.js';
-import { reviewSnapshots, simulateFromSnapshots } from './snapshot-runs.js';
+import { hasWrongDate, isRestored, reviewSnapshots, simulateFromSnapshots } from './snapshot-runs.js';
 import {
   countEarlierOccurrences,
   createSeedTally,
@@ -96,7 +96,7 @@ export function trySeeds(
   earlier = createSeedTally(),
   requirements?: CheckOverrides,
   policy: SearchPolicy = {},
-  onUnconfirmed?: (run: SeedBatchResult, record: () => RecordedSimulation) => void,
+  onUnconfirmed?: (run: SeedBatchResult, record: () => RecordedSimulation | undefined) => void,
 ): SeedBatchResult {
   const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
 
@@ -113,7 +113,9 @@ export function trySeeds(
       // The test of the snapshots repeats a run too.
       if (!once.asExpected && hasUserPrograms(seeded))
         onUnconfirmed?.({ first: seeded.seed, tally: tallySeed(once, policy), orders: [] }, () =>
-          toRecordedSimulation(once, once.serialize(), performance.now() - startedAt),
+          hasWrongDate(snapshots)
+            ? undefined
+            : toRecordedSimulation(once, once.serialize(), performance.now() - startedAt),
         );
       return once;
     };
@@ -128,7 +130,7 @@ export function trySeeds(
     const onRepeated = (again: RecordedSimulation) => void (repeated = again);
     const capturesTraffic = policy.keepsRuns && Number.isFinite(occurrences);
     const divergence = repeatIfDue(seeded, result.serialize, seeded.seed, occurrences, { onRepeated, capturesTraffic });
-    if (!use?.isRestored) return { result, record, divergence };
+    if (!isRestored(use)) return { result, record, divergence };
     if (repeated !== undefined) reviewSnapshots(use, divergence === undefined);
     return divergence === undefined ? { result, record } : runSeed(seeded, false);
   }

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { digestRun } from '../../../src/engine/explore/determinism.js';
-import { allowSnapshots } from '../../../src/engine/explore/snapshot-runs.js';
+import { allowSnapshots, isRestored } from '../../../src/engine/explore/snapshot-runs.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
@@ -50,7 +50,7 @@ for (const habit of ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'h
     expect([run.broken, run.verdict.verdict]).toEqual([undefined, 'pass']);
     const snapshots = allowSnapshots(scenario, 'all')!;
     const restored = checkInSimulation(scenario, Infinity, {}, { snapshots });
-    expect([snapshots.isRestored, digestRun(restored.serialize())]).toEqual([true, digestRun(run.serialize())]);
+    expect([isRestored(snapshots), digestRun(restored.serialize())]).toEqual([true, digestRun(run.serialize())]);
     expect(existsSync(join(homedir(), '.habits-test'))).toBe(false);
   });
 

@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { digestRun } from '../../../src/engine/explore/determinism.js';
-import { allowSnapshots, simulateFromSnapshots } from '../../../src/engine/explore/snapshot-runs.js';
+import {
+  allowSnapshots,
+  hasWrongDate,
+  isRestored,
+  simulateFromSnapshots,
+} from '../../../src/engine/explore/snapshot-runs.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { recordInSimulation } from '../../../src/engine/run/simulate.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
@@ -57,7 +62,7 @@ for (const [name, members] of Object.entries({
     for (const scenario of openRestarts(members, [1, 2, 3])) {
       const use = allowSnapshots(scenario, 'all')!;
       const [restored, plain] = [simulate(scenario, use), simulate(scenario)];
-      expect([use.isRestored, restored.broken]).toEqual([true, undefined]);
+      expect([isRestored(use), restored.broken]).toEqual([true, undefined]);
       expect(digestRun(restored.serialize())).toBe(digestRun(plain.serialize()));
       expect(restored.output).toEqual(plain.output);
       const [before, after] = Array.from(rowsOfKind(restored.log, 'client', 'ok'), (row) => restored.log.body(row));
@@ -80,17 +85,18 @@ testNatively('a restart that may depend on changed data does not use the snapsho
   const [scenario] = openRestarts({ command, install: INSTALL }, [1]);
   const use = allowSnapshots(scenario!, 'all')!;
   const restored = simulate(scenario!, use);
-  expect(use.isRestored).toBe(true);
+  expect(isRestored(use)).toBe(true);
   expect(rowsOfKind(restored.log, 'run', 'member-exit')).toHaveLength(1);
   expect(digestRun(restored.serialize())).toBe(digestOf(scenario!));
 });
 
 testNatively('a member that depends on the time of its start gets only dated snapshots', async () => {
-  for (const scenario of openRestarts({ command: `${PYTHON} dated` }, [1, 1])) {
+  const uses = openRestarts({ command: `${PYTHON} dated` }, [1, 1, 1]).map((scenario) => {
     const { result, use } = simulateFromSnapshots(scenario, (snapshots) => simulate(scenario, snapshots));
-    expect([use?.isRestored, use?.undatedKinds.size]).toEqual([true, 0]);
     expect(digestRun(result.serialize())).toBe(digestOf(scenario));
-  }
+    return use;
+  });
+  expect([isRestored(uses[2]), uses.some(hasWrongDate)]).toEqual([true, false]);
 });
 
 testNatively('the files of one command have the histories that each has alone', async () => {

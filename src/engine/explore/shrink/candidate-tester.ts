@@ -135,7 +135,7 @@ export function createCandidateTester(
           maxEvents,
           checkMs,
           skipsSettling,
-          isConfirmedLater: true,
+          allowsWrongDate: true,
           ...(purpose === 'fails' && { rule }),
         };
       },

@@ -22,8 +22,8 @@ export interface Variant {
   /** Asks for the evidence, if this rule is violated. */
   rule?: string;
   needsDigest?: boolean;
-  /** Set if the caller confirms the failure that it keeps, which may then stem from a snapshot. */
-  isConfirmedLater?: boolean;
+  /** Allows undated snapshots. The caller must then confirm a failure, and cannot rely on a pass. */
+  allowsWrongDate?: boolean;
 }
 
 /** The result of a variant, as plain data. */
@@ -69,10 +69,7 @@ export function simulateVariant(variant: Variant): VariantResult {
       scenario,
       (snapshots) =>
         withHostedNodes(() => checkInSimulation(scenario, maxEvents, overrides, { ...shortcuts, snapshots })),
-      {
-        mustBeExact: ({ asExpected, verdict }) =>
-          !variant.isConfirmedLater && !asExpected && verdict.verdict !== 'unknown',
-      },
+      { choice: variant.allowsWrongDate ? 'all' : 'dated' },
     );
     const violation = rule === undefined ? undefined : findRuleViolation(run.checks, rule);
     const incarnations = run.log!.processes.filter(({ role }) => role === 'node').length;

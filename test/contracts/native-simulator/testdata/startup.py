@@ -28,6 +28,7 @@ if "probes" in flags:
 started = int(time.time()) if "dated" in flags else 0
 if "unsaved" in flags:
     ctypes.CDLL(None).inotify_init()
+inode = os.stat("/usr/bin/env").st_ino
 source = open(__file__, "rb", buffering=0)
 source.read(5)
 reader, writer = os.pipe()
@@ -45,6 +46,7 @@ with socket.create_server((host, int(port))) as server:
     os.kill(os.getpid(), signal.SIGUSR1)
     assert (source.read(6), len(poller.poll(0)), os.read(reader, 99)) == (b"member", 1, b"queued")
     assert "probes" not in flags or (edges.poll(0), os.getcwd()) == ([], "/usr")
+    assert os.stat("/usr/bin/env").st_ino == inode
     assert signals and time.gmtime().tm_year == 2024
     state = [started, os.getpid(), random.randrange(10**9), hashes[0] % 10**9, int(time.monotonic() * 1e6)]
     while True:

@@ -39,6 +39,7 @@ test('a change to an adopted file reaches no other disk', () => {
 
 test.each<[string, (path: string) => void]>([
   ['written', (path) => fs.writeFileSync(path, 'X', { flag: 'r+' })],
+  ['made executable', (path) => fs.chmodSync(path, 0o700)],
   ['removed', (path) => fs.rmSync(path)],
   ['renamed', (path) => fs.renameSync(path, `${path}.old`)],
 ])('the next run keeps the untouched files, and replaces one that was %s', (_, change) => {
@@ -56,5 +57,6 @@ test.each<[string, (path: string) => void]>([
   rebuildDataFolder(folder, next, 3000, installed);
   expect(findUnreportedChange(folder, next.listing())).toBeUndefined();
   expect(fs.statSync(join(folder, 'base/2')).ino).toBe(fs.fstatSync(untouched).ino);
+  expect(fs.statSync(join(folder, 'base/1')).mode & 0o777).toBe(0o600);
   fs.closeSync(untouched);
 });

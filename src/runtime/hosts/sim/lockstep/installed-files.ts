@@ -28,10 +28,12 @@ export function forgetChangedFiles(files: InstalledFiles, folder: string, disk: 
   }
 }
 
-function hasStatus(path: string, { ino, size, mtimeMs, ctimeMs }: Stats): boolean {
+function hasStatus(path: string, { ino, mode, size, mtimeMs, ctimeMs }: Stats): boolean {
   try {
     const now = lstatSync(path);
-    return now.ino === ino && now.size === size && now.mtimeMs === mtimeMs && now.ctimeMs === ctimeMs;
+    return (
+      now.ino === ino && now.mode === mode && now.size === size && now.mtimeMs === mtimeMs && now.ctimeMs === ctimeMs
+    );
   } catch {
     return false;
   }

@@ -5,17 +5,23 @@ import { sum } from '../../../../support/numbers.js';
  * Keeps the snapshots of start-ups, for all processes of a command. Between runs with the same settings, a start-up differs only
  * in the time of day at which it begins:
  *
- * - A dated snapshot serves the starts at the time at which it was recorded, and changes nothing. That is the first start of a
+ * - A dated snapshot serves the starts at the time at which it was recorded. That is the first start of a
  *   member in most runs with one seed.
  * - An undated snapshot serves all other starts. Its program has seen a wrong time, so it changes the run if that matters.
  */
 
 /** Lets one run use snapshots, and collects what it has used. */
 export interface SnapshotUse {
-  /** `kind` stands for the first starts of one program, or for its restarts. */
-  allowsUndated(kind: string): boolean;
-  isRestored: boolean;
-  undatedKinds: Set<string>;
+  allows(kind: SnapshotKind): boolean;
+  /** One entry for each restored start. */
+  restored: SnapshotKind[];
+}
+
+/** Snapshots of one kind are likely to change a run in the same way, or not at all. */
+export interface SnapshotKind {
+  programId: string;
+  isDated: boolean;
+  isRestart: boolean;
 }
 
 export interface StartupIdentity {
@@ -51,16 +57,15 @@ let kept: { entry: CacheEntry; block: number; size: number }[] = [];
 export function chooseSnapshot(use: SnapshotUse, identity: StartupIdentity): SnapshotSlot | undefined {
   const { programId, machine, seeded, block, incarnation, wall } = identity;
   const isDated = incarnation === 1 && isFirstDate(machine, JSON.stringify([seeded, wall]));
-  const kind = JSON.stringify([programId, incarnation === 1]);
-  if (!isDated && !use.allowsUndated(kind)) return undefined;
+  const kind = { programId, isDated, isRestart: incarnation > 1 };
+  if (!use.allows(kind)) return undefined;
   const entry = openCacheEntry('snapshot', machine, seeded, isDated);
   const [unsaved, unkept] = [openCacheEntry('unsaved', machine), openCacheEntry('unkept', machine, seeded)];
   return {
     isDated,
     take() {
       const path = entry.locate();
-      use.isRestored ||= path !== undefined;
-      if (path !== undefined && !isDated) use.undatedKinds.add(kind);
+      if (path !== undefined) use.restored.push(kind);
       return path;
     },
     canBeSaved: () => unsaved.locate() === undefined && unkept.locate() === undefined,
