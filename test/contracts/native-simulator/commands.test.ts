@@ -49,7 +49,7 @@ const SEARCH = ['explore', 'g-counter', '--generate', '--nodes', '1', '--first-s
 
 for (const flag of ['-fplt', '-Wl,-z,ibtplt'])
   testNatively(`only real instructions are found in a stripped file (${flag})`, async () => {
-    const sites = analyzeCode(compile('tables.s', '-shared', '-s', flag));
+    const sites = analyzeCode(compile('tables.s', '-shared', '-s', flag), true);
     expect(sites.map(({ kind, length }) => `${kind}/${length}`)).toEqual(['1/2', '2/4', '3/3', '4/4', '5/4', '5/5']);
     expect(sites.at(-1)!.place!.at).toBe('probe+0x16');
   });

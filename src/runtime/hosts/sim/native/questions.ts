@@ -5,6 +5,7 @@ import { type Frame, integerArgument, malformedFrame } from '../lockstep/frames.
 import type { Answerer } from '../lockstep/link-process.js';
 import { createBriefStalls, SENDING_CALLS } from './brief-stalls.js';
 import { findCodeSites } from './code/code-sites.js';
+import { INSTRUCTION_KINDS } from './code/instructions.js';
 import { createGilHandovers, findGilRole, type GilRole } from './gil-handovers.js';
 
 /** Answers the questions of one incarnation. See "Questions" in links/native/README.md. */
@@ -30,6 +31,7 @@ const STALL_CALLS = [
 ];
 /** A binary has so many places in libraries that these would otherwise use up the time for stalls. */
 const LIBRARY_FACTOR = 0.08;
+const CALL_PLACE = 'system call ';
 const RECORD_BYTES = 12;
 /**
  * CPython takes its locks in these files, and the link counts them to find loops that poll. From 3.11 on, a lock of
@@ -60,7 +62,7 @@ export function createQuestionHandler(
 ): QuestionHandler {
   const findSite = createStallSites(seed, plan, LIBRARY_FACTOR);
   // These two are so frequent that they stall as rarely as a library's lines.
-  const siteOfCall = (name: string) => findSite(`system call ${name}`, name === 'futex' || name === 'write');
+  const siteOfCall = (name: string) => findSite(CALL_PLACE + name, name === 'futex' || name === 'write');
   const numbered: StallSite[] = [];
   const numbers = new Map<StallSite, number>();
   /** A site may have several instructions. All must stop counting together, or a listed pass would be another one. */
@@ -75,10 +77,11 @@ export function createQuestionHandler(
   const isArmed = (site: StallSite) => briefSites.has(site) || hasLongStalls(site);
   /** A large binary has too many places to create a site for each at every start. */
   const listedPlaces = plan.listed && new Set(plan.listed.map(({ at }) => at));
+  const stallsInCode = plan.listed?.some(({ at }) => !at.startsWith(CALL_PLACE)) ?? true;
   let firstAskedAt: number | undefined;
 
   function listInstructions(path: string): Buffer {
-    const instructions = findCodeSites(path);
+    const instructions = findCodeSites(path, stallsInCode);
     for (const { place, callee } of handovers === undefined ? [] : instructions) {
       const role = callee && findGilRole(path, callee);
       if (role) gilRoles.set(findSite(place!.at, place!.isLibrary), role);
@@ -86,10 +89,10 @@ export function createQuestionHandler(
     const records: Buffer[] = [];
     for (const { offset, kind, length, place, callee, tableDistance = 0 } of instructions) {
       const mayPoll = callee === 'sem_trywait' && PYTHON_FILE.test(path);
-      if (place && listedPlaces?.has(place.at) === false && !listedPlaces.has(EVERY_PLACE) && !mayPoll) continue;
-      const site = place && findSite(place.at, place.isLibrary);
+      const isWanted = place && (!listedPlaces || listedPlaces.has(place.at) || listedPlaces.has(EVERY_PLACE));
+      const site = isWanted ? findSite(place.at, place.isLibrary) : undefined;
       const canStall = site !== undefined && isArmed(site);
-      if (site !== undefined && !canStall && !mayPoll) continue;
+      if (kind === INSTRUCTION_KINDS.stall && !canStall && !mayPoll) continue;
       const pollKind = canStall ? POLL_KINDS.withStalls : POLL_KINDS.plain;
       const record = Buffer.alloc(RECORD_BYTES);
       record.writeUInt32LE(offset, 0);

@@ -19,7 +19,7 @@ export interface CodeSite {
   length: number;
   /** The lock function that it calls. */
   callee?: string | undefined;
-  /** Set if a thread can stall here. */
+  /** Set if a thread can stall here, and names were asked for. */
   place?: StallPlace | undefined;
   /** See findInterpreter. */
   tableDistance?: number;
@@ -33,17 +33,17 @@ const MAX_CACHED_FILES = 500;
 const loaded = new Map<string, CodeSite[]>();
 
 /** Like `analyzeCode`, but cached on disk. A file that exists only inside the simulated machine has no sites. */
-export function findCodeSites(path: string): readonly CodeSite[] {
+export function findCodeSites(path: string, namesPlaces: boolean): readonly CodeSite[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isFile()) return [];
-  const identity = identifyFile(path, stats);
+  const identity = `${identifyFile(path, stats)}${namesPlaces ? '' : ' unnamed'}`;
   if (!loaded.has(identity)) {
     const key = [ANALYSIS_VERSION, identity, SOURCE_LINE_TOOLS.map((tool) => locateExecutable(tool))];
     const folder = findCachedFolder(
       'code',
       key,
       (partial) => {
-        writeFileSync(join(partial, 'sites.json'), JSON.stringify(analyzeOrRefuse(path)));
+        writeFileSync(join(partial, 'sites.json'), JSON.stringify(analyzeOrRefuse(path, namesPlaces)));
       },
       MAX_CACHED_FILES,
     );
@@ -57,11 +57,10 @@ export function identifyFile(path: string, { ino, size, mtimeMs, ctimeMs }: Stat
   return [path, ino, size, mtimeMs, ctimeMs].join(' ');
 }
 
-function analyzeOrRefuse(path: string): CodeSite[] {
+function analyzeOrRefuse(path: string, namesPlaces: boolean): CodeSite[] {
+  const activity = `analyzing ${basename(path)}${namesPlaces ? ' for stalls' : ''}, which is needed only once`;
   try {
-    return withActivity('native simulator', `analyzing ${basename(path)}, which is needed only once`, () =>
-      analyzeCode(path),
-    );
+    return withActivity('native simulator', activity, () => analyzeCode(path, namesPlaces));
   } catch (error) {
     throw new NotSimulableError(`the native simulator cannot read the code in ${path}: ${(error as Error).message}`);
   }
@@ -72,8 +71,11 @@ function canStallIn(path: string, functionName: string): boolean {
   return !isRuntimeCode(basename(path), functionName) && !isLockFunction(functionName);
 }
 
-/** Returns the sites of an executable or a shared library, sorted by offset. */
-export function analyzeCode(path: string): CodeSite[] {
+/**
+ * Returns the sites of an executable or a shared library, sorted by offset. Naming the places at which threads can stall takes
+ * minutes in a large file with debug information.
+ */
+export function analyzeCode(path: string, namesPlaces: boolean): CodeSite[] {
   const sections = readElfSections(readFileSync(path));
   const functions = listElfFunctions(sections);
   const locks = findLockTargets(sections, functions);
@@ -94,7 +96,7 @@ export function analyzeCode(path: string): CodeSite[] {
   });
   // Functions with several entry points overlap.
   const sites = [...new Map(found.map((site) => [site.offset, site])).values()].sort((a, b) => a.offset - b.offset);
-  const stalls = sites.filter(({ kind }) => kind === INSTRUCTION_KINDS.stall);
+  const stalls = namesPlaces ? sites.filter(({ kind }) => kind === INSTRUCTION_KINDS.stall) : [];
   const hasDebugInfo = sections.some(({ name }) => /^\.z?debug_info$/.test(name));
   const places = new Map(
     nameStallPlaces(path, stalls, hasDebugInfo).map((place, index) => [stalls[index]!.offset, place]),
