@@ -80,6 +80,7 @@ export const REVISION_CHANGES = {
   countedBytecodes: [5, 'A Python thread on a native machine is preempted after a number of bytecodes.'],
   reliableDatagrams: [5, 'Partitions hold datagrams and delays keep their order, if the system relies on that.'],
 
+  dozing: [6, 'Native threads that repeat themselves without progress are paused for longer and longer.'],
   longStartups: [6, "A member's start-up may be longer, read its installed files, print, and probe the machine."],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 

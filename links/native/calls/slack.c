@@ -1,11 +1,12 @@
-// Lets timers expire late, so that several share a step. With a slack of 0, none of this applies.
+// Lets timers expire late, so that several share a step. It also lets Go's monitor thread rest while it is not needed.
 #include "calls/calls.h"
 
-enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6 };
+enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6, YIELDS_OF_SPIN = 8 };
 
 // The length of the first sleep of Go's monitor thread.
 #define FIRST_NAP_OF_MONITOR (20 * MICROSECOND)
 #define MONITOR_REST (250 * MILLISECOND)
+#define REST_BESIDE_SPIN (10 * SECOND)
 // The runtime itself never sleeps for longer.
 #define LONGEST_RUNTIME_SLEEP (10 * MILLISECOND)
 
@@ -40,11 +41,6 @@ void note_sleep(Thread *thread, long length) {
   thread->has_slept = true;
 }
 
-// Every message would wake the monitor, although it has no work while a thread waits for the network.
-void begin_rest(Thread *thread) {
-  if (thread->is_monitor && thread->state == WAITING && has_slack()) thread->rests_until = shared->now + MONITOR_REST;
-}
-
 bool is_resting(const Thread *thread) { return thread->rests_until > shared->now; }
 
 // A goroutine in a blocking call may hold a core that others need. Only the monitor can take it away.
@@ -52,6 +48,28 @@ static bool is_in_blocking_call(const Thread *thread) {
   long call = thread->call.number;
   if (thread->state == READY || thread->state == DEAD || call == SYS_futex || call == SYS_epoll_pwait) return false;
   return thread->wake_at > shared->now + LONGEST_RUNTIME_SLEEP;
+}
+
+// The monitor preempts a goroutine that spins every 10 ms, after which the link must find out again that it does. That helps no
+// other goroutine while a core is free.
+static bool spins_beside_free_core(const Process *process) {
+  int spinning = 0;
+  FOR_EACH_THREAD(thread) {
+    if (thread->process != process) continue;
+    bool spins = thread->state == HELD && (thread->was_spinning || thread->yields >= YIELDS_OF_SPIN);
+    bool may_hold_core =
+        thread->state == HELD || (is_in_blocking_call(thread) && shared->now < thread->cycle.stopped_at + MONITOR_REST);
+    if (spins) spinning++;
+    else if (may_hold_core) return false;
+  }
+  return revision.dozing && spinning > 0 && spinning < settings.cores;
+}
+
+// Every message would wake the monitor, although it has no work while a thread waits for the network.
+void begin_rest(Thread *thread) {
+  if (!thread->is_monitor || thread->state != WAITING) return;
+  if (spins_beside_free_core(thread->process)) thread->rests_until = shared->now + REST_BESIDE_SPIN;
+  else if (has_slack()) thread->rests_until = shared->now + MONITOR_REST;
 }
 
 static bool awaits_network(const Process *process) {
@@ -67,7 +85,8 @@ static bool awaits_network(const Process *process) {
 bool end_needed_rests(void) {
   bool has_ended = false;
   FOR_EACH_THREAD(thread) {
-    if (!is_resting(thread) || awaits_network(thread->process)) continue;
+    if (!is_resting(thread) || (has_slack() && awaits_network(thread->process)) || spins_beside_free_core(thread->process))
+      continue;
     thread->rests_until = 0;
     has_ended = true;
   }
@@ -75,13 +94,13 @@ bool end_needed_rests(void) {
 }
 
 long earliest_wake_time(void) {
-  long exact = NEVER;
-  long latest = NEVER;
+  long exact = find_doze_end();
+  long latest = exact;
   // While a thread is in a sync or a stall, Go's monitor must wake on time to give its core to another.
   bool may_be_late = true;
   FOR_EACH_THREAD(thread) {
     may_be_late &= thread->state != HELD;
-    if (is_resting(thread)) continue;
+    if (is_resting(thread) || thread->cycle.dozes) continue;
     exact = MIN(exact, thread->wake_at);
     if (thread->wake_at != NEVER) latest = MIN(latest, thread->wake_at + thread->slack);
   }

@@ -106,6 +106,7 @@ static void send_timer_signal(const Timer *timer) {
 }
 
 static void fire_timer(Timer *timer) {
+  note_disturbance();
   long count = timer->interval == 0 ? 1 : 1 + (shared->now - timer->due) / timer->interval;
   timer->due = timer->interval == 0 ? NEVER : timer->due + count * timer->interval;
   timer->overruns = (int)MIN(count - 1, INT_MAX);

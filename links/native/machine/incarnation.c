@@ -87,6 +87,7 @@ static void apply_input(const Frame *frame) {
   is_healed = has_word(frame, "healed");
   is_disk_full = has_word(frame, "full");
   if (equals(word, "deliver") || equals(word, "packets")) shared->boots_until = 0;
+  if (!equals(word, "wake")) note_disturbance();
   if (equals(word, "deliver")) append_to_stdin(frame->payload, frame->size);
   else if (equals(word, "synced")) complete_sync((int)parse_number(arguments[0]), equals(arguments[1], "ok"));
   else if (equals(word, "packets")) apply_packets(frame);
@@ -95,8 +96,10 @@ static void apply_input(const Frame *frame) {
 
 // Moves bytes through the pipes and sockets whose other end the link holds, and repeats calls that cannot be polled.
 static void settle(void) {
+  long previous_frame_at = last_frame_at;
   refill_stdin();
   pump_streams();
+  if (last_frame_at != previous_frame_at) note_disturbance();
   recheck_waiting_threads();
 }
 
@@ -139,6 +142,7 @@ static long run_step(long started_at) {
       settle();
       is_settled = true;
     } else if (!end_needed_rests()) {
+      note_idle_machine();
       long next = MIN(next_timer, earliest_wake_time());
       if (next > started_at + RUN_AHEAD) return next;
       shared->now = next;

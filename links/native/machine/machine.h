@@ -83,6 +83,7 @@ typedef struct {
   bool ethernet, time_wait, listen_backlog, listener_shutdown, socket_buffers, ranked_receivers, reset_poll_error;
   bool long_startups;
   bool closed_udp_ports, counted_bytecodes, tcp_send_queue, lasting_inodes;
+  bool dozing;
 } Revision;
 extern Revision revision;
 void parse_settings(const Frame *start);

@@ -16,6 +16,7 @@ static void enable_change(const char *name) {
   else if (equals(name, "slowReadingStreaks")) revision.slow_reading_streaks = true;
   else if (equals(name, "longStartups")) revision.long_startups = true;
   else if (equals(name, "busyLoopLimit")) revision.busy_loop_limit = true;
+  else if (equals(name, "dozing")) revision.dozing = true;
   else if (equals(name, "wholeLines")) revision.whole_lines = true;
   else if (equals(name, "emptyReadsPoll")) revision.empty_reads_poll = true;
   else if (equals(name, "sharedSyncErrors")) revision.shared_sync_errors = true;

@@ -47,6 +47,11 @@ void trace_stop(const Thread *thread) {
   fprintf(call_trace, " at %llx\n", thread->registers.rip);
 }
 
+void trace_preemption(const Thread *thread) {
+  begin_trace_line(thread);
+  fputs("preempted\n", call_trace);
+}
+
 // Decoding preadv2 or pwritev2 could refuse the program.
 static bool moves_bytes(long call) {
   Handler *handler = call_table[call].handler;

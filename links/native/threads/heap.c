@@ -1,63 +1,100 @@
-// A copy of the running thread's memory, which shows what a loop changes.
+// Copies of a process's memory, which show what a loop changes.
 #include "threads/threads.h"
 
-enum { MAX_REGIONS = 1024, MAX_REGION_SIZE = 64 << 20 };
+enum { MAX_REGIONS = 1024, MAX_REGION_SIZE = 64 << 20, COMPARED_PAGES = 256 };
+// The part of a stack that is copied ends this far below the current call.
+enum { STACK_MARGIN = 16 << 10 };
 
-static struct {
+typedef struct CopiedRegion {
   long start, size;
-  int32_t *words;
-} heap_copy[MAX_REGIONS];
-static int region_count;
+  char *bytes;
+  bool *has_changed;  // For each page, whether any comparison has found a difference.
+} CopiedRegion;
 
-void drop_heap_copy(void) {
-  while (region_count > 0) free(heap_copy[--region_count].words);
+// These are for the visitors of regions.
+static HeapCopy *new_copy;
+static HeapParts copied_parts;
+static bool has_large_region;
+
+void drop_heap_copy(HeapCopy *copy) {
+  for (int i = 0; i < copy->count; i++) {
+    free(copy->regions[i].bytes);
+    free(copy->regions[i].has_changed);
+  }
+  free(copy->regions);
+  *copy = (HeapCopy){0};
 }
 
 static void copy_region(Thread *thread, const Region *region) {
   long size = region->end - region->start;
-  bool is_heap = region->inode == 0 || region->is_shared;
-  if (!is_heap || !region->is_writable || size > MAX_REGION_SIZE || region_count == MAX_REGIONS) return;
-  int32_t *words = allocate(size);
-  read_memory(thread, region->start, words, size);
-  heap_copy[region_count++] = (typeof(*heap_copy)){region->start, size, words};
+  bool is_wanted = region->inode == 0 || region->is_shared || copied_parts == ALL_DATA;
+  if (!is_wanted || !region->is_writable || size > MAX_REGION_SIZE || new_copy->count == MAX_REGIONS) return;
+  CopiedRegion copied = {region->start, size, allocate(size), allocate(size / PAGE_SIZE + 1)};
+  read_memory(thread, region->start, copied.bytes, size);
+  new_copy->regions = resize(new_copy->regions, (new_copy->count + 1) * sizeof copied);
+  new_copy->regions[new_copy->count++] = copied;
+  new_copy->size += size;
 }
-
-static bool has_large_region;
 
 static void copy_data_region(Thread *thread, const Region *region) {
   if (region->start == VDSO_ADDRESS) return;
   has_large_region |= region->is_writable && region->end - region->start > MAX_REGION_SIZE;
+  Region rest = *region;
   FOR_EACH_THREAD(other) {
     // The kernel may have joined a stack with the heap above it. glibc keeps the thread's descriptor at the top of the stack.
     long stack = (long)other->registers.rsp;
+    long top = (long)other->registers.fs_base;
     if (other->process != thread->process || stack < region->start || stack >= region->end) continue;
-    Region rest = *region;
-    rest.start = (long)other->registers.fs_base;
-    if (rest.start > stack && rest.start < rest.end) copy_region(thread, &rest);
-    return;
+    bool has_top = top > stack && top < region->end;
+    if (!has_top && copied_parts == HEAP) return;
+    if (has_top) rest.start = copied_parts == HEAP ? top : MAX(region->start, (stack - STACK_MARGIN) & (long)PAGE_MASK);
+    break;
   }
-  copy_region(thread, region);
+  copy_region(thread, &rest);
 }
 
-void copy_heap_and_stacks(Thread *thread) { for_each_region(thread, copy_region); }
-
-bool copy_heap(Thread *thread) {
+bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts) {
+  new_copy = copy;
+  copied_parts = parts;
   has_large_region = false;
-  for_each_region(thread, copy_data_region);
-  return !has_large_region && region_count < MAX_REGIONS;
+  for_each_region(thread, parts == HEAP_AND_STACKS ? copy_region : copy_data_region);
+  return !has_large_region && copy->count < MAX_REGIONS;
 }
 
-bool compare_heap(const Thread *thread, bool visit(const Thread *thread, long address, int32_t old, int32_t value)) {
-  bool goes_on = true;
-  for (int i = 0; i < region_count && goes_on; i++) {
-    int32_t *words = allocate(heap_copy[i].size);
-    read_memory(thread, heap_copy[i].start, words, heap_copy[i].size);
-    for (long at = 0; at < heap_copy[i].size / 4 && goes_on; at++) {
-      int32_t old = heap_copy[i].words[at];
-      if (words[at] != old) goes_on = visit(thread, heap_copy[i].start + 4 * at, old, words[at]);
+bool is_copied(const HeapCopy *copy, long address) {
+  for (int i = 0; i < copy->count; i++)
+    if (address >= copy->regions[i].start && address < copy->regions[i].start + copy->regions[i].size) return true;
+  return false;
+}
+
+// Compares `size` bytes at the offset `start` of a region. Memory that is gone reads as zeros.
+static bool compare_pages(const CopiedRegion *region, long start, long size, const Thread *thread, ChangeVisitor *visit) {
+  static uint64_t words[COMPARED_PAGES * PAGE_SIZE / sizeof(uint64_t)];
+  if (!read_memory(thread, region->start + start, words, size))
+    read_memory(thread, region->start + start, memset(words, 0, size), size);
+  uint64_t *copied = (uint64_t *)(region->bytes + start);
+  for (long page = 0; page < size; page += PAGE_SIZE) {
+    long end = MIN(size, page + (long)PAGE_SIZE);
+    if (memcmp(&words[page / 8], &copied[page / 8], end - page) == 0) continue;
+    region->has_changed[(start + page) / PAGE_SIZE] = true;
+    for (long i = page / 8; i < end / 8; i++) {
+      if (words[i] != copied[i] && !visit(thread, region->start + start + 8 * i, copied[i], words[i])) return false;
+      copied[i] = words[i];
     }
-    free(words);
   }
-  drop_heap_copy();
-  return goes_on;
+  return true;
+}
+
+bool compare_heap(const HeapCopy *copy, const Thread *thread, bool is_thorough, ChangeVisitor *visit) {
+  for (const CopiedRegion *region = copy->regions; region < copy->regions + copy->count; region++) {
+    long page_count = howmany(region->size, PAGE_SIZE);
+    for (long first = 0, count; first < page_count; first += MAX(count, 1)) {
+      count = 0;
+      while (count < COMPARED_PAGES && first + count < page_count && (is_thorough || region->has_changed[first + count])) count++;
+      long start = first * (long)PAGE_SIZE;
+      if (count > 0 && !compare_pages(region, start, MIN(count * (long)PAGE_SIZE, region->size - start), thread, visit))
+        return false;
+    }
+  }
+  return true;
 }

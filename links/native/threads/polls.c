@@ -7,7 +7,6 @@
 // bytecodes are not (see slices.c): in old revisions, and in an interpreter without a table of handlers.
 #include "calls/calls.h"
 
-#define LONGEST_POLL_NAP (20 * MILLISECOND)
 // A nap lasts this share of the time for which the thread has polled, which bounds how late it notices a change.
 enum { NAP_DIVISOR = 16 };
 // These count the locks since the last stop. The intervals are multiples of the locks in one turn of any short loop.
@@ -26,23 +25,28 @@ typedef struct {
 
 // These describe the running thread, since its last stop.
 static int lock_count;
+static HeapCopy copy_at_lock;
 static Counter counters[MAX_COUNTERS];
 static int counter_count;
 
 void restart_lock_count(void) {
   lock_count = 0;
-  drop_heap_copy();
+  drop_heap_copy(&copy_at_lock);
 }
 
-static bool add_counter(const Thread *thread, long address, int32_t old, int32_t value) {
-  counters[counter_count++] = (Counter){address, value, value > old, lock_count};
+static bool add_counters(const Thread *thread, long address, uint64_t old_word, uint64_t word) {
+  for (int offset = 0; offset < 8 && counter_count < MAX_COUNTERS; offset += 4) {
+    int32_t old = (int32_t)(old_word >> 8 * offset);
+    int32_t value = (int32_t)(word >> 8 * offset);
+    if (value != old) counters[counter_count++] = (Counter){address + offset, value, value > old, lock_count};
+  }
   return counter_count < MAX_COUNTERS;
 }
 
 // Lists the words that have changed since the snapshot. Returns false if there are too many.
 static bool find_counters(const Thread *thread) {
   counter_count = 0;
-  return compare_heap(thread, add_counter);
+  return compare_heap(&copy_at_lock, thread, true, add_counters);
 }
 
 // Drops the words that have turned around or come to rest.
@@ -72,10 +76,12 @@ static void take_nap(Thread *thread) {
 bool count_lock(Thread *thread) {
   lock_count++;
   if (thread->polls_since != 0) {
-    if (lock_count >= LOCKS_PER_NAP) take_nap(thread);
+    if (lock_count < LOCKS_PER_NAP) return true;
+    take_nap(thread);
+    count_stop(thread, YIELD_EFFORT);
     return true;
   }
-  if (lock_count == SNAPSHOT_AT) copy_heap_and_stacks(thread);
+  if (lock_count == SNAPSHOT_AT) copy_heap(&copy_at_lock, thread, HEAP_AND_STACKS);
   if (lock_count == COMPARE_AT && !find_counters(thread)) lock_count = GIVE_UP_AT;
   if (lock_count >= GIVE_UP_AT) return false;
   if (lock_count < COMPARE_AT || lock_count % CHECK_INTERVAL != 0) return true;

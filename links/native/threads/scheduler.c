@@ -3,7 +3,9 @@
 
 // The virtual time that a system call takes.
 #define CALL_TIME MICROSECOND
-enum { READINGS_BEFORE_YIELD = 500, MAX_YIELD_DOUBLINGS = 10 };
+enum { READINGS_BEFORE_YIELD = 500, READINGS_IN_CIRCLES = 53, MAX_YIELD_DOUBLINGS = 10 };
+
+long allowed_readings;
 
 // One stop in this many ends a thread's turn.
 static long switch_odds;
@@ -23,6 +25,8 @@ void hold(Thread *thread, long until) {
 void yield_thread(Thread *thread) {
   hold(thread, shared->now + (MICROSECOND << MIN(thread->yields / 2, MAX_YIELD_DOUBLINGS)));
   thread->yields++;
+  // A call has been counted already.
+  if (!thread->progress.is_open) count_stop(thread, YIELD_EFFORT);
 }
 
 void run_next(Thread *thread) { urgent_tid = thread->tid; }
@@ -42,6 +46,7 @@ static void enter_call(Thread *thread) {
   thread->progress = (CallProgress){.is_open = true, .deadline = NEVER};
   if (thread->call.number != SYS_sched_yield) thread->yields = 0;
   shorten_naps(thread);
+  count_stop(thread, shared->readings_left < 0 ? YIELD_EFFORT : CALL_EFFORT);
   if (startup_phase == STARTING) check_startup_call(thread);
   else if (thread->state == READY) stall_at_call(thread);
 }
@@ -77,7 +82,7 @@ static void handle_stop(Thread *thread) {
 // A breakpoint that does not stall leaves no trace, so a run is the same with only the breakpoints that did stall.
 static void run_code(Thread *thread) {
   has_run_code = true;
-  shared->readings_left = READINGS_BEFORE_YIELD;
+  shared->readings_left = allowed_readings = is_going_in_circles() ? READINGS_IN_CIRCLES : READINGS_BEFORE_YIELD;
   restart_lock_count();
   begin_slice(thread);
   while (thread->state == READY) {
@@ -99,7 +104,9 @@ static bool is_pure_wait(long call) {
 }
 
 static Outcome serve_open_call(Thread *thread) {
+  long previous_frame_at = last_frame_at;
   Outcome outcome = serve_call(thread);
+  if (last_frame_at != previous_frame_at) note_disturbance();
   if (thread->state == DEAD) return outcome;
   note_poll_result(thread, outcome == DONE);
   count_busy_call(thread);
@@ -127,7 +134,7 @@ static Thread *choose_thread(void) {
   Thread *chosen = NULL;
   long ready_count = 0;
   FOR_EACH_THREAD(thread) {
-    if (is_resting(thread)) continue;
+    if (is_resting(thread) || thread->cycle.dozes) continue;
     if (thread->wake_at <= shared->now) thread->state = READY;
     if (thread->state == READY && choose(++ready_count) == 0) chosen = thread;
   }
@@ -135,11 +142,14 @@ static Thread *choose_thread(void) {
 }
 
 bool run_some_thread(void) {
+  end_expired_doze();
   Thread *thread = choose_thread();
   if (!thread) return false;
+  note_turn(thread);
   take_turn(thread);
   begin_rest(thread);
   release_unfinished_lines();
+  consider_dozing();
   free_dead_threads();
   return true;
 }

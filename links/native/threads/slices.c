@@ -21,6 +21,7 @@ static struct {
   long address;
   uint16_t old;
 } heap_changes[MAX_CHANGES];
+static HeapCopy examined_copy;
 static int heap_change_count;
 static int followed_bytecodes;
 static long cpu_time_before_slice;
@@ -32,6 +33,7 @@ static void allow_bytecodes(int count) {
 
 void begin_slice(Thread *thread) {
   install_bytecode_counter(thread);
+  drop_heap_copy(&examined_copy);
   bool is_counted = thread->process->image.counts_bytecodes;
   // A snapshot does not include their budgets.
   shared->allows_steep_streaks = is_counted && startup_phase == STARTED;
@@ -51,12 +53,15 @@ static void limit_work(Thread *thread) {
 }
 
 static void continue_work(Thread *thread) {
-  drop_heap_copy();
   thread->loop.waits_since = 0;
   if (thread->loop.work_slices++ > 0) limit_work(thread);
   // The only thread of a machine waits for no other, so its work takes no time, as in other languages.
-  if (threads->next) hold(thread, shared->now + WORK_SLICE_TIME);
-  else begin_slice(thread);
+  if (threads->next) {
+    hold(thread, shared->now + WORK_SLICE_TIME);
+    count_stop(thread, WORK_SLICE_EFFORT);
+  } else {
+    begin_slice(thread);
+  }
 }
 
 static void continue_wait(Thread *thread) {
@@ -65,18 +70,19 @@ static void continue_wait(Thread *thread) {
   loop->is_napping = true;
   if (loop->waits_since == 0) loop->waits_since = shared->now;
   hold_for_nap(thread, loop->waits_since);
+  count_stop(thread, YIELD_EFFORT);
 }
 
 // From 3.11 on, an instruction of two bytes may be followed by a count of its runs. The numbers of objects follow zeros instead.
-static bool is_inline_counter(const Thread *thread, long address) {
+bool is_inline_counter(const Thread *thread, long address, const bool has_opcode[OPCODE_COUNT]) {
   uint8_t opcode;
-  return READ(thread, address - 2, opcode) && opcode != 0 && shared->has_run_opcode[opcode];
+  return READ(thread, address - 2, opcode) && opcode != 0 && has_opcode[opcode];
 }
 
-static bool add_heap_change(const Thread *thread, long address, int32_t old, int32_t value) {
-  for (int offset = 0; offset < 4; offset += 2) {
+static bool add_heap_change(const Thread *thread, long address, uint64_t old, uint64_t value) {
+  for (int offset = 0; offset < 8; offset += 2) {
     uint16_t half = old >> 8 * offset;
-    if (half == (uint16_t)(value >> 8 * offset) || is_inline_counter(thread, address + offset)) continue;
+    if (half == (uint16_t)(value >> 8 * offset) || is_inline_counter(thread, address + offset, shared->has_run_opcode)) continue;
     if (heap_change_count == MAX_CHANGES) return false;
     heap_changes[heap_change_count++] = (typeof(*heap_changes)){address + offset, half};
   }
@@ -88,7 +94,7 @@ static void begin_examination(Thread *thread) {
   heap_change_count = followed_bytecodes = 0;
   // With a fixed length, an inner loop of just that length would always seem to stand still.
   allow_bytecodes(EXAMINED_BYTECODES + (int)choose(EXAMINED_BYTECODES));
-  if (!copy_heap(thread)) continue_work(thread);
+  if (!copy_heap(&examined_copy, thread, HEAP)) continue_work(thread);
 }
 
 static void follow_heap_changes(Thread *thread) {
@@ -115,6 +121,7 @@ static bool has_left_loop(const PythonLoop *loop) {
 }
 
 static bool is_examination_due(const PythonLoop *loop) {
+  if (is_going_in_circles()) return false;
   if (loop->waits_since != 0) return shared->now - loop->examined_at > EXAMINATION_INTERVAL;
   return loop->work_slices % MAX_SLICES_UNEXAMINED == 0 || loop->work_slices == 4 || loop->work_slices == 32;
 }
@@ -126,7 +133,8 @@ void end_slice(Thread *thread) {
     note_startup_end("threads", "");
     yield_thread(thread);
   } else if (slice_phase != IN_SLICE) {
-    if (slice_phase == FOLLOWING_CHANGES || compare_heap(thread, add_heap_change)) follow_heap_changes(thread);
+    if (slice_phase == FOLLOWING_CHANGES || compare_heap(&examined_copy, thread, true, add_heap_change))
+      follow_heap_changes(thread);
     else continue_work(thread);
   } else if (loop->waits_since != 0 && has_left_loop(loop)) {
     loop->waits_since = 0;

@@ -7,7 +7,7 @@
 
 #include "machine/machine.h"
 
-enum { MAX_THREADS = 4096, MAX_DESCRIPTORS = 16384 };
+enum { MAX_THREADS = 4096, MAX_DESCRIPTORS = 16384, GENERAL_REGISTERS = 15 };
 
 typedef struct user_regs_struct Registers;
 
@@ -65,6 +65,15 @@ typedef struct {
   bool has_opcode[OPCODE_COUNT];  // The bytecodes of the loop in which it waits.
 } PythonLoop;
 
+// A thread's part in a machine that goes round in circles. See dozes.c.
+typedef struct {
+  long effort;      // In this round.
+  long last_round;  // The last in which it has had its share.
+  long stopped_at;  // The time of its last stop.
+  bool dozes, has_dozed;
+  uint64_t registers[GENERAL_REGISTERS];  // At the end of the last round.
+} Cycle;
+
 typedef struct Thread {
   struct Thread *next;
   Process *process;
@@ -94,6 +103,7 @@ typedef struct Thread {
   long polls_since;  // When it began to take naps as a polling thread, or 0.
   long busy_calls;   // Its calls since it last waited.
   PythonLoop loop;
+  Cycle cycle;
   int pending_syncs;
   int vfork_parent;
   long tid_address;  // See set_tid_address(2).
@@ -147,6 +157,8 @@ typedef struct {
 void for_each_region(Thread *thread, void visit(Thread *thread, const Region *region));
 
 // scheduler.c
+// How often the running thread may read the clock between two stops before it must yield.
+extern long allowed_readings;
 void start_scheduler(void);
 // Runs one thread for a while. Returns false if all are waiting.
 bool run_some_thread(void);
@@ -163,6 +175,8 @@ extern FILE *call_trace;
 // Must precede the mount namespace, whose mounts could otherwise not become read-only.
 void open_trace(void);
 void trace_stop(const Thread *thread);
+// For a thread that is held because it has made no call for long.
+void trace_preemption(const Thread *thread);
 // Call this once a call has been served. It may let the kernel run the call.
 void trace_result(Thread *thread);
 
@@ -227,12 +241,53 @@ bool count_turns(Thread *thread, int count);
 bool run_to_stop(Thread *thread);
 
 // heap.c
-void copy_heap_and_stacks(Thread *thread);
-// Returns false if the heap is too large to copy all of it.
-bool copy_heap(Thread *thread);
-void drop_heap_copy(void);
-// Visits the words that differ from the copy, and drops it. Returns false as soon as `visit` does.
-bool compare_heap(const Thread *thread, bool visit(const Thread *thread, long address, int32_t old, int32_t value));
+typedef struct {
+  struct CopiedRegion *regions;
+  int count;
+  long size;
+} HeapCopy;
+// The last also has the static variables.
+typedef enum { HEAP, HEAP_AND_STACKS, ALL_DATA } HeapParts;
+// Fills an empty copy. Returns false if the heap is too large to copy all of it.
+bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts);
+void drop_heap_copy(HeapCopy *copy);
+bool is_copied(const HeapCopy *copy, long address);
+typedef bool ChangeVisitor(const Thread *thread, long address, uint64_t old, uint64_t value);
+// Visits the words that differ from the copy, and updates it. Returns false as soon as `visit` does. Unless it is thorough, it
+// reads only the pages that have differed before.
+bool compare_heap(const HeapCopy *copy, const Thread *thread, bool is_thorough, ChangeVisitor *visit);
+
+// progress.c
+// Call this at a stop of the thread. The next look then includes its process.
+void include_in_sample(const Thread *thread);
+// Includes a number that the kernel keeps for the program.
+void include_value(uint64_t value);
+// A later one takes precedence. The last two mean that a process has only just been copied, and that looking costs too much.
+typedef enum { NO_PROGRESS, NEW_VALUE, NEW_COUNT, NOT_COMPARED, TOO_MUCH } Progress;
+// Compares the processes that have run with what they were at the last look. See compare_heap.
+Progress look_for_progress(bool is_thorough);
+// Returns the number of copied bytes.
+long measure_samples(void);
+void forget_values(void);
+void forget_samples(void);
+
+// dozes.c
+// Roughly what a stop costs, with the code that leads to it.
+enum { CALL_EFFORT = 1, YIELD_EFFORT = 16, WORK_SLICE_EFFORT = 128 };
+// Call this when a thread has entered a call, or has been held because it made none.
+void count_stop(Thread *thread, int effort);
+// Notes something that may end a wait.
+void note_disturbance(void);
+// Call these before and after a thread's turn.
+void note_turn(const Thread *thread);
+void consider_dozing(void);
+// Call this when no thread can run before time has passed.
+void note_idle_machine(void);
+void end_expired_doze(void);
+// Whether the last rounds have shown no progress.
+bool is_going_in_circles(void);
+// Returns NEVER unless the machine dozes.
+long find_doze_end(void);
 
 // bytecodes.c
 // Makes the thread's process count its bytecodes, if it has loaded CPython.
@@ -249,8 +304,11 @@ const char *describe_python_line(Thread *thread);
 void begin_slice(Thread *thread);
 void end_slice(Thread *thread);
 void note_call_for_loops(Thread *thread);
+// Whether the two bytes at an address count the runs of one of these opcodes.
+bool is_inline_counter(const Thread *thread, long address, const bool has_opcode[OPCODE_COUNT]);
 
 // polls.c
+#define LONGEST_POLL_NAP (20 * MILLISECOND)
 // Holds a thread that has polled since that time.
 void hold_for_nap(Thread *thread, long since);
 // Call these when a thread goes on after a stop, takes one of an interpreter's locks, and enters a call. The last two may hold

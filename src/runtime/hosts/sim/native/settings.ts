@@ -58,6 +58,7 @@ const LINK_CHANGES: readonly (keyof RevisionSettings)[] = [
   'longStartups',
   'busyLoopLimit',
   'emptyReadsPoll',
+  'dozing',
   'sharedSyncErrors',
   'wholeDiskSync',
   'asyncIo',
