@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { analyzeCode } from '../../../src/runtime/hosts/sim/native/code/code-sites.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { startCliProcess } from '../../support/cli/cli-process.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { LINKED_PYTHON } from '../../support/examples/python-programs.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
@@ -62,6 +63,21 @@ testNatively('a lost update is shrunk to a stall at its source line', async () =
   const [shrunk] = globSync('*.yaml', { cwd: out, absolute: true });
   expect(readFileSync(shrunk!, 'utf8')).toContain('simulator: native');
   expect(await touchstone(`${program} race`, 'run', shrunk!)).toEqual(ending(1, 'in native simulation'));
+});
+
+testNatively('source lines are looked up only if a thread may stall at one', async () => {
+  const program = compile('counter.c', '-g');
+  const marker = join(folder, 'looked-up');
+  writeFileSync(join(folder, 'addr2line'), `#!/bin/sh\ntouch ${marker}\n`, { mode: 0o755 });
+  const looksUpLines = async (stalls: unknown) => {
+    const args = ['run', writeScenario({ stalls }), '--sim', '--node', program, '--out', out];
+    const { code } = await startCliProcess(args, { env: { PATH: `${folder}:${process.env.PATH}` } }).ended;
+    expect(code).toBe(0);
+    return existsSync(marker);
+  };
+  expect(await looksUpLines('off')).toBe(false);
+  expect(await looksUpLines([{ at: 'system call write', nth: 1, for: '1ms' }])).toBe(false);
+  expect(await looksUpLines('random')).toBe(true);
 });
 
 testNatively('a run starts again natively when its link refuses it, unless the user has chosen', async () => {
