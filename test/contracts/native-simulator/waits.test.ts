@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { chooseTraceFile, compareTraces } from '../../../src/runtime/hosts/sim/native/call-trace.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
@@ -19,8 +20,8 @@ const folder = mkdtempSync(join(tmpdir(), 'waits-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-async function simulate(command: string): Promise<string> {
-  const flags = ['--input', join(TESTDATA, 'script.txt'), '--program', command, '--out', folder];
+async function simulate(command: string, ...more: string[]): Promise<string> {
+  const flags = ['--input', join(TESTDATA, 'script.txt'), '--program', command, '--out', folder, ...more];
   const { out, err } = await runCli(['run', '--system', 'snapshot-bank', '--sim', ...flags]);
   return out + err;
 }
@@ -62,5 +63,95 @@ describe.each(['python3', ...INSTALLED_PYTHONS])('%s', (python) => {
       delete process.env.TOUCHSTONE_STEP_LIMIT;
       discardPooledProcesses();
     }
+  });
+});
+
+describe('the cost of a loop', () => {
+  const WAIT_SECONDS = 30;
+  const programs = { py: `python3 -S ${TESTDATA}/styles.py`, cpp: join(folder, 'cpp'), go: join(folder, 'go') };
+  const compilers = {
+    py: [],
+    cpp: ['g++', '-O2', '-w', '-pthread', '-o', programs.cpp, join(TESTDATA, 'styles.cpp')],
+    go: ['go', 'build', '-o', programs.go, join(TESTDATA, 'spin.go')],
+  };
+  const tests = {
+    py: testNatively,
+    cpp: testUnlessMissing(probeNativeLink(), probeProgram('g++', '.', 'g++', '--version')),
+    go: testWithGo,
+  };
+  type Language = keyof typeof programs;
+
+  /** Returns the virtual seconds that a style took, and the trace, in which each stop of a thread has a line. */
+  async function measure(language: Language, style: string) {
+    const [compiler, ...args] = compilers[language];
+    if (compiler !== undefined && !existsSync(programs[language])) execFileSync(compiler, args);
+    const file = join(folder, 'trace');
+    rmSync(file, { force: true });
+    discardPooledProcesses();
+    chooseTraceFile(file);
+    try {
+      const report = await simulate(`${programs[language]} ${WAIT_SECONDS} ${style}`, '--program-timeout', '10m');
+      expect(report).toMatch(/^PASS /);
+      const seconds = Number(new RegExp(`^${style} (.+)`, 'm').exec(readLog(report))![1]);
+      const trace = readFileSync(file, 'latin1');
+      return { seconds, trace, stops: trace.match(/( at [0-9a-f]+|preempted)$/gm)!.length };
+    } finally {
+      chooseTraceFile(undefined);
+      discardPooledProcesses();
+    }
+  }
+
+  // At full speed, a loop of system calls makes a million stops in each second, and a loop that yields makes a thousand.
+  type Row = [Language, style: string, limit: number];
+  const WAITS: Row[] = [
+    ['py', 'wait_flag', 1500],
+    ['py', 'wait_queue', 3000],
+    ['py', 'wait_manager', 100_000],
+    ['cpp', 'wait_echo', 10_000],
+    ['go', 'wait_spin', 1500],
+    ...sample<Row[]>(
+      [],
+      [
+        ...['clock', 'elapsed', 'beside_heartbeat'].map((name): Row => ['py', `wait_${name}`, 5000]),
+        ...['threads', 'process_queue', 'pipe', 'value', 'socket', 'descriptor', 'select', 'file', 'server'].map(
+          (name): Row => ['py', `wait_${name}`, 40_000],
+        ),
+        ...['queue_threads', 'manager_get'].map((name): Row => ['py', `wait_${name}`, 150_000]),
+        ...['atomic', 'yield', 'mutex', 'clock'].map((name): Row => ['cpp', `wait_${name}`, 5000]),
+        ['cpp', 'wait_socket', 40_000],
+      ],
+    ),
+  ];
+  for (const [language, style, maxStops] of WAITS)
+    tests[language](`${style} in ${language} makes few stops, and ends in time`, async () => {
+      const { seconds, stops } = await measure(language, style);
+      expect(stops).toBeLessThan(maxStops);
+      expect(seconds).toBeGreaterThanOrEqual(WAIT_SECONDS);
+      expect(seconds).toBeLessThan(WAIT_SECONDS + 0.6);
+    });
+
+  // Most of these times are stalls.
+  const WORK: Row[] = [
+    ['py', 'work_ping_pong', 1],
+    ['py', 'work_after_waits', 0.2],
+    ['py', 'work_draining', 0.02],
+    ['py', 'keep_heartbeat', 5.1],
+    ['cpp', 'work_ping_pong', 1],
+    ...sample<Row[]>(
+      [],
+      [
+        ['py', 'work_equal_messages', 1.2],
+        ['py', 'work_with_clock', 1.5],
+      ],
+    ),
+  ];
+  for (const [language, style, maxSeconds] of WORK)
+    tests[language](`${style} in ${language} is not taken for waiting`, async () => {
+      expect((await measure(language, style)).seconds).toBeLessThan(maxSeconds);
+    });
+
+  testNatively('a run with dozes repeats', async () => {
+    const [first, second] = [await measure('py', 'wait_server'), await measure('py', 'wait_server')];
+    expect(compareTraces(Buffer.from(first.trace), Buffer.from(second.trace))).toBeUndefined();
   });
 });

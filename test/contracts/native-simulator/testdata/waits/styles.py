@@ -178,7 +178,7 @@ def keep_heartbeat():
 def work_equal_messages():
     with mp.Manager() as manager:
         inbox = manager.Queue()
-        for _ in range(TURNS):
+        for _ in range(TURNS // 3):
             inbox.put(1)
         while not inbox.empty():
             inbox.get()
@@ -200,17 +200,16 @@ def work_ping_pong():
 
 def work_after_waits():
     """Reports only the time of the work, which counts through the same numbers each time."""
-    with mp.Manager() as manager:
-        inbox, total = manager.Queue(), 0
-        for _ in range(5):
-            later(inbox.put, 1)
-            until(inbox.qsize)
-            began, turns = time.monotonic(), 0
-            while turns < 200:
-                inbox.full()
-                turns += 1
-            total += time.monotonic() - began
-            inbox.get()
+    inbox, total = queue.Queue(), 0
+    for _ in range(10):
+        later(inbox.put, 1)
+        until(inbox.qsize)
+        began, turns = time.monotonic(), 0
+        while turns < 200:
+            os.stat("/")
+            turns += 1
+        total += time.monotonic() - began
+        inbox.get()
     return total
 
 

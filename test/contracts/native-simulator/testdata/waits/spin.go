@@ -1,0 +1,24 @@
+// Polls a channel for the seconds in the first argument, and logs the time under the name in the second.
+package main
+
+import (
+	"fmt"
+	"os"
+	"time"
+)
+
+func main() {
+	wait, _ := time.ParseDuration(os.Args[1] + "s")
+	start := time.Now()
+	done := make(chan bool, 1)
+	time.AfterFunc(wait, func() { done <- true })
+	for {
+		select {
+		case <-done:
+			fmt.Fprintln(os.Stderr, os.Args[2], time.Since(start).Seconds())
+			fmt.Println("1 Transfer 5")
+			return
+		default:
+		}
+	}
+}
