@@ -43,7 +43,7 @@ static struct {
   long round, round_effort, stops_in_round;                                    // The last counts those that differ.
   bool reads_clock, only_spins, has_spun, is_disturbed, needs_thorough_round;  // These describe the round too.
   bool is_verified;  // Whether a thorough round has found no progress in this wait.
-  int quiet_rounds;
+  int quiet_rounds, undisturbed_rounds;
   long gap, longest_gap;  // The effort since a count has changed, and the most between two changes.
   int new_stops;          // Since the last doze.
   long waits_since, disturbed_at, doze_count, dozed_time;
@@ -83,7 +83,7 @@ void note_disturbance(void) {
   end_doze();
   begin_round();
   cycle_watch.is_disturbed = true;
-  cycle_watch.quiet_rounds = 0;
+  cycle_watch.quiet_rounds = cycle_watch.undisturbed_rounds = 0;
   cycle_watch.disturbed_at = shared->now;
 }
 
@@ -245,7 +245,9 @@ static bool judge_round(void) {
   cycle_watch.gap += cycle_watch.round_effort;
   cycle_watch.quiet_rounds++;
   bool lets_dozes_grow = is_going_in_circles() && shared->now - cycle_watch.waits_since > DOZE_DIVISOR * SHORTEST_DOZE;
-  Progress progress = look_for_progress(cycle_watch.needs_thorough_round || (lets_dozes_grow && !cycle_watch.is_verified));
+  bool is_thorough = cycle_watch.needs_thorough_round || (lets_dozes_grow && !cycle_watch.is_verified);
+  // Copying a process is slow too, and ordinary work repeats a few calls quite often.
+  Progress progress = look_for_progress(is_thorough, ++cycle_watch.undisturbed_rounds > QUIET_ROUNDS);
   cycle_watch.is_verified |= lets_dozes_grow && progress == NO_PROGRESS;
   cycle_watch.needs_thorough_round = progress == NOT_COMPARED;
   if (progress != NO_PROGRESS || cycle_watch.is_disturbed) cycle_watch.quiet_rounds = 0;

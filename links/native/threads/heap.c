@@ -29,8 +29,7 @@ static void copy_region(Thread *thread, const Region *region) {
   long size = region->end - region->start;
   bool is_wanted = region->inode == 0 || region->is_shared || copied_parts == ALL_DATA;
   if (!is_wanted || !region->is_writable || size > MAX_REGION_SIZE || new_copy->count == MAX_REGIONS) return;
-  CopiedRegion copied = {region->start, size, allocate(size), allocate(size / PAGE_SIZE + 1)};
-  read_memory(thread, region->start, copied.bytes, size);
+  CopiedRegion copied = {.start = region->start, .size = size};
   new_copy->regions = resize(new_copy->regions, (new_copy->count + 1) * sizeof copied);
   new_copy->regions[new_copy->count++] = copied;
   new_copy->size += size;
@@ -53,12 +52,21 @@ static void copy_data_region(Thread *thread, const Region *region) {
   copy_region(thread, &rest);
 }
 
-bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts) {
+bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts, long max_size) {
   new_copy = copy;
   copied_parts = parts;
   has_large_region = false;
   for_each_region(thread, parts == HEAP_AND_STACKS ? copy_region : copy_data_region);
-  return !has_large_region && copy->count < MAX_REGIONS;
+  if (parts != HEAP_AND_STACKS && (has_large_region || copy->count == MAX_REGIONS || copy->size > max_size)) {
+    drop_heap_copy(copy);
+    return false;
+  }
+  for (CopiedRegion *region = copy->regions; region < copy->regions + copy->count; region++) {
+    region->bytes = allocate(region->size);
+    region->has_changed = allocate(howmany(region->size, PAGE_SIZE));
+    read_memory(thread, region->start, region->bytes, region->size);
+  }
+  return true;
 }
 
 bool is_copied(const HeapCopy *copy, long address) {

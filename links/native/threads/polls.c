@@ -81,7 +81,7 @@ bool count_lock(Thread *thread) {
     count_stop(thread, YIELD_EFFORT);
     return true;
   }
-  if (lock_count == SNAPSHOT_AT) copy_heap(&copy_at_lock, thread, HEAP_AND_STACKS);
+  if (lock_count == SNAPSHOT_AT) copy_heap(&copy_at_lock, thread, HEAP_AND_STACKS, LONG_MAX);
   if (lock_count == COMPARE_AT && !find_counters(thread)) lock_count = GIVE_UP_AT;
   if (lock_count >= GIVE_UP_AT) return false;
   if (lock_count < COMPARE_AT || lock_count % CHECK_INTERVAL != 0) return true;

@@ -12,7 +12,7 @@ enum {
   MAX_KNOWN_VALUES = 1 << 14,
   VALUE_SLOTS = 2 * MAX_KNOWN_VALUES,
   MAX_NEW_VALUES = 4096,
-  MAX_COPIED_SIZE = 256 << 20,
+  MAX_COPIED_SIZE = 128 << 20,
   RECENT_FLOATS = 16
 };
 // The layout of CPython's dictionaries and types, from 3.6 to 3.13. Later dictionaries have no version.
@@ -212,18 +212,19 @@ static Progress compare_sample(Sample *sample, const Thread *thread, bool is_tho
 static Progress take_sample(Sample *sample, Thread *thread, bool is_thorough) {
   if (sample->copy.count > 0) return compare_sample(sample, thread, is_thorough);
   // A Python program has its data on the heap. The rest has the counters of the interpreter's lock.
-  bool is_whole = copy_heap(&sample->copy, thread, thread->process->image.counts_bytecodes ? HEAP : ALL_DATA);
-  return is_whole && measure_samples() <= MAX_COPIED_SIZE ? NOT_COMPARED : TOO_MUCH;
+  HeapParts parts = thread->process->image.counts_bytecodes ? HEAP : ALL_DATA;
+  return copy_heap(&sample->copy, thread, parts, MAX_COPIED_SIZE - measure_samples()) ? NOT_COMPARED : TOO_MUCH;
 }
 
-Progress look_for_progress(bool is_thorough) {
+Progress look_for_progress(bool is_thorough, bool may_copy) {
   Progress progress = has_new_kernel_value ? NEW_COUNT : NO_PROGRESS;
+  may_copy &= !has_new_kernel_value;
   has_new_kernel_value = false;
   for (Sample *sample = samples; sample && progress != TOO_MUCH; sample = sample->next) {
     Thread *thread = threads;
     while (thread && thread->process != sample->process) thread = thread->next;
     if (!thread || !sample->has_run) continue;
-    Progress own = take_sample(sample, thread, is_thorough);
+    Progress own = sample->copy.count > 0 || may_copy ? take_sample(sample, thread, is_thorough) : NOT_COMPARED;
     progress = MAX(progress, own);
     sample->taken_at = shared->now;
     sample->has_run = false;

@@ -94,7 +94,7 @@ static void begin_examination(Thread *thread) {
   heap_change_count = followed_bytecodes = 0;
   // With a fixed length, an inner loop of just that length would always seem to stand still.
   allow_bytecodes(EXAMINED_BYTECODES + (int)choose(EXAMINED_BYTECODES));
-  if (!copy_heap(&examined_copy, thread, HEAP)) continue_work(thread);
+  if (!copy_heap(&examined_copy, thread, HEAP, LONG_MAX)) continue_work(thread);
 }
 
 static void follow_heap_changes(Thread *thread) {
