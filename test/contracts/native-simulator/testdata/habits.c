@@ -36,7 +36,8 @@ static void use_memory(void) {
 
 static void answer(int client, const char *request) {
   while (has("log-loop")) fputs("trying again\n", stderr);
-  while (has("file-loop")) stat("missing", &(struct stat){0}), write(client, "", 0);
+  // Without the count, the machine would doze.
+  for (volatile long tries = 0; has("file-loop"); tries++) stat("missing", &(struct stat){0}), write(client, "", 0);
   const char *element = strstr(request, "\"element\":");
   if (element) sprintf(elements + strlen(elements), ",%d", atoi(strchr(element, ':') + 1));
   if (element) dprintf(client, "{}\n");
