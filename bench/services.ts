@@ -103,10 +103,10 @@ function createProject({ template, djangoCommand }: Service, folder: string): Pr
   return { folder, env: { ...process.env, ...installRelease(DJANGO) } };
 }
 
-/** Returns the CPU seconds of a command that must have this exit code. */
-function measureRun(checkout: string, args: string[], project: Project, code = 0): number {
+/** Returns the CPU seconds of a command that must have one of these exit codes. One scenario alone may be undecided. */
+function measureRun(checkout: string, args: string[], project: Project, codes = [0, 3]): number {
   const { seconds, status } = runTouchstone(checkout, args, project);
-  if (status !== code) throw new Error(`${args.join(' ')} exited with ${status} in ${checkout}`);
+  if (!codes.includes(status!)) throw new Error(`${args.join(' ')} exited with ${status} in ${checkout}`);
   return seconds;
 }
 
@@ -151,7 +151,7 @@ function measureShrinking(checkout: string, project: Project) {
   writeFileSync(join(project.folder, 'scenarios/orders.yaml'), JSON.stringify(scenario));
   const explore = ['explore', 'scenarios/orders.yaml', '--first-seed', '1', '--seeds', '1'];
   const [found, shrunk] = [['--no-shrink'], ['--shrink', '--shrink-timeout', '30m']].map((flags) =>
-    measureRun(checkout, [...explore, ...flags], project, 1),
+    measureRun(checkout, [...explore, ...flags], project, [1]),
   );
   return { seconds: shrunk - found, text: `for shrinking (${found.toFixed(1)} s for finding)` };
 }
