@@ -69,7 +69,7 @@ typedef struct {
 } Strings;
 typedef struct {
   uint64_t seed, startup_seed;
-  long uptime, epoch, timer_slack, max_busy_calls, max_cpu_time, max_memory;
+  long uptime, head_start, epoch, timer_slack, max_busy_calls, max_cpu_time, max_memory;
   int cores, real_core;
   bool has_terminal, has_startup, uses_snapshots, has_dated_snapshot, is_as_installed;
   const char *hostname, *address, *cwd, *home, *forwarders;

@@ -41,6 +41,7 @@ static void apply_setting(const char *key, char *value) {
   if (equals(key, "seed")) settings.seed = parse_number(value);
   else if (equals(key, "startup-seed")) settings.startup_seed = parse_number(value);
   else if (equals(key, "uptime")) settings.uptime = parse_number(value);
+  else if (equals(key, "head-start")) settings.head_start = parse_number(value);
   else if (equals(key, "epoch")) settings.epoch = parse_number(value);
   else if (equals(key, "snapshots")) settings.uses_snapshots = true;
   else if (equals(key, "dated")) settings.has_dated_snapshot = true;

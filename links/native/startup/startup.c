@@ -42,6 +42,7 @@ void begin_startup(void) {
   startup_phase = STARTING;
   shared->uptime_offset = settings.uptime - shared->started_at;
   true_wall_offset = shared->wall_offset;
+  shared->wall_offset -= settings.head_start;
   // This is no time that a run has, so that a program which depends on it shows that in every run.
   if ((is_recording || stored_image) && !settings.has_dated_snapshot)
     shared->wall_offset = settings.epoch - SECOND - shared->started_at;
@@ -207,6 +208,7 @@ void end_startup(void) {
   // The rest removes what still differs between a process that has run and one that was restored.
   startup_phase = STARTED;
   shared->wall_offset = true_wall_offset;
+  shared->uptime_offset += settings.head_start;
   shared->has_threads = threads->next != NULL;
   seed_randomness(settings.seed);
   start_scheduler();

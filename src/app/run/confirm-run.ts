@@ -6,7 +6,6 @@ import { firstDivergence } from '../../engine/explore/determinism.js';
 import {
   allowSnapshots,
   hasUntestedSnapshot,
-  hasWrongDate,
   isRestored,
   reviewSnapshots,
 } from '../../engine/explore/snapshot-runs.js';
@@ -53,20 +52,14 @@ export async function confirmRun(
 ): Promise<ConfirmedRun> {
   const { scenario, host, history, broken } = result;
   const { signal, snapshots } = options;
-  if (host !== 'sim' || !hasNativeNodes(scenario) || history === undefined) return { result, isConfirmed: false };
+  if (host !== 'sim' || !hasNativeNodes(scenario) || history === undefined || signal?.aborted)
+    return { result, isConfirmed: false };
   const hasFailed = hasFailedRun(result);
   const findings = listFindingIds(result.checks);
   const isKnown = result.unmet.length === 0 && findings.every((id) => policy.confirmed?.includes(id));
   // Each repetition of a hang would wait for the time limit again.
   const isDue = !result.hung && (policy.isSampled === true || (hasFailed && !isKnown));
-  const mayStemFromDate = hasWrongDate(snapshots) && (hasFailed || broken !== undefined);
-  const interrupted = () => ({
-    result:
-      hasFailed && mayStemFromDate ? withoutVerdict(result, 'interrupted before its failure was confirmed') : result,
-    isConfirmed: false,
-  });
-  if (signal?.aborted) return interrupted();
-  if (!isDue && !mayStemFromDate && !hasUntestedSnapshot(snapshots))
+  if (!isDue && !hasUntestedSnapshot(snapshots))
     return { result, isConfirmed: broken === undefined && (hasFailed || isRestored(snapshots)) };
 
   if (isDue && findings.length > 0 && !result.asExpected && searchHostOf(scenario.definition, true).hasCostlyRuns)
@@ -79,11 +72,12 @@ export async function confirmRun(
   const repeated = await recordInterruptibly(signal, scenario, Infinity, {
     snapshots: isDue ? undefined : allowSnapshots(scenario, 'tested'),
   });
-  if (repeated === undefined) return interrupted();
+  if (repeated === undefined) return { result, isConfirmed: false };
   const divergence = firstDivergence(readFileSync(history), repeated.serialize());
   reviewSnapshots(snapshots, divergence === undefined);
   if (divergence === undefined) return { result, isConfirmed: true };
   if (isRestored(snapshots)) {
+    if (hasFailed) context.onNotice('Note: a snapshot changed that run, so it is simulated again without snapshots.');
     const plain = { ...options, snapshots: undefined };
     rmSync(dirname(history), { recursive: true });
     return confirmRun(await runScenario(scenario, plain), plain, policy, context);
@@ -93,9 +87,9 @@ export async function confirmRun(
   const traced = traceDivergence(scenario, { seed: scenario.seed, ...divergence });
   context.onNotice(['Note: the run did not repeat.', ...formatCallDifference(traced)].join('\n'));
   const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
-  return { result: withoutVerdict(result, because), isConfirmed: false };
-}
-
-function withoutVerdict(result: RunResult, because: string): RunResult {
-  return { ...result, checks: [], unmet: [], verdict: concludeIncomplete(because), asExpected: false, broken: because };
+  const verdict = concludeIncomplete(because);
+  return {
+    result: { ...result, checks: [], unmet: [], verdict, asExpected: false, broken: because },
+    isConfirmed: false,
+  };
 }

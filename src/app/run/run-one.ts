@@ -83,10 +83,8 @@ export async function runAndReport(
         pcap: request.pcap,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
-      // A kept failure may depend on the time at which a member starts.
-      const choice = scenario.kept === undefined ? 'all' : 'dated';
       const snapshots =
-        hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, choice) : undefined;
+        hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, 'dated') : undefined;
       const takeRecorded = () => (recorded = hooks.recorded?.());
       const first = await runInSuitableSimulator(scenario, { ...options, snapshots }, takeRecorded, context);
       reportSlowStartups(context);

@@ -7,27 +7,26 @@ import type { Scenario } from '../scenario/scenario.js';
 import { firstDivergence } from './determinism.js';
 
 /**
- * Decides which runs of a command may restore members from snapshots. An undated snapshot changes a run if the program depends on
- * the time of day at which it started, and any snapshot does if it lacks something. The first run with each kind of snapshot is
- * therefore repeated without, and if the two differ, the command does without that kind. A failure counts only once a run
- * without undated snapshots has shown it.
+ * Decides which runs of a command may restore members from snapshots. A snapshot changes a run if it lacks something, or if it is
+ * undated and the program depends on the time at which it started. The first run with each kind of snapshot is therefore repeated
+ * without, and if the two differ, the command does without that kind.
+ *
+ * That test cannot show that the time never matters. Only a search and the shrinker use undated snapshots, because they confirm
+ * what they find, and have many runs in which to find it.
  */
 
 const withdrawn = (kind: SnapshotKind) => openCacheEntry('snapshots withdrawn', kind);
 const trusted = (kind: SnapshotKind) => openCacheEntry('snapshots trusted', kind);
 const isTrusted = (kind: SnapshotKind) => trusted(kind).locate() !== undefined;
 
-const CHOICES = {
-  all: () => true,
-  dated: ({ isDated }) => isDated,
-  /** For the repetition that tests the others. */
-  tested: (kind) => kind.isDated && isTrusted(kind),
-} satisfies Record<string, SnapshotUse['allows']>;
-
-/** Returns what lets one run use snapshots, if it may. */
-export function allowSnapshots(scenario: Scenario, choice: keyof typeof CHOICES): SnapshotUse | undefined {
+/** Returns what lets one run use snapshots, if it may. `tested` is for the repetition that tests the other kinds. */
+export function allowSnapshots(scenario: Scenario, choice: 'all' | 'dated' | 'tested'): SnapshotUse | undefined {
   if (!hasNativeNodes(scenario) || process.env.TOUCHSTONE_NO_SNAPSHOTS) return undefined;
-  return { allows: (kind) => CHOICES[choice](kind) && withdrawn(kind).locate() === undefined, restored: [] };
+  return {
+    allowsWrongDate: choice === 'all',
+    allows: (kind) => (choice !== 'tested' || isTrusted(kind)) && withdrawn(kind).locate() === undefined,
+    restored: [],
+  };
 }
 
 export function isRestored(use: SnapshotUse | undefined): boolean {

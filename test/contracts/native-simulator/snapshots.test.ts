@@ -33,7 +33,7 @@ afterEach(discardCommandCache);
 const INSTALL = 'echo text >settings';
 
 /** Reads before and after a restart. */
-function writeRestart(members: object, seeds: readonly number[], fields: object = {}) {
+function writeRestart(members: object, seeds: readonly number[], fields: object = {}, outage = '100ms') {
   const folder = mkdtempSync(join(parent, 'project-'));
   const system = join(folder, 'system.yaml');
   const definition = { name: 'a', extends: 'g-set', adapter: `${TESTDATA}/adapter.mjs` };
@@ -41,8 +41,8 @@ function writeRestart(members: object, seeds: readonly number[], fields: object 
   const read = { client: 'c1', at: 'n0', do: 'read' };
   return seeds.map((seed, i) => {
     const file = join(folder, `${i}.yaml`);
-    const faults = [{ at: `${100 + i}ms`, for: '100ms', crash: 'n0' }];
-    const steps = [read, { wait: '1s' }, read];
+    const faults = [{ at: `${100 + i}ms`, for: outage, crash: 'n0' }];
+    const steps = [read, { wait: '2s' }, read];
     writeFileSync(file, JSON.stringify({ scenario: `s${i}`, system, seed, steps, faults, ...fields }));
     return file;
   });
@@ -90,7 +90,7 @@ testNatively('a restart that may depend on changed data does not use the snapsho
   expect(digestRun(restored.serialize())).toBe(digestOf(scenario!));
 });
 
-testNatively('a member that depends on the time of its start gets only dated snapshots', async () => {
+testNatively('a member that depends on the time of its start gets only dated snapshots in a search', async () => {
   const uses = openRestarts({ command: `${PYTHON} dated` }, [1, 1, 1]).map((scenario) => {
     const { result, use } = simulateFromSnapshots(scenario, (snapshots) => simulate(scenario, snapshots));
     expect(digestRun(result.serialize())).toBe(digestOf(scenario));
@@ -99,8 +99,26 @@ testNatively('a member that depends on the time of its start gets only dated sna
   expect([isRestored(uses[2]), uses.some(hasWrongDate)]).toEqual([true, false]);
 });
 
+testNatively('restarts after long outages share a snapshot, although the member depends on the time', async () => {
+  const starts = new Set<string>();
+  for (const scenario of openRestarts({ command: `${PYTHON} dated` }, [1, 1, 1], {}, '1s')) {
+    const use = allowSnapshots(scenario, 'dated')!;
+    const { log, serialize } = simulate(scenario, use);
+    expect(use.restored.map(({ isRestart }) => isRestart)).toEqual([false, true]);
+    expect(digestRun(serialize())).toBe(digestOf(scenario));
+    const [first, second] = Array.from(
+      rowsOfKind(log, 'client', 'ok'),
+      (row) => JSON.stringify(log.body(row)).match(/\[(\d+)/)![1],
+    );
+    // The crash came 100 ms after the first read.
+    expect(Number(second) - Number(first)).toBeGreaterThan(850);
+    starts.add(second!);
+  }
+  expect(starts.size).toBeLessThan(3);
+});
+
 testNatively('the files of one command have the histories that each has alone', async () => {
-  const files = writeRestart({ command: `${PYTHON} dated` }, [1, 1, 2]);
+  const files = writeRestart({ command: `${PYTHON} dated` }, [1, 1, 2], {}, '1s');
   const out = join(parent, 'runs');
   await runCli(['run', ...files, '--sim', '--jobs', '2', '--out', out]);
   expect(readdirSync(out).sort()).toEqual(['s0-seed-1', 's1-seed-1', 's2-seed-2']);

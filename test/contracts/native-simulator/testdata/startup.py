@@ -25,7 +25,7 @@ if "probes" in flags:
     edges, counter = select.epoll(), os.eventfd(1)
     edges.register(counter, select.EPOLLIN | select.EPOLLET)
     assert len(edges.poll(0)) == 1
-started = int(time.time()) if "dated" in flags else 0
+started = int(time.time() * 1000) % 10**9 if "dated" in flags else 0
 if "unsaved" in flags:
     ctypes.CDLL(None).inotify_init()
 inode = os.stat("/usr/bin/env").st_ino

@@ -10,6 +10,8 @@ export interface Leftovers {
   pipes: Map<string, number>;
   /** The hidden files that they have looked for. */
   hiddenFiles: Set<string>;
+  /** When the last one ended. */
+  endedAt?: number;
 }
 
 /** A machine keeps its disk for the whole run. */

@@ -182,6 +182,7 @@ function createMachine(
     },
     finishStartup: () => startup?.finish(),
     end() {
+      leftovers.endedAt = context.now();
       if (context.isHealed()) sockets.refuseMissingService();
     },
   };

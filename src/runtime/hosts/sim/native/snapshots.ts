@@ -5,13 +5,14 @@ import { sum } from '../../../../support/numbers.js';
  * Keeps the snapshots of start-ups, for all processes of a command. Between runs with the same settings, a start-up differs only
  * in the time of day at which it begins:
  *
- * - A dated snapshot serves the starts at the time at which it was recorded. That is the first start of a
- *   member in most runs with one seed.
- * - An undated snapshot serves all other starts. Its program has seen a wrong time, so it changes the run if that matters.
+ * - A dated snapshot serves the starts at the time at which it was recorded: a member's first start in most runs with one seed,
+ *   or restarts that are aligned to the same time.
+ * - An undated snapshot serves all other starts of a search. Its program has seen a wrong time, which may change the run.
  */
 
 /** Lets one run use snapshots, and collects what it has used. */
 export interface SnapshotUse {
+  allowsWrongDate: boolean;
   allows(kind: SnapshotKind): boolean;
   /** One entry for each restored start. */
   restored: SnapshotKind[];
@@ -35,6 +36,8 @@ export interface StartupIdentity {
   incarnation: number;
   /** The wall clock at the start. */
   wall: number;
+  /** Whether other runs are likely to restart at that time. */
+  isAligned: boolean;
 }
 
 /** The place of one snapshot, which may not have been recorded yet. */
@@ -51,15 +54,19 @@ export interface SnapshotSlot {
 /** For the snapshots that this process has recorded. */
 const MAX_KEPT_BYTES = 2 ** 30;
 
-let kept: { entry: CacheEntry; block: number; size: number }[] = [];
+let kept: { entry: CacheEntry; block: number; size: number; isRare: boolean }[] = [];
 
 /** Returns undefined if the member must start normally. */
 export function chooseSnapshot(use: SnapshotUse, identity: StartupIdentity): SnapshotSlot | undefined {
-  const { programId, machine, seeded, block, incarnation, wall } = identity;
-  const isDated = incarnation === 1 && isFirstDate(machine, JSON.stringify([seeded, wall]));
-  const kind = { programId, isDated, isRestart: incarnation > 1 };
+  const { programId, machine, seeded, block, incarnation, wall, isAligned } = identity;
+  const [isRestart, date] = [incarnation > 1, JSON.stringify([seeded, wall])];
+  const isUsualDate = !isRestart && isFirstDate(machine, date);
+  const isDated = isUsualDate || !use.allowsWrongDate;
+  // Recording costs more than starting, so any other time must first occur twice.
+  if (isDated && !isUsualDate && !isAligned && openCacheEntry('start', machine, date).write('')) return undefined;
+  const kind = { programId, isDated, isRestart };
   if (!use.allows(kind)) return undefined;
-  const entry = openCacheEntry('snapshot', machine, seeded, isDated);
+  const entry = openCacheEntry('snapshot', machine, isDated ? date : seeded);
   const [unsaved, unkept] = [openCacheEntry('unsaved', machine), openCacheEntry('unkept', machine, seeded)];
   return {
     isDated,
@@ -71,26 +78,27 @@ export function chooseSnapshot(use: SnapshotUse, identity: StartupIdentity): Sna
     canBeSaved: () => unsaved.locate() === undefined && unkept.locate() === undefined,
     keep(image) {
       if (image.length === 0) unsaved.write('');
-      else if (makeRoom(block, image.length) && entry.write(image)) kept.push({ entry, block, size: image.length });
+      else if (makeRoom(block, image.length) && entry.write(image))
+        kept.push({ entry, block, size: image.length, isRare: isDated && !isUsualDate });
       // On a full disk, the member only starts more slowly.
       else if (entry.locate() === undefined) unkept.write('');
     },
   };
 }
 
-/** Each machine gets one dated snapshot. In a search, whose seeds all start at other times, more would only cost time. */
+/** Whether a machine starts as it did in the command's first run. */
 function isFirstDate(machine: string, date: string): boolean {
   const first = openCacheEntry('first start', machine);
   first.write(date);
   return first.read()?.toString() === date;
 }
 
-/** The first incarnations are the most frequent, so only the snapshots of other blocks make room for a new one. */
+/** The snapshots of other blocks and of rare dates make room for a new one, the oldest first. */
 function makeRoom(block: number, size: number): boolean {
   kept = kept.filter(({ entry }) => entry.locate() !== undefined);
   let excess = sum(kept.map((one) => one.size)) + size - MAX_KEPT_BYTES;
   for (const old of kept) {
-    if (excess <= 0 || old.block === block) continue;
+    if (excess <= 0 || (old.block === block && !old.isRare)) continue;
     old.entry.remove();
     excess -= old.size;
   }

@@ -4,6 +4,7 @@ import type { SimulatedDisk } from '../disk.js';
 import type { Frame } from '../lockstep/frames.js';
 import type { LinkedNode } from '../lockstep/link-kind.js';
 import type { Answerer } from '../lockstep/link-process.js';
+import { leftoversOf } from './leftovers.js';
 import { noteStartupCost, type StartupEnd } from './slow-startups.js';
 import { chooseSnapshot } from './snapshots.js';
 
@@ -22,6 +23,12 @@ export interface Startup {
 /** This many consecutive seeds have the same start-ups. */
 const SEEDS_PER_BLOCK = 64;
 const UPTIME_MS = { min: 1_000_000, max: 86_400_000, perIncarnation: 3_600_000 };
+/**
+ * A restart after a long outage begins at the last multiple of this many ns, and its process is then held until the true time. A
+ * real machine could do the same, and the runs that crash a member at each step of one operation then share a snapshot.
+ */
+const RESTART_INTERVAL = 250e6;
+const SHORTEST_ALIGNED_OUTAGE = 4 * RESTART_INTERVAL;
 const [RECORD, START_NORMALLY] = ['', '-'];
 const NOTHING = Buffer.alloc(0);
 
@@ -39,6 +46,11 @@ export function planStartup(
   // No two incarnations of a run share random bytes, and the monotonic clock never goes back.
   const uptime = integerIn(draw(0), UPTIME_MS.min, UPTIME_MS.max) + incarnation * UPTIME_MS.perIncarnation;
   const seeded = [`startup-seed=${integerIn(draw(incarnation), 0, 2 ** 32 - 1)}`, `uptime=${uptime}000000`];
+  const outage = context.now() - (leftoversOf(disk).endedAt ?? Infinity);
+  const isAligned = revision.alignedRestarts && outage >= SHORTEST_ALIGNED_OUTAGE;
+  // Members that restart together must not see the same time, from which they may make their IDs.
+  const phase = integerIn(keyedRandom(block, 'restart', node)(0), 0, RESTART_INTERVAL - 1);
+  const headStart = isAligned ? (((clock.wall() + phase) % RESTART_INTERVAL) + RESTART_INTERVAL) % RESTART_INTERVAL : 0;
   const isInstalled = revision.longStartups && isAsInstalled(disk);
   const identifyMachine = () => digest([...settings, ...(isInstalled ? [...inodes, ...describeFiles(disk)] : [])]);
   const snapshot =
@@ -49,7 +61,8 @@ export function planStartup(
           seeded,
           block,
           incarnation,
-          wall: clock.wall(),
+          wall: clock.wall() - headStart,
+          isAligned,
         })
       : undefined;
   const parts: Buffer[] = [];
@@ -65,6 +78,7 @@ export function planStartup(
   return {
     records: [
       ...seeded,
+      `head-start=${headStart}`,
       ...(isInstalled ? ['installed=1'] : []),
       ...(snapshot ? ['snapshots=1'] : []),
       ...(snapshot?.isDated ? ['dated=1'] : []),
