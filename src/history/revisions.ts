@@ -83,6 +83,7 @@ export const REVISION_CHANGES = {
   dozing: [6, 'Native threads that repeat themselves without progress are paused for longer and longer.'],
   alignedRestarts: [6, 'After an outage of a second or more, a start-up sees a time up to 250 ms before the restart.'],
   longStartups: [6, "A member's start-up may be longer, read its installed files, print, and probe the machine."],
+  requestNames: [6, '`message` matches SQL whatever its schema, and names procedures, notifications and more keys.'],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../../history/traffic/traffic-file.js';
-import { aimsAtWire, isWirePattern } from '../../runtime/faults/fault.js';
+import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../runtime/faults/fault.js';
 import { createTrafficCapture, type TrafficCapture } from '../../runtime/network/capture/traffic-capture.js';
 import { withErrorPath } from '../../support/error-path.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -17,12 +17,15 @@ export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefi
 export function needsDecodedTraffic(scenario: Scenario): boolean {
   if (!hasSimulatedNetwork(scenario)) return false;
   if (scenario.definition?.spec.delivery?.subjects !== undefined) return true;
-  const { faults, steps = [], live } = scenario;
-  const awaitsMessage = steps.some(
-    (step) =>
-      'until' in step && step.until !== 'settled' && 'pattern' in step.until && isWirePattern(step.until.pattern),
+  return scenario.live !== undefined || listWirePatterns(scenario).length > 0;
+}
+
+/** Returns the patterns of a scenario's faults and steps that name decoded requests. */
+export function listWirePatterns({ faults, steps = [] }: Scenario): MessagePattern[] {
+  const awaited = steps.map((step) =>
+    'until' in step && step.until !== 'settled' && 'pattern' in step.until ? step.until.pattern : undefined,
   );
-  return live !== undefined || awaitsMessage || faults.some(aimsAtWire);
+  return [...faults.flatMap(listFaultPatterns), ...awaited].filter(isWirePattern) as MessagePattern[];
 }
 
 /** Saves the traffic in a run's folder, if there was any. */

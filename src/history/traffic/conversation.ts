@@ -27,7 +27,7 @@ export interface ConversationOptions {
   server: string;
   clip: TextClipper;
   /** Receives an exchange when its request is known. The object changes until both sides have ended and all has arrived. */
-  onExchange?(exchange: TrafficExchange): void;
+  onExchange?(exchange: TrafficExchange, request: DecodedMessage): void;
   /** Receives a decoded message during the `send` that completes it. */
   onMessage?(message: WireMessage): void;
 }
@@ -170,7 +170,7 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
     };
     open.extend(message);
     if (outcome === 'unanswered' && side === client) rememberLatest(unanswered, exchange, open);
-    options.onExchange?.(exchange);
+    options.onExchange?.(exchange, message);
     if (!message.isPartial) open.complete();
     return open;
   }

@@ -2,6 +2,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { type ByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 import type { NatsWireMessage } from './nats-message.js';
+import type { SqlToken } from './sql-tokens.js';
 
 /** Decodes one protocol. It sees the bytes when they are sent, so a request always precedes its reply. */
 export interface ProtocolDecoder {
@@ -41,6 +42,8 @@ export interface DecodedMessage {
   /** Set in a reply that makes a part of the request's text irrelevant. It replaces that text. */
   request?: string;
   nats?: NatsWireMessage;
+  /** The statement, without its parameters. */
+  sql?: readonly SqlToken[];
 }
 
 /** A later call replaces what an earlier one has set. */

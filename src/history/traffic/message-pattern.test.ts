@@ -1,3 +1,6 @@
+import { decodeSegments } from '../../../test/support/decode-segments.js';
+import { createLiveDecoders } from '../../runtime/network/streams/live-decoding.js';
+import { revisionOf } from '../revisions.js';
 import type { TrafficProtocol } from './exchange.js';
 import { generalizeIds, matchesExchange } from './message-pattern.js';
 
@@ -29,4 +32,79 @@ test.each<[TrafficProtocol, string, string[], string[]]>([
 
 test('IDs are generalized, but names and versions are not', () => {
   expect(generalizeIds('/v1/users/deadbeef-17ab/order-17/c1-2/items')).toBe('/v1/users/*/order-*/*/items');
+});
+
+const encodeMessage = (type: string, body: string) => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
+const encodeArray = (text: string) => {
+  const words = text.split(' ');
+  return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+};
+const STARTUP = ['>\0\0\0\x08\0\x03\0\0', `<${encodeMessage('Z', 'I')}`];
+const sql = (text: string) => [...STARTUP, `>${encodeMessage('Q', `${text}\0`)}`];
+const redis = (text: string) => [`>${encodeArray(text)}`];
+const pushed = (text: string) => ['>PING\r\n', `<>${encodeArray(text).slice(1)}`];
+const nats = (subject: string, body = '') => ['<INFO {}\r\n', `>PUB ${subject} ${body.length}\r\n${body}\r\n`];
+const NOTIFICATION = [...STARTUP, `<${encodeMessage('A', '\0\0\0\x01orders\0paid\0')}`];
+
+test.each<[string, string | undefined, string[]]>([
+  ['SELECT stock', 'read', sql('select extract(epoch from now()), n from stock')],
+  ['SELECT stock', 'read', sql('select a is distinct from b from stock')],
+  ['UPDATE stock', 'write', sql('update only stock set n=1')],
+  ['SELECT pg_search_documents', 'read', sql('select * from pg_search_documents')],
+  ['SELECT pg_type', 'housekeeping', sql('select oid from pg_type')],
+  ['CALL debit', 'write', sql('CALL bank.debit(1)')],
+  ['SELECT credit', undefined, sql("SELECT credit(current_setting('a'))")],
+  ['SELECT version', 'housekeeping', sql('SELECT pg_catalog.version()')],
+  ['notification orders', 'read', NOTIFICATION],
+  ['BLMPOP l', 'write', redis('BLMPOP 0.01 1 l LEFT')],
+  ['LMPOP l', 'write', redis('LMPOP 1 l LEFT')],
+  ['ZMPOP z', 'write', redis('ZMPOP 1 z MIN')],
+  ['XGROUP s', 'write', redis('XGROUP CREATE s g $')],
+  ...'LPUSHX HSETEX DELEX XACKDEL SUNIONSTORE ZRANGESTORE GEOADD'
+    .split(' ')
+    .map((name): [string, string, string[]] => [`${name} k`, 'write', redis(`${name} k x`)]),
+  ['SET oauth2:state', 'write', redis('SET oauth2:state x')],
+  ['SET *:cart', 'write', redis('SET user2:cart x')],
+  ['message news', 'read', pushed('pmessage n* news hello')],
+  ['PUB orders.OrderPaymentAuthorized', 'write', nats('orders.OrderPaymentAuthorized')],
+  ['PUB orders.*', 'write', nats('orders.xKQbTRfzLLpWmaHHdYcEoV')],
+  ['PUB $JS.API.STREAM.CREATE.S', 'write', nats('$JS.API.STREAM.CREATE.S')],
+  ['PUB $JS.API.CONSUMER.CREATE.S.c', 'write', nats('$JS.API.CONSUMER.CREATE.S.c', '{"durable_name":"c"}')],
+  ['PUB $JS.API.CONSUMER.CREATE.S.c', 'housekeeping', nats('$JS.API.CONSUMER.CREATE.S.c', '{}')],
+])('labels %s, with the role %s', (label, role, segments) => {
+  const exchange = decodeSegments(segments).at(-1)!;
+  expect([exchange.label, exchange.role]).toEqual([label, role]);
+  expect(matchesExchange(exchange.message!, { ...exchange, message: '', label: '' })).toBe(true);
+});
+
+test.each<[text: string, revisions: number[], segments: string[]]>([
+  ['INSERT INTO log', [6], sql('INSERT INTO "public"."log" VALUES (1)')],
+  ['INSERT INTO audit.log', [], sql('INSERT INTO "public"."log" VALUES (1)')],
+  ['SELECT * FROM stock', [6], sql('SELECT "public"."stock"."n" FROM "public"."stock"')],
+  ['UPDATE stock', [5, 6], sql('UPDATE "public"."stock" SET n = 1')],
+  ['update stock', [6], sql('UPDATE "public"."stock" SET n = 1')],
+  ['UPDATE stock SET', [6], sql('UPDATE "public"."stock" SET n = 1')],
+  ['COMMIT', [6], sql('delete from t; end')],
+  ['COMMIT', [], sql('DO $$ BEGIN NULL; END; $$')],
+  ['SELECT now', [5], sql('select extract(epoch from now()), n from stock')],
+  ['SELECT stock', [6], sql('select extract(epoch from now()), n from stock')],
+  ['notification orders', [6], NOTIFICATION],
+  ['message news', [6], pushed('message news hello')],
+  ['LMPOP l', [6], redis('LMPOP 1 l LEFT')],
+  ['LMPOP *', [5, 6], redis('LMPOP 1 l LEFT')],
+  ['EVALSHA *:state', [5, 6], redis('EVALSHA abc 1 oauth2:state')],
+  ['EVALSHA oauth2:state', [6], redis('EVALSHA abc 1 oauth2:state')],
+  ['KV put b', [5], nats('$KV.b.oauth2')],
+])('"%s" matches in the revisions %j', (text, revisions, segments) => {
+  const matchesIn = (workloadRevision: number) => {
+    const [client, server] = createLiveDecoders(1, 'a', 'b', {
+      now: () => 0,
+      revision: revisionOf({ workloadRevision }),
+    });
+    const written = segments.flatMap((one) =>
+      (one[0] === '>' ? client : server).write(Buffer.from(one.slice(1), 'latin1')),
+    );
+    return matchesExchange(text, written.at(-1)!.message.exchange);
+  };
+  expect([5, 6].filter(matchesIn)).toEqual(revisions);
 });

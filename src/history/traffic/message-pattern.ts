@@ -2,7 +2,10 @@
 
 import type { TrafficExchange } from './exchange.js';
 
-export type NamedExchange = Pick<TrafficExchange, 'protocol' | 'request' | 'message' | 'label' | 'topic'>;
+export type NamedExchange = Pick<TrafficExchange, 'protocol' | 'request' | 'message' | 'label' | 'topic'> & {
+  /** Set in a run without the setting `requestNames`, where SQL matches only as it is spelled. */
+  hasOldNames?: boolean;
+};
 
 /** `text` is a NATS subject with wildcards, or the start of a request, in which `*` stands for any text. */
 export function matchesExchange(text: string, exchange: NamedExchange): boolean {
@@ -11,17 +14,31 @@ export function matchesExchange(text: string, exchange: NamedExchange): boolean 
   if (text === message || text === label) return true;
   // A subject has no blanks.
   if (protocol === 'nats') return text.includes(' ') ? matchesStart(text, request) : matchesSubject(text, topic);
-  if (protocol !== 'postgresql')
-    return matchesStart(
-      text.replace(/^\S+/, (verb) => verb.toUpperCase()),
-      topic,
-    );
+  if (protocol !== 'postgresql') return matchesStart(capitalizeVerb(text), capitalizeVerb(topic));
   const pattern = normalizeSql(text)
     .replace(/ ?(?:\*|\$\d+) ?/g, '*')
     .replace(/;$/, '');
   const query = normalizeSql(topic);
   const statements = query.match(/(?:'[^']*'?|[^;'])+/g) ?? [];
-  return [query, ...statements.slice(1)].some((statement) => matchesStart(pattern, statement));
+  if ([query, ...statements.slice(1)].some((statement) => matchesStart(pattern, statement))) return true;
+  if (exchange.hasOldNames) return false;
+  return pattern === normalizeSql(label ?? '') || listPlainStatements(query).some((one) => matchesStart(pattern, one));
+}
+
+function capitalizeVerb(request: string): string {
+  return request.replace(/^\S+/, (verb) => verb.toUpperCase());
+}
+
+/** Returns the statements of a normalized query as a person would write them: without qualifiers, and with the usual verbs. */
+function listPlainStatements(query: string): string[] {
+  const plain = query.replace(/('[^']*'?)|\b[A-Z_]\w*\.|(?<=\b(?:UPDATE|FROM) )ONLY /g, '$1');
+  // The END of a function's body commits nothing.
+  return (plain.match(/(?:'[^']*'?|(\$(?:[A-Z_]\w*)?\$).*?(?:\1|$)|[^;'])+/g) ?? []).map((statement) =>
+    statement
+      .replace(/^END\b/, 'COMMIT')
+      .replace(/^ABORT\b/, 'ROLLBACK')
+      .replace(/^START TRANSACTION\b/, 'BEGIN'),
+  );
 }
 
 function normalizeSql(sql: string): string {
@@ -54,10 +71,19 @@ function matchesStart(pattern: string, text: string): boolean {
   });
 }
 
-/** Replaces the parts of a path, key or subject that look like IDs with `*`. A version such as `v1` stays. */
-export function generalizeIds(name: string): string {
+/** A version, or a standard whose name has one. Its form cannot tell `oauth2` from `user2`. */
+const NUMBERED_NAME = /^(?:v\d|oauth[12]|http[23]|ipv[46]|utf8|base64|md5|sha(?:1|256|512)|i18n|l10n|k8s|2fa)$/i;
+/** An ID of NATS has 22 letters or digits. Unlike in a name, its capitals do not begin words. */
+const RANDOM_LETTERS = /^(?![A-Z]?[a-z]+(?:[A-Z][a-z]+)*$|[A-Z]+$)[A-Za-z]{22}$/;
+
+function looksLikeId(part: string): boolean {
+  return !NUMBERED_NAME.test(part) && (/[\d*@%…]/.test(part) || RANDOM_LETTERS.test(part));
+}
+
+/** Replaces the parts of a path, key or subject that look like IDs with `*`. */
+export function generalizeIds(name: string, isId = looksLikeId): string {
   return name.replace(/[^\s/:.{}]+/g, (part) => {
-    if (/^v\d$/.test(part) || !/[\d*@%…]|^[A-Za-z]{22}$/.test(part)) return part;
+    if (!isId(part)) return part;
     // The first group of a UUID may consist of letters.
     return `${/^(?![a-f]{8}-)[a-z]{3,}[-_]/.exec(part)?.[0] ?? ''}*`;
   });

@@ -43,7 +43,7 @@ export function describeNatsPublication(message: NatsWireMessage, answered: stri
     const fields = nameSubject(subject, `reply to ${generalizeSubject(answered)}`);
     return { ...describeContent(`reply to ${answered}`, message), role: 'write', fields };
   }
-  const isWrite = !/^\$(?:JS|SYS|SRV)\./.test(subject) || /^STREAM\.(?:PURGE|DELETE|MSG\.DELETE)\./.test(call);
+  const isWrite = !/^\$(?:JS|SYS|SRV)\./.test(subject) || changesJetStream(call, message);
   return {
     ...describeContent(`PUB ${subject}`, message),
     role: isWrite ? 'write' : 'housekeeping',
@@ -56,6 +56,12 @@ export function describeNatsPublication(message: NatsWireMessage, answered: stri
       return stream === undefined ? undefined : { text: `${verb} ${stream} #${sequence}` };
     },
   };
+}
+
+/** A client library creates consumers that are not durable by itself, for example to list the keys of a bucket. */
+function changesJetStream(call: string, message: NatsWireMessage): boolean {
+  if (call.startsWith('CONSUMER.CREATE.')) return Boolean(readJsonField(message, 'durable_name'));
+  return /^(?:STREAM|CONSUMER)\.(?:CREATE|DURABLE|UPDATE|PURGE|DELETE|MSG\.DELETE|PAUSE|RESTORE)\./.test(call);
 }
 
 export function describeNatsDelivery(message: NatsWireMessage): DecodedMessage {

@@ -14,6 +14,7 @@ import {
   rememberLatest,
   type TextClipper,
 } from './decoder.js';
+import { generalizeIds } from './message-pattern.js';
 import {
   formatCommandResult,
   formatDataRow,
@@ -100,13 +101,14 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
     const { line, full, secrets } = formatSql(portal.statement.sql, portal.parameters, clip);
     executed = Object.assign(call, { portal, secrets });
     addStep(type, portal.statement);
-    const { role, fields } = portal.statement.sql;
+    const { role, fields, tokens } = portal.statement.sql;
     const topic = line !== full && { topic: full };
     finishCall({
       text: line || '(empty query)',
       details: full,
       role,
       fields: { ...fields, ...topic },
+      sql: tokens,
       isPartial: type === 'E',
     });
   }
@@ -288,7 +290,9 @@ function createBackendParser(server: ConnectionSide, steps: Step[], clip: TextCl
     const fields = yield* readMessageFields(server);
     if (type === 'A') {
       const [, channel, payload] = [fields.int(4), fields.string(), fields.string()];
-      server.announce({ text: joinPresent(['notification', channel, payload]), role: 'read' });
+      const label = `notification ${generalizeIds(channel)}`;
+      const text = joinPresent(['notification', channel, payload]);
+      server.announce({ text, role: 'read', fields: { message: label, label } });
     } else if (type === 'E') parseError(fields, steps[0]?.call);
     else if (steps[0] !== undefined) parseAnswer(type, fields, steps[0]);
   };

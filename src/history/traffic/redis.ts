@@ -22,12 +22,16 @@ const COMMANDS_BY_ROLE = {
   read: `GET MGET GETRANGE GETBIT BITCOUNT STRLEN EXISTS TYPE TTL PTTL KEYS SCAN DBSIZE HGET HMGET HGETALL HEXISTS HKEYS HVALS HLEN
     HSCAN LRANGE LINDEX LLEN LPOS SMEMBERS SISMEMBER SMISMEMBER SCARD SSCAN SINTER SUNION SDIFF SRANDMEMBER ZRANGE ZREVRANGE
     ZRANGEBYSCORE ZREVRANGEBYSCORE ZSCORE ZMSCORE ZRANK ZREVRANK ZCARD ZCOUNT ZSCAN XRANGE XREVRANGE XREAD XLEN XPENDING XINFO
-    PFCOUNT EVAL_RO EVALSHA_RO FCALL_RO JSON.GET`,
+    PFCOUNT EVAL_RO EVALSHA_RO FCALL_RO JSON.GET JSON.MGET BITPOS BITFIELD_RO DUMP EXPIRETIME PEXPIRETIME HSTRLEN HRANDFIELD HTTL HPTTL
+    ZRANGEBYLEX ZREVRANGEBYLEX ZLEXCOUNT ZRANDMEMBER ZUNION ZINTER ZDIFF ZINTERCARD SINTERCARD GEOPOS GEODIST GEOHASH GEOSEARCH SORT_RO`,
   write: `SET SETNX SETEX PSETEX MSET MSETNX GETSET GETDEL GETEX SETRANGE SETBIT APPEND INCR INCRBY INCRBYFLOAT DECR DECRBY DEL UNLINK
     EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST RENAME RENAMENX COPY FLUSHDB FLUSHALL HSET HMSET HSETNX HDEL HINCRBY HINCRBYFLOAT
     LPUSH RPUSH LPOP RPOP BLPOP BRPOP LMOVE BLMOVE LMPOP BLMPOP RPOPLPUSH BRPOPLPUSH LSET LREM LTRIM LINSERT SADD SREM SPOP SMOVE
     ZADD ZREM ZINCRBY ZPOPMIN ZPOPMAX BZPOPMIN BZPOPMAX ZREMRANGEBYSCORE ZREMRANGEBYRANK XADD XDEL XTRIM XACK XREADGROUP XCLAIM
-    XAUTOCLAIM XGROUP PFADD PUBLISH SPUBLISH EVAL EVALSHA FCALL JSON.SET JSON.DEL`,
+    XAUTOCLAIM XGROUP PFADD PUBLISH SPUBLISH EVAL EVALSHA FCALL JSON.SET JSON.DEL JSON.MSET JSON.MERGE JSON.NUMINCRBY JSON.ARRAPPEND
+    ZMPOP BZMPOP LPUSHX RPUSHX HSETEX HGETEX HGETDEL HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST DELEX MSETEX XACKDEL XDELEX XSETID
+    SUNIONSTORE SINTERSTORE SDIFFSTORE ZRANGESTORE ZUNIONSTORE ZINTERSTORE ZDIFFSTORE ZREMRANGEBYLEX GEOADD GEOSEARCHSTORE PFMERGE
+    BITOP BITFIELD MOVE RESTORE SORT`,
 };
 const ROLES = new Map(
   Object.entries(COMMANDS_BY_ROLE).flatMap(([role, names]) =>
@@ -40,6 +44,7 @@ const HAS_PAIRS =
   /^(?:H?M?SET(?:NX)?|GETSET|CONFIG|SENTINEL|XADD|HGETALL|HSCAN|X(?:REV)?RANGE|XREAD(?:GROUP)?|X(?:AUTO)?CLAIM)$/;
 const READS_BY_NAME = /^(?:H?M?GET|GET(?:EX|DEL|SET))$/;
 const SUBSCRIPTION = /^[ps]?(?:un)?subscribe$/;
+const NAMEABLE_KEY = /^\S{1,100}$/;
 const MAX_VALUE_LENGTH = 120;
 const MAX_SCRIPT_LENGTH = 60;
 
@@ -116,7 +121,7 @@ export const REDIS_DECODER: ProtocolDecoder = {
           answer(pending.shift()!, value);
         }
       } else if (value.type === '>' || (mayBePush && /^[ps]?message$/.test(kind)))
-        server.announce({ text: formatValue(value, clip, false).slice(1, -1), role: 'read' });
+        server.announce({ text: formatValue(value, clip, false).slice(1, -1), role: 'read', fields: namePush(value) });
       else if (pending.length > 0) answer(pending.shift()!, value);
       else if (isRespError(value)) server.announce({ text: value.text! });
       else throw new UndecodableError();
@@ -133,7 +138,7 @@ export function describeRedisCommand(name: string, words: readonly string[]): Re
   const role = ROLES.get(name);
   const position = role === undefined || role === 'housekeeping' ? 0 : findFirstKey(name, words);
   const key = words[position] ?? '';
-  if (position === 0 || !/^\S{1,100}$/.test(key)) return { message: name, label: name };
+  if (position === 0 || !NAMEABLE_KEY.test(key)) return { message: name, label: name };
   const label = `${name} ${generalizeIds(key)}`;
   // The start of its hash distinguishes a script from others on the same key.
   const skipped = name.startsWith('EVALSHA')
@@ -144,11 +149,22 @@ export function describeRedisCommand(name: string, words: readonly string[]): Re
   return { message: position === 1 ? label : `${name} ${skipped} ${generalizeIds(key)}`, label, resources: [key] };
 }
 
+/** Names a message of a subscription by its channel, which follows the pattern in a `pmessage`. */
+function namePush({ items = [] }: RespValue): RequestFields {
+  const [kind = '', ...rest] = items.map(({ text }) => text);
+  const channel = rest.at(-2) ?? '';
+  if (!/^[ps]?message$/.test(kind) || !NAMEABLE_KEY.test(channel)) return {};
+  const name = generalizeIds(channel);
+  return { message: joinPresent([kind, kind === 'pmessage' && '*', name]), label: `message ${name}` };
+}
+
 /** Returns 0 if the command has no key. */
 function findFirstKey(name: string, words: readonly string[]): number {
   if (/^(?:EVAL|FCALL)/.test(name)) return words[2] === '0' ? 0 : 3;
   if (name.startsWith('XREAD')) return words.findIndex((word) => word.toUpperCase() === 'STREAMS') + 1;
-  return 1;
+  // The keys follow a timeout and their number, only their number, or a subcommand.
+  if (/^B[LZ]MPOP$/.test(name)) return 3;
+  return /^(?:[LZ]MPOP|Z(?:UNION|INTER|DIFF)|[SZ]INTERCARD|MSETEX|XGROUP|XINFO|BITOP)$/.test(name) ? 2 : 1;
 }
 
 type RespAggregate = Extract<RespValue, { size: number }>;

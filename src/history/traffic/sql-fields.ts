@@ -4,6 +4,7 @@ import type { SqlToken } from './sql-tokens.js';
 const MAX_MESSAGE_LENGTH = 160;
 const VERBS = ['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'MERGE'];
 const BEFORE_TABLE = ['FROM', 'INTO', 'UPDATE', 'JOIN'];
+const TABLE_MODIFIERS = ['ONLY', 'LATERAL'];
 /** Drivers make up the names that follow these words. */
 const BEFORE_GENERATED_NAME = ['SAVEPOINT', 'RELEASE', 'TO', 'DECLARE', 'FETCH', 'CLOSE', 'DEALLOCATE'];
 
@@ -33,10 +34,12 @@ function findTransactionChange(tokens: readonly SqlToken[]): RequestFields['tran
 function formatLabel(tokens: readonly SqlToken[]): string {
   const verbs = tokens.filter(({ word }, i) => VERBS.includes(word) && !isClause(tokens, i));
   const verb = verbs.find(({ word }) => word !== 'SELECT') ?? verbs[0];
-  if (verb === undefined) return tokens[0]!.word;
+  const first = tokens[0]!.word;
+  if (first === 'CALL') return joinPresent([first, readName(tokens, 1)?.name]);
+  if (verb === undefined) return first;
   const rest = tokens.slice(tokens.indexOf(verb));
-  const called = rest[1]?.kind === 'name' && rest[2]?.word === '(' ? rest[1].text : undefined;
-  return joinPresent([verb.word, listTables(rest)[0] ?? called]);
+  const called = readName(rest, 1);
+  return joinPresent([verb.word, listTables(rest)[0] ?? (called?.isCalled && called.name)]);
 }
 
 /** As in FOR UPDATE, FOR NO KEY UPDATE, DO UPDATE and ON DELETE. */
@@ -46,10 +49,26 @@ function isClause(tokens: readonly SqlToken[], index: number): boolean {
 
 function listTables(tokens: readonly SqlToken[]): string[] {
   return tokens.flatMap(({ word }, i) => {
-    if (!BEFORE_TABLE.includes(word) || isClause(tokens, i)) return [];
-    const table = tokens[i + (tokens[i + 2]?.word === '.' ? 3 : 1)];
-    return table?.kind === 'name' ? table.text.replaceAll('"', '') : [];
+    if (!BEFORE_TABLE.includes(word) || isClause(tokens, i) || (word === 'FROM' && isOperator(tokens, i))) return [];
+    return readName(tokens, i + (TABLE_MODIFIERS.includes(tokens[i + 1]?.word ?? '') ? 2 : 1))?.name ?? [];
   });
+}
+
+/** Whether a FROM is part of an expression, as in `IS DISTINCT FROM x` and `extract(epoch FROM x)`. */
+function isOperator(tokens: readonly SqlToken[], index: number): boolean {
+  const { depth } = tokens[index]!;
+  if (tokens[index - 1]?.word === 'DISTINCT') return true;
+  for (let i = index - 1; i >= 0 && tokens[i]!.depth >= depth; i--)
+    if (tokens[i]!.depth === depth && VERBS.includes(tokens[i]!.word)) return false;
+  return true;
+}
+
+/** Reads the name of a table or routine, without its schema. */
+function readName(tokens: readonly SqlToken[], index: number): { name: string; isCalled: boolean } | undefined {
+  let last = index;
+  while (tokens[last + 1]?.word === '.') last += 2;
+  if (tokens[last]?.kind !== 'name') return undefined;
+  return { name: tokens[last]!.text.replaceAll('"', ''), isCalled: tokens[last + 1]?.word === '(' };
 }
 
 /** Returns the statement up to its first value, without the columns that it selects or inserts. */

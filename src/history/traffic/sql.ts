@@ -21,7 +21,12 @@ const HOUSEKEEPING_WORDS = wordSet('SET RESET SHOW DISCARD DEALLOCATE LISTEN UNL
 const READ_WORDS = wordSet('SELECT WITH VALUES TABLE FETCH DECLARE EXPLAIN (');
 const CHANGE_WORDS = wordSet('INSERT UPDATE DELETE MERGE');
 const DRIVER_FUNCTIONS = wordSet('VERSION CURRENT_SCHEMA CURRENT_SETTING SET_CONFIG PG_ADVISORY_UNLOCK_ALL');
-const CATALOG_NAME = /^(?:PG_|INFORMATION_SCHEMA$)/;
+/** The schemas and tables that drivers look up. A user's table may begin with `pg_` too. */
+const CATALOG_NAMES = wordSet(
+  'INFORMATION_SCHEMA PG_CATALOG PG_ATTRDEF PG_ATTRIBUTE PG_CLASS PG_COLLATION PG_CONSTRAINT PG_DATABASE PG_DESCRIPTION PG_ENUM ' +
+    'PG_EXTENSION PG_INDEX PG_INDEXES PG_INHERITS PG_NAMESPACE PG_PROC PG_RANGE PG_ROLES PG_SETTINGS PG_TABLES PG_TIMEZONE_NAMES ' +
+    'PG_TYPE PG_VIEWS',
+);
 /** Of several statements in one query, the role that comes first here applies. */
 const ROLE_ORDER = ['write', undefined, 'transaction', 'read', 'housekeeping'] as const;
 
@@ -109,13 +114,14 @@ function roleOfStatement(words: readonly string[]): TrafficExchange['role'] {
   // FOR UPDATE and FOR NO KEY UPDATE only lock.
   if (words.some((word, i) => CHANGE_WORDS.has(word) && words[i - 1] !== 'FOR' && words[i - 1] !== 'KEY'))
     return 'write';
-  const catalog = words.findIndex((word, i) => words[i - 1] === 'FROM' && CATALOG_NAME.test(word));
-  // A function such as pg_try_advisory_lock is no table of the catalog.
-  if (catalog >= 0) return words[catalog + (words[catalog + 1] === '.' ? 3 : 1)] === '(' ? undefined : 'housekeeping';
+  const catalog = words.findIndex((word, i) => words[i - 1] === 'FROM' && CATALOG_NAMES.has(word));
+  const isFunction = (i: number) => words[i + (words[i + 1] === '.' ? 3 : 1)] === '(';
+  // A function may do anything, even one of the catalog, such as pg_try_advisory_lock.
+  if (catalog >= 0) return isFunction(catalog) ? undefined : 'housekeeping';
+  if (words.some((word, i) => words[i - 1] === 'FROM' && word.startsWith('PG_') && isFunction(i))) return undefined;
   if (first !== 'SELECT' || words.includes('FROM')) return 'read';
-  if (words.some((word) => DRIVER_FUNCTIONS.has(word))) return 'housekeeping';
-  // A function may do anything, and `SELECT 1` is a ping.
-  return words.includes('(') ? undefined : 'housekeeping';
+  // `SELECT 1` is a ping.
+  return words.every((word, i) => words[i + 1] !== '(' || DRIVER_FUNCTIONS.has(word)) ? 'housekeeping' : undefined;
 }
 
 /** A value of a parameter or column. It is not masked yet. */

@@ -278,8 +278,12 @@ export function isWirePattern(pattern: object | undefined): boolean {
   return pattern !== undefined && 'wire' in pattern;
 }
 
-export function aimsAtWire({ trigger, only, until }: PlannedFault): boolean {
-  return ['when' in trigger ? trigger.when : undefined, only, until].some(isWirePattern);
+export function listFaultPatterns({ trigger, only, until }: PlannedFault): (object | undefined)[] {
+  return ['when' in trigger ? trigger.when : undefined, only, until];
+}
+
+export function aimsAtWire(fault: PlannedFault): boolean {
+  return listFaultPatterns(fault).some(isWirePattern);
 }
 
 function matchesDecoded({ message, wire }: MessagePattern, { from, to, exchange, isForwarded }: MessageInfo): boolean {

@@ -32,7 +32,7 @@ export function createTcpConnection(
 ): ConnectionEnd {
   const connection = ports.nextConnection();
   const decoders =
-    ports.onMessage && client !== server ? createLiveDecoders(connection, client.name, server.name, ports.now) : [];
+    ports.onMessage && client !== server ? createLiveDecoders(connection, client.name, server.name, ports) : [];
   const turns = ports.revision.repliesByProtocol ? createTurnReader() : PROTOCOL_BLIND_TURNS;
   const near: TcpEnd = createTcpEnd(
     client,

@@ -1,4 +1,6 @@
+import type { RevisionSettings } from '../../../history/revisions.js';
 import { createConversation, type WireMessage } from '../../../history/traffic/conversation.js';
+import { restoreOldNames } from '../../../history/traffic/old-names.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { MessageOutcome } from '../message-outcome.js';
 
@@ -18,11 +20,12 @@ export function createLiveDecoders(
   connection: number,
   client: string,
   server: string,
-  now: () => number,
+  { now, revision }: { now(): number; revision: RevisionSettings },
 ): LiveDecoder[] {
   const decoded: WireMessage[] = [];
   const onMessage = (message: WireMessage) => decoded.push(message);
-  const conversation = createConversation({ connection, client, server, clip: truncateText, onMessage });
+  const naming = revision.requestNames ? {} : { onExchange: restoreOldNames };
+  const conversation = createConversation({ connection, client, server, clip: truncateText, onMessage, ...naming });
   return [client, server].map((sender) => {
     const inFlight: WireMessage[] = [];
     let [sent, arrived] = [0, 0];

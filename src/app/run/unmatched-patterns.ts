@@ -1,0 +1,50 @@
+import { workloadStartTime } from '../../engine/explore/shrink/timeline.js';
+import type { RunResult } from '../../engine/run/result.js';
+import { listWirePatterns } from '../../engine/run/traffic.js';
+import { ADAPTER_NAME } from '../../history/event.js';
+import { revisionOf } from '../../history/revisions.js';
+import type { TrafficExchange } from '../../history/traffic/exchange.js';
+import { matchesExchange } from '../../history/traffic/message-pattern.js';
+import type { MessagePattern } from '../../runtime/faults/fault.js';
+import { ALL_CLIENTS } from '../../runtime/faults/lose-reply.js';
+import { groupByKey } from '../../support/collections.js';
+import { editDistance } from '../../support/did-you-mean.js';
+import { trafficOfRun } from '../reports/run-traffic.js';
+
+const MAX_NEAREST = 3;
+
+/** Returns a remark for each `message:` that matched no request of a run, if the run's traffic has been kept. */
+export function listUnmatchedPatterns(result: RunResult): string[] {
+  const { scenario, log } = result;
+  const patterns = listWirePatterns(scenario);
+  // Captured traffic has today's names, which an older revision does not match.
+  if (patterns.length === 0 || log === undefined || !revisionOf(scenario).requestNames) return [];
+  const traffic = trafficOfRun(result, log);
+  if (traffic === undefined || traffic.omitted > 0) return [];
+  const start = workloadStartTime(log);
+  const requests = traffic.exchanges.filter((one) => one.message !== undefined && (one.replied ?? one.start) >= start);
+  return [...new Set(patterns.flatMap((pattern) => describeUnmatchedPattern(pattern, requests) ?? []))];
+}
+
+export function describeUnmatchedPattern(
+  { message = '', from, to, wire }: MessagePattern,
+  requests: readonly TrafficExchange[],
+): string | undefined {
+  const hasEnds = (one: TrafficExchange) =>
+    wire?.from?.includes(one.from) !== false && wire?.to?.includes(one.to) !== false;
+  if (requests.some((one) => hasEnds(one) && matchesExchange(message, one))) return undefined;
+  const nameOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : machine);
+  const kinds = groupByKey(requests, (one) => `"${one.message}" from ${nameOf(one.from)} to ${nameOf(one.to)}`);
+  // A pattern is only the start of a request.
+  const distanceTo = (text = '') => editDistance(message.toUpperCase(), text.slice(0, message.length).toUpperCase());
+  const rate = (one: TrafficExchange) =>
+    (matchesExchange(message, one) ? 0 : Math.min(distanceTo(one.message), distanceTo(one.label))) +
+    (hasEnds(one) ? 0 : 0.5);
+  const nearest = [...kinds]
+    .map(([text, [one]]) => ({ text, distance: rate(one) }))
+    .sort((a, b) => a.distance - b.distance)
+    .slice(0, MAX_NEAREST)
+    .map(({ text }) => text);
+  const subject = `no request${from ? ` from ${from}` : ''}${to ? ` to ${to}` : ''} matched "${message}"`;
+  return nearest.length === 0 ? `${subject}, because none was decoded` : `${subject}. Nearest: ${nearest.join(', ')}`;
+}
