@@ -53,6 +53,8 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
     'first',
     'only',
     'seeds',
+    'maxSteps',
+    'maxPairs',
     'failFast',
     'jobs',
     'shrink',

@@ -128,6 +128,10 @@ export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 
   only?: readonly string[];
   /** The number of seeds for each scenario. The default is 1, or 5 with `sim` unless the scenario is derived. */
   seeds?: number;
+  /** The most steps that the derived scenarios break. The default is 150, without the middle turns of loops. */
+  maxSteps?: number;
+  /** The most pairs of operations that the derived scenarios run. The default is 100. */
+  maxPairs?: number;
   /** Start no more runs after the first one that fails or cannot complete. */
   failFast?: boolean;
   /** The number of parallel runs. The default is 1, or one per core with `sim`. It is 1 with a custom checker. */

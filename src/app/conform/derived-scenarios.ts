@@ -48,7 +48,8 @@ export async function saveDerivedSuite(
     reportSlowStartups(context);
     return recording?.stepRows?.length === scenario.steps!.length ? recording : undefined;
   };
-  const suite = await deriveSuite({ pilot, setup, profile }, trace).finally(progress.clear);
+  const { maxSteps, maxPairs } = request;
+  const suite = await deriveSuite({ pilot, setup, profile, maxSteps, maxPairs }, trace).finally(progress.clear);
 
   // Each configuration gets a folder. Its values may be secret, and a file name cannot be masked.
   const variant =

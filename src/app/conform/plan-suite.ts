@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
+import type { DerivedSuite } from '../../engine/explore/derived/derive-suite.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { ConformancePlan } from '../../report/conformance/summary.js';
 import type { System } from '../../systems/api/system.js';
@@ -69,7 +70,7 @@ export async function planSuite(
   return {
     plan,
     unselected,
-    baseline: readBaseline(request.baseline, plan),
+    baseline: readBaseline(request.baseline, plan, suite),
     selected: planRuns(selected, request, context).map((run, i) => ({
       ...run,
       derivedSeeds: derived.includes(selected[i]) ? derivedSeeds : undefined,
@@ -87,13 +88,18 @@ function selectClaims({ definition: { spec }, checks }: Scenario): ConformancePl
 }
 
 /** Returns the baseline if its file exists. Otherwise checks that it can be written. Throws UsageError. */
-function readBaseline(file: string | undefined, { system, scenarios }: ConformancePlan): Baseline | undefined {
+function readBaseline(
+  file: string | undefined,
+  { system, scenarios }: ConformancePlan,
+  suite: DerivedSuite | undefined,
+): Baseline | undefined {
   if (file === undefined || !existsSync(file)) return void ensureFileWritable('--baseline', file);
   try {
     return parseBaseline(
       readFileSync(file, 'utf8'),
       system,
       scenarios.map(({ name }) => name),
+      suite?.scenarios.flatMap(({ name, mayBeNew }) => (mayBeNew ? name : [])),
     );
   } catch (error) {
     throw new UsageError((nameOf) => `${nameOf('--baseline')} cannot read ${file}: ${(error as Error).message}.`);

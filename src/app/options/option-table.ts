@@ -1,3 +1,4 @@
+import { DEFAULT_MAX_PAIRS, DEFAULT_MAX_STEPS } from '../../engine/explore/derived/choose-steps.js';
 import { type OptionValue, OPTION_VALUES as VALUES } from './option-values.js';
 
 export interface OptionSpec {
@@ -209,6 +210,16 @@ export const RUN_OPTIONS = {
     flag: '--fail-fast',
     help: 'start no more runs after the first one that fails or cannot complete',
     value: VALUES.switch,
+  },
+  maxSteps: {
+    flag: '--max-steps <n>',
+    help: `break at most this many steps in the derived scenarios (default: ${DEFAULT_MAX_STEPS}, and not every turn of a loop)`,
+    value: VALUES.positive,
+  },
+  maxPairs: {
+    flag: '--max-pairs <n>',
+    help: `run at most this many pairs of operations in the derived scenarios (default: ${DEFAULT_MAX_PAIRS})`,
+    value: VALUES.positive,
   },
   baseline: {
     flag: '--baseline <file>',

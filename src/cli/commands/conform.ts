@@ -59,6 +59,8 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
       `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived)`,
       '--seeds <n>',
     ),
+    'maxSteps',
+    'maxPairs',
     'failFast',
     declareOption('jobs', 'the number of parallel runs (default: 1, or one per core with --sim)', '--jobs <n>'),
     declareOption('shrink', 'with --sim, do not shrink the first failure', '--no-shrink'),

@@ -4,6 +4,7 @@ import { groupByKey } from '../../support/collections.js';
 /** A long `--help` begins with the command's common flags, which are those that no topic lists. The topics follow in this order. */
 const TOPICS: Readonly<Record<string, string>> = {
   'Generated scenarios:': '--with-faults --without-faults --generate',
+  'Derived scenarios:': '--max-steps --max-pairs',
   'Shrinking:': '--shrink --no-shrink --rule --shrink-timeout',
   'Workload:': `--cross-shard --read-only --distribution --zipf-exponent --warmup --topology --key-count --max-txn-length
     --max-writes-per-key`,

@@ -232,6 +232,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['shell', 'setting', '--input'],
   ['list', 'setting', '--diff'],
   ['conform', 'setting', '--first --only --seeds --badge'],
+  ['conform', 'setting', '--max-steps --max-pairs'],
   ['explore', 'setting', '--without-faults --generate --first-seed --no-fail-fast --shrink --rule --save-failures'],
   ['replay', 'setting', '--at --on'],
   [

@@ -1,13 +1,18 @@
 import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { isDeath } from '../../../engine/explore/tally.js';
-import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../../report/conformance/conformance-run.js';
+import {
+  type ConformanceRun,
+  DERIVED_PREFIX,
+  isInconclusive,
+  scenarioNameOf,
+} from '../../../report/conformance/conformance-run.js';
 import type { ConformanceSummary } from '../../../report/conformance/summary.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { deriveReportOutcome } from '../../../report/outcome.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { EXIT, worstExitCode } from '../../exit-code.js';
 import { writeOutputFile } from '../../reports/output-paths.js';
-import type { Baseline } from './parse-baseline.js';
+import { type Baseline, DERIVED_FORMAT_LINE } from './parse-baseline.js';
 
 /**
  * Lists what did not pass as `SCENARIO: FINDING`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
@@ -84,7 +89,8 @@ export function createBaseline(
   if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))
     return refuse('the test stopped early', EXIT.broken);
   const gaps = listGaps(runs);
-  writeOutputFile('--baseline', file, gaps.map((gap) => `${gap}\n`).join(''));
+  const lines = gaps.some((gap) => gap.startsWith(DERIVED_PREFIX)) ? [DERIVED_FORMAT_LINE, ...gaps] : gaps;
+  writeOutputFile('--baseline', file, lines.map((line) => `${line}\n`).join(''));
   print(
     `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
   );

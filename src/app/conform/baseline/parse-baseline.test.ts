@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { isNewGap } from './apply-baseline.js';
 import { LEGACY_SCENARIO_TITLES } from './legacy-titles.js';
-import { parseBaseline } from './parse-baseline.js';
+import { DERIVED_FORMAT_LINE, parseBaseline } from './parse-baseline.js';
 
 const LEGACY = Object.entries(LEGACY_SCENARIO_TITLES).flatMap(([system, titles]) =>
   Object.entries(titles).map(([name, title]) => ({ system, name, title })),
@@ -32,4 +33,18 @@ test('a baseline without derived scenarios excuses its problems in them', () => 
   const inherit = (text: string) => [...parseBaseline(text, 'shop', ['own', 'derived-order']).inherited];
   expect(inherit('own: rules/a\n')).toEqual(['derived-order: rules/a']);
   expect(inherit('own: rules/a\nderived-order: rules/b\n')).toEqual([]);
+});
+
+test('a baseline from before every step counted excuses its problems in the steps that may be new', () => {
+  const [old, renamed, alone] = [
+    'derived-crash-pay-members-call-db-2',
+    'derived-crash-pay-members-call-debit-db',
+    'derived-pay',
+  ];
+  const listNew = (text: string) =>
+    [`${renamed}: rules/a`, `${renamed}: rules/b`, `${alone}: rules/a`].filter((gap) =>
+      isNewGap(gap, parseBaseline(text, 'shop', [renamed, alone], [renamed])),
+    );
+  expect(listNew(`${old}: rules/a\n`)).toEqual([`${renamed}: rules/b`, `${alone}: rules/a`]);
+  expect(listNew(`${DERIVED_FORMAT_LINE}\n${old}: rules/a\n`)).toHaveLength(3);
 });

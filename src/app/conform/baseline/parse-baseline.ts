@@ -8,21 +8,30 @@ export interface Baseline {
   inherited: Set<string>;
 }
 
+/** The first line of a baseline that lists derived scenarios. Versions that tried fewer steps and pairs did not write it. */
+export const DERIVED_FORMAT_LINE = '# derived suite 2';
+
 /**
  * Parses a `conform` baseline. `scenarios` holds the names of today's reference scenarios.
  *
  * Older versions identified scenarios by title. Such lines are translated, so old baselines keep working. They also
  * cover the scenarios added since, because a known bug that shows in one more scenario is not a regression. So does a
- * baseline that knows no derived scenario.
+ * baseline that knows no derived scenario. One without DERIVED_FORMAT_LINE covers the derived scenarios in `mayBeNew`.
  */
-export function parseBaseline(text: string, system: string, scenarios: readonly string[]): Baseline {
+export function parseBaseline(
+  text: string,
+  system: string,
+  scenarios: readonly string[],
+  mayBeNew: readonly string[] = [],
+): Baseline {
   const titles = LEGACY_SCENARIO_TITLES[system] ?? {};
   const nameByTitle = new Map(Object.entries(titles).map(([name, title]) => [title, name]));
   const added = scenarios.filter((name) => !Object.hasOwn(titles, name));
   const baseline: Baseline = { listed: new Set(), inherited: new Set() };
   const lines = text.split('\n').map((one) => one.trim());
   const isDerived = (name: string) => name.startsWith(DERIVED_PREFIX);
-  const unknownDerived = lines.some(isDerived) ? [] : scenarios.filter(isDerived);
+  const newDerived = lines.includes(DERIVED_FORMAT_LINE) ? [] : mayBeNew;
+  const unknownDerived = lines.some(isDerived) ? newDerived : scenarios.filter(isDerived);
   for (const line of lines) {
     // A title can contain ": ", but a rule or outcome cannot.
     const end = line.lastIndexOf(': ');

@@ -1,10 +1,8 @@
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import type { FaultKind } from '../../../history/fault-kinds.js';
-import { matchesExchange } from '../../../history/traffic/message-pattern.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
-import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
+import { pluralize } from '../../../support/pluralize.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Recording } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -12,13 +10,19 @@ import { toDuration } from '../generate/draws.js';
 import { listSparedMembers, selectFaultKinds } from '../generate/fault-model.js';
 import { chooseRequirements } from '../generate/generate.js';
 import { hasFinalRead, restrictSerialOperations, thinkTimeFor } from '../generate/load.js';
-import { listConnections } from '../generate/member-pilot.js';
 import type { SystemProfile } from '../generate/profile.js';
 import { deriveScenario } from '../generate/setups.js';
-import { workloadStartTime } from '../shrink/timeline.js';
+import { chooseSteps, DEFAULT_MAX_PAIRS } from './choose-steps.js';
 import { listGroupFaults } from './group-faults.js';
-import { type OperationScript, scriptAllInTurn, scriptEachAlone, scriptEachPair } from './operation-scripts.js';
-import { findWireSteps, type StepBreak, type WireTrace } from './wire-steps.js';
+import {
+  type OperationScript,
+  type ScriptInputs,
+  scriptAllInTurn,
+  scriptEachAlone,
+  scriptEachPair,
+} from './operation-scripts.js';
+import type { StepBreak } from './step-breaks.js';
+import { traceSteps } from './trace-steps.js';
 
 /** The conformance suite of a system with members. It depends only on the system file and on runs with a fixed seed. */
 export interface DerivedSuite {
@@ -38,37 +42,42 @@ export interface DerivedScenario {
   scenario: Scenario;
   /** The ID of the step that it breaks. */
   step?: string;
+  /** Whether a version that tried fewer steps and pairs may have lacked it, or given it another name. */
+  mayBeNew?: boolean;
 }
 
 export interface SuiteInputs {
   pilot: Scenario;
   setup: SearchSetup;
   profile: SystemProfile;
+  /** The limits that the user has set. */
+  maxSteps?: number | undefined;
+  maxPairs?: number | undefined;
 }
 
 /** Simulates a scenario's steps and captures their traffic. Returns undefined if the run did not get that far. */
 export type ScriptTracer = (scenario: Scenario) => Promise<Recording | undefined>;
 
 const FAULT_LOAD_OPERATIONS = 30;
-const MAX_PAIRS = 20;
-const MAX_STEPS = 40;
+const FORMER_MAX_PAIRS = 20;
 const MAX_TITLE_LENGTH = 200;
 
 export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Promise<DerivedSuite> {
-  const { pilot, setup, profile } = inputs;
+  const { pilot, setup, profile, maxPairs = DEFAULT_MAX_PAIRS } = inputs;
   const waits = chooseWaits(pilot, 'lead' in profile.events);
   const scriptInputs = { pilot, setup, waits, hasLeader: 'lead' in profile.events };
   const serial = [...scriptEachAlone(scriptInputs), ...scriptAllInTurn(scriptInputs)];
   const pairs = scriptEachPair(scriptInputs);
-  const broken = pilot.host === 'sim' ? await breakEveryStep(inputs, serial, waits.last, trace) : undefined;
+  const broken = pilot.host === 'sim' ? await breakEveryStep(inputs, scriptInputs, trace) : undefined;
   const operations = Math.min(60, profile.shape.contentionOperations ?? Infinity);
   return {
     ...(broken?.steps !== undefined && { steps: broken.steps }),
     hasUnknownSteps: broken?.hasUnknownSteps,
     scenarios: [
-      ...[...serial, ...pairs.slice(0, MAX_PAIRS)].map(({ name, title, steps }) =>
-        createScenario(inputs, name, title, { steps }),
-      ),
+      ...[...serial, ...pairs.slice(0, maxPairs)].map(({ name, title, steps }, i) => ({
+        ...createScenario(inputs, name, title, { steps }),
+        mayBeNew: i >= serial.length + FORMER_MAX_PAIRS,
+      })),
       createScenario(inputs, 'concurrent requests', 'concurrent requests', {
         workload: { ...chooseLoad(inputs, 3, false, 3), operations },
         ...(pilot.host === 'sim' && { network: { delay: { exponential: '1ms' } } }),
@@ -77,10 +86,16 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
       ...faultEachGroup(inputs, broken?.lagMs ?? 0),
     ],
     omissions: [
-      ...(pairs.length > MAX_PAIRS ? [`Pairs of operations beyond the first ${MAX_PAIRS}, of ${pairs.length}.`] : []),
+      ...describeOmittedPairs(pairs, maxPairs),
       ...(broken?.omissions ?? ['A crash and a lost reply at each step of an operation: that needs --sim.']),
     ],
   };
+}
+
+function describeOmittedPairs(pairs: readonly OperationScript[], limit: number): string[] {
+  const names = pairs.slice(limit).map(({ subjects }) => subjects.join(' and '));
+  const omitted = `${pluralize(names.length, 'pair')} of operations beyond the limit of ${limit}`;
+  return names.length === 0 ? [] : [`${omitted} (--max-pairs ${pairs.length} tries all): ${names.join(', ')}.`];
 }
 
 /** JetStream delivers a message again after 30 s by default. */
@@ -161,62 +176,67 @@ function faultEachGroup(inputs: SuiteInputs, lagMs: number): DerivedScenario[] {
 
 async function breakEveryStep(
   inputs: SuiteInputs,
-  scripts: readonly OperationScript[],
-  idleTime: string,
+  scriptInputs: ScriptInputs,
   trace: ScriptTracer,
 ): Promise<DerivedSuite & { lagMs?: number }> {
-  const record = async ({ title, steps, subjects }: Omit<OperationScript, 'name'>) => {
-    const recording = await trace(createScenario(inputs, title, title, { steps }).scenario);
-    return recording && readTrace(recording, subjects);
-  };
-  const idle = await record({ title: 'idle members', steps: [{ wait: idleTime }], subjects: [] });
-  if (idle === undefined)
+  const groups = Object.entries(nameMembersByGroup(inputs.pilot.members!.members));
+  const groupOf = (member: string) => groups.find(([, members]) => members.includes(member))?.[0];
+  const isServing = (machine: string) => inputs.pilot.nodes.some(({ id }) => id === machine);
+  const record = (title: string, steps: object[]) => trace(createScenario(inputs, title, title, { steps }).scenario);
+  const traced = await traceSteps(scriptInputs, record, groupOf);
+  if (traced === undefined)
     return {
       scenarios: [],
       omissions: ['The steps of all operations: a run without requests did not complete.'],
       hasUnknownSteps: true,
     };
-  const groups = Object.entries(nameMembersByGroup(inputs.pilot.members!.members));
-  const groupOf = (member: string) => groups.find(([, members]) => members.includes(member))?.[0];
-  const isServing = (machine: string) => inputs.pilot.nodes.some(({ id }) => id === machine);
-  const found = [];
-  const omissions: string[] = [];
-  let hasUnknownSteps = false;
-  for (const script of scripts) {
-    const traced = await record(script);
-    const acknowledges = traced?.exchanges.some((one) => matchesExchange('$JS.ACK.>', one));
-    if (acknowledges && parseDuration(idleTime)! < REDELIVERY_MS * 1e6) omissions.push(IMPATIENT);
-    hasUnknownSteps ||= traced === undefined;
-    if (traced === undefined) omissions.push(`The steps of "${script.title}": its run did not complete.`);
-    else found.push(...findWireSteps(traced, idle.exchanges, groupOf).map((step) => ({ ...step, script })));
-  }
-  const steps = [...groupByKey(found, ({ id }) => id).values()].map(([first]) => first);
-  const chosen = new Set(rankSteps(steps).slice(0, MAX_STEPS));
-  if (steps.length > MAX_STEPS) omissions.push(`Steps beyond the limit of ${MAX_STEPS}. Reads are left out first.`);
-  const breaks = steps
-    .toSorted((a, b) => Number(a.isRead) - Number(b.isRead))
-    .flatMap((step) => (chosen.has(step) ? step.breaks.map((one) => ({ ...step, ...one })) : []));
-  const scenarios = breaks.flatMap(({ id, operation, script, isRead, ...one }) => {
-    const { kind, member } = one;
-    const probes = hasFinalRead(inputs.pilot) ? [] : script.probe!(groupOf(member) ? inputs.pilot.nodes[0].id : member);
-    const create = (name: FaultKind, { title, fault }: Pick<StepBreak, 'title' | 'fault'>) => {
-      const fields = { steps: [...script.steps, ...probes], faults: [fault] };
-      return { ...createScenario(inputs, `${name} ${id}`, `${operation}: ${title}`, fields), step: id };
-    };
-    if (isTolerated(inputs, kind, member))
-      return one.graceful && !isRead && isTolerated(inputs, 'restart', member)
-        ? [create(kind, one), create('restart', one.graceful)]
-        : create(kind, one);
+  const { found, idle, incomplete, acknowledges } = traced;
+  const omissions = [
+    ...(acknowledges && parseDuration(scriptInputs.waits.last)! < REDELIVERY_MS * 1e6 ? [IMPATIENT] : []),
+    ...incomplete.map((title) => `The steps of "${title}": its run did not complete.`),
+  ];
+  const hasUnknownSteps = incomplete.length > 0;
+  const isAllowed = ({ kind, member }: StepBreak): boolean => {
+    if (kind === 'restart') return isTolerated(inputs, 'crash', member) && isTolerated(inputs, kind, member);
+    if (isTolerated(inputs, kind, member)) return true;
     const isSpared = listSparedMembers(inputs.pilot.definition, kind).includes(member);
     omissions.push(
       isSpared ? `The fault ${kind} at the steps of ${member}: its group has "withoutFaults".` : UNTOLERATED[kind],
     );
-    return [];
-  });
+    return false;
+  };
+  const allowed = found.map((step) => ({ ...step, breaks: step.breaks.filter(isAllowed) }));
+  const { total, chosen, omissions: leftOut } = chooseSteps(allowed, inputs.maxSteps);
+  const makeDistinct = createTitleNumbering();
+  const scenarios = chosen
+    .toSorted((a, b) => Number(a.isRead) - Number(b.isRead))
+    .flatMap(({ id, name, operation, script, breaks }) =>
+      breaks.map(({ kind, member, title, aim }) => {
+        const probed = groupOf(member) ? inputs.pilot.nodes[0].id : member;
+        const steps = [...script.steps, ...(hasFinalRead(inputs.pilot) ? [] : script.probe!(probed))];
+        const distinct = makeDistinct(`${operation}: ${title}`);
+        const created = createScenario(inputs, `${kind} ${name}`, distinct, { steps, faults: [aim()] });
+        return { ...created, step: id, mayBeNew: true };
+      }),
+    );
   // Periodic messages may carry an operation and still look idle.
-  const periodic = idle.exchanges.find(({ from, to }) => from !== to && [from, to].every(isServing));
-  const lagMs = Math.max(periodic ? (periodic.start - idle.start) / 1e6 : 0, ...[...chosen].map((step) => step.lagMs));
-  return { scenarios, lagMs, steps: steps.length, omissions: [...new Set(omissions)], hasUnknownSteps };
+  const periodic = idle.exchanges.find(
+    ({ from, to, start }) => start >= idle.start && from !== to && [from, to].every(isServing),
+  );
+  const lagMs = Math.max(periodic ? (periodic.start - idle.start) / 1e6 : 0, ...chosen.map((step) => step.lagMs));
+  return { scenarios, lagMs, steps: total, omissions: [...new Set([...omissions, ...leftOut])], hasUnknownSteps };
+}
+
+/** Steps on different paths of an operation may have the same title, and so may two titles that are cut. */
+function createTitleNumbering(): (title: string) => string {
+  const taken = new Set<string>();
+  return (title) => {
+    const stem = truncateText(title, MAX_TITLE_LENGTH - 10);
+    let distinct = stem;
+    for (let count = 2; taken.has(distinct); count++) distinct = `${stem} (${count})`;
+    taken.add(distinct);
+    return distinct;
+  };
 }
 
 const IMPATIENT =
@@ -226,23 +246,3 @@ const UNTOLERATED = {
   crash: 'A crash at each step: that needs "tolerates: {crashes: true}".',
   'lose-reply': 'A lost reply at each step: that needs "tolerates: {loss: true}".',
 };
-
-/** Operations take turns, so that a long one does not use up the limit. */
-function rankSteps<Step extends { operation: string; isRead: boolean }>(steps: readonly Step[]): Step[] {
-  return [...groupByKey(steps, ({ operation }) => operation).values()]
-    .flatMap((own) => own.map((step, turn) => ({ step, turn })))
-    .sort((a, b) => Number(a.step.isRead) - Number(b.step.isRead) || a.turn - b.turn)
-    .map(({ step }) => step);
-}
-
-function readTrace({ log, traffic }: Recording, subjects: readonly string[]): WireTrace {
-  const start = workloadStartTime(log);
-  const { invoke, args, isHarness } = clientOperationsOf(log);
-  const windows = [...invoke].flatMap((row, i) => {
-    const operation = String(args(i).do);
-    const to = log.time[invoke[i + 1]] ?? Infinity;
-    return subjects.includes(operation) && !isHarness(i) ? { operation, from: log.time[row], to } : [];
-  });
-  const exchanges = (traffic?.exchanges ?? []).filter((one) => one.start >= start);
-  return { start, windows, exchanges, connections: listConnections(log) };
-}

@@ -26,8 +26,8 @@ export interface ScriptInputs {
   setup: SearchSetup;
   /** Whether only a leader may serve a request, so that each member must be tried. */
   hasLeader: boolean;
-  /** How long a script waits for background work: between two operations, and after the last. */
-  waits: { between: string; last: string };
+  /** How long a script waits for background work: between two operations, after the last, and after those that prepare a read. */
+  waits: { between: string; last: string; prepared?: string };
 }
 
 const MAX_MEMBERS = 3;
@@ -35,7 +35,7 @@ const MAX_MEMBERS = 3;
 /** Returns a script for each operation, which sends it to several members, one request at a time. */
 export function scriptEachAlone(inputs: ScriptInputs): OperationScript[] {
   const { updates, reads } = listOperations(inputs);
-  const { between, last } = inputs.waits;
+  const { between, last, prepared } = inputs.waits;
   const members = chooseMembers(inputs);
   return [...updates, ...reads].map((name) => {
     const request = createStepWriter(inputs);
@@ -43,8 +43,10 @@ export function scriptEachAlone(inputs: ScriptInputs): OperationScript[] {
     // After a fault, another member may not have seen the earlier requests.
     const targets = inputs.setup.serialOperations?.includes(name) ? [members[0], members[0]] : members;
     const writers = inputs.hasLeader ? members : members.slice(0, 1);
+    const writes = isRead && updates.length > 0 ? writers.map((at) => request(updates[0], at)) : [];
     const steps = [
-      ...(isRead && updates.length > 0 ? writers.map((at) => request(updates[0], at)) : []),
+      ...writes,
+      ...(writes.length > 0 && prepared !== undefined ? [{ wait: prepared }] : []),
       ...targets.flatMap((at, i) => [request(name, at), { wait: i < targets.length - 1 ? between : last }]),
       ...(isRead ? [] : reads.slice(0, 1).map((read) => request(read, members[0]))),
     ];

@@ -1,36 +1,246 @@
+import fc from 'fast-check';
+import { sample } from '../../../../test/support/sample.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { findWireSteps } from './wire-steps.js';
+import { matchesExchange } from '../../../history/traffic/message-pattern.js';
+import { parseSql } from '../../../history/traffic/sql.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { chooseSteps } from './choose-steps.js';
+import { findWireSteps, type WireStep } from './wire-steps.js';
 
-function sql(message: string, reply = 'ok', from = 'n1'): Partial<TrafficExchange> {
-  const role = message === 'BEGIN' || message === 'COMMIT' ? 'transaction' : 'write';
-  return { protocol: 'postgresql', from, to: 'db1', request: message, message, label: message, reply, role };
+type Sent = Partial<TrafficExchange> & { start: number };
+const MS = 1e6;
+const END_MS = 20_000;
+
+function sql(ms: number, request: string, more: Partial<TrafficExchange> = {}): Sent {
+  const { fields, role } = parseSql(request);
+  return { protocol: 'postgresql', request, ...fields, ...(role && { role }), start: ms * MS, ...more };
 }
 
-function findBreaks(sent: Partial<TrafficExchange>[], idle: Partial<TrafficExchange>[] = []) {
-  const complete = (one: Partial<TrafficExchange>, i: number) =>
-    ({ connection: 1, start: i * 1e6, arrival: i * 1e6, replied: i * 1e6, ...one }) as TrafficExchange;
-  const windows = [{ operation: 'order', from: 0, to: Infinity }];
-  const trace = { exchanges: sent.map(complete), start: 0, windows, connections: [['n1', 'db1']] as const };
-  const steps = findWireSteps(trace, idle.map(complete), (member) => (member.startsWith('db') ? 'db' : undefined));
-  return steps.flatMap(({ breaks }) => breaks);
+function redis(ms: number, label: string, more: Partial<TrafficExchange> = {}): Sent {
+  return {
+    protocol: 'redis',
+    to: 'cache1',
+    request: label,
+    message: label,
+    label,
+    role: 'write',
+    start: ms * MS,
+    ...more,
+  };
 }
 
-test('aims at the poll that finds work, and at its COMMIT', () => {
-  const poll = (count: number) => [sql('BEGIN'), sql('DELETE', `DELETE ${count}`), sql('COMMIT')];
-  expect(findBreaks([...poll(0), ...poll(1), ...poll(0)], poll(0))).toMatchObject([
-    { title: 'crash of n1 after DELETE and before COMMIT', fault: { when: { message: 'DELETE', nth: 2 } } },
-    { title: 'lost reply of db1 to DELETE', fault: { to: 'n1', only: { message: 'DELETE' }, nth: 2 } },
-    { title: 'crash of n1 after COMMIT', fault: { when: { message: 'COMMIT', nth: 2 } } },
-    { title: 'lost reply of db1 to COMMIT' },
+const inTurn = (ms: number, requests: string[]) => requests.map((request, i) => sql(ms + 2 * i, request));
+const every = (periodMs: number, firstMs: number, send: (ms: number) => Sent | Sent[]) =>
+  Array.from({ length: Math.ceil((END_MS - firstMs) / periodMs) }, (_, i) => send(firstMs + i * periodMs)).flat();
+
+function createTraffic(sent: Sent[]) {
+  const usual = { connection: 1, from: 'n1', to: 'db1', reply: 'ok', outcome: 'ok' };
+  const exchanges = sent
+    .map((one) => ({ ...usual, arrival: one.start + MS / 4, replied: one.start + MS / 2, end: one.start + MS, ...one }))
+    .sort((a, b) => a.start - b.start) as TrafficExchange[];
+  return { exchanges, start: 0, end: END_MS * MS };
+}
+
+/** `requestsMs` are the times at which the operation is requested. */
+function findSteps(sent: Sent[], idle: Sent[] = [], requestsMs = [0]): WireStep[] {
+  const windows = requestsMs.map((ms, i) => ({
+    operation: 'order',
+    from: ms * MS,
+    to: (requestsMs[i + 1] ?? Infinity) * MS,
+  }));
+  const connections = ['db1', 'cache1'].map((server) => ['n1', server] as const);
+  const groupOf = (member: string) => (member === 'n1' ? undefined : member.slice(0, -1));
+  return findWireSteps({ ...createTraffic(sent), windows, connections }, createTraffic(idle), groupOf);
+}
+
+const listBreaks = (steps: WireStep[]) =>
+  steps.flatMap(({ breaks }) =>
+    breaks.flatMap(({ kind, title, aim }) => (kind === 'restart' ? [] : { title, ...aim() })),
+  );
+const listLags = (steps: WireStep[]) => steps.map(({ lagMs }) => lagMs);
+
+describe('idle traffic', () => {
+  const poll = (ms: number, count = 0) => [
+    sql(ms, 'BEGIN'),
+    sql(ms + 2, 'DELETE FROM jobs', { reply: `DELETE ${count}` }),
+    sql(ms + 30, 'COMMIT'),
+  ];
+
+  test('aims at the poll that finds work, and at its COMMIT', () => {
+    const polls = every(1000, 500, (ms) => poll(ms, Number(ms === 1500)));
+    expect(listBreaks(findSteps(polls, every(1000, 500, poll)))).toMatchObject([
+      { title: 'crash of n1 after DELETE jobs and before COMMIT', when: { message: 'DELETE FROM jobs', nth: 2 } },
+      { title: 'lost reply of db1 to DELETE jobs', to: 'n1', only: { message: 'DELETE FROM jobs' }, nth: 2 },
+      { title: 'crash of n1 after COMMIT', when: { message: 'COMMIT', nth: 2 } },
+      { title: 'lost reply of db1 to COMMIT' },
+    ]);
+  });
+
+  test('what a poller always does is a step when it follows work', () => {
+    const round = (ms: number, reply = 'nil') => [redis(ms, 'LPOP jobs', { reply }), redis(ms + 2, 'INCR cursor')];
+    const rounds = every(1000, 500, (ms) => round(ms, ms === 1500 ? 'job' : 'nil'));
+    expect(listLags(findSteps(rounds, every(1000, 500, round)))).toEqual([1500, 1502]);
+  });
+
+  test('what a member did while it started is a step later', () => {
+    expect(listLags(findSteps([redis(100, 'INCR n'), redis(5000, 'INCR n')], [redis(100, 'INCR n')]))).toEqual([5000]);
+  });
+
+  test('a poll is no step because it is late, has random pauses, or still sees a change', () => {
+    const read = (ms: number, reply = 'none') => sql(ms, 'SELECT * FROM jobs', { reply });
+    expect(findSteps(every(1300, 500, read), every(1000, 500, read))).toEqual([]);
+    const jitter = (step: number) => every(1000, 0, (ms) => read(ms + (((ms / 1000) * step) % 400)));
+    expect(findSteps(jitter(150), jitter(170))).toEqual([]);
+    const changed = every(1000, 500, (ms) => read(ms, ms > 1000 ? 'some' : 'none'));
+    expect(listLags(findSteps(changed, every(1000, 500, read)))).toEqual([1500]);
+  });
+});
+
+test('breaks a blocking read when its reply is sent', () => {
+  const waiting = {
+    connection: 2,
+    outcome: 'unanswered',
+    reply: undefined,
+    replied: undefined,
+    end: undefined,
+  } as never;
+  const pop = (ms: number, repliedMs: number) =>
+    redis(ms, 'BRPOP jobs', { connection: 2, reply: 'job', replied: repliedMs * MS });
+  const sent = [
+    pop(-50, 11),
+    redis(10, 'LPUSH jobs'),
+    pop(13, 2011),
+    redis(2010, 'LPUSH jobs'),
+    redis(2013, 'BRPOP jobs', waiting),
+  ];
+  const steps = findSteps(sent, [redis(-50, 'BRPOP jobs', waiting)], [0, 2000]);
+  expect(listLags(steps)).toEqual([10, 11, 10, 11]);
+  expect(listBreaks(chooseSteps(steps).chosen).slice(2)).toMatchObject([
+    { title: 'crash of n1 after BRPOP jobs returns', at: '11.000001ms' },
+    { title: 'lost reply of cache1 to BRPOP jobs', nth: 1 },
   ]);
 });
 
 test('crashes the receiver of a delivery, and ignores replication', () => {
-  const breaks = findBreaks([{ ...sql('NOTIFY'), from: 'db1', to: 'n1' }, sql('COPY', 'ok', 'db2')]);
-  expect(breaks.filter(({ kind }) => kind === 'crash').map(({ title }) => title)).toEqual(['crash of n1 at NOTIFY']);
+  const [delivery] = listBreaks(findSteps([sql(0, 'NOTIFY', { from: 'db1', to: 'n1' })]));
+  expect(delivery.title).toBe('crash of n1 at NOTIFY');
+  expect(findSteps([sql(0, 'COPY t FROM STDIN', { from: 'db2' })])).toEqual([]);
 });
 
-test('aims by time at an unknown protocol, and at only the first turns of a loop', () => {
-  const breaks = findBreaks(Array(10).fill({ protocol: 'tcp', from: 'n1', to: 'db1', request: '12 bytes' }));
-  expect(breaks.map(({ fault }) => Object.keys(fault)[0])).toEqual(Array(6).fill('at'));
+test('aims by time at every exchange of an unknown protocol, under a title of its own', () => {
+  const sent = Array.from({ length: 10 }, (_, i): Sent => ({ protocol: 'tcp', request: '12 bytes', start: i * MS }));
+  const breaks = listBreaks(chooseSteps(findSteps(sent)).chosen);
+  expect([new Set(breaks.map(({ title }) => title)).size, breaks.every((one) => 'at' in one)]).toEqual([20, true]);
+});
+
+test('the same COMMIT after other writes is another step', () => {
+  const paths = ['a', 'b'].flatMap((table, i) => inTurn(1000 * i, ['BEGIN', `DELETE FROM ${table}`, 'COMMIT']));
+  const { chosen } = chooseSteps(findSteps(paths, [], [0, 1000]));
+  expect(chosen.map(({ label }) => label)).toEqual(['BEGIN', 'DELETE a', 'COMMIT', 'DELETE b', 'COMMIT']);
+});
+
+test('thins out only a real loop, keeps its last turn, and names the rest', () => {
+  const send = (values: unknown[]) =>
+    findSteps(
+      inTurn(
+        0,
+        values.map((value) => `INSERT INTO log VALUES ('${value}')`),
+      ),
+    );
+  const loop = send([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  expect(chooseSteps(loop)).toMatchObject({
+    total: 10,
+    chosen: [1, 2, 3, 10].map((ordinal) => ({ ordinal })),
+    omissions: ['6 steps in the middle of loops (--max-steps 10 tries all): in order, INSERT log #4 to #9.'],
+  });
+  expect(chooseSteps(loop, 10).omissions).toEqual([]);
+  expect(chooseSteps(send([...'abcdefg', 'step1', 'step2', 'step3', 'step4', 'step5'])).omissions).toEqual([]);
+});
+
+test("a library's bookkeeping does not use up the limit", () => {
+  const bookkeeping = [...'abcdefgh'].flatMap((key, i) => [
+    redis(10 * i, 'MULTI', { role: 'transaction', transaction: 'begin', connection: 2 }),
+    redis(10 * i + 1, `SADD ${key}`, { connection: 2 }),
+    redis(10 * i + 2, 'EXEC', { role: 'transaction', transaction: 'end', connection: 2 }),
+  ]);
+  const steps = findSteps([...bookkeeping, ...inTurn(100, ['SELECT * FROM a', 'DELETE FROM a', 'DELETE FROM b'])]);
+  expect(chooseSteps(steps, 4)).toMatchObject({
+    total: 11,
+    chosen: ['EXEC', 'EXEC', 'DELETE a', 'DELETE b'].map((label) => ({ label })),
+    omissions: ['7 steps beyond the limit of 4 (--max-steps 11 tries all): in order, EXEC #3 to #8, SELECT a.'],
+  });
+});
+
+describe('generated services', () => {
+  /** Few enough to repeat. A timer sends some of them too. */
+  const STATEMENTS = [
+    "INSERT INTO log VALUES ('a', ?)",
+    "INSERT INTO log VALUES ('b', ?)",
+    'UPDATE t SET n = ?',
+    'SELECT * FROM t WHERE id = ?',
+    'CALL debit(?)',
+    'undecoded',
+  ];
+  const statement = fc.constantFrom(...STATEMENTS);
+  const block = fc.record({
+    body: fc.array(statement, { minLength: 1, maxLength: 3 }),
+    turns: fc.constantFrom(1, 1, 1, 2, 5, 9),
+    pauseMs: fc.constantFrom(0, 0, 20, 60),
+  });
+  const timer = fc.record({ statement, periodMs: fc.constantFrom(1000, 3000, 7000) });
+  const service = fc.record({
+    blocks: fc.array(block, { minLength: 1, maxLength: 12 }),
+    timers: fc.uniqueArray(timer, { maxLength: 3, selector: ({ statement }) => statement.slice(0, 6) }),
+    limit: fc.option(fc.integer({ min: 1, max: 30 }), { nil: undefined }),
+  });
+  const send = (ms: number, text: string, value: number): Sent =>
+    text === 'undecoded'
+      ? { protocol: 'tcp', request: '9 bytes', start: ms * MS }
+      : sql(ms, text.replace('?', `${value}`));
+
+  /** Returns the exchange at which the simulator would fire a crash. */
+  function findHit({ at, when }: { at?: string; when?: { message: string; nth: number } }, all: TrafficExchange[]) {
+    if (when === undefined) return all.findLast(({ start }) => start < parseDuration(at!)!);
+    return all.filter((one) => matchesExchange(when.message, one))[when.nth - 1];
+  }
+
+  function isListed({ label, ordinal }: WireStep, omissions: string[]): boolean {
+    const items = omissions.flatMap((sentence) => sentence.slice(0, -1).split(', ').slice(1));
+    return items.some((item) => {
+      const [, name, first = '1', last = first] = /^(.*?)(?: #(\d+))?(?: to #(\d+))?$/.exec(item)!;
+      return name === label && Number(first) <= ordinal && ordinal <= Number(last);
+    });
+  }
+
+  test('have their true total, and each step is aimed at or listed', () => {
+    const check = fc.property(service, ({ blocks, timers, limit }) => {
+      const program = blocks
+        .flatMap(({ body, turns, pauseMs }) =>
+          Array.from({ length: turns }, (_, turn) =>
+            body.map((text, i) => ({ text, turn, gapMs: 2 + (turn + i ? 0 : pauseMs) })),
+          ).flat(),
+        )
+        .slice(0, 30);
+      const serve = (startMs: number) => {
+        let ms = startMs;
+        return program.map(({ text, turn, gapMs }) => send((ms += gapMs), text, startMs + turn));
+      };
+      // No tick coincides with a step, because it would then count as one.
+      const idle = timers.flatMap(({ statement, periodMs }, i) =>
+        every(periodMs, 900 + 10 * i, (ms) => send(ms, statement, ms)),
+      );
+      const [truth, again] = [serve(0), serve(4000)];
+      const sent = [...truth, ...again, ...idle];
+      const found = findSteps(sent, idle, [0, 4000]);
+      const { total, chosen, omissions } = chooseSteps(found, limit);
+      expect([total, listLags(found)]).toEqual([program.length, [...truth, ...truth].map(({ start }) => start / MS)]);
+      const { exchanges } = createTraffic(sent);
+      const hits = chosen.map(({ breaks }) => findHit(breaks[0].aim(), exchanges)!.start % (4000 * MS));
+      const tried = truth.map(({ start }) => hits.includes(start));
+      expect(found.slice(0, total).map((step) => !isListed(step, omissions))).toEqual(tried);
+      if (limit === undefined) expect([tried[0], tried.at(-1)]).toEqual([true, true]);
+      else expect(chosen).toHaveLength(Math.min(limit, total));
+    });
+    fc.assert(check, { seed: 1, numRuns: sample(200, 2000) });
+  });
 });

@@ -1,165 +1,172 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { matchesExchange } from '../../../history/traffic/message-pattern.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
-import type { FaultEntry } from '../generate/ingredient.js';
-import { formatScenarioDuration } from '../shrink/candidate.js';
+import { getOrCreate, groupByKey } from '../../../support/collections.js';
+import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
+import { type BreakableTrace, listStepBreaks, type StepBreak } from './step-breaks.js';
 
 /**
- * A step is one exchange that an operation causes, directly or in the background. Steps are read from the traffic of a run
- * without faults, less what the members also send when idle. The same run with one fault is identical up to that fault, so a
- * count or a time from the trace hits exactly that exchange.
+ * A step is one exchange that an operation causes, directly or in the background. It is identified by its place: it is the nth
+ * request of its kind between two groups since the operation began. The same step therefore has one ID, whichever member serves
+ * the operation, and two steps with one label have two.
  */
 
-/** A run without faults. Times are in ns. */
-export interface WireTrace {
-  /** The exchanges since the workload began at `start`, in order. */
-  exchanges: readonly TrafficExchange[];
-  start: number;
+export interface WireTrace extends BreakableTrace {
   /** For each request under test, the time until the next request or the end of the workload. */
   windows: readonly { operation: string; from: number; to: number }[];
-  /** The pairs of machines of which the first has connected to the second. */
-  connections: readonly (readonly [string, string])[];
 }
+
+/**
+ * What a step does, in the order in which a limit keeps steps. A `lasting` one outlives a crash of its caller. A `pending` one is
+ * a delivery, or a write that is not committed yet. `repeated` is any step of a loop's middle turns.
+ */
+export const STEP_EFFECTS = ['lasting', 'pending', 'none', 'repeated'] as const;
 
 export interface WireStep {
   /** The same for this step of this operation at any member of a group, and in any trace. */
   id: string;
+  /** Names it in files and baselines. Steps on different paths of an operation may share it. */
+  name: string;
   operation: string;
-  /** A fault at a read rarely matters, so reads come last. */
+  /** The groups of its two ends. */
+  route: string;
+  /** Such as `COMMIT`. */
+  label: string;
+  /** Counts the steps with this label that one request causes, from 1. */
+  ordinal: number;
+  effect: (typeof STEP_EFFECTS)[number];
+  /** A fault at a read rarely matters, so its scenarios come last. */
   isRead: boolean;
   /** How long after the request it began, in ms. */
   lagMs: number;
   breaks: StepBreak[];
 }
 
-export interface StepBreak {
-  kind: 'crash' | 'lose-reply';
-  /** The member that crashes, or whose reply is lost. */
-  member: string;
-  title: string;
-  fault: FaultEntry;
-  /** For a crash with work in flight: a graceful restart at the same moment. */
-  graceful?: Pick<StepBreak, 'title' | 'fault'>;
-}
-
-/** The later turns of a loop are taken to be like these. */
-const MAX_REPEATS = 3;
-const DOWNTIME = '1s';
+/** The turns of a loop between these and the last are taken to be like them. */
+const FIRST_TURNS = 3;
+const MAX_TURN_LENGTH = 30;
 
 /** `groupOf` returns the name of a member's group, or undefined for the members that serve clients. */
 export function findWireSteps(
   trace: WireTrace,
-  idle: readonly TrafficExchange[],
+  idle: TracedTraffic,
   groupOf: (member: string) => string | undefined,
 ): WireStep[] {
   const sideOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : (groupOf(machine) ?? 'members'));
-  const kindOf = (one: TrafficExchange) => `${sideOf(one.from)} ${one.label ?? 'data'} ${sideOf(one.to)}`;
   // What the servers of one group send each other is no step of the user's program.
   const isInternal = ({ from, to }: TrafficExchange) => groupOf(from) !== undefined && groupOf(from) === groupOf(to);
   // The members' own protocol may only resemble a known one, in which its commands would be housekeeping.
   const isHousekeeping = ({ role, label, from, to }: TrafficExchange) =>
     role === 'housekeeping' && (label === undefined || sideOf(from) !== sideOf(to));
-  const caused = withoutIdleTraffic(trace.exchanges, idle, kindOf).filter(
-    (one) => !isHousekeeping(one) && one.arrival !== undefined && one.to !== ADAPTER_NAME && !isInternal(one),
-  );
+  const keepWork = <Traffic extends TracedTraffic>(traffic: Traffic): Traffic => ({
+    ...traffic,
+    exchanges: traffic.exchanges.filter(
+      (one) => !isHousekeeping(one) && one.arrival !== undefined && one.to !== ADAPTER_NAME && !isInternal(one),
+    ),
+  });
+  const work = keepWork(trace);
+  const transactions = listTransactions(work.exchanges);
+  // Redis only queues the commands after MULTI, so that EXEC is the one step.
+  const isQueued = (one: TrafficExchange) =>
+    one.protocol === 'redis' && transactions.has(one) && one.transaction !== 'end';
+  const caused = findCausedExchanges(work, keepWork(idle), sideOf).filter(({ exchange }) => !isQueued(exchange));
+  const labelOf = ({ label, from, to }: TrafficExchange) =>
+    label ?? `request ${from === ADAPTER_NAME ? 'client' : from}→${to}`;
+
   return trace.windows.flatMap(({ operation, from, to }) => {
-    const own = caused.filter(({ start }) => from <= start && start < to);
-    const counts = new Map<string, number>();
-    return own.flatMap((exchange, i) => {
-      const kind = kindOf(exchange);
-      const count = (counts.get(kind) ?? 0) + 1;
-      counts.set(kind, count);
-      if (count > MAX_REPEATS) return [];
-      const crash =
-        exchange.from !== ADAPTER_NAME
-          ? crashAtRequest(exchange, own.slice(i + 1), trace)
-          : groupOf(exchange.to) === undefined && crashAfterReply(exchange, trace);
-      const breaks = [crash || [], loseReplyTo(exchange, trace) ?? []].flat();
-      const id = `${operation} ${kind}${count > 1 ? ` ${count}` : ''}`;
-      return breaks.length === 0
-        ? []
-        : { id, operation, isRead: exchange.role === 'read', lagMs: (exchange.start - from) / 1e6, breaks };
+    const own = caused.filter(({ time }) => from <= time && time < to);
+    const repeated = findMiddleTurns(own);
+    const [countLabel, countName, countPlace] = [createCounter(), createCounter(), createCounter()];
+    const named = own.map((one) => {
+      const label = labelOf(one.exchange);
+      const ordinal = countLabel(label);
+      return { ...one, label, ordinal, title: formatStepLabel(label, ordinal) };
+    });
+    return named.flatMap((step, i): WireStep | [] => {
+      const { exchange, label, ordinal, time } = step;
+      const [caller, server] = [sideOf(exchange.from), sideOf(exchange.to)];
+      const writes = (exchange.transaction === 'end' ? (transactions.get(exchange) ?? []) : []).filter(mayWrite);
+      // Two paths of an operation may each end with a COMMIT, but of different writes.
+      const kind = [exchange.label, exchange.message ?? exchange.request, ...writes.map(({ label }) => label)].join();
+      const place = `${operation} ${caller} ${kind} ${server}`;
+      const name = `${operation} ${caller} ${exchange.label ?? 'data'} ${server}`;
+      const [id, count] = [`${place} ${countPlace(place)}`, countName(name)];
+      const findNext = (member: string) => named.find((one, j) => j > i && one.exchange.from === member)?.title;
+      const breaks = listStepBreaks(step, findNext, trace, groupOf(exchange.to) === undefined);
+      if (breaks.length === 0) return [];
+      return {
+        ...{ id, name: count > 1 ? `${name} ${count}` : name, operation, route: `${caller} ${server}`, label, ordinal },
+        effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
+        isRead: exchange.role === 'read',
+        lagMs: (time - from) / 1e6,
+        breaks,
+      };
     });
   });
 }
 
-/** A poll that finds work has another reply than an idle one. Its COMMIT looks the same, so that is kept for what it follows. */
-function withoutIdleTraffic(
-  exchanges: readonly TrafficExchange[],
-  idle: readonly TrafficExchange[],
-  kindOf: (exchange: TrafficExchange) => string,
-): TrafficExchange[] {
-  const signatureOf = (one: TrafficExchange) =>
-    one.label === undefined
-      ? `${kindOf(one)} ${one.request}`
-      : `${kindOf(one)} ${one.reply?.replace(/[1-9]\d*/g, '1')}`;
-  const routine = new Set(idle.map(signatureOf));
-  const working = new Set<number>();
-  return exchanges.filter((one) => {
-    const isNew = !routine.has(signatureOf(one));
-    if (one.role === 'transaction') return working.delete(one.connection) || isNew;
-    if (isNew && one.role !== 'housekeeping') working.add(one.connection);
-    return isNew;
-  });
+export function formatStepLabel(label: string, ordinal: number): string {
+  return ordinal > 1 ? `${label} #${ordinal}` : label;
 }
 
-const nameOf = ({ label, from, to }: TrafficExchange) =>
-  label ?? `a request from ${from === ADAPTER_NAME ? 'a client' : from} to ${to}`;
-
-/** Kills the caller as its request leaves. For a broker's delivery, it kills the subscriber, which then never reads it. */
-function crashAtRequest(exchange: TrafficExchange, later: readonly TrafficExchange[], trace: WireTrace): StepBreak {
-  const { from, to, message, start } = exchange;
-  const isDelivery =
-    exchange.protocol !== 'udp' && !trace.connections.some(([client, server]) => client === from && server === to);
-  const member = isDelivery ? to : from;
-  const next = later.find((one) => one.from === member);
-  const timing =
-    message === undefined
-      ? { at: formatScenarioDuration(start + 1 - trace.start) }
-      : { when: { message, from, to, nth: listAlike(exchange, trace).indexOf(exchange) + 1, arrived: true } };
-  const moment = `${member} ${isDelivery ? 'at' : 'after'} ${nameOf(exchange)}${next ? ` and before ${nameOf(next)}` : ''}`;
-  return {
-    kind: 'crash',
-    member,
-    title: `crash of ${moment}`,
-    fault: { ...timing, for: DOWNTIME, crash: member },
-    graceful: { title: `restart of ${moment}`, fault: { ...timing, for: DOWNTIME, restart: member } },
-  };
+function createCounter(): (key: string) => number {
+  const counts = new Map<string, number>();
+  return (key) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key)!;
 }
 
-function crashAfterReply(exchange: TrafficExchange, trace: WireTrace): StepBreak | undefined {
-  const { to: member, replied } = exchange;
-  if (replied === undefined) return undefined;
-  return {
-    kind: 'crash',
-    member,
-    title: `crash of ${member} after its reply to ${exchange.label ?? 'a client'}`,
-    fault: { at: formatScenarioDuration(replied + 1 - trace.start), for: DOWNTIME, crash: member },
-  };
+function mayWrite({ role }: TrafficExchange): boolean {
+  return role === 'write' || role === undefined;
 }
 
-function loseReplyTo(exchange: TrafficExchange, trace: WireTrace): StepBreak | undefined {
-  const { from, to: member, message, start, replied } = exchange;
-  if (replied === undefined || exchange.protocol === 'udp') return undefined;
-  const replies = listAlike(exchange, trace)
-    .filter((one) => one.replied !== undefined)
-    .sort((a, b) => a.replied! - b.replied!);
-  return {
-    kind: 'lose-reply',
-    member,
-    title: `lost reply of ${member} to ${nameOf(exchange)}`,
-    fault: {
-      at: formatScenarioDuration(message === undefined ? Math.max(0, start - 1 - trace.start) : 0),
-      'lose-reply': member,
-      to: from === ADAPTER_NAME ? ALL_CLIENTS : from,
-      ...(message === undefined ? { nth: 1 } : { only: { message }, nth: replies.indexOf(exchange) + 1 }),
-    },
-  };
+function effectOf(exchange: TrafficExchange, transaction: readonly TrafficExchange[] | undefined): WireStep['effect'] {
+  if (exchange.transaction === 'end') return (transaction ?? [exchange]).some(mayWrite) ? 'lasting' : 'none';
+  if (mayWrite(exchange)) return transaction === undefined ? 'lasting' : 'pending';
+  return exchange.outcome === 'sent' ? 'pending' : 'none';
 }
 
-/** Returns the exchanges that a fault counts if it aims at this one. */
-function listAlike({ from, to, message }: TrafficExchange, { exchanges }: WireTrace): TrafficExchange[] {
-  if (message === undefined) return [];
-  return exchanges.filter((one) => one.from === from && one.to === to && matchesExchange(message, one));
+/** Maps each exchange of a transaction to all of them. */
+function listTransactions(exchanges: readonly TrafficExchange[]): Map<TrafficExchange, TrafficExchange[]> {
+  const open = new Map<number, TrafficExchange[]>();
+  const transactions = new Map<TrafficExchange, TrafficExchange[]>();
+  for (const one of exchanges) {
+    const all = one.transaction === 'begin' ? getOrCreate(open, one.connection, () => []) : open.get(one.connection);
+    if (all?.push(one)) transactions.set(one, all);
+    if (one.transaction === 'end') open.delete(one.connection);
+  }
+  return transactions;
+}
+
+/** Numbers and UUIDs. The digits in `stage2` are part of a name. */
+const COUNTED_VALUE = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|(?<![a-z\d])\d+/gi;
+
+/**
+ * In a loop, a machine sends the same requests again and again with nothing in between, and only their numbers change. The size
+ * of a request that is not decoded is no such evidence.
+ */
+function findMiddleTurns(caused: readonly CausedExchange[]): Set<TrafficExchange> {
+  const exchanges = caused.map(({ exchange }) => exchange);
+  const middle = new Set<TrafficExchange>();
+  for (const sent of groupByKey(exchanges, ({ from }) => from).values()) {
+    const shapes = sent.map(({ to, label, request }, i) =>
+      label === undefined ? `${i}` : `${to} ${label} ${request.replace(COUNTED_VALUE, '0')}`,
+    );
+    for (let at = 0; at < sent.length; ) {
+      const { length, turns } = findLoopAt(shapes, at);
+      for (const one of sent.slice(at + FIRST_TURNS * length, at + (turns - 1) * length)) middle.add(one);
+      at += turns * length;
+    }
+  }
+  return middle;
+}
+
+/** Returns the longest loop with middle turns that begins here, or else one turn of one step. */
+function findLoopAt(shapes: readonly string[], at: number): { length: number; turns: number } {
+  let longest = { length: 1, turns: 1 };
+  for (let length = 1; length <= MAX_TURN_LENGTH; length++) {
+    let end = at + length;
+    while (end < shapes.length && shapes[end] === shapes[end - length]) end++;
+    const turns = Math.floor((end - at) / length);
+    if (turns > FIRST_TURNS + 1 && turns * length > longest.turns * longest.length) longest = { length, turns };
+  }
+  return longest;
 }

@@ -1,0 +1,105 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { matchesExchange } from '../../../history/traffic/message-pattern.js';
+import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
+import type { FaultEntry } from '../generate/ingredient.js';
+import { formatScenarioDuration } from '../shrink/candidate.js';
+import type { CausedExchange, TracedTraffic } from './caused-exchanges.js';
+
+/**
+ * Aims faults at a step. A run with one fault is identical to the traced run up to that fault, so a count or a time from the
+ * trace hits exactly that exchange.
+ */
+
+export interface BreakableTrace extends TracedTraffic {
+  /** The pairs of machines of which the first has connected to the second. */
+  connections: readonly (readonly [string, string])[];
+}
+
+export interface StepBreak {
+  /** A `restart` is a graceful one, with work in flight. */
+  kind: 'crash' | 'restart' | 'lose-reply';
+  /** The member that stops, or whose reply is lost. */
+  member: string;
+  title: string;
+  /** Reads the whole trace, so it is left until the step has been chosen. */
+  aim(): FaultEntry;
+}
+
+type TitledExchange = CausedExchange & { title: string };
+
+const DOWNTIME = '1s';
+
+/** `findNext` returns the title of a member's next step. `isServing` tells whether the receiver is a member that serves clients. */
+export function listStepBreaks(
+  step: TitledExchange,
+  findNext: (member: string) => string | undefined,
+  trace: BreakableTrace,
+  isServing: boolean,
+): StepBreak[] {
+  const stops =
+    step.exchange.from !== ADAPTER_NAME
+      ? stopCaller(step, findNext, trace)
+      : isServing
+        ? crashAfterReply(step, trace)
+        : [];
+  return [...stops, ...loseReply(step, trace)];
+}
+
+/**
+ * Stops the caller as its request leaves. A subscriber stops as a delivery arrives, and so does the caller of a blocking read
+ * as its reply leaves the server, because only then is there something to lose.
+ */
+function stopCaller(
+  { exchange, wasWoken, time, title }: TitledExchange,
+  findNext: (member: string) => string | undefined,
+  trace: BreakableTrace,
+): StepBreak[] {
+  const { from, to, message, protocol, role } = exchange;
+  const isDelivery =
+    protocol !== 'udp' && !trace.connections.some(([client, server]) => client === from && server === to);
+  const member = isDelivery ? to : from;
+  const next = findNext(member);
+  const moment = `${isDelivery ? 'at' : 'after'} ${title}${wasWoken ? ' returns' : ''}${next ? ` and before ${next}` : ''}`;
+  const findTiming = () => {
+    if (message === undefined || wasWoken) return { at: formatScenarioDuration(time + 1 - trace.start) };
+    const sent = listAlike(exchange, trace).filter(({ start }) => start >= trace.start);
+    return { when: { message, from, to, nth: sent.indexOf(exchange) + 1, arrived: true } };
+  };
+  return (role === 'read' ? (['crash'] as const) : (['crash', 'restart'] as const)).map((kind) => ({
+    kind,
+    member,
+    title: `${kind} of ${member} ${moment}`,
+    aim: () => ({ ...findTiming(), for: DOWNTIME, [kind]: member }),
+  }));
+}
+
+function crashAfterReply({ exchange, title }: TitledExchange, trace: BreakableTrace): StepBreak[] {
+  const { to: member, replied } = exchange;
+  if (replied === undefined) return [];
+  const aim = () => ({ at: formatScenarioDuration(replied + 1 - trace.start), for: DOWNTIME, crash: member });
+  return [{ kind: 'crash', member, title: `crash of ${member} after its reply to ${title}`, aim }];
+}
+
+function loseReply({ exchange, title }: TitledExchange, trace: BreakableTrace): StepBreak[] {
+  const { from, to: member, message, start, replied } = exchange;
+  // Without a name, a reply can be lost only if its request falls within the fault.
+  if (replied === undefined || exchange.protocol === 'udp' || (message === undefined && start < trace.start)) return [];
+  const countReplies = () =>
+    listAlike(exchange, trace)
+      .filter((one) => one.replied !== undefined)
+      .sort((a, b) => a.replied! - b.replied!)
+      .indexOf(exchange) + 1;
+  const aim = () => ({
+    at: formatScenarioDuration(message === undefined ? Math.max(0, start - 1 - trace.start) : 0),
+    'lose-reply': member,
+    to: from === ADAPTER_NAME ? ALL_CLIENTS : from,
+    ...(message === undefined ? { nth: 1 } : { only: { message }, nth: countReplies() }),
+  });
+  return [{ kind: 'lose-reply', member, title: `lost reply of ${member} to ${title}`, aim }];
+}
+
+/** Returns the exchanges that a fault counts if it aims at this one, which has a `message`. */
+function listAlike({ from, to, message }: TrafficExchange, { exchanges }: BreakableTrace): TrafficExchange[] {
+  return exchanges.filter((one) => one.from === from && one.to === to && matchesExchange(message!, one));
+}
