@@ -124,9 +124,11 @@ function learnRhythm(series: readonly TrafficExchange[], { start, end }: TracedT
       const slack = 2e6 + Math.min(gap / 10, 10e6 + gap / 100);
       if (gap >= longest - slack) return true;
       if (previous === undefined) return Math.abs(time - times[0]!) <= slack;
-      // A random pause lies between two that were seen.
-      const [below, above] = [usual.findLast((one) => one <= gap + slack), usual.find((one) => one >= gap - slack)];
-      return below !== undefined && above !== undefined && above <= 3 * below + slack;
+      const similar = usual.filter((one) => one >= gap / 2 - slack && one <= 2 * gap + slack);
+      if (similar.length === 0) return false;
+      // If pauses are random, the idle run has not seen the extremes.
+      const [least, most] = [similar[0]!, similar.at(-1)!];
+      return Math.abs(gap - (least + most) / 2) <= most - least + slack;
     },
   };
 }

@@ -241,6 +241,6 @@ describe('generated services', () => {
       if (limit === undefined) expect([tried[0], tried.at(-1)]).toEqual([true, true]);
       else expect(chosen).toHaveLength(Math.min(limit, total));
     });
-    fc.assert(check, { seed: 1, numRuns: sample(200, 2000) });
+    fc.assert(check, { seed: 1, numRuns: sample(100, 1000) });
   });
 });

@@ -71,7 +71,7 @@ export function findWireSteps(
     one.protocol === 'redis' && transactions.has(one) && one.transaction !== 'end';
   const caused = findCausedExchanges(work, keepWork(idle), sideOf).filter(({ exchange }) => !isQueued(exchange));
   const labelOf = ({ label, from, to }: TrafficExchange) =>
-    label ?? `request ${from === ADAPTER_NAME ? 'client' : from}→${to}`;
+    label ?? `data from ${from === ADAPTER_NAME ? 'a client' : from} to ${to}`;
 
   return trace.windows.flatMap(({ operation, from, to }) => {
     const own = caused.filter(({ time }) => from <= time && time < to);
