@@ -43,6 +43,7 @@ export function findCausedExchanges(
 ): CausedExchange[] {
   const signatureOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineOf(one)}`;
   const routine = new Set(idle.exchanges.map(signatureOf));
+  const idleWaits = new Set(idle.exchanges.filter(waitsInVain).map(signatureOf));
   const rhythms = new Map([...groupByKey(idle.exchanges, seriesOf)].map(([key, all]) => [key, learnRhythm(all, idle)]));
   const wasWoken = createWakeTest(trace);
   const latestDue = new Map<string, TrafficExchange>();
@@ -65,7 +66,7 @@ export function findCausedExchanges(
     const isRepeated =
       isDue && one.role !== 'write' && one.request === previous?.request && one.reply === previous.reply;
     if (!routine.has(signatureOf(one)) && !isRepeated) return true;
-    if (waitsInVain(one)) return false;
+    if (waitsInVain(one) && idleWaits.has(signatureOf(one))) return false;
     if (!isDue || transactions.get(one.connection)) return true;
     return rhythm?.isBusy === false && followsWork(one);
   }

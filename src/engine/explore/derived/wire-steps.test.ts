@@ -86,6 +86,11 @@ describe('idle traffic', () => {
     expect(listLags(findSteps([redis(100, 'INCR n'), redis(5000, 'INCR n')], [redis(100, 'INCR n')]))).toEqual([5000]);
   });
 
+  test('a slow request is a step if idle members get its reply at once', () => {
+    const ticks = every(1000, 900, (ms) => sql(ms, 'UPDATE t SET n = 1'));
+    expect(listLags(findSteps([sql(10, 'UPDATE t SET n = 2', { replied: 700 * MS }), ...ticks], ticks))).toEqual([10]);
+  });
+
   test('a poll is no step because it is late, has random pauses, or still sees a change', () => {
     const read = (ms: number, reply = 'none') => sql(ms, 'SELECT * FROM jobs', { reply });
     expect(findSteps(every(1300, 500, read), every(1000, 500, read))).toEqual([]);
