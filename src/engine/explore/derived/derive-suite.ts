@@ -1,6 +1,7 @@
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
@@ -223,7 +224,10 @@ async function breakEveryStep(
   const periodic = idle.exchanges.find(
     ({ from, to, start }) => start >= idle.start && from !== to && [from, to].every(isServing),
   );
-  const lagMs = Math.max(periodic ? (periodic.start - idle.start) / 1e6 : 0, ...chosen.map((step) => step.lagMs));
+  const lagMs = [...groupByKey(found, ({ id }) => id).values()].reduce(
+    (most, [step]) => Math.max(most, step.lagMs),
+    periodic ? (periodic.start - idle.start) / 1e6 : 0,
+  );
   return { scenarios, lagMs, steps: total, omissions: [...new Set([...omissions, ...leftOut])], hasUnknownSteps };
 }
 
