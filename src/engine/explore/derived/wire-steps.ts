@@ -82,7 +82,10 @@ export function findWireSteps(
       const ordinal = countLabel(label);
       return { ...one, label, ordinal, title: formatStepLabel(label, ordinal) };
     });
-    return named.flatMap((step, i): WireStep | [] => {
+    /** Each machine's steps that are still to come, the next one last. */
+    const upcoming = groupByKey(named.toReversed(), ({ exchange }) => exchange.from);
+    const findNext = (member: string) => upcoming.get(member)?.at(-1)?.title;
+    return named.flatMap((step): WireStep | [] => {
       const { exchange, label, ordinal, time } = step;
       const [caller, server] = [sideOf(exchange.from), sideOf(exchange.to)];
       const writes = (exchange.transaction === 'end' ? (transactions.get(exchange) ?? []) : []).filter(mayWrite);
@@ -91,7 +94,7 @@ export function findWireSteps(
       const place = `${operation} ${caller} ${kind} ${server}`;
       const name = `${operation} ${caller} ${exchange.label ?? 'data'} ${server}`;
       const [id, count] = [`${place} ${countPlace(place)}`, countName(name)];
-      const findNext = (member: string) => named.find((one, j) => j > i && one.exchange.from === member)?.title;
+      upcoming.get(exchange.from)!.pop();
       const breaks = listStepBreaks(step, findNext, trace, groupOf(exchange.to) === undefined);
       if (breaks.length === 0) return [];
       return {
