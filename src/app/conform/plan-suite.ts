@@ -99,7 +99,7 @@ function readBaseline(
       readFileSync(file, 'utf8'),
       system,
       scenarios.map(({ name }) => name),
-      suite?.scenarios.flatMap(({ name, mayBeNew }) => (mayBeNew ? name : [])),
+      suite?.scenarios,
     );
   } catch (error) {
     throw new UsageError((nameOf) => `${nameOf('--baseline')} cannot read ${file}: ${(error as Error).message}.`);

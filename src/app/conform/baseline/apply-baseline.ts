@@ -89,7 +89,8 @@ export function createBaseline(
   if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))
     return refuse('the test stopped early', EXIT.broken);
   const gaps = listGaps(runs);
-  const lines = gaps.some((gap) => gap.startsWith(DERIVED_PREFIX)) ? [DERIVED_FORMAT_LINE, ...gaps] : gaps;
+  const hasDerived = runs.some(({ report }) => scenarioNameOf(report.file!).startsWith(DERIVED_PREFIX));
+  const lines = hasDerived && gaps.length > 0 ? [DERIVED_FORMAT_LINE, ...gaps] : gaps;
   writeOutputFile('--baseline', file, lines.map((line) => `${line}\n`).join(''));
   print(
     `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,

@@ -35,16 +35,18 @@ test('a baseline without derived scenarios excuses its problems in them', () => 
   expect(inherit('own: rules/a\nderived-order: rules/b\n')).toEqual([]);
 });
 
-test('a baseline from before every step counted excuses its problems in the steps that may be new', () => {
-  const [old, renamed, alone] = [
-    'derived-crash-pay-members-call-db-2',
-    'derived-crash-pay-members-call-debit-db',
-    'derived-pay',
+test('a baseline from before every step counted excuses its problems only in the steps that may be new', () => {
+  const derived = [
+    { name: 'derived-pay' },
+    { name: 'derived-crash-first', step: 'first' },
+    { name: 'derived-crash-fourth', step: 'fourth', mayBeNew: true },
   ];
-  const listNew = (text: string) =>
-    [`${renamed}: rules/a`, `${renamed}: rules/b`, `${alone}: rules/a`].filter((gap) =>
-      isNewGap(gap, parseBaseline(text, 'shop', [renamed, alone], [renamed])),
-    );
-  expect(listNew(`${old}: rules/a\n`)).toEqual([`${renamed}: rules/b`, `${alone}: rules/a`]);
-  expect(listNew(`${DERIVED_FORMAT_LINE}\n${old}: rules/a\n`)).toHaveLength(3);
+  const names = derived.map(({ name }) => name);
+  const listExcused = (text: string, rule = 'rules/a') =>
+    names.filter((name) => !isNewGap(`${name}: ${rule}`, parseBaseline(text, 'shop', names, derived)));
+  expect(listExcused('derived-pay: rules/a\n')).toEqual(['derived-pay', 'derived-crash-fourth']);
+  expect(listExcused('derived-pay: rules/a\n', 'rules/b')).toEqual([]);
+  expect(listExcused('derived-crash-renamed: rules/a\n')).toEqual(['derived-crash-first', 'derived-crash-fourth']);
+  expect(listExcused(`${DERIVED_FORMAT_LINE}\nderived-crash-renamed: rules/a\n`)).toEqual([]);
+  expect(listExcused(`${DERIVED_FORMAT_LINE}\nown: rules/a\n`)).toEqual([]);
 });

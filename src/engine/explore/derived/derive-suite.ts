@@ -43,7 +43,7 @@ export interface DerivedScenario {
   scenario: Scenario;
   /** The ID of the step that it breaks. */
   step?: string;
-  /** Whether a version that tried fewer steps and pairs may have lacked it, or given it another name. */
+  /** Whether a version that tried fewer steps and pairs may have lacked it. */
   mayBeNew?: boolean;
 }
 
@@ -61,6 +61,7 @@ export type ScriptTracer = (scenario: Scenario) => Promise<Recording | undefined
 
 const FAULT_LOAD_OPERATIONS = 30;
 const FORMER_MAX_PAIRS = 20;
+const FORMER_MAX_STEPS = 40;
 const MAX_TITLE_LENGTH = 200;
 
 export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Promise<DerivedSuite> {
@@ -208,16 +209,22 @@ async function breakEveryStep(
   };
   const allowed = found.map((step) => ({ ...step, breaks: step.breaks.filter(isAllowed) }));
   const { total, chosen, omissions: leftOut } = chooseSteps(allowed, inputs.maxSteps);
+  // The paths of an operation used to share the steps that have one name.
+  const byName = groupByKey(found, ({ name }) => name);
   const makeDistinct = createTitleNumbering();
   const scenarios = chosen
     .toSorted((a, b) => Number(a.isRead) - Number(b.isRead))
-    .flatMap(({ id, name, operation, script, breaks }) =>
+    .flatMap(({ id, name, operation, script, breaks, mayBeNew }) =>
       breaks.map(({ kind, member, title, aim }) => {
         const probed = groupOf(member) ? inputs.pilot.nodes[0].id : member;
         const steps = [...script.steps, ...(hasFinalRead(inputs.pilot) ? [] : script.probe!(probed))];
         const distinct = makeDistinct(`${operation}: ${title}`);
         const created = createScenario(inputs, `${kind} ${name}`, distinct, { steps, faults: [aim()] });
-        return { ...created, step: id, mayBeNew: true };
+        return {
+          ...created,
+          step: id,
+          mayBeNew: mayBeNew || total > FORMER_MAX_STEPS || byName.get(name)![0].id !== id,
+        };
       }),
     );
   // Periodic messages may carry an operation and still look idle.

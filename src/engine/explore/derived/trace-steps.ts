@@ -49,7 +49,8 @@ export async function traceSteps(
       const traced = await trace(script);
       if (traced === undefined) result.incomplete.push(script.title);
       else {
-        for (const step of findWireSteps(traced, idle, groupOf)) result.found.push({ ...step, script });
+        for (const step of findWireSteps(traced, idle, groupOf))
+          result.found.push({ ...step, script, mayBeNew: step.mayBeNew || wait !== between });
         result.acknowledges ||= traced.exchanges.some((one) => matchesExchange('$JS.ACK.>', one));
       }
     }

@@ -40,11 +40,17 @@ export interface WireStep {
   /** How long after the request it began, in ms. */
   lagMs: number;
   breaks: StepBreak[];
+  /** Whether a version that tried fewer steps may have dropped it, or broken it at another moment. */
+  mayBeNew: boolean;
 }
 
 /** The turns of a loop between these and the last are taken to be like them. */
 const FIRST_TURNS = 3;
 const MAX_TURN_LENGTH = 30;
+/** Earlier versions kept this many steps with one label. */
+const FORMER_MAX_REPEATS = 3;
+/** They took these requests for housekeeping, or gave many of them one label. */
+const NEW_LABEL = /^(?:CALL |notification |message |PUB \$JS\.)/;
 
 /** `groupOf` returns the name of a member's group, or undefined for the members that serve clients. */
 export function findWireSteps(
@@ -64,14 +70,18 @@ export function findWireSteps(
       (one) => !isHousekeeping(one) && one.arrival !== undefined && one.to !== ADAPTER_NAME && !isInternal(one),
     ),
   });
-  const work = keepWork(trace);
+  const [work, idleWork] = [keepWork(trace), keepWork(idle)];
   const transactions = listTransactions(work.exchanges);
   // Redis only queues the commands after MULTI, so that EXEC is the one step.
   const isQueued = (one: TrafficExchange) =>
     one.protocol === 'redis' && transactions.has(one) && one.transaction !== 'end';
-  const caused = findCausedExchanges(work, keepWork(idle), sideOf).filter(({ exchange }) => !isQueued(exchange));
+  const caused = findCausedExchanges(work, idleWork, sideOf).filter(({ exchange }) => !isQueued(exchange));
   const labelOf = ({ label, from, to }: TrafficExchange) =>
     label ?? `data from ${from === ADAPTER_NAME ? 'a client' : from} to ${to}`;
+  const kindOf = ({ from, label, to }: TrafficExchange) => `${sideOf(from)} ${label ?? 'data'} ${sideOf(to)}`;
+  const idleKinds = new Set(idleWork.exchanges.map(kindOf));
+  // Queued commands used to be steps, which shifted the counts and used up the limit.
+  const hasQueued = work.exchanges.some(isQueued);
 
   return trace.windows.flatMap(({ operation, from, to }) => {
     const own = caused.filter(({ time }) => from <= time && time < to);
@@ -92,7 +102,7 @@ export function findWireSteps(
       // Two paths of an operation may each end with a COMMIT, but of different writes.
       const kind = [exchange.label, exchange.message ?? exchange.request, ...writes.map(({ label }) => label)].join();
       const place = `${operation} ${caller} ${kind} ${server}`;
-      const name = `${operation} ${caller} ${exchange.label ?? 'data'} ${server}`;
+      const name = `${operation} ${kindOf(exchange)}`;
       const [id, count] = [`${place} ${countPlace(place)}`, countName(name)];
       upcoming.get(exchange.from)!.pop();
       const breaks = listStepBreaks(step, findNext, trace, groupOf(exchange.to) === undefined);
@@ -103,6 +113,12 @@ export function findWireSteps(
         isRead: exchange.role === 'read',
         lagMs: (time - from) / 1e6,
         breaks,
+        mayBeNew:
+          count > FORMER_MAX_REPEATS ||
+          step.wasWoken ||
+          hasQueued ||
+          idleKinds.has(kindOf(exchange)) ||
+          NEW_LABEL.test(label),
       };
     });
   });
