@@ -10,7 +10,7 @@ import { probeProgram, testUnlessMissing } from '../../support/external-programs
 import { probeNativeLink } from '../../support/native-link.js';
 import { sample } from '../../support/sample.js';
 
-// Each of these services has a bug that only one derived scenario reveals.
+// Each of these services has a bug at a step or pair that is easy to leave out.
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/steps');
 const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
 const testService = (service: string) =>
