@@ -2,8 +2,10 @@ import type { Exploration, ExploreOptions } from '../../engine/explore/explorati
 import { explore } from '../../engine/explore/explore.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import type { ExplorationShard } from '../../engine/explore/seed-range.js';
+import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
+import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { AppContext } from '../context.js';
@@ -52,6 +54,12 @@ export function searchSeeds(
       signal,
       onProgress: (soFar: Exploration) => showProgress(formatExploreProgress(planned.scenario, soFar)),
       onBatch: (batch) => saver.add(batch, signal),
+      onUnconfirmedFindings(findings, seed) {
+        const { definition, name } = planned.scenario;
+        const found = `Found ${findings.join(', ')} in "${name}" on seed ${seed}.`;
+        if (searchHostOf(definition, true).hasCostlyRuns)
+          context.onNotice(escapeTerminal(`${found} Confirming it with a second run.`));
+      },
       onInterruptedRun: (run) => saveInterruptedRun(run, request.out, context),
     };
     if (planned.hostChoice.kind !== 'sim') return exploreOnBrokers(planned, options, request, context, onSaved);

@@ -51,6 +51,8 @@ export interface ExploreOptions {
   onProgress?(progress: Exploration): void;
   /** Receives each result as it arrives. A lower seed may yet stop the exploration, so that it does not count. */
   onBatch?(result: SeedBatchResult): void;
+  /** Receives unexpected findings, each once, as soon as a worker starts to repeat the seed that has them. */
+  onUnconfirmedFindings?(findings: readonly string[], seed: number): void;
   /** Receives the runs that `signal` has cut short. They do not count. */
   onInterruptedRun?(run: InterruptedRun): void;
 }

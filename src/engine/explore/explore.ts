@@ -47,6 +47,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   let assigned = mayEndAtOnce ? 1 : 0;
   /** How each seed failed that a worker is still repeating. */
   const unconfirmed = new Map<number, string>();
+  const announced = new Set<string>();
 
   function confirmFirstSeed(): void {
     if (pending !== undefined) collect(pending.confirm());
@@ -76,12 +77,15 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
         hosting,
       };
     },
-    onInterimResult({ first, tally }) {
-      const failures = [
-        ...listViolatedRules(tally),
-        ...Object.keys(tally.unmet).map((at) => `the expectation at ${at}`),
-      ];
+    onInterimResult({ first, tally, stop }) {
+      const findings = listViolatedRules(tally);
+      const failures = [...findings, ...Object.keys(tally.unmet).map((at) => `the expectation at ${at}`)];
       if (failures.length > 0) unconfirmed.set(first, failures.join(', '));
+      const fresh = findings.filter((id) => !announced.has(id));
+      // A run that hangs is not repeated.
+      if (fresh.length === 0 || tally.asExpected > 0 || stop?.reason === 'hang' || signal?.aborted) return;
+      for (const id of fresh) announced.add(id);
+      options.onUnconfirmedFindings?.(fresh, first);
     },
     onResult(result) {
       if ('interrupted' in result) {

@@ -263,3 +263,13 @@ test('an interrupt during the repetition of a failed seed keeps that seed', asyn
   expect(unconfirmed).toEqual([2]);
   expect(notRun[0]).toEqual({ first: 2, count: 1, reason: expect.stringContaining('violated echo/') });
 }, 60_000);
+
+test('a finding is announced once, before its seed is counted', async () => {
+  const events: string[] = [];
+  await explore(echoScenario('', "echo = 'wrong';"), {
+    ...{ firstSeed: 1, seeds: 3, jobs: 1 },
+    onUnconfirmedFindings: (findings, seed) => events.push(`${findings} on seed ${seed}`),
+    onBatch: ({ first }) => first > 1 && events.push(`counted ${first}`),
+  });
+  expect(events).toEqual([expect.stringMatching(/^echo\/\S+ on seed 2$/), 'counted 2', 'counted 3']);
+}, 60_000);

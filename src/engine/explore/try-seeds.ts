@@ -110,9 +110,10 @@ export function trySeeds(
     const startedAt = performance.now();
     const simulate = (snapshots?: SnapshotUse) => {
       const once = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements, { snapshots }));
+      const stop = findEarlyStop(seeded.seed, { result: once });
       // The test of the snapshots repeats a run too.
       if (!once.asExpected && hasUserPrograms(seeded))
-        onUnconfirmed?.({ first: seeded.seed, tally: tallySeed(once, policy), orders: [] }, () =>
+        onUnconfirmed?.({ first: seeded.seed, tally: tallySeed(once, policy), orders: [], stop }, () =>
           hasWrongDate(snapshots)
             ? undefined
             : toRecordedSimulation(once, once.serialize(), performance.now() - startedAt),

@@ -108,7 +108,7 @@ function runTask(task: ExploreTask): ExploreTaskResult {
   if (task.isFirstSeed) {
     const { batch, confirm } = runFirstSeed(source, first, task);
     unconfirmed = { seed: first, record: () => batch.recordings?.get(first) };
-    sendInterimResult({ first, tally: batch.tally, orders: [] });
+    sendInterimResult({ first, tally: batch.tally, orders: [], stop: batch.stop });
     return confirm();
   }
   const seeded = (seed: number) => scenarioOfSeed(source, seed);
