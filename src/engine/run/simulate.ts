@@ -330,9 +330,11 @@ export function startSimulation(
     : program
       ? createProgramSimulator(scenario.nodes[0]!.id, program, options, runner.listener)
       : createSimulator(options, runner.listener);
+  if (plan) watch.announce();
   try {
     runner.start(simulator);
   } catch (error) {
+    watch.end();
     simulator.close();
     throw error;
   }

@@ -26,6 +26,13 @@ test('a short run says nothing', () => {
   expect(details).toEqual([]);
 });
 
+test('an announced run shows its time before its first step', () => {
+  const { details, watch } = startWatch();
+  watch.announce();
+  watch.end();
+  expect(details).toEqual(['seed 7 at 1.500 virtual s', undefined]);
+});
+
 test('names a native program before it starts, and later the one that takes the most time', () => {
   const { details, watch, step } = startWatch();
   step('n1', 1, true);

@@ -7,6 +7,8 @@ import type { RunResult } from './result.js';
  * whether it should stop. A run that is over sooner does neither. Only a request to stop can change a history.
  */
 export interface SimulationWatch {
+  /** Reports at once, for a run whose programs take long to start. */
+  announce(): void;
   /** See SimulatorOptions. */
   onStep(node: string, isStartup: boolean): void;
   /** Call between the simulator's steps, where a run can be aborted. */
@@ -75,6 +77,7 @@ export function watchSimulation(
   }
 
   return {
+    announce: () => report(undefined),
     onStep(node, isStartup) {
       current ??= node;
       updateClock();

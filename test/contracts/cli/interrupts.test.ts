@@ -35,11 +35,12 @@ function write(name: string, content: object): string {
 const list = (name: string) => (existsSync(join(folder, name)) ? readdirSync(join(folder, name)) : []);
 const ENDLESS = { scenario: 'endless', system: 'mutex-ledger', workload: { duration: '60m', think: '1ms' } };
 
-/** Interrupts a command as soon as a simulation says how far it is. */
+/** Interrupts a command as soon as a simulation says how far it is, after the announcement of its start. */
 async function interruptInRun(...args: string[]) {
   const controller = new AbortController();
   let first: string | undefined;
   observeActivities(undefined, (detail) => {
+    if (detail?.endsWith(' at 0.000 virtual s')) return;
     first ??= detail;
     if (detail !== undefined) controller.abort();
   });
