@@ -1,3 +1,5 @@
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import { ScenarioError } from '../engine/scenario/scenario-error.js';
@@ -49,6 +51,16 @@ test.each([
 ])('explains the write error %s and returns 2', (code, syscall, path, err) => {
   const error = Object.assign(new Error(code), { code, syscall, ...(path !== undefined && { path }) });
   expect(handle(error)).toEqual({ code: 2, err: `${err}, or write elsewhere (see --out).\n` });
+});
+
+test("names TMPDIR for a temporary file, but not for the user's output in that directory", () => {
+  const fail = (syscall: string, name: string) =>
+    handle(Object.assign(new Error('EROFS'), { code: 'EROFS', syscall, path: join(tmpdir(), name) }));
+  expect(fail('mkdtemp', 'touchstone-sim-1')).toEqual({
+    code: 2,
+    err: `cannot write to the temporary directory ${tmpdir()}: read-only file system (EROFS). Make it writable, or set TMPDIR to a writable directory.\n`,
+  });
+  expect(fail('open', 'out/history.jsonl').err).toContain('see --out');
 });
 
 test('prints nothing for an error that commander has already printed', () => {

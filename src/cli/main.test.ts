@@ -33,6 +33,16 @@ test('exits normally if the reader closes the pipe', async () => {
   expect(await shell('$T list scenarios | head -n 1 | wc -l')).toEqual({ code: 0, out: '1\n', err: '' });
 });
 
+test('names a missing TMPDIR, and exits with 2', async () => {
+  writeFileSync(join(folder, 'idle.mjs'), '');
+  writeFileSync(
+    join(folder, 'echo.yaml'),
+    '{scenario: echo, system: echo, nodes: {count: 1}, workload: {operations: 1}}',
+  );
+  const { code, err } = await shell('$T run echo.yaml --sim --node "node idle.mjs"', { TMPDIR: join(folder, 'none') });
+  expect([code, err]).toEqual([2, expect.stringContaining('does not exist (ENOENT). Create it, or set TMPDIR')]);
+});
+
 const testWithDevFull = existsSync('/dev/full') ? test : test.skip;
 
 testWithDevFull.each(['list scenarios', '--help'])(

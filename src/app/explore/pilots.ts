@@ -23,6 +23,7 @@ import { withNativeFallback } from '../run/native-fallback.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { reportSlowStartups } from '../run/simulated-programs.js';
 import { UsageError } from '../usage-error.js';
+import { fileSystemErrorMessage } from '../write-errors.js';
 import { describeLoneOperations } from './calibration-text.js';
 import { listInjectableFaults, selectDeclaredFaults } from './fault-choice.js';
 import { planExploration } from './plan-exploration.js';
@@ -102,7 +103,7 @@ export async function readDeclaredProfile(
   const endLoading = beginActivity({ label: 'preparing', text: 'loading the adapter' });
   const features = await readAdapterFeatures(pilot.definition.cluster!.adapter)
     .catch((error: Error) => {
-      throw new UsageError(`${error.message}.`);
+      throw fileSystemErrorMessage(error) === undefined ? new UsageError(`${error.message}.`) : error;
     })
     .finally(endLoading);
   // The report of a failed search has no warnings, although a missing function may be the cause.
