@@ -51,9 +51,10 @@ function startRun(folder: string, args: readonly string[], stepLimit = 100) {
     '--out',
     'out',
   ];
-  const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'ignore'] });
-  const run = { child, out: '', code: once(child, 'close').then(([code]) => code) };
+  const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const run = { child, out: '', err: '', code: once(child, 'close').then(([code]) => code) };
   child.stdout.on('data', (text) => (run.out += text));
+  child.stderr.on('data', (text) => (run.err += text));
   return run;
 }
 
@@ -99,6 +100,16 @@ test('a node that hangs is reported with its stack, and the other runs go on', a
   await run.code;
   expect(run.out).toMatch(/at spin.*6 runs, 1 [a-z ]+\.$/ms);
 });
+
+test('an interrupt names the history of a run whose worker has to be killed', async () => {
+  const folder = createProject(SPIN);
+  const run = startRun(folder, ['3.yaml', '1.yaml'], 1000);
+  const history = join('out', 's3-seed-1', 'history.jsonl');
+  while (!existsSync(join(folder, history))) await setTimeout(50);
+  run.child.kill('SIGINT');
+  expect(await run.code).toBe(130);
+  expect(run.out + run.err).toContain(history);
+}, 60_000);
 
 function listProcesses(folder: string): string[] {
   return readdirSync('/proc').filter((pid) => {

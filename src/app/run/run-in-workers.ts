@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import type { KnownRun } from '../../engine/explore/hosted-work.js';
 import { hasHostablePrograms, userCommandsOf } from '../../engine/explore/user-programs.js';
 import { runWorkerPool } from '../../engine/explore/worker-pool.js';
@@ -29,6 +30,7 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
   const programsByIndex = findHostedPrograms(areSimulated ? tasks : [], jobs);
   const repetitions: WorkerRunTask[] = [];
   const unfinished = new Set<number>();
+  const histories = new Map<number, string>();
   const progress = context.openProgress();
   let started = 0;
   const showCount = () => progress.show('scenarios', `${started - unfinished.size} of ${tasks.length} done`);
@@ -69,8 +71,11 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
       isRealTime: !areSimulated,
       isHosting: programsByIndex.size > 0,
       next: () => repetitions.shift() ?? takeTask(),
-      onInterimResult: (news) =>
-        'notice' in news ? context.onNotice(news.notice) : progress.show(news.label, news.text),
+      onInterimResult(news) {
+        if ('history' in news) histories.set(news.index, news.history);
+        else if ('notice' in news) context.onNotice(news.notice);
+        else progress.show(news.label, news.text);
+      },
       onResult({ result, digest }, task) {
         const programs = programsByIndex.get(task.index) ?? {};
         if (digest !== undefined) programs.known ??= { scenario: task.scenario, digest };
@@ -86,8 +91,14 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
   } finally {
     progress.clear();
   }
-  // An interrupt ends a worker at once while it starts or hosts a run.
-  for (const index of unfinished) sink.abort(index, 'interrupted', true);
+  // An interrupt ends a worker at once while it starts or hosts a run. One that is blocked in a long step is killed.
+  for (const index of unfinished) {
+    const [path, { seed }] = [histories.get(index), tasks[index]!.scenario];
+    // The report does not get the path, because such a history may be unreadable.
+    if (path !== undefined && existsSync(path))
+      context.onNotice(`The interrupted run (seed ${seed}) did not stop in time. Its partial history is ${path}`);
+    sink.abort(index, 'interrupted', true);
+  }
 }
 
 /** Returns, by the index of each run that may be hosted, the state that it shares with the runs of the same programs. */

@@ -4,7 +4,7 @@ import { type KnownRun, performHosted } from '../../engine/explore/hosted-work.j
 import { sendInterimResult, serveTasks } from '../../engine/explore/worker-pool.js';
 import { fromPortableScenario, type PortableScenario } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
-import type { RecordedSimulation } from '../../engine/run/run.js';
+import { observeHistoryPaths, type RecordedSimulation } from '../../engine/run/run.js';
 import { checkRecording, recordInSimulation } from '../../engine/run/simulate.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { measureCoverage } from '../../report/conformance/conformance-run.js';
@@ -36,14 +36,15 @@ export interface WorkerRunResult {
   digest?: string;
 }
 
-/** What the parent shows during a run. */
-export type WorkerNews = Activity | { notice: string };
+/** What the parent shows during a run, or needs if it has to kill the worker. */
+export type WorkerNews = Activity | { notice: string } | { index: number; history: string };
 
 // This module is the entry point of a worker process. If the parent dies, the worker exits, which stops its children.
 process.on('disconnect', () => process.exit(EXIT.asExpected));
 serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
   const { index, hostChoice, hosting } = given;
   addSecrets(given.secrets);
+  observeHistoryPaths((history) => sendInterimResult({ index, history } satisfies WorkerNews));
   let request: RunRequest;
   try {
     request = await parseRunRequest(given.flags);

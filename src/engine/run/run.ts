@@ -94,6 +94,13 @@ const newRunId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12);
 const PROGRESS_EVERY_MS = 200;
 const HISTORY_FILE = 'history.jsonl';
 
+let onHistoryPath: ((path: string) => void) | undefined;
+
+/** Passes the path of each history to `observer` before its run starts, for a process that may be killed during a run. */
+export function observeHistoryPaths(observer: (path: string) => void): void {
+  onHistoryPath = observer;
+}
+
 /**
  * Runs a scenario, records it to `<out>/<scenario>-<run>/history.jsonl`, seals the history, and then checks it. A failure
  * of the broker or of an outside command is returned as `broken`. Throws ScenarioError before starting if the host does not support one of the faults.
@@ -108,6 +115,7 @@ export async function runScenario(
   const run = sim ? `seed-${scenario.seed}` : newRunId();
   const folder = createRunFolder(options.out, scenario, run);
   const path = join(folder, HISTORY_FILE);
+  onHistoryPath?.(path);
   const base = { scenario, seed: scenario.seed, host: options.host.kind };
   const cleanups: ((needsEvidence: boolean) => void)[] = [];
   const capture = sim && options.recorded === undefined ? startTrafficCapture(scenario) : undefined;
