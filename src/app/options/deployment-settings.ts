@@ -53,14 +53,27 @@ export function flagProblemError(flag: string, problem: ScenarioProblem, value?:
 
 /** Parses `key=value` or a YAML map. */
 export function parseSettings(text: string): [string, unknown][] {
-  return Object.entries(parseMapFlag('--config', text.replace(/^(\w+)=/, '$1: '), 'items=1000'));
+  const example = 'items=1000';
+  const key = /^([^=:{"']*)=/.exec(text)?.[1];
+  if (key !== undefined && !/^\w+$/.test(key)) {
+    const why = /^\w+\./.test(key)
+      ? `"${key}" is a path, but only a top-level key can be set. Give the whole value of "${key.split('.')[0]}"`
+      : 'the key before "=" must consist of letters, digits and underscores';
+    throw invalidMapError('--config', text, why, example);
+  }
+  return Object.entries(parseMapFlag('--config', text, example, text.replace(/^(\w+)=/, '$1: ')));
 }
 
-/** Parses a YAML map in flow style, whose outer braces are optional. */
-export function parseMapFlag(flag: string, text: string, example: string): object {
-  const invalid = (why: string) =>
-    new UsageError((nameOf) => `${nameOf(flag)} "${text}" is invalid: ${why}. Example: ${nameOf(flag)} "${example}"`);
-  const source = text.trimStart().startsWith('{') ? text : `{${text}}`;
+function invalidMapError(flag: string, text: string, why: string, example: string): UsageError {
+  return new UsageError(
+    (nameOf) => `${nameOf(flag)} "${text}" is invalid: ${why}. Example: ${nameOf(flag)} "${example}"`,
+  );
+}
+
+/** Parses a YAML map in flow style, whose outer braces are optional. Errors quote `text`, which the user typed. */
+export function parseMapFlag(flag: string, text: string, example: string, yaml = text): object {
+  const invalid = (why: string) => invalidMapError(flag, text, why, example);
+  const source = yaml.trimStart().startsWith('{') ? yaml : `{${yaml}}`;
   const tree = readYaml(source, (_offset, message) => {
     throw invalid(message);
   });
@@ -70,6 +83,7 @@ export function parseMapFlag(flag: string, text: string, example: string): objec
   const map = document.value;
   if (Object.keys(map).length === 0) throw invalid('it is empty');
   const bare = Object.entries(map).find(([, value]) => value === null);
+  if (bare?.[0].includes('=')) throw invalid(`"${bare[0]}" is inside a YAML map, which needs ": " in place of "="`);
   if (bare !== undefined) throw invalid(`"${bare[0]}" has no value`);
   return map;
 }

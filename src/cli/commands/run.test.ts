@@ -347,6 +347,16 @@ describe('--config', () => {
     expect((await runCli(['replay', history])).code).toBe(0);
   });
 
+  test.each([
+    ['items.x=1', '"items.x" is a path'],
+    ['=1', 'the key before "=" must'],
+    ['items=', '"items" has no value'],
+    ['items=6,clusters=1', '"clusters=1" is inside a YAML map'],
+  ])('quotes %s as it was typed, and says why it is invalid', async (text, why) => {
+    const { code, err } = await run(writeBank(), '--config', text);
+    expect([code, err]).toEqual([2, expect.stringContaining(`--config "${text}" is invalid: ${why}`)]);
+  });
+
   test('an error is attributed to the flag or to the file, whichever has it', async () => {
     const flag = await run(writeBank(), '--config', 'itmes=6');
     expect([flag.code, flag.err]).toEqual([
