@@ -70,7 +70,6 @@ describe('only', () => {
   test.each([
     ['netwrok', "is in no scenario's title. The nearest titles are:\n  slow network\n"],
     ['torn', 'matches only scenarios that can run only in simulation'],
-    [' ', 'is empty'],
   ])('refuses "%s", even beside a text that matches', (text, problem) => {
     expect(() => select(['leader', text])).toThrow(`--only "${text}" ${problem}`);
   });

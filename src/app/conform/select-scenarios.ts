@@ -71,7 +71,6 @@ function ensureMatches(
   whySkipped: (scenario: Scenario) => SkipReason | undefined,
 ): void {
   const refuse = (problem: string) => new UsageError((nameOf) => `${nameOf('--only')} "${text}" ${problem}`);
-  if (text.trim() === '') throw refuse('is empty. Give a part of a title.');
   const reasons = scenarios.filter((scenario) => hasInTitle(scenario, text)).map(whySkipped);
   if (scenarios.length === 0 || reasons.includes(undefined)) return;
   if (reasons.length > 0) throw refuse(`matches only scenarios ${SKIP_REASONS[reasons[0]!]}.`);

@@ -204,7 +204,7 @@ export const RUN_OPTIONS = {
   only: {
     flag: '--only <text>',
     help: 'run only the scenarios whose title contains this text, in any case (repeatable)',
-    value: VALUES.list,
+    value: VALUES.titleParts,
   },
   failFast: {
     flag: '--fail-fast',

@@ -26,6 +26,7 @@ export const OPTION_VALUES = {
   text: TEXT,
   command: { ...TEXT, mayHoldLogin: true },
   list: { type: 'list', parse: (_: string, items: readonly string[]) => items },
+  titleParts: { type: 'list', parse: parseTitleParts },
   /** A number with an optional unit, which is parsed together with the options that limit it. */
   quantity: { ...TEXT, type: 'number or string' },
   natural: integerFrom(0),
@@ -39,6 +40,12 @@ export const OPTION_VALUES = {
   transport: oneOf('transport', TRANSPORTS),
   simulator: oneOf('simulator', SIMULATOR_CHOICES),
 } satisfies Record<string, OptionValue<unknown>>;
+
+function parseTitleParts(flag: string, texts: readonly string[]): readonly string[] {
+  const empty = texts.find((text) => text.trim() === '');
+  if (empty === undefined) return texts;
+  throw new UsageError((nameOf) => `${nameOf(flag)} "${empty}" is empty. Give a part of a title.`);
+}
 
 function integerFrom(minimum: number): ValueWithSchema<number> {
   return {

@@ -103,6 +103,7 @@ test('--jobs with --fail-fast finishes the active runs and starts no more', asyn
 test.each([
   [['conform', 'shardbank'], 'Did you mean shard-bank?'],
   [['conform', 'shard-bank', '--mix'], '--mix requires --node'],
+  [['conform', 'no-such-system.yaml', '--only', 'a', '--only', ' '], '--only " " is empty'],
   [['conform', 'shard-bank', '--jobs', '0'], '--jobs must be'],
   [['conform', 'shard-bank', '--seeds', '1000000000'], 'Use fewer seeds'],
   [['conform', 'shard-bank', '--baseline', tmpdir()], '--baseline cannot read'],
