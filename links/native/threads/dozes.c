@@ -121,12 +121,14 @@ static void sample_descriptor(const Thread *thread) {
 static void note_new_stop(Thread *thread) {
   cycle_watch.new_stops++;
   note_disturbance();
+  // Any thread may have begun work in memory that only a thorough round reads.
+  cycle_watch.is_verified = false;
   if (!thread->cycle.has_dozed) return;
   // The thread has left its loop, perhaps for work that counts through the same numbers as earlier work did.
   thread->cycle.has_dozed = false;
   cycle_watch.waits_since = shared->now;
   cycle_watch.gap = cycle_watch.longest_gap = 0;
-  cycle_watch.is_verified = false;
+  cycle_watch.needs_thorough_round = true;
   forget_values();
 }
 

@@ -25,14 +25,33 @@ void drop_heap_copy(HeapCopy *copy) {
   *copy = (HeapCopy){0};
 }
 
+static const CopiedRegion *find_copied_region(const HeapCopy *copy, long address) {
+  for (int i = 0; i < copy->count; i++)
+    if (address >= copy->regions[i].start && address < copy->regions[i].start + copy->regions[i].size) return &copy->regions[i];
+  return NULL;
+}
+
+// Adds the parts of a range that the copy lacks.
+static void add_range(long start, long end) {
+  while (start < end && new_copy->count < MAX_REGIONS) {
+    const CopiedRegion *known = find_copied_region(new_copy, start);
+    if (known) {
+      start = known->start + known->size;
+      continue;
+    }
+    long size = end - start;
+    for (int i = 0; i < new_copy->count; i++)
+      if (new_copy->regions[i].start > start) size = MIN(size, new_copy->regions[i].start - start);
+    new_copy->regions = resize(new_copy->regions, (new_copy->count + 1) * sizeof(CopiedRegion));
+    new_copy->regions[new_copy->count++] = (CopiedRegion){.start = start, .size = size};
+    new_copy->size += size;
+    start += size;
+  }
+}
+
 static void copy_region(Thread *thread, const Region *region) {
-  long size = region->end - region->start;
   bool is_wanted = region->inode == 0 || region->is_shared || copied_parts == ALL_DATA;
-  if (!is_wanted || !region->is_writable || size > MAX_REGION_SIZE || new_copy->count == MAX_REGIONS) return;
-  CopiedRegion copied = {.start = region->start, .size = size};
-  new_copy->regions = resize(new_copy->regions, (new_copy->count + 1) * sizeof copied);
-  new_copy->regions[new_copy->count++] = copied;
-  new_copy->size += size;
+  if (is_wanted && region->is_writable && region->end - region->start <= MAX_REGION_SIZE) add_range(region->start, region->end);
 }
 
 static void copy_data_region(Thread *thread, const Region *region) {
@@ -62,6 +81,7 @@ bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts, long max_size) {
     return false;
   }
   for (CopiedRegion *region = copy->regions; region < copy->regions + copy->count; region++) {
+    if (region->bytes) continue;
     region->bytes = allocate(region->size);
     region->has_changed = allocate(howmany(region->size, PAGE_SIZE));
     read_memory(thread, region->start, region->bytes, region->size);
@@ -69,11 +89,7 @@ bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts, long max_size) {
   return true;
 }
 
-bool is_copied(const HeapCopy *copy, long address) {
-  for (int i = 0; i < copy->count; i++)
-    if (address >= copy->regions[i].start && address < copy->regions[i].start + copy->regions[i].size) return true;
-  return false;
-}
+bool is_copied(const HeapCopy *copy, long address) { return find_copied_region(copy, address) != NULL; }
 
 // Compares `size` bytes at the offset `start` of a region. Memory that is gone reads as zeros.
 static bool compare_pages(const CopiedRegion *region, long start, long size, const Thread *thread, ChangeVisitor *visit) {

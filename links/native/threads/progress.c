@@ -210,10 +210,14 @@ static Progress compare_sample(Sample *sample, const Thread *thread, bool is_tho
 }
 
 static Progress take_sample(Sample *sample, Thread *thread, bool is_thorough) {
-  if (sample->copy.count > 0) return compare_sample(sample, thread, is_thorough);
+  long old_size = sample->copy.size;
+  Progress progress = old_size > 0 ? compare_sample(sample, thread, is_thorough) : NOT_COMPARED;
+  // A thorough look also finds the memory that has been mapped since, such as the stack of a new thread.
+  if (progress == TOO_MUCH || (old_size > 0 && !is_thorough)) return progress;
   // A Python program has its data on the heap. The rest has the counters of the interpreter's lock.
   HeapParts parts = thread->process->image.counts_bytecodes ? HEAP : ALL_DATA;
-  return copy_heap(&sample->copy, thread, parts, MAX_COPIED_SIZE - measure_samples()) ? NOT_COMPARED : TOO_MUCH;
+  if (!copy_heap(&sample->copy, thread, parts, MAX_COPIED_SIZE - measure_samples() + old_size)) return TOO_MUCH;
+  return sample->copy.size > old_size ? NOT_COMPARED : progress;
 }
 
 Progress look_for_progress(bool is_thorough, bool may_copy) {

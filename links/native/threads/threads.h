@@ -248,7 +248,8 @@ typedef struct {
 } HeapCopy;
 // The last also has the static variables.
 typedef enum { HEAP, HEAP_AND_STACKS, ALL_DATA } HeapParts;
-// Fills an empty copy. Returns false if that would be too large. With HEAP_AND_STACKS, it leaves out large regions instead.
+// Adds the memory that a copy lacks. If it would be too large, this drops it and returns false. With HEAP_AND_STACKS, it leaves
+// out large regions instead.
 bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts, long max_size);
 void drop_heap_copy(HeapCopy *copy);
 bool is_copied(const HeapCopy *copy, long address);
@@ -262,7 +263,7 @@ bool compare_heap(const HeapCopy *copy, const Thread *thread, bool is_thorough, 
 void include_in_sample(const Thread *thread);
 // Includes a number that the kernel keeps for the program.
 void include_value(uint64_t value);
-// A later one takes precedence. The last two mean that a process had no copy, and that looking costs too much.
+// A later one takes precedence. The last two mean that some memory had no copy, and that looking costs too much.
 typedef enum { NO_PROGRESS, NEW_VALUE, NEW_COUNT, NOT_COMPARED, TOO_MUCH } Progress;
 // Compares the processes that have run with what they were at the last look. See compare_heap.
 Progress look_for_progress(bool is_thorough, bool may_copy);

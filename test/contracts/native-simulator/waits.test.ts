@@ -137,6 +137,7 @@ describe('the cost of a loop', () => {
     ['py', 'work_draining', 0.02],
     ['py', 'keep_heartbeat', 5.1],
     ['cpp', 'work_ping_pong', 1],
+    ['cpp', 'work_in_new_thread', 1],
     ...sample<Row[]>(
       [],
       [

@@ -1,5 +1,6 @@
 // Waits or works in the styles that the arguments name, after the seconds for which a wait lasts.
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -68,10 +69,25 @@ static void work_ping_pong() {
   for (int i = 0; i < 5000; i++) ask();
 }
 
+// The count is on a stack that did not exist during the wait. The time includes the wait, of half a second.
+static void work_in_new_thread() {
+  std::thread timer([] {
+    usleep(500000);
+    done = true;
+  });
+  while (!done) continue;
+  std::thread([] {
+    struct stat status;
+    for (volatile int i = 0; i < 10000; i++) stat("/", &status);
+  }).join();
+  timer.join();
+}
+
 int main(int count, char **words) {
   std::map<std::string, void (*)()> styles = {
       {"wait_atomic", wait_atomic}, {"wait_yield", wait_yield}, {"wait_mutex", wait_mutex},        {"wait_clock", wait_clock},
-      {"wait_socket", wait_socket}, {"wait_echo", wait_echo},   {"work_ping_pong", work_ping_pong}};
+      {"wait_socket", wait_socket}, {"wait_echo", wait_echo},   {"work_ping_pong", work_ping_pong},
+      {"work_in_new_thread", work_in_new_thread}};
   seconds = std::stod(words[1]);
   socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
   std::thread(echo).detach();
