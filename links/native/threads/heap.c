@@ -1,7 +1,7 @@
 // Copies of a process's memory, which show what a loop changes.
 #include "threads/threads.h"
 
-enum { MAX_REGIONS = 1024, MAX_REGION_SIZE = 64 << 20, COMPARED_PAGES = 256 };
+enum { MAX_REGIONS = 1024, MAX_REGION_SIZE = 64 << 20, COMPARED_PAGES = 256, FIRST_PENDING_CAPACITY = 1024 };
 // The part of a stack that is copied ends this far below the current call.
 enum { STACK_MARGIN = 16 << 10 };
 
@@ -15,6 +15,9 @@ typedef struct CopiedRegion {
 static HeapCopy *new_copy;
 static HeapParts copied_parts;
 static bool has_large_region;
+// A comparison changes the copy only at its end, so that visitors can read the previous state.
+static struct { uint64_t *word, value; } * pending_words;
+static long pending_count, pending_capacity;
 
 void drop_heap_copy(HeapCopy *copy) {
   for (int i = 0; i < copy->count; i++) {
@@ -91,6 +94,20 @@ bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts, long max_size) {
 
 bool is_copied(const HeapCopy *copy, long address) { return find_copied_region(copy, address) != NULL; }
 
+uint64_t read_copied_word(const HeapCopy *copy, long address) {
+  const CopiedRegion *region = address % 8 == 0 ? find_copied_region(copy, address) : NULL;
+  return region ? ((const uint64_t *)region->bytes)[(address - region->start) / 8] : 0;
+}
+
+static void update_later(uint64_t *word, uint64_t value) {
+  if (pending_count == pending_capacity) {
+    pending_capacity = MAX(2 * pending_capacity, FIRST_PENDING_CAPACITY);
+    pending_words = resize(pending_words, pending_capacity * sizeof *pending_words);
+  }
+  pending_words[pending_count].word = word;
+  pending_words[pending_count++].value = value;
+}
+
 // Compares `size` bytes at the offset `start` of a region. Memory that is gone reads as zeros.
 static bool compare_pages(const CopiedRegion *region, long start, long size, const Thread *thread, ChangeVisitor *visit) {
   static uint64_t words[COMPARED_PAGES * PAGE_SIZE / sizeof(uint64_t)];
@@ -102,14 +119,15 @@ static bool compare_pages(const CopiedRegion *region, long start, long size, con
     if (memcmp(&words[page / 8], &copied[page / 8], end - page) == 0) continue;
     region->has_changed[(start + page) / PAGE_SIZE] = true;
     for (long i = page / 8; i < end / 8; i++) {
-      if (words[i] != copied[i] && !visit(thread, region->start + start + 8 * i, copied[i], words[i])) return false;
-      copied[i] = words[i];
+      if (words[i] == copied[i]) continue;
+      if (!visit(thread, region->start + start + 8 * i, copied[i], words[i])) return false;
+      update_later(&copied[i], words[i]);
     }
   }
   return true;
 }
 
-bool compare_heap(const HeapCopy *copy, const Thread *thread, bool is_thorough, ChangeVisitor *visit) {
+static bool compare_regions(const HeapCopy *copy, const Thread *thread, bool is_thorough, ChangeVisitor *visit) {
   for (const CopiedRegion *region = copy->regions; region < copy->regions + copy->count; region++) {
     long page_count = howmany(region->size, PAGE_SIZE);
     for (long first = 0, count; first < page_count; first += MAX(count, 1)) {
@@ -121,4 +139,11 @@ bool compare_heap(const HeapCopy *copy, const Thread *thread, bool is_thorough, 
     }
   }
   return true;
+}
+
+bool compare_heap(const HeapCopy *copy, const Thread *thread, bool is_thorough, ChangeVisitor *visit) {
+  pending_count = 0;
+  bool is_complete = compare_regions(copy, thread, is_thorough, visit);
+  for (long i = 0; i < pending_count; i++) *pending_words[i].word = pending_words[i].value;
+  return is_complete;
 }

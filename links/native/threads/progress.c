@@ -156,10 +156,16 @@ static long read_type_flags(const Thread *thread, long object) {
   return types[2] == types[1] && READ(thread, types[0] + TYPE_FLAGS_AT, flags) ? flags : 0;
 }
 
+// Whether an object was alive at the last look. It then began with its reference count, and free memory with 0 or a pointer.
+static bool was_live_object(const Thread *thread, long address) {
+  uint64_t references = read_copied_word(&compared->copy, address);
+  return references > 0 && references <= UINT32_MAX && read_type_flags(thread, address) != 0;
+}
+
 // Garbage piles up until it is collected. It has new addresses, refers to other objects, and fills the pools of the allocator,
-// each of which begins with a count. A loop over objects has an index as well.
+// each of which begins with a count. A loop that works through objects reaches ones that were there before.
 static bool follows_garbage(const Thread *thread, long address, uint64_t value) {
-  if (is_copied(&compared->copy, (long)value)) return true;
+  if (is_copied(&compared->copy, (long)value)) return !was_live_object(thread, (long)value);
   return value <= UINT32_MAX && (address % PAGE_SIZE == 0 || read_type_flags(thread, address) != 0);
 }
 

@@ -253,6 +253,8 @@ typedef enum { HEAP, HEAP_AND_STACKS, ALL_DATA } HeapParts;
 bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts, long max_size);
 void drop_heap_copy(HeapCopy *copy);
 bool is_copied(const HeapCopy *copy, long address);
+// Returns 0 unless the word is aligned and copied. A visitor gets the value from before the comparison.
+uint64_t read_copied_word(const HeapCopy *copy, long address);
 typedef bool ChangeVisitor(const Thread *thread, long address, uint64_t old, uint64_t value);
 // Visits the words that differ from the copy, and updates it. Returns false as soon as `visit` does. Unless it is thorough, it
 // reads only the pages that have differed before.

@@ -221,6 +221,16 @@ def work_draining():
         pass
 
 
+def work_linked():
+    head = None
+    for _ in range(3 * TURNS):
+        head = (head,)
+    node = head
+    while node:
+        os.stat("/")
+        node = node[0]
+
+
 def work_with_clock():
     total = 0.0
     while total < 30 * TURNS:
