@@ -222,7 +222,8 @@ static void begin_doze(void) {
     // A server may seem blocked although a request has reached it.
     if (thread->cycle.last_round <= cycle_watch.round - cycle_watch.quiet_rounds) continue;
     thread->cycle.dozes = thread->cycle.has_dozed = true;
-    thread->busy_calls = 0;
+    // An endless loop that counts may get short dozes, and must still be refused.
+    if (cycle_watch.is_verified) thread->busy_calls = 0;
     // The reply for which it waits must still come in time.
     if (has_timeout(thread)) length = MIN(length, (thread->progress.deadline - shared->now) / TIMEOUT_DIVISOR);
   }

@@ -33,7 +33,7 @@ typedef struct Sample {
     long seen_at;
   } floats[RECENT_FLOATS];
   long float_count;
-  bool has_run;  // Since it was taken.
+  bool has_run, has_read_clock;  // Since it was taken.
 } Sample;
 
 static Sample *samples;
@@ -79,6 +79,7 @@ void include_in_sample(const Thread *thread) {
     samples = sample;
   }
   sample->has_run = true;
+  sample->has_read_clock |= shared->readings_left < allowed_readings;
   if (!thread->process->image.counts_bytecodes) return;
   for (int opcode = 0; opcode < OPCODE_COUNT; opcode++) sample->has_opcode[opcode] |= shared->has_run_opcode[opcode];
 }
@@ -127,6 +128,8 @@ static bool is_duration(double value) {
 }
 
 static bool follows_clock(uint64_t old, uint64_t value) {
+  // A count of calls rises like a clock of microseconds.
+  if (!compared->has_read_clock) return false;
   for (int clock = CLOCK_REALTIME; clock <= CLOCK_MONOTONIC; clock++) {
     double age = (double)read_clock(shared, clock) - as_double(value) * SECOND;
     if (age >= -MICROSECOND && age <= (double)(shared->now - compared->taken_at)) return true;
@@ -237,7 +240,7 @@ Progress look_for_progress(bool is_thorough, bool may_copy) {
     Progress own = sample->copy.count > 0 || may_copy ? take_sample(sample, thread, is_thorough) : NOT_COMPARED;
     progress = MAX(progress, own);
     sample->taken_at = shared->now;
-    sample->has_run = false;
+    sample->has_run = sample->has_read_clock = false;
   }
   return known_count > MAX_KNOWN_VALUES ? TOO_MUCH : progress;
 }
