@@ -1,4 +1,6 @@
 // Lets timers expire late, so that several share a step. It also lets Go's monitor thread rest while it is not needed.
+#include <linux/futex.h>
+
 #include "calls/calls.h"
 
 enum { SLACK_DIVISOR = 4, NAP_SLACK_FACTOR = 6, YIELDS_OF_SPIN = 8 };
@@ -50,25 +52,48 @@ static bool is_in_blocking_call(const Thread *thread) {
   return thread->wake_at > shared->now + LONGEST_RUNTIME_SLEEP;
 }
 
+// Go's runtime makes these calls without offering the thread's core to others.
+static bool keeps_core_in(const Syscall *call) {
+  long number = call->number;
+  if (number == SYS_futex) return call->args[1] == FUTEX_WAKE_PRIVATE;
+  return number == SYS_clone || number == SYS_rt_sigprocmask || number == SYS_mmap || number == SYS_sched_yield;
+}
+
+void note_call_for_cores(Thread *thread) { thread->has_kept_core &= keeps_core_in(&thread->call); }
+
+void note_code_for_cores(Thread *thread) {
+  if (!thread->has_kept_core) thread->has_core_since = shared->now;
+  thread->has_kept_core = true;
+}
+
 // The monitor preempts a goroutine that spins every 10 ms, after which the link must find out again that it does. That helps no
-// other goroutine while a core is free.
-static bool spins_beside_free_core(const Process *process) {
+// other goroutine while a core is free. A program may use fewer cores than the machine has, so this needs evidence: a thread
+// gives up a core just before it waits for the network, and that is not one of the cores that the spinning threads had by then.
+static bool spins_beside_free_core(Thread *monitor) {
+  if (!revision.dozing || startup_phase != STARTED) return false;
   int spinning = 0;
+  long spinners_since = 0;
+  const Thread *poller = NULL;
   FOR_EACH_THREAD(thread) {
-    if (thread->process != process) continue;
+    if (thread->process != monitor->process) continue;
+    if (thread->state == POLLING && thread->call.number == SYS_epoll_pwait) poller = thread;
     bool spins = thread->state == HELD && (thread->was_spinning || thread->yields >= YIELDS_OF_SPIN);
     bool may_hold_core =
         thread->state == HELD || (is_in_blocking_call(thread) && shared->now < thread->cycle.stopped_at + MONITOR_REST);
-    if (spins) spinning++;
-    else if (may_hold_core) return false;
+    if (!spins && may_hold_core) return false;
+    if (!spins) continue;
+    spinning++;
+    spinners_since = MAX(spinners_since, thread->has_core_since);
   }
-  return revision.dozing && spinning > 0 && spinning < settings.cores;
+  if (spinning == 0 || !poller) return false;
+  if (spinners_since < poller->cycle.stopped_at) monitor->known_cores = MAX(monitor->known_cores, spinning + 1);
+  return spinning < monitor->known_cores;
 }
 
 // Every message would wake the monitor, although it has no work while a thread waits for the network.
 void begin_rest(Thread *thread) {
   if (!thread->is_monitor || thread->state != WAITING) return;
-  if (spins_beside_free_core(thread->process)) thread->rests_until = shared->now + REST_BESIDE_SPIN;
+  if (spins_beside_free_core(thread)) thread->rests_until = shared->now + REST_BESIDE_SPIN;
   else if (has_slack()) thread->rests_until = shared->now + MONITOR_REST;
 }
 
@@ -85,8 +110,7 @@ static bool awaits_network(const Process *process) {
 bool end_needed_rests(void) {
   bool has_ended = false;
   FOR_EACH_THREAD(thread) {
-    if (!is_resting(thread) || (has_slack() && awaits_network(thread->process)) || spins_beside_free_core(thread->process))
-      continue;
+    if (!is_resting(thread) || (has_slack() && awaits_network(thread->process)) || spins_beside_free_core(thread)) continue;
     thread->rests_until = 0;
     has_ended = true;
   }

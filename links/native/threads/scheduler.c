@@ -43,6 +43,7 @@ static void enter_call(Thread *thread) {
   thread->call = read_call(&thread->registers);
   count_call(thread, thread->progress.has_waited);
   note_call_for_loops(thread);
+  note_call_for_cores(thread);
   thread->progress = (CallProgress){.is_open = true, .deadline = NEVER};
   if (thread->call.number != SYS_sched_yield) thread->yields = 0;
   shorten_naps(thread);
@@ -83,6 +84,7 @@ static void handle_stop(Thread *thread) {
 static void run_code(Thread *thread) {
   has_run_code = true;
   shared->readings_left = allowed_readings = is_going_in_circles() ? READINGS_IN_CIRCLES : READINGS_BEFORE_YIELD;
+  note_code_for_cores(thread);
   restart_lock_count();
   begin_slice(thread);
   while (thread->state == READY) {

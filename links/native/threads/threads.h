@@ -87,7 +87,10 @@ typedef struct Thread {
   long slack;  // How much later an idle machine may wake it.
   long longest_wait, longest_wait_ends_at;
   bool has_slept, is_monitor;
-  long rests_until;  // Until then, Go's monitor thread runs only if it is needed.
+  long rests_until;    // Until then, Go's monitor thread runs only if it is needed.
+  int known_cores;     // For Go's monitor thread, how many cores its process has been seen to use.
+  bool has_kept_core;  // Whether Go cannot have taken its core since the following time.
+  long has_core_since;
   Syscall call;
   CallProgress progress;
   struct pollfd *watched;
@@ -183,6 +186,9 @@ void trace_result(Thread *thread);
 // calls/slack.c
 // Returns the slack of a thread that has begun to wait.
 long choose_slack(Thread *thread);
+// Call these when a thread has entered a call, and before it runs its own code.
+void note_call_for_cores(Thread *thread);
+void note_code_for_cores(Thread *thread);
 void note_sleep(Thread *thread, long length);
 // Call this after a thread's turn.
 void begin_rest(Thread *thread);

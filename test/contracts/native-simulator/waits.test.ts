@@ -139,6 +139,7 @@ describe('the cost of a loop', () => {
     ['py', 'keep_heartbeat', 5.1],
     ['cpp', 'work_ping_pong', 1],
     ['cpp', 'work_in_new_thread', 1],
+    ['go', 'work_on_one_core', 0.2],
     ...sample<Row[]>(
       [],
       [
