@@ -87,10 +87,10 @@ typedef struct Thread {
   long slack;  // How much later an idle machine may wake it.
   long longest_wait, longest_wait_ends_at;
   bool has_slept, is_monitor;
-  long rests_until;    // Until then, Go's monitor thread runs only if it is needed.
+  bool has_kept_core;  // Whether Go cannot have taken its core since `has_core_since`.
   int known_cores;     // For Go's monitor thread, how many cores its process has been seen to use.
-  bool has_kept_core;  // Whether Go cannot have taken its core since the following time.
   long has_core_since;
+  long rests_until;  // Until then, Go's monitor thread runs only if it is needed.
   Syscall call;
   CallProgress progress;
   struct pollfd *watched;
