@@ -116,7 +116,7 @@ describe('the cost of a loop', () => {
         ...['threads', 'process_queue', 'pipe', 'value', 'socket', 'descriptor', 'select', 'file', 'server'].map(
           (name): Row => ['py', `wait_${name}`, 40_000],
         ),
-        ...['queue_threads', 'manager_get'].map((name): Row => ['py', `wait_${name}`, 150_000]),
+        ['py', 'wait_queue_threads', 150_000],
         ...['atomic', 'yield', 'mutex', 'clock'].map((name): Row => ['cpp', `wait_${name}`, 5000]),
         ['cpp', 'wait_socket', 40_000],
       ],

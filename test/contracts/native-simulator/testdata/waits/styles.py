@@ -97,13 +97,6 @@ def wait_manager():
         in_parallel(mp.Process, until, lambda: not inbox.empty())
 
 
-def wait_manager_get():
-    with mp.Manager() as manager:
-        inbox = manager.Queue()
-        later(inbox.put, 1)
-        until(lambda: succeeds(inbox.get_nowait))
-
-
 def wait_socket():
     near, far = socket.socketpair()
     near.setblocking(False)
