@@ -12,11 +12,9 @@
 
 #include "files/files.h"
 
-// A loop that reads the clock may wait for a time, which it then misses by up to one doze.
-#define LONGEST_TIMED_DOZE (250 * MILLISECOND)
 #define LONGEST_DOZE SECOND
 #define SHORTEST_DOZE MILLISECOND
-enum { TIMED_DOZE_DIVISOR = 64, DOZE_DIVISOR = 16, TIMEOUT_DIVISOR = 8, RECOVERY_DIVISOR = 3 };
+enum { DOZE_DIVISOR = 16, TIMEOUT_DIVISOR = 8, RECOVERY_DIVISOR = 3 };
 // A CPython thread asks for the interpreter's lock again after this time.
 #define SWITCH_INTERVAL (5 * MILLISECOND)
 // A watch that has saved less than this was not worth its cost.
@@ -212,8 +210,9 @@ static bool is_round_over(void) {
 
 static void begin_doze(void) {
   long waited = shared->now - cycle_watch.waits_since;
-  long longest = MIN(MAX(waited / TIMED_DOZE_DIVISOR, LONGEST_POLL_NAP), LONGEST_TIMED_DOZE);
-  long length = MIN(MAX(waited / DOZE_DIVISOR, SHORTEST_DOZE), cycle_watch.reads_clock ? longest : LONGEST_DOZE);
+  // A loop that reads the clock may wait for a time, which it then misses by up to one doze. It may do so for each tick of a
+  // timer, although that looks like one long wait.
+  long length = MIN(MAX(waited / DOZE_DIVISOR, SHORTEST_DOZE), cycle_watch.reads_clock ? LONGEST_POLL_NAP : LONGEST_DOZE);
   // Such a round is costly, and leaves no doubt.
   if (cycle_watch.only_spins && cycle_watch.has_spun && !cycle_watch.reads_clock) length = MAX(length, waited);
   // A disturbance may have begun another wait in the same loop, or work that no round has shown yet.

@@ -105,8 +105,8 @@ describe('the cost of a loop', () => {
   type Row = [Language, style: string, limit: number];
   const WAITS: Row[] = [
     ['py', 'wait_flag', 1500],
-    ['py', 'wait_queue', 3000],
-    ['py', 'wait_manager', 100_000],
+    ['py', 'wait_queue', 5000],
+    ['py', 'wait_manager', 200_000],
     ['cpp', 'wait_echo', 10_000],
     ['go', 'wait_spin', 1500],
     ...sample<Row[]>(
@@ -114,9 +114,9 @@ describe('the cost of a loop', () => {
       [
         ...['clock', 'elapsed', 'beside_heartbeat'].map((name): Row => ['py', `wait_${name}`, 5000]),
         ...['threads', 'process_queue', 'pipe', 'value', 'socket', 'descriptor', 'select', 'file', 'server'].map(
-          (name): Row => ['py', `wait_${name}`, 40_000],
+          (name): Row => ['py', `wait_${name}`, 60_000],
         ),
-        ['py', 'wait_queue_threads', 150_000],
+        ['py', 'wait_queue_threads', 200_000],
         ...['atomic', 'yield', 'mutex', 'clock'].map((name): Row => ['cpp', `wait_${name}`, 5000]),
         ['cpp', 'wait_socket', 40_000],
       ],
@@ -153,11 +153,19 @@ describe('the cost of a loop', () => {
       expect((await measure(language, style)).seconds).toBeLessThan(maxSeconds);
     });
 
+  testNatively('a loop that reads the clock gets only short dozes', async () => {
+    const { trace } = await measure('py', 'wait_clock');
+    const times = [...trace.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1])).filter((time) => time > 1);
+    const pauses = times.slice(1).map((time, i) => (time < WAIT_SECONDS ? time - times[i]! : 0));
+    expect(Math.max(...pauses)).toBeGreaterThan(0.01);
+    expect(Math.max(...pauses)).toBeLessThan(0.05);
+  });
+
   testNatively('a run with dozes repeats', async () => {
     const [first, second] = [await measure('py', 'wait_server'), await measure('py', 'wait_server')];
     // Only a doze leaves this loop without a call for so long.
     const times = [...first.trace.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1]));
-    const pauses = times.filter((time, i) => i > 0 && time - times[i - 1]! > 0.05);
+    const pauses = times.filter((time, i) => i > 0 && time - times[i - 1]! > 0.015);
     expect(pauses.length).toBeGreaterThan(10);
     expect(compareTraces(Buffer.from(first.trace), Buffer.from(second.trace))).toBeUndefined();
   });
