@@ -71,7 +71,7 @@ function matchesStart(pattern: string, text: string): boolean {
   });
 }
 
-/** A version, or a standard whose name has one. Its form cannot tell `oauth2` from `user2`. */
+/** A version, or a standard whose name has one. `oauth2` and `user2` have the same form. */
 const NUMBERED_NAME = /^(?:v\d|oauth[12]|http[23]|ipv[46]|utf8|base64|md5|sha(?:1|256|512)|i18n|l10n|k8s|2fa)$/i;
 /** An ID of NATS has 22 letters or digits. Unlike in a name, its capitals do not begin words. */
 const RANDOM_LETTERS = /^(?![A-Z]?[a-z]+(?:[A-Z][a-z]+)*$|[A-Z]+$)[A-Za-z]{22}$/;

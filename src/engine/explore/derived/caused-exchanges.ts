@@ -115,7 +115,7 @@ function learnRhythm(series: readonly TrafficExchange[], { start, end }: TracedT
   const times = series.map((one) => one.start - start);
   const gaps = times.slice(1).map((time, i) => time - times[i]!);
   const usual = [...new Set(gaps.map((gap) => Math.round(gap / 1e6) * 1e6))].sort((a, b) => a - b);
-  // The silence at the end tells a timer from what happens once, while a member starts.
+  // The silence at the end distinguishes a timer from what happens once, while a member starts.
   const longest = Math.max(times[0]!, usual.at(-1) ?? 0, end - start - times.at(-1)!);
   return {
     isBusy: longest < BUSY_GAP_NS,

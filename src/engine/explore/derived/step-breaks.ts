@@ -30,7 +30,7 @@ type TitledExchange = CausedExchange & { title: string };
 
 const DOWNTIME = '1s';
 
-/** `findNext` returns the title of a member's next step. `isServing` tells whether the receiver is a member that serves clients. */
+/** `findNext` returns the title of a member's next step. `isServing` is true if the receiver is a member that serves clients. */
 export function listStepBreaks(
   step: TitledExchange,
   findNext: (member: string) => string | undefined,
