@@ -4,7 +4,12 @@ import { formatIncarnation } from '../analysis/incarnations.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import { endSentence, step } from '../core/findings.js';
 import { nameCrash } from './crash-name.js';
-import { summarizeExit, truncateNodeText } from './exit-summary.js';
+import { describeExitCause, truncateNodeText } from './exit-summary.js';
+
+/** Many services exit on purpose when they lose a connection. A supervisor is no remedy for a failed assertion. */
+const CONNECTION_WORDS = /connect|socket|ECONN|EPIPE|broken ?pipe|\bEOF|I\/O error|^code 1$/i;
+const SUPERVISOR_HINT =
+  ' If you rely on a supervisor to restart it, write "command: while true; do COMMAND; sleep 1; done".';
 
 /** Checks what the harness has recorded about a process: its start, its exit and its misbehaviour. */
 export function onRunEvent(
@@ -29,15 +34,17 @@ export function onRunEvent(
   if (kind === 'exit' && traitsOf(history.header.spec).recordsTestedProcesses) onExit(node);
 
   function onExit(who: string): void {
-    const end = summarizeExit(why);
+    const end = describeExitCause(why);
     const summary = endSentence(`${who} exited unexpectedly${end === '' ? '' : ` (${end})`}`);
     // A NATS client throws when the broker denies it a subject, and its last output rarely says so.
     const isOwn = (other: number) => other < row && history.process[other] === history.process[row];
     const denial = rowsOfKind(history, 'run', 'misbehaved').find(isOwn);
     const cause = denial === undefined ? '' : ` Before that, it ${endSentence(truncateNodeText(history.why(denial)))}`;
+    const isAfterFault = rowsOfKind(history, 'fault', 'begin')[0] < row;
+    const hint = kind === 'member-exit' && isAfterFault && CONNECTION_WORDS.test(end) ? SUPERVISOR_HINT : '';
     const name = nameCrash(why);
     lazyViolation({ rule: 'died', ...(name && { name }) }, () => [
-      summary + cause,
+      summary + cause + hint,
       step(`${who} exits without being stopped by the harness`, row),
     ]);
   }

@@ -102,6 +102,42 @@ export function findUnfinishedTrace(lines: readonly string[]): string[] {
   return [];
 }
 
+const PYTHON_FRAME = /^\s+File ".*", line \d+/;
+/** A frame of Node.js or Java. */
+const AT_FRAME = /^\s+at .*(?:\)|:\d+)(?: \{)?$/;
+const EXCEPTION_START = /^(?:Uncaught |Caused by: )?[\w.$]*(?:Error|Exception)\b/;
+/** Node.js says where an error without a listener was emitted, after the error's own frames. */
+export const NODE_EMITTED_AT = /^Emitted 'error' event /;
+const MAX_MESSAGE_LINES = 20;
+
+/**
+ * Returns the exception with which a log of Python, Node.js or Java ends. It goes by the layout of the trace, because a
+ * library's exception may have any name.
+ */
+export function findFinalException(log: readonly string[]): string | undefined {
+  const lines = log.map((line) => line.slice(0, MAX_LINE_LENGTH).trimEnd());
+  const isText = (line: string) => /^\w/.test(line) && !NODE_EMITTED_AT.test(line);
+  const last = lines.findLastIndex((line) => PYTHON_FRAME.test(line) || AT_FRAME.test(line));
+  if (last < 0) return undefined;
+  const after = lines.slice(last + 1).filter(isText);
+  const exception = PYTHON_FRAME.test(lines[last]!)
+    ? after.shift()
+    : readMessageAbove(lines.slice(0, lines.slice(0, last).findLastIndex(isText) + 1));
+  const hasSurvived = after.length > MAX_UNINDENTED_LINES || after.some((line) => /fatal|panic/i.test(line));
+  if (exception === undefined || hasSurvived) return undefined;
+  // A link repeats the exception, and adds its place.
+  return after.findLast((line) => line.startsWith(exception)) ?? exception;
+}
+
+/** `lines` end with a message, which may have several lines. An earlier trace, or the caret under a line of source, precedes it. */
+function readMessageAbove(lines: readonly string[]): string | undefined {
+  const start = lines.findLastIndex((line) => AT_FRAME.test(line) || /^\s*\^+$/.test(line)) + 1;
+  const own = lines.slice(start).slice(-MAX_MESSAGE_LINES);
+  const first = own.findLast((line) => EXCEPTION_START.test(line)) ?? own.at(-1);
+  const message = first?.endsWith(':') && first !== own.at(-1) ? `${first} ${own.at(-1)}` : first;
+  return message?.replace(/^(?:Exception in thread "[^"]*"|Caused by:) /, '');
+}
+
 /** `lines` begin with the trace. Other threads may have printed between them. Without a frame, it is an ordinary log line. */
 function readTrace(format: TraceFormat, lines: readonly string[]): StackTrace | undefined {
   const inline = format.start.exec(lines[0]!)!.groups?.message;

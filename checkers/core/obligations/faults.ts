@@ -10,7 +10,7 @@ import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { hasOccurred } from '../../analysis/observed-conditions.js';
-import { summarizeExit } from '../../protocol/exit-summary.js';
+import { describeExitCause } from '../../protocol/exit-summary.js';
 import { hasMessageBetweenNodes } from '../exercise/fault-touch.js';
 import {
   faultImpactOf,
@@ -240,7 +240,7 @@ function requireCleanExits({ history, isSelection }: RunFacts): Obligation[] {
     if (step !== 'exit' || (status === 'code 0' && !hasJoined)) return [];
     const when = hasJoined ? 'after it had joined' : 'during its replacement';
     const obligation = obligate('member-exit', 'no member crashes while it is replaced', 'faults', !isSelection);
-    const text = `${member} exited ${when} (event ${row}, ${summarizeExit(history.why(row))})`;
+    const text = `${member} exited ${when} (event ${row}, ${describeExitCause(history.why(row))})`;
     const details = { group: `a member exited with ${status} ${when}`, cause: 'defect' as const };
     return isCrashExit(history.why(row))
       ? obligation.open(`${text}. See its log. If it only refuses to run, make it exit with a code instead`, details)

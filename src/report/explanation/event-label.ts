@@ -1,4 +1,4 @@
-import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
+import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import { ASKED_MEMBER, TIMED_OUT, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { truncateText } from '../../support/format-text.js';
@@ -101,7 +101,8 @@ export function labelEvent(history: DescribableHistory, row: number, focus = NO_
 function buildLabel(history: DescribableHistory, row: number, focus: Focus): string {
   const { v, k } = history.kinds[history.kind[row]!]!;
   const cause = history.ref[row]!;
-  const why = history.why(row) === '' ? '' : ` (${v === 'run' ? summarizeExit(history.why(row)) : history.why(row)})`;
+  const why =
+    history.why(row) === '' ? '' : ` (${v === 'run' ? describeExitCause(history.why(row)) : history.why(row)})`;
   const withFields = (name: string) => joinFields(name, history.body(row), { ...focus, noise: undefined });
   if (v === 'fault') return labelFault(history, row);
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';

@@ -1,4 +1,4 @@
-import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
+import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import { findFaultKind, isOperatorKind } from '../../history/fault-kinds.js';
 import { describeOperatorStep, readOperatorStep } from '../../history/operator-steps.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
@@ -55,7 +55,7 @@ export function labelFault(history: DescribableHistory, row: number): string {
 export function labelOperatorStep(history: DescribableHistory, row: number): string {
   const step = readOperatorStep(history, row);
   const why = history.why(row);
-  return describeOperatorStep(step, step.step === 'exit' ? summarizeExit(why) : why);
+  return describeOperatorStep(step, step.step === 'exit' ? describeExitCause(why) : why);
 }
 
 /** Returns the `begin` event for an `end` event. Any other event is returned as it is. */

@@ -1,4 +1,4 @@
-import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
+import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import type { History } from '../../history/history.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
@@ -73,7 +73,7 @@ export function describeEvent(history: DescribableHistory, row: number): string 
 }
 
 function describeEventOfKind(history: DescribableHistory, row: number, v: string, k: string): string {
-  const reason = v === 'run' && k === 'exit' ? summarizeExit(history.why(row)) : history.why(row);
+  const reason = v === 'run' && k === 'exit' ? describeExitCause(history.why(row)) : history.why(row);
   const why = reason === '' ? '' : `: ${truncateText(escapeTerminal(reason), MAX_DETAIL_LENGTH)}`;
   switch (`${v} ${k}`) {
     case 'relay send':
