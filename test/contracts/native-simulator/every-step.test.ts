@@ -56,7 +56,9 @@ for (const [service, total, title] of sample(CASES.slice(0, 4), CASES))
   testService(service)(`finds the step that breaks ${service}`, async () => {
     const { steps, byTitle } = await derive(service, '--sim');
     expect([steps.total, [...byTitle.keys()]]).toEqual([total, expect.arrayContaining([title])]);
-    expect((await run(byTitle.get(title))).out).toMatch(/^FAIL +rules\//);
+    const { out } = await run(byTitle.get(title));
+    expect(out).toMatch(/^FAIL +rules\//);
+    if (service === 'undecoded') expect(out).toMatch(/POST \/payments .*no reply.* bytes .*fault +crash of n1\n/s);
   });
 
 testService('pair-limit')('runs the 21st pair, and names the pairs that a limit leaves out', async () => {

@@ -1,13 +1,14 @@
 import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { addIfAbsent, getOrCreate } from '../../../support/collections.js';
+import { truncateText } from '../../../support/format-text.js';
 import { escapeTerminal } from '../../escape.js';
 import { describeExchangeOutcome } from '../../exchange-text.js';
 import { formatMilliseconds } from '../../format.js';
 import type { LineText } from '../step.js';
 import type { WireActivity } from './rank-tasks.js';
 import type { WireCall } from './tasks.js';
-import { abbreviateWireText, isDelivery, isEmptyReply, listResources } from './wire-text.js';
+import { abbreviateWireText, isDelivery, isEmptyReply, isUndecoded, listResources } from './wire-text.js';
 
 /** An exchange as one line of an explanation, together with the BEGIN, COMMIT, deliveries and repeats that it stands for. */
 export interface ExchangeLine extends LineText {
@@ -29,15 +30,22 @@ interface Draft {
   commit?: WireCall;
   deliveries: WireCall[];
   repeats: WireCall[];
+  /** The text of a line that stands for several different calls. */
+  summary?: string;
 }
 
-const WEIGHTS = { suspect: 1, write: 0.8, read: 0.55, boundary: 0.85 };
+const WEIGHTS = { suspect: 1, write: 0.8, read: 0.55, boundary: 0.85, minor: 0.2 };
+/** Breaks ties, so that a long request keeps the statements next to its last suspect. */
+const DECAY_PER_CALL = 0.9999;
+const MIN_SUMMARIZED = 3;
 /** Lines have their times in whole milliseconds. */
 const TICK_NS = 1e6;
 /** A longer wait is worth a note. */
 const DELAY_NS = 25e6;
-/** The lengths of a text that fits on one line of a report and on two, and the least room for a reply. */
-const LENGTHS = { short: 76, long: 150, reply: 40 };
+/** The lengths of a text that fits on one line of a report and on two, the least room for a reply, and that for a count. */
+const LENGTHS = { short: 76, long: 150, reply: 40, summary: 68 };
+/** MULTI, EXEC and as many commands as stay legible on two lines. */
+const MAX_QUEUED_CALLS = 5;
 /** The second occurrence may be the bug, and the third adds nothing. */
 const MAX_OCCURRENCES = 2;
 const MAX_LINES = 60;
@@ -45,7 +53,7 @@ const MAX_LINES = 60;
 /** Describes the calls of activities, in the order of time. */
 export function describeActivities(activities: readonly WireActivity[]): ExchangeLine[] {
   const drafts = activities.flatMap(draftLines).sort((a, b) => a.time - b.time || a.call.index - b.call.index);
-  const folded = foldTransactions(foldRepeats(foldDeliveries(drafts)));
+  const folded = foldTransactions(foldQueuedCommands(foldRepeats(foldMinorCalls(foldDeliveries(drafts)))));
   const best = new Set(folded.toSorted((a, b) => b.score - a.score).slice(0, MAX_LINES));
   const kept = folded.filter((draft) => best.has(draft));
   const shapes = new Set<string>();
@@ -54,27 +62,81 @@ export function describeActivities(activities: readonly WireActivity[]): Exchang
     const { from: machine, to } = call.exchange;
     const isFamiliar = !addIfAbsent(shapes, call.shape);
     const from = machine === ADAPTER_NAME ? (activity.operation?.client ?? machine) : machine;
+    const line = { call, activity, from, time, score, subject: `${from} → ${to}` };
+    if (draft.summary) return { ...line, text: escapeTerminal(draft.summary), context: [], warnings: [] };
     const text = escapeTerminal(formatDraft(draft, isFamiliar));
-    const notes = { context: describeContext(draft, kept), warnings: describeProblems(draft, kept) };
-    return { call, activity, from, time, score, subject: `${from} → ${to}`, text, ...notes };
+    return { ...line, text, context: describeContext(draft, kept), warnings: describeProblems(draft, kept) };
   });
 }
 
 function draftLines(activity: WireActivity): Draft[] {
   const { calls, suspects, score } = activity;
-  const weigh = (call: WireCall) =>
-    suspects.has(call) ? WEIGHTS.suspect : call.exchange.role === 'read' ? WEIGHTS.read : WEIGHTS.write;
+  const weigh = (call: WireCall) => {
+    if (isMinor(call, activity)) return WEIGHTS.minor;
+    return suspects.has(call) ? WEIGHTS.suspect : call.exchange.role === 'read' ? WEIGHTS.read : WEIGHTS.write;
+  };
+  const suspect = calls.findLastIndex((call) => suspects.has(call));
   // A statement misleads without the request that it serves, and without the bounds of its transaction.
   const best = calls.reduce((max, call) => Math.max(max, weigh(call)), 0);
   return calls.map((call, i) => {
     const { from, role, start, replied = start } = call.exchange;
-    const isBoundary = role === 'transaction' && !suspects.has(call);
+    const isBoundary = role === 'transaction' && !suspects.has(call) && !isMinor(call, activity);
     const weight = from === ADAPTER_NAME ? best * 1.01 : isBoundary ? best * WEIGHTS.boundary : weigh(call);
     // A blocking read of a queue matters when it returns.
     const isWait =
       (i === 0 || replied - start > DELAY_NS) && activity.operation === undefined && call.exchange.protocol === 'redis';
-    return { call, activity, time: isWait ? replied : start, score: score * weight, deliveries: [], repeats: [] };
+    const decay =
+      suspect < 0 || from === ADAPTER_NAME || suspects.has(call) ? 1 : DECAY_PER_CALL ** Math.abs(suspect - i);
+    return {
+      call,
+      activity,
+      time: isWait ? replied : start,
+      score: score * weight * decay,
+      deliveries: [],
+      repeats: [],
+    };
   });
+}
+
+/** Whether a call is bookkeeping or not decoded, and nothing happened to it. A transaction counts as a whole. */
+function isMinor(call: WireCall, { bookkeeping, suspects }: WireActivity): boolean {
+  const calls = call.transaction ?? [call];
+  const saysLittle = (one: WireCall) => bookkeeping.has(one) || isUndecoded(one.exchange);
+  return (
+    calls.every((one) => !suspects.has(one) && (saysLittle(one) || one.exchange.role === 'transaction')) &&
+    calls.some(saysLittle)
+  );
+}
+
+/** Minor calls on one route share a line, until their sender does something else. */
+function foldMinorCalls(drafts: readonly Draft[]): Draft[] {
+  const runs: Draft[][] = [];
+  const open = new Map<string, Draft[]>();
+  for (const draft of drafts) {
+    const { from, to } = draft.call.exchange;
+    const [first] = open.get(from) ?? [];
+    if (!isMinor(draft.call, draft.activity)) open.delete(from);
+    else if (first?.call.exchange.to === to && first.activity.operation === draft.activity.operation)
+      open.get(from)!.push(draft);
+    else {
+      runs.push([draft]);
+      open.set(from, runs.at(-1)!);
+    }
+  }
+  const folded = new Set<Draft>();
+  for (const run of runs) {
+    const statements = run.filter(({ call }) => call.exchange.role !== 'transaction');
+    if (statements.length < MIN_SUMMARIZED) continue;
+    statements[0]!.summary = summarizeCalls(statements.map(({ call }) => call));
+    for (const draft of run) if (draft !== statements[0]) folded.add(draft);
+  }
+  return drafts.filter((draft) => !folded.has(draft));
+}
+
+function summarizeCalls(calls: readonly WireCall[]): string {
+  if (isUndecoded(calls[0]!.exchange)) return `${calls.length} exchanges that are not decoded`;
+  const labels = new Set(calls.map(({ exchange }) => exchange.label ?? exchange.request));
+  return truncateText(`${calls.length} exchanges of bookkeeping: ${[...labels].join(', ')}`, LENGTHS.summary);
 }
 
 /** A message that the broker passes on at once needs no second line. */
@@ -102,6 +164,7 @@ function foldRepeats(drafts: readonly Draft[]): Draft[] {
     });
   return drafts.filter((draft) => {
     const { call, activity, deliveries } = draft;
+    if (draft.summary) return true;
     const { from, to, request, reply, outcome } = call.exchange;
     const { client, start } = activity.operation ?? {};
     // The harness asks each member the same.
@@ -120,6 +183,22 @@ function foldRepeats(drafts: readonly Draft[]): Draft[] {
     last.score = Math.max(last.score, draft.score);
     if (client !== HARNESS) last.repeats.push(call);
     return false;
+  });
+}
+
+/** Redis runs a transaction at its EXEC, so a short one that went well is one line. */
+function foldQueuedCommands(drafts: readonly Draft[]): Draft[] {
+  return drafts.filter((draft) => {
+    const { transaction: calls = [], exchange } = draft.call;
+    const exec = calls.at(-1)?.exchange;
+    if (exec?.protocol !== 'redis' || exec.transaction !== 'end' || calls.length > MAX_QUEUED_CALLS) return true;
+    const isTroubled = calls.some((one) => one.exchange.outcome !== 'ok' || draft.activity.suspects.has(one));
+    if (isTroubled || draft.summary || draft.repeats.length > 0) return true;
+    if (exchange !== exec) return false;
+    const room = Math.floor(LENGTHS.long / (calls.length - 1));
+    const requests = calls.map((one) => abbreviateWireText(one.exchange.request, room));
+    draft.summary = `${requests.join('; ')} ⇒ ${abbreviateWireText(exec.reply ?? '', LENGTHS.reply)}`;
+    return true;
   });
 }
 

@@ -17,6 +17,15 @@ const HEARTBEAT: Loop = [0, 60, 1, 'worker cache', 'SET alive 1 => OK'];
 test.each<[string, Loop[], string[]]>([
   ['a live worker', [HEARTBEAT], []],
   ['a slow poll', [[0, 50, 25, 'worker cache', 'LPOP jobs => nil']], []],
+  ['a burst at the start', [HEARTBEAT, [1, 1.01, 0.002, 'worker cache', 'LLEN jobs => 0']], []],
+  [
+    'a server that greets in an unknown protocol',
+    [
+      [0, 0, 1, 'db n1', '104 bytes', { protocol: 'tcp', connection: 1 }],
+      [1, 60, 1, 'n1 db', '9 bytes => 7 bytes', { protocol: 'tcp', connection: 1 }],
+    ],
+    [],
+  ],
   ['a replica', [[0, 3, 1, 'n1 n2', 'POST /append => 200']], []],
   ['errors that end', [[0, 9, 1, 'worker cache', 'SET alive 1 => ERROR busy'], HEARTBEAT], []],
   [

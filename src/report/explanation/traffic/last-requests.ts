@@ -11,10 +11,18 @@ import { describeExchangeOutcome } from '../../exchange-text.js';
 import { formatElapsed, formatMilliseconds } from '../../format.js';
 import { type ExplanationStep, RELEVANCE } from '../step.js';
 import { MIN_ROUTINE_COUNT } from './routine.js';
-import { abbreviateWireText, isDelivery, isEmptyReply, maskLiterals } from './wire-text.js';
+import {
+  abbreviateWireText,
+  stripMemberNumber as groupOf,
+  isDelivery,
+  isEmptyReply,
+  isUndecoded,
+  maskLiterals,
+} from './wire-text.js';
 
 /** A shorter gap may be a poll's interval or a back-off. */
 const MIN_SILENCE_NS = 5e9;
+const MIN_ROUND_NS = 50e6;
 const MAX_STUCK_PER_MEMBER = 2;
 const MAX_STEPS = 5;
 const MAX_TEXT_LENGTH = 76;
@@ -24,11 +32,14 @@ interface Ending {
   note: string;
 }
 
-const groupOf = (member: string) => member.replace(/\d+$/, '');
-
 /** Returns the requests of the members that use a database, a broker or another service, by sender. Replicas are left out. */
 export function groupByCaller(exchanges: readonly TrafficExchange[]): ReadonlyMap<string, TrafficExchange[]> {
-  const requests = exchanges.filter((one) => !isDelivery(one) && one.to !== ADAPTER_NAME);
+  const responders = new Map(
+    exchanges.filter(({ outcome }) => outcome === 'ok').map((one) => [one.connection, one.to]),
+  );
+  const isGreeting = (one: TrafficExchange) =>
+    isUndecoded(one) && one.outcome === 'sent' && responders.get(one.connection) === one.from;
+  const requests = exchanges.filter((one) => !isDelivery(one) && !isGreeting(one) && one.to !== ADAPTER_NAME);
   const servers = new Set(
     requests
       .filter(({ protocol, role }) => ['postgresql', 'redis', 'nats'].includes(protocol) && role !== 'housekeeping')
@@ -107,6 +118,13 @@ function kindOf({ to, label, request }: TrafficExchange): string {
   return `${groupOf(to)} ${maskLiterals(label ?? request)}`;
 }
 
+/** A burst of requests, as when a library starts, is one round. */
+function countRounds(sent: readonly TrafficExchange[]): number {
+  let [count, begin] = [0, -Infinity];
+  for (const { start } of sent) if (start - begin >= MIN_ROUND_NS) [count, begin] = [count + 1, start];
+  return count;
+}
+
 /** A member may have several loops, of which only one is stuck. */
 function findStuckRequests(sent: readonly TrafficExchange[], begin: number, end: number): Ending[] {
   // The capture omits the connects that succeed, so a failed one counts only if that server never answers again.
@@ -120,8 +138,8 @@ function findStuckRequests(sent: readonly TrafficExchange[], begin: number, end:
         const note = `${last.from} tries ${failures.length} times${connection} until ${formatMilliseconds(last.start)}, and never succeeds again`;
         return { exchange: failures[0]!, note };
       }
-      const isPoll =
-        alike.filter(isEmptyReply).length >= Math.max(MIN_ROUTINE_COUNT, alike.length / 2) && last.start < begin;
+      const empty = alike.filter(isEmptyReply);
+      const isPoll = empty.length >= alike.length / 2 && countRounds(empty) >= MIN_ROUTINE_COUNT && last.start < begin;
       const hasStopped = end - last.start >= MIN_SILENCE_NS && !isWithinRhythm(alike, end);
       const note = `${last.from} sends no such request for the last ${formatElapsed(end - last.start)}`;
       return hasStopped && (isPoll || (hasFailed(last) && last.outcome !== 'error')) ? { exchange: last, note } : [];

@@ -1,5 +1,6 @@
 import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
 import { addIfAbsent, getOrCreate, groupByKey } from '../../../support/collections.js';
+import { findBookkeeping } from './bookkeeping.js';
 import { findIdlePolls, MIN_ROUTINE_COUNT } from './routine.js';
 import type { WireCall, WireOperation, WireTask } from './tasks.js';
 import { isDelivery, listNamedValues, listResources, listWireValues } from './wire-text.js';
@@ -32,6 +33,8 @@ export interface WireActivity {
   relatedness: number;
   /** The calls that look like part of a bug: they failed, were repeated, or raced with those of another activity. */
   suspects: Set<WireCall>;
+  /** The calls of the whole run that have nothing to do with the clients' data. */
+  bookkeeping: ReadonlySet<WireCall>;
   score: number;
 }
 
@@ -64,15 +67,18 @@ const MIN_SHARE_OF_BEST = 0.3;
 const REFUSED_SHARE = 0.4;
 const MAX_INSTANCES = 2;
 const REPETITION_SHARE = 0.5;
+/** If more requests are cited or were cut short, that singles out none of them. */
+const MAX_PROMOTED = 3;
 
 /** Returns the activities that most probably led to a violation. */
 export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues): WireActivity[] {
   const idle = findIdlePolls(tasks);
   const isProbe = (one: WireActivity) =>
     one.tasks[0]!.machine === ADAPTER_NAME && !one.operation && !writesAnything(one);
-  const active = groupIntoActivities(tasks.filter((task) => !idle.has(task))).filter(
-    (one) => one.end >= clues.workloadStart && one.start <= clues.evidenceEnd && !isProbe(one),
-  );
+  const active = groupIntoActivities(
+    tasks.filter((task) => !idle.has(task)),
+    findBookkeeping(tasks),
+  ).filter((one) => one.end >= clues.workloadStart && one.start <= clues.evidenceEnd && !isProbe(one));
   relateToEvidence(active, findRecurring(active), clues);
   const related = active.filter(({ relatedness }) => relatedness >= RELATEDNESS.floor);
   const [repeats, races] = [findRepeatedWrites(related), findRaces(related)];
@@ -94,7 +100,44 @@ export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues):
   const minScore = clues.isScripted ? 0 : MIN_SHARE_OF_BEST * (others[0]?.score ?? 0);
   const best = others.slice(0, MAX_ACTIVITIES).filter(({ score }) => score >= minScore);
   const chosen = clues.isScripted ? best : pairUp(best, [...repeats, ...races]);
-  return [...new Set([last ?? [], chosen].flat())];
+  const selected = [...new Set([last ?? [], chosen].flat())];
+  promoteRequests(selected, [...repeats, ...races], clues);
+  return selected;
+}
+
+/** Ranks the requests that are cited or were cut short above all other work, together with the work that conflicts with them. */
+function promoteRequests(
+  activities: readonly WireActivity[],
+  conflicts: readonly Access[][],
+  clues: TrafficClues,
+): void {
+  const ofClients = clues.cited.filter(({ client }) => client !== HARNESS);
+  const cited = activities.filter(({ operation }) => ofClients.includes(operation!));
+  const cutShort = activities.filter((one) => isCutShort(one, clues));
+  const requests = [
+    ofClients.length <= MAX_PROMOTED ? cited : [],
+    cutShort.length <= MAX_PROMOTED ? cutShort : [],
+  ].flat();
+  const rivals = conflicts
+    .map((group) => group.map(({ activity }) => activity))
+    .filter((group) => group.some((one) => requests.includes(one)));
+  const best = Math.max(...activities.map(({ score }) => score));
+  for (const activity of new Set([...requests, ...rivals.flat()])) activity.score += best;
+}
+
+/** Whether it lost a reply, or a fault hit one of its members while that worked on it. */
+function isCutShort(activity: WireActivity, clues: TrafficClues): boolean {
+  const work = activity.calls.filter((call) => !activity.bookkeeping.has(call));
+  return (
+    work.some(({ exchange }) => exchange.role === 'write') &&
+    (isHit(activity, clues) || work.some(({ exchange }) => exchange.outcome === 'reply-lost'))
+  );
+}
+
+function isHit({ tasks }: WireActivity, { faults }: TrafficClues): boolean {
+  return tasks.some(({ machine, start, end }) =>
+    faults.some(({ time, members }) => time >= start && time <= end && members.includes(machine)),
+  );
 }
 
 /**
@@ -124,7 +167,7 @@ function pairUp(best: readonly WireActivity[], conflicts: readonly Access[][]): 
   return [...chosen];
 }
 
-function groupIntoActivities(tasks: readonly WireTask[]): WireActivity[] {
+function groupIntoActivities(tasks: readonly WireTask[], bookkeeping: ReadonlySet<WireCall>): WireActivity[] {
   const roots = new Map<WireTask | undefined, WireTask>();
   for (const task of tasks) roots.set(task, (task.deadline !== undefined && roots.get(task.parent)) || task);
   return Array.from(
@@ -137,6 +180,7 @@ function groupIntoActivities(tasks: readonly WireTask[]): WireActivity[] {
       end: own.reduce((max, { end }) => Math.max(max, end), 0),
       relatedness: 0,
       suspects: new Set(),
+      bookkeeping,
       score: 0,
     }),
   );
@@ -169,9 +213,9 @@ function relateToEvidence(
   const valuesOf = new Map(
     activities.map((one) => {
       const isListing = one.operation !== undefined && !writesAnything(one);
-      const values = one.calls.flatMap(({ values, exchange }) =>
-        isListing ? listWireValues(exchange.request) : values,
-      );
+      const values = one.calls
+        .filter((call) => !one.bookkeeping.has(call))
+        .flatMap(({ values, exchange }) => (isListing ? listWireValues(exchange.request) : values));
       return [one, new Set(values)];
     }),
   );
@@ -233,13 +277,11 @@ function relateToEvidence(
 }
 
 /** Whether a fault hit a member in the middle of writes that overlap a cited operation. */
-function isInterrupted(activity: WireActivity, { cited, faults }: TrafficClues): boolean {
-  const isHit = ({ machine, start, end }: WireTask) =>
-    faults.some(({ time, members }) => time >= start && time <= end && members.includes(machine));
+function isInterrupted(activity: WireActivity, clues: TrafficClues): boolean {
   return (
     writesAnything(activity) &&
-    activity.tasks.some(isHit) &&
-    cited.some(({ start, end }) => start <= activity.end && activity.start <= end)
+    isHit(activity, clues) &&
+    clues.cited.some(({ start, end }) => start <= activity.end && activity.start <= end)
   );
 }
 
@@ -261,13 +303,23 @@ function findFailures(activities: readonly WireActivity[], { faults }: TrafficCl
     !['ok', 'sent'].includes(outcome) ||
     arrival === undefined ||
     deliveries?.every((one) => one.exchange.arrival === undefined);
+  // A library probes for features, and its last poll is still waiting when the run ends.
+  const isUsual = ({ exchange: { outcome, start } }: WireCall) =>
+    outcome === 'error'
+      ? start < (faults[0]?.time ?? 0)
+      : outcome === 'unanswered' && start > (faults.at(-1)?.time ?? 0);
   return new Set(
-    activities.flatMap(({ calls }) => [...calls.filter(hasFailed), calls.findLast(isBeforeFault) ?? []].flat()),
+    activities.flatMap(({ calls, bookkeeping }) => {
+      const failed = calls.filter((call) => hasFailed(call) && !(bookkeeping.has(call) && isUsual(call)));
+      return [...failed, calls.findLast(isBeforeFault) ?? []].flat();
+    }),
   );
 }
 
 function listAccesses(activities: readonly WireActivity[]): Access[] {
-  return activities.flatMap((activity) => activity.calls.map((call) => ({ activity, call })));
+  return activities.flatMap((activity) =>
+    activity.calls.filter((call) => !activity.bookkeeping.has(call)).map((call) => ({ activity, call })),
+  );
 }
 
 /** Returns the writes and deliveries that occur more than once. One that occurs all the time, such as an increment, is normal. */

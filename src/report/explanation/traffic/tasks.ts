@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { isDelivery, isEmptyReply, listWireValues, maskLiterals } from './wire-text.js';
+import { isDelivery, isEmptyReply, isUndecoded, listWireValues, maskLiterals, stripMemberNumber } from './wire-text.js';
 
 /** A client's operation, as far as it helps to find its traffic. */
 export interface WireOperation {
@@ -61,11 +61,13 @@ const MAX_OPEN_TASKS = 64;
 
 /**
  * Groups exchanges into tasks. The wire does not say why a member sent something, so this is a guess from transactions,
- * timing and shared values. Returns the tasks in the order of their start, without those that did nothing.
+ * timing and shared values. Returns the tasks in the order of their start, without those that did nothing. A task does
+ * not outlive its process, and `deaths` says when those ended.
  */
 export function groupIntoTasks(
   exchanges: readonly TrafficExchange[],
   operations: readonly WireOperation[],
+  deaths: readonly { member: string; time: number }[] = [],
 ): WireTask[] {
   const calls = listCalls(exchanges);
   const ofOperations = operations.map((operation): WireTask => {
@@ -81,11 +83,16 @@ export function groupIntoTasks(
     if (ofMachine.push(task) > MAX_OPEN_TASKS) ofMachine.splice(findLeastActive(ofMachine, task.start), 1);
     return task;
   };
+  const laterDeaths = deaths.toSorted((a, b) => b.time - a.time);
   const polls = new Set<string>();
   const senders = new Map<WireCall | undefined, WireTask>();
   for (const call of calls) {
     const { from, start, end, replied } = call.exchange;
     while (waiting.length > 0 && waiting.at(-1)!.start <= start) openTask(waiting.pop()!);
+    while (laterDeaths.length > 0 && laterDeaths.at(-1)!.time < start) {
+      const { member, time } = laterDeaths.pop()!;
+      open.set(member, open.get(member)?.filter((task) => task.start > time) ?? []);
+    }
     if (isDelivery(call.exchange)) continue;
     const statement = statementOf(call).shape;
     let task = senders.get(call.transaction?.[0]);
@@ -95,7 +102,9 @@ export function groupIntoTasks(
       (open.get(from) ?? []).filter(({ trigger }) => trigger === undefined || !polls.has(statement)),
     );
     // A request that could not be sent matters, but a client library also reconnects by itself.
-    if (isTroubledConnect(call.exchange) && task?.trigger === undefined) continue;
+    if (isTroubledHandshake(call.exchange) && task?.trigger === undefined) continue;
+    // Sizes say nothing by themselves, but they show how far a request got.
+    if (isUndecoded(call.exchange) && task?.trigger === undefined) continue;
     if (task === undefined) {
       if (isEmptyReply(statementOf(call).exchange)) polls.add(statement);
       open.set(
@@ -126,18 +135,24 @@ function isPreviousRound({ trigger, machine, calls: [first], end }: WireTask, ca
   );
 }
 
-/** The capture has only the attempts that failed or were slow. */
-function isTroubledConnect({ protocol, role }: TrafficExchange): boolean {
-  return protocol === 'tcp' && role === 'housekeeping';
+/** The capture has only the attempts to connect that failed or were slow. */
+function isTroubledHandshake({ protocol, role, outcome }: TrafficExchange): boolean {
+  return role === 'housekeeping' && (protocol === 'tcp' || outcome === 'reply-lost');
+}
+
+/** Whether a member asks one of another kind, such as its database. */
+function isBackendRequest({ protocol, from, to, outcome }: TrafficExchange): boolean {
+  const isRequest = protocol !== 'udp' && outcome !== 'sent';
+  return isRequest && ![from, to].includes(ADAPTER_NAME) && stripMemberNumber(from) !== stripMemberNumber(to);
 }
 
 function listCalls(exchanges: readonly TrafficExchange[]): WireCall[] {
   const transactions = new Map<number, WireCall[]>();
   const publications = new Map<string, WireCall[]>();
   return exchanges.flatMap((exchange, index) => {
-    const { protocol, role, connection, request, reply = '' } = exchange;
-    if (!isTroubledConnect(exchange) && (role === 'housekeeping' || ['tcp', 'tls', 'udp'].includes(protocol)))
-      return [];
+    const { role, connection, request, reply = '' } = exchange;
+    if (role === 'housekeeping' && !isTroubledHandshake(exchange)) return [];
+    if (isUndecoded(exchange) && !isBackendRequest(exchange)) return [];
     const values = [...listWireValues(request), ...listWireValues(reply)];
     const call: WireCall = { exchange, index, values, shape: maskLiterals(request) };
     if (exchange.transaction === 'begin') transactions.set(connection, []);

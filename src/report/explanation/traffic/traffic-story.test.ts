@@ -8,6 +8,8 @@ import {
   type ServiceScript,
   sampleServiceRun,
 } from '../../../../test/support/report/sample-service.js';
+import { readHistoryFile } from '../../../history/io/read.js';
+import { parseTraffic } from '../../../history/traffic/traffic-file.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { renderJunit } from '../../ci/junit.js';
 import { renderMarkdown } from '../../ci/tables.js';
@@ -265,4 +267,45 @@ test('a listing merges logs, exchanges and faults in the order of time', () => {
     );
   expectText('listing', `${list()}\n`);
   expect(list({ node: 'db', events: [0, 1] })).toMatch(/^.* SELECT a .*\n.* crash of db\n--verbose .*$/);
+});
+
+test("a recorded run of Django and Celery shows the lost order's INSERT, and folds the libraries' bookkeeping", () => {
+  const folder = join(PACKAGE_ROOT, 'src/report/explanation/traffic/testdata/django-celery');
+  const history = readHistoryFile(join(folder, 'history.jsonl'));
+  const traffic = parseTraffic(readFileSync(join(folder, 'traffic.jsonl'), 'utf8'));
+  const { report } = sampleServiceRun('order 2 was not mailed', () => {});
+  // The second order and the final read.
+  const events = [18, 26, 118, 123];
+  Object.assign(report.checks[0]!.violations[0]!, { events, steps: [{ why: '', events }] });
+  const explanations = explainChecks(history, report.checks, [], traffic);
+  const screen = renderTerminalReport({ ...report, explanations }, history);
+  expect(screen.trimEnd().split('\n').length).toBeLessThanOrEqual(35);
+  expect(screen).toMatch(/INSERT INTO shop_order .* VALUES \(2, 0\)/);
+  expectText('django-celery', `${screen.split('\n\n')[1]}\n`);
+});
+
+test('a long request that a crash interrupts keeps its last statements, ahead of other requests', () => {
+  const steps = explain('the totals differ', ({ operate, cite, sendAll, fault }) => {
+    const insertAll = (id: number) =>
+      Array.from({ length: 40 }, (_, i) => `INSERT INTO t${i} VALUES (${id}) => INSERT 1`);
+    operate(10, 95, 'c1 n1', 'POST /orders 71 => 200');
+    sendAll(11, 'n1 db', insertAll(71));
+    operate(1010, 1095, 'c1 n1', 'POST /orders 72', { outcome: 'unanswered' });
+    sendAll(1011, 'n1 db', insertAll(72));
+    fault(1090, 1200, 'crash', 'n1');
+    cite(2000, 2004, 'c2 n1', 'GET /totals => 200');
+  });
+  expect(steps).toMatch(/POST \/orders 72.*t38 VALUES \(72\).*t39 VALUES \(72\).*crash of n1/s);
+  expect(steps).not.toContain('(71)');
+});
+
+test("a request that a crash interrupts is shown even if its database's protocol is not decoded", () => {
+  const steps = explain('the totals differ', ({ operate, cite, send, fault }) => {
+    const undecoded = { protocol: 'tcp', role: undefined } as never;
+    operate(10, 20, 'c1 n1', 'POST /payments {"ref":1}', { outcome: 'unanswered' });
+    for (const at of [11, 13, 15, 17]) send(at, 'n1 db', `${at} bytes => 9 bytes`, undecoded);
+    fault(18, 100, 'crash', 'n1');
+    cite(9000, 9004, 'c2 n1', 'GET /totals => 200');
+  });
+  expect(steps).toMatch(/POST \/payments.*3 exchanges that are not decoded.*17 bytes.*crash of n1/s);
 });

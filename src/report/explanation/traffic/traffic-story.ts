@@ -195,7 +195,10 @@ const groupings = new WeakMap<CapturedTraffic, { operations: RecordedOperation[]
 function groupTraffic(history: History, traffic: CapturedTraffic) {
   if (!groupings.has(traffic)) {
     const operations = listOperations(history);
-    groupings.set(traffic, { operations, tasks: groupIntoTasks(traffic.exchanges, operations) });
+    const deaths = faultSpansOf(history)
+      .filter(({ name }) => findFaultKind(name)?.stops === 'kill')
+      .flatMap(({ begin, nodes }) => nodes.map((member) => ({ member, time: history.time[begin]! })));
+    groupings.set(traffic, { operations, tasks: groupIntoTasks(traffic.exchanges, operations, deaths) });
   }
   return groupings.get(traffic)!;
 }

@@ -5,7 +5,7 @@ import { truncateText } from '../../../support/format-text.js';
 
 const WORD = /[\p{L}\p{N}]+(?:[-_.][\p{L}\p{N}]+)*/gu;
 /** Numbers that say how much was asked for or returned, and so identify nothing. */
-const COUNTS = /\b(?:LIMIT|OFFSET|COUNT|BLOCK|PX|EX) \d+|^\d+ (?:rows?|bytes?)\b|^[A-Z ]+ \d+$|^[1-5]\d\d(?= |$)/gi;
+const COUNTS = /\b(?:LIMIT|OFFSET|COUNT|BLOCK|PX|EX) \d+|^\d+ rows?\b|\b\d+ bytes?\b|^[A-Z ]+ \d+$|^[1-5]\d\d(?= |$)/gi;
 const TIMESTAMP = /\d{4}-\d\d-\d\d[T ]\d\d:(\d\d:\d\d(?:\.\d{1,3})?)\d*(?:Z|[+-]\d\d(?::?\d\d)?)?/g;
 
 /** Returns the words of a text that may be data: those with a digit, those in quotes, and the later parts of keys and paths. */
@@ -53,8 +53,20 @@ export function isDelivery({ outcome, role }: TrafficExchange): boolean {
   return outcome === 'sent' && role === 'read';
 }
 
+/** Whether only the sizes of its request and reply are known. */
+export function isUndecoded({ protocol, role }: TrafficExchange): boolean {
+  return ['tcp', 'tls', 'udp'].includes(protocol) && role !== 'housekeeping';
+}
+
+/** Returns the name that a member shares with its replicas. */
+export function stripMemberNumber(member: string): string {
+  return member.replace(/\d+$/, '');
+}
+
 /** A few characters distinguish a random ID from the others in a report. */
 const RANDOM_ID = /\b(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,})\b|(?<=_INBOX\.)[\w.]{20,}/gi;
+/** Nobody reads a payload in Base64, and it cannot be wrapped. */
+const ENCODED = /[A-Za-z0-9+]{64,}/g;
 
 /** Each removes what a reader misses least among what is left. */
 const ABBREVIATIONS: readonly ((text: string) => string)[] = [
@@ -73,6 +85,7 @@ export function abbreviateWireText(text: string, goal: number, limit = goal): st
   const compact = simplifyNames(text)
     .replace(/ {2,}/g, ' ')
     .replace(TIMESTAMP, '…$1')
+    .replace(ENCODED, (payload) => `${payload.slice(0, 12)}…`)
     // IDs that begin with the time differ only at the end.
     .replace(RANDOM_ID, (id) => `${id.slice(0, 4)}…${id.slice(-4)}`);
   const short = ABBREVIATIONS.reduce((rest, abbreviate) => (rest.length > goal ? abbreviate(rest) : rest), compact);
