@@ -9,7 +9,7 @@ import { formatMilliseconds } from '../format.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { witnessRowsOf } from '../violations.js';
 import { findCarrier, findTrigger, isBetweenNodes, kindNameAt } from './messages.js';
-import { findMostRepeated, findNewLines, NODE_CRASH_FOOTER, startsMessage } from './new-lines.js';
+import { findMostRepeated, findNewLines, looksLikeError, NODE_CRASH_FOOTER, startsMessage } from './new-lines.js';
 import { type ExplanationStep, RELEVANCE } from './step.js';
 
 /** The last events of the witness at which a node's log is quoted. */
@@ -51,7 +51,7 @@ export function selectLogSteps(
   return [...news, ...quoteWindows(history, witness, logs).filter((step) => !isQuoted(step))];
 }
 
-/** Quotes the last and the first new line of each caller, and the one that any member repeated most. */
+/** Quotes the first errors, the last and the first new line of each caller, and the one that any member repeated most. */
 function quoteNewLines(
   history: History,
   end: number,
@@ -63,7 +63,13 @@ function quoteNewLines(
     const own = lines.filter(({ member }) => member === caller);
     return [own.toSorted((a, b) => a.lastTime - b.lastTime).at(-1), own[0], own.at(-1)];
   });
-  const ranked = [...new Set([...ofCallers, findMostRepeated(history, lines)])]
+  const errors = lines.filter(looksLikeError);
+  const firstErrors = callers.flatMap((caller) => errors.find(({ member }) => member === caller) ?? []);
+  // A database also complains when its caller crashes.
+  const firstError = errors.find((line) => firstErrors.includes(line)) ?? errors[0];
+  const ranked = [
+    ...new Set([firstError, ofCallers[0], ...firstErrors, ...ofCallers, findMostRepeated(history, lines)]),
+  ]
     .filter((line) => line !== undefined)
     .slice(0, MAX_LINES);
   return lines
@@ -71,6 +77,7 @@ function quoteNewLines(
     .map((line) => {
       const { member, text, time, lastTime, count } = line;
       const rank = ranked.indexOf(line);
+      const level = rank < MAX_PROMINENT_LINES ? RELEVANCE.newLine : RELEVANCE.log;
       return {
         kind: 'log',
         events: [],
@@ -80,7 +87,7 @@ function quoteNewLines(
         context: count > 1 ? [`${count} times until ${formatMilliseconds(lastTime)}`] : [],
         warnings: [],
         proves: [],
-        relevance: (rank < MAX_PROMINENT_LINES ? RELEVANCE.newLine : RELEVANCE.log) - rank / MAX_LINES,
+        relevance: line === firstError ? RELEVANCE.firstError : level - rank / MAX_LINES,
       };
     });
 }

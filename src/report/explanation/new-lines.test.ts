@@ -1,5 +1,7 @@
 import { sampleServiceRun } from '../../../test/support/report/sample-service.js';
+import { explainChecks } from './explain.js';
 import { describeRepeatedLine } from './log-steps.js';
+import { RELEVANCE } from './step.js';
 
 function describeLog(before: string, after: string, crashes: number): string[] {
   const { history } = sampleServiceRun('wrong', ({ fault }) => {
@@ -26,4 +28,22 @@ test.each([
   ['belongs to a run without trouble', 'ready', 'tick', 0],
 ])('a line that %s is not quoted', (_, before, after, crashes) => {
   expect(describeLog(before, after, crashes)).toEqual([]);
+});
+
+test.each([
+  'ERROR the relay has stopped',
+  'psycopg.OperationalError: server closed the connection',
+  'level=error msg="relay stopped"',
+  '{"level":50,"reason":"relay stopped"}',
+])('%s is the first error after the fault', (error) => {
+  const { history, report } = sampleServiceRun('wrong', ({ fault, cite }) => {
+    fault(10, 11, 'crash', 'db');
+    cite(900, 904, 'c1 n1', 'GET /mails => 200');
+  });
+  const lines = ['ERROR no tracer', 'ERROR no tracer', 'INFO 0 failed', 'done err=<nil>', error, 'ERROR later', 'idle'];
+  const read = () => ({ lines, times: lines.map((_, i) => i * 11e6) });
+  const { steps } = explainChecks(history, report.checks, [{ file: 'n1', process: -1, member: 'n1', read }])[0]!;
+  expect(steps.filter(({ relevance }) => relevance === RELEVANCE.firstError)).toMatchObject([
+    { text: `prints: ${error}` },
+  ]);
 });

@@ -7,6 +7,7 @@ import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { History } from '../../history/history.js';
 import { KILL_MARKER } from '../../history/member-losses.js';
 import { getOrCreate } from '../../support/collections.js';
+import { NODE_EMITTED_AT } from '../../support/stack-traces.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { faultSpansOf } from './faults.js';
 
@@ -26,7 +27,9 @@ export const NODE_CRASH_FOOTER = /^Node\.js v[\d.]+\s*$/;
 
 /** The frames of a stack trace and the fields of an object are indented. */
 export function startsMessage(line: string): boolean {
-  return /^(?!\s\s|\t).*\p{L}/u.test(cleanLogLine(line)) && !NODE_CRASH_FOOTER.test(line);
+  return (
+    /^(?!\s\s|\t).*\p{L}/u.test(cleanLogLine(line)) && !NODE_CRASH_FOOTER.test(line) && !NODE_EMITTED_AT.test(line)
+  );
 }
 
 /** Returns the lines that members printed only after the trouble began, and before `end`, in the order of time. */
@@ -62,10 +65,25 @@ export function findNewLines(history: History, logs: readonly NodeLog[], end = I
     .sort((a, b) => a.time - b.time);
 }
 
-/** Returns when the first fault began, or else the first operation that did not succeed. */
+/** Returns when the first fault hit, or else the first operation that did not succeed. */
 function findFirstFaultOrErrorTime(history: History): number | undefined {
   const invocations = ['fail', 'info'].flatMap((k) => history.ref[rowsOfKind(history, 'client', k)[0]!] ?? []);
-  return history.time[faultSpansOf(history)[0]?.begin ?? Math.min(...invocations)];
+  // `lose-reply` may wait long for its request.
+  const [lostReply] = rowsOfKind(history, 'run', 'lost-reply');
+  const hits = faultSpansOf(history).map(({ name, begin }) => (name === 'lose-reply' ? (lostReply ?? begin) : begin));
+  return history.time[(hits.length > 0 ? hits : invocations).reduce((min, row) => Math.min(min, row), Infinity)];
+}
+
+/** Pino and Bunyan number their levels. */
+const ERROR_LINE =
+  /(?:error|exception|\b(?:erro?|panic|fatal|critical|severe|failed))\b(?!"?[:=] ?(?:null|<nil>|false|0\b))|"level":[56]0/i;
+const HARMLESS_LEVEL = /\b(?:INFO|DEBUG|LOG)\b|level"?[:=] ?"?(?:info|debug|[123]0)/;
+
+/** Words only choose among the new lines. A caller's first new line is quoted even if it has none of them. */
+export function looksLikeError({ text }: NewLine): boolean {
+  const line = cleanLogLine(text);
+  const at = line.search(ERROR_LINE);
+  return at >= 0 && !HARMLESS_LEVEL.test(line.slice(0, at));
 }
 
 /** Returns the most frequent line, if a member kept printing it. One that it prints at each restart does not count. */

@@ -32,6 +32,7 @@ export interface ExplanationStep extends LineText {
 /** The relevance of the steps that are not scored. A message or local event scores between 1 and about 30. */
 export const RELEVANCE = {
   evidence: 100,
+  firstError: 47,
   fault: 46,
   lastRequest: 45,
   newLine: 43,

@@ -1,8 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { load } from 'js-yaml';
+import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { findMissingServer } from '../../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
@@ -18,8 +20,11 @@ afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function run(name: string, changes = {}): Promise<string> {
-  const [scenario, file] = [load(readFileSync(join(JOBS, name), 'utf8')) as { system: string }, join(folder, name)];
-  writeFileSync(file, JSON.stringify({ ...scenario, system: join(JOBS, scenario.system), ...changes }));
+  const [scenario, file] = [
+    load(readFileSync(join(JOBS, name), 'utf8')) as { system: string },
+    join(folder, basename(name)),
+  ];
+  writeFileSync(file, JSON.stringify({ ...scenario, system: join(JOBS, dirname(name), scenario.system), ...changes }));
   const { out } = await runCli(['run', file, '--sim', '--out', folder]);
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(35);
   return out.replace(/\s+/g, ' ');
@@ -58,5 +63,20 @@ testOnRedis("of a worker's many rounds and faults, those that lose the job are s
   const workload = { clients: 2, think: '300ms', duration: '6s' };
   expect(await run('deploy.yaml', { config: { bug: 'acks-first' }, workload, faults })).toMatch(
     /^FAIL.*RIGHT 2 ⇒ 11 .*LREM taken 1 11 .*crash of worker1/,
+  );
+});
+
+const testOnPostgres = testUnlessMissing(
+  probeNativeLink(),
+  findMissingServer(openSystemFile(join(JOBS, '../causes/exit-reason/system.yaml')).cluster!),
+);
+
+testOnPostgres('the first error after a fault is quoted, although other lines surround it', async () => {
+  expect(await run('../causes/buried-error/lost-reply.yaml')).toMatch(/^FAIL.*n1 prints: ERROR the relay has stopped/);
+});
+
+testOnPostgres('a crash has its message, a hint and the request that it interrupted', async () => {
+  expect(await run('../causes/exit-reason/reset.yaml')).toMatch(
+    /^FAIL.*unexpectedly \(code 1: Error: read ECONNRESET\)\. If you rely on a supervisor.*GET \/ .*SELECT 1/,
   );
 });
