@@ -12,12 +12,13 @@ import { buildDiagramRows, type DiagramRow } from '../explanation/diagram-rows.j
 import { NO_FOCUS } from '../explanation/event-label.js';
 import { faultSpansOf } from '../explanation/faults.js';
 import { describeLines, numberLines } from '../explanation/line-text.js';
-import { participantAt } from '../explanation/messages.js';
+import { kindNameAt, participantAt } from '../explanation/messages.js';
 import type { Story } from '../explanation/select-events.js';
 import { type ExplanationStep, isExplainedByTraffic, type LineText } from '../explanation/step.js';
 import { placeExchange } from '../explanation/traffic/traffic-story.js';
 import { formatTimestamp } from '../format.js';
 import { eventActor } from '../terminal/event-line.js';
+import { isLongHeading, layOutHeadings } from './lane-headings.js';
 import { clientsFirst, untangleLanes } from './lane-order.js';
 import { renderLineMarks } from './story/marks.js';
 import { describeOmissionCount, findOmissions, type Omission } from './story/omissions.js';
@@ -62,7 +63,10 @@ export function renderSequenceDiagram(
     hasRealTimes(history) ? formatTimestamp(exchangeOf.get(line)?.time ?? history.time[Math.floor(line.at)]!) : '',
   );
   const rendered = lines.map((line, i) => {
-    const isFault = line.kind === 'faults' || spans.some(({ begin, end }) => begin === line.row || end === line.row);
+    const isFault =
+      line.kind === 'faults' ||
+      (line.kind === 'event' && kindNameAt(history, line.row) === 'run lost-reply') ||
+      spans.some(({ begin, end }) => begin === line.row || end === line.row);
     const index = exchangeOf.get(line)?.exchange?.index;
     const exchange = traffic?.exchanges[index ?? -1];
     // Among exchanges, the events that are omitted are mostly those that the exchanges stand for.
@@ -78,10 +82,10 @@ export function renderSequenceDiagram(
       `</summary>${exchange === undefined ? renderBodies(history, line) : renderExchange(exchange)}</details>`,
     ].join('');
   });
-  const isCrowded = lanes.length > 12 || lanes.some((lane) => lane.length > (lanes.length > 6 ? 4 : 8));
+  const { isCrowded, style } = layOutHeadings(lanes);
   return [
-    `<div class="diagram" style="--lanes:${lanes.length}">`,
-    `${renderNodeLabels(history, lanes)}<div class="heads"><span></span><span class="lanes${isCrowded ? ' crowded' : ''}">${lanes.map((lane) => `<b${lane.length > 5 ? ' class="long"' : ''}>${escapeXml(lane)}</b>`).join('')}</span>`,
+    `<div class="diagram" style="${style}">`,
+    `${renderNodeLabels(history, lanes)}<div class="heads"><span></span><span class="lanes${isCrowded ? ' crowded' : ''}">${lanes.map((lane) => `<b${isLongHeading(lane) ? ' class="long"' : ''}>${escapeXml(lane)}</b>`).join('')}</span>`,
     `<small>Time runs down. ${isExplainedByTraffic(exchanges) ? '⇒ marks a reply.' : describeOmissionCount(history)} Click a line for its body.</small></div>`,
     ...rendered,
     nemesisLogOf(history).length > 0 ? NEMESIS_NOTE : '',

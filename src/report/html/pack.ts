@@ -25,12 +25,16 @@ export interface TimelineContent {
   witness: ReadonlySet<number>;
   /** The events on which the timeline opens. It selects the last one in this list. */
   focus: readonly number[];
+  openingFault?: number | undefined;
   logs: readonly NodeLog[];
   traffic?: PackedTraffic | undefined;
 }
 
 /** Encodes the events as data blocks for the timeline script. */
-export function packHistory(history: History, { rows, witness, focus, logs, traffic }: TimelineContent): string {
+export function packHistory(
+  history: History,
+  { rows, witness, focus, openingFault, logs, traffic }: TimelineContent,
+): string {
   const { length } = rows;
   const positions = new Int32Array(history.length).fill(-1);
   for (let i = 0; i < length; i++) positions[rows[i]!] = i;
@@ -54,6 +58,7 @@ export function packHistory(history: History, { rows, witness, focus, logs, traf
   };
   const toPositions = (events: readonly number[]) => events.map((row) => positions[row]!).filter((at) => at >= 0);
   const focusPositions = toPositions(focus);
+  const [faultPosition] = toPositions(openingFault === undefined ? [] : [openingFault]);
   const contents: PackedMetadata = {
     length,
     kinds: history.kinds,
@@ -63,10 +68,11 @@ export function packHistory(history: History, { rows, witness, focus, logs, traf
     nodes: listServers(history.header),
     witness: toPositions([...witness]),
     focus: focusPositions,
+    openingFault: faultPosition,
     hasTimes: hasRealTimes(history),
     isSimulated: history.header.host === 'sim',
     faults: findFaultBands(history, rows),
-    logs: placeLogs(history, logs, rows[focusPositions.at(-1) ?? length - 1] ?? 0),
+    logs: placeLogs(history, logs, rows[faultPosition ?? focusPositions.at(-1) ?? length - 1] ?? 0),
     traffic: maskDocument(traffic),
   };
   const times = Float64Array.from(rows, (row, i) => history.time[row]! - (i === 0 ? 0 : history.time[rows[i - 1]!]!));

@@ -18,6 +18,8 @@ export interface PackedMetadata {
   readonly witness: readonly number[];
   /** Positions of the events on which the timeline opens. It selects the last one in this list. */
   readonly focus: readonly number[];
+  /** The position of the fault at which the page opens, if it does not open at `focus`. */
+  readonly openingFault?: number | undefined;
   /** False if the times are only a counter. */
   readonly hasTimes: boolean;
   readonly isSimulated: boolean;

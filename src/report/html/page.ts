@@ -7,6 +7,8 @@ import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { escapeXml } from '../escape.js';
 import { groupByCause } from '../explanation/cause-groups.js';
 import { explainViolation } from '../explanation/explain.js';
+import { kindNameAt } from '../explanation/messages.js';
+import { type ExplanationStep, RELEVANCE } from '../explanation/step.js';
 import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
@@ -54,8 +56,9 @@ export function renderHtmlReport(
     ({ number }) => violationNumber === undefined || number === violationNumber,
   );
   const ranked = violationNumber === undefined ? firstViolationPerRule(report.checks) : all;
+  const hasMembers = listAllMembers(history.header).length > 0;
   // The systems of nodes list their checks from causes to effects, which says more than time does.
-  const firsts = history && listAllMembers(history.header).length > 0 ? sortByOccurrence(ranked) : ranked;
+  const firsts = hasMembers ? sortByOccurrence(ranked) : ranked;
   const featured = firsts.map((first) => {
     const repeats = all.filter((one) => one.number !== first.number && ruleNameOf(one) === ruleNameOf(first));
     return { ...first, repeats: repeats.slice(0, MAX_LISTED_VIOLATIONS) };
@@ -79,7 +82,8 @@ export function renderHtmlReport(
   const cited = explained.flatMap(({ explanation }) =>
     explanation.steps.flatMap(({ exchange }) => exchange?.index ?? []),
   );
-  const focusTime = history.time[focus.at(-1) ?? 0] ?? 0;
+  const openingFault = hasMembers ? findOpeningFault(history, explained[0]?.explanation.steps ?? []) : undefined;
+  const focusTime = history.time[openingFault ?? focus.at(-1) ?? 0] ?? 0;
   // The page of one violation is an excerpt for sharing.
   const packed = traffic && violationNumber === undefined ? packTraffic(traffic, new Set(cited), focusTime) : undefined;
   const views = [
@@ -135,12 +139,19 @@ export function renderHtmlReport(
     ),
     featured.length === 0 ? renderFirstEvents(history) : '',
     '</div>',
-    renderTimelineSection(history, { rows, witness, focus, logs, traffic: packed }),
+    renderTimelineSection(history, { rows, witness, focus, openingFault, logs, traffic: packed }),
     packed === undefined ? '' : TRAFFIC_SECTION,
     ...(featured.length === 0 ? [] : results),
     `</main>${KEY_HINTS}`,
   ];
   return renderHtmlDocument(`${outcome.kind}: ${title}`, parts, script);
+}
+
+/** The evidence against members is often a final read, long after the cause. Returns the last fault of the explanation. */
+function findOpeningFault(history: History, steps: readonly ExplanationStep[]): number | undefined {
+  return steps
+    .flatMap(({ events, relevance }) => (relevance > RELEVANCE.none ? events : []))
+    .findLast((row) => ['fault begin', 'run lost-reply'].includes(kindNameAt(history, row)));
 }
 
 /** Marks each violation at its last event, where it has become certain. */

@@ -5,6 +5,7 @@ import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
 import { explainViolation } from '../explanation/explain.js';
+import { kindNameAt } from '../explanation/messages.js';
 import { formatCounter } from '../format.js';
 import { deriveReportOutcome } from '../outcome.js';
 import type { Report } from '../report.js';
@@ -27,7 +28,11 @@ export function renderViolationSection(history: History, entry: FeaturedViolatio
   const { violation, number } = entry;
   const { isInHeadline, hasTimeline, related = [], traffic } = options;
   const explained = options.explained ?? explainViolation(history, entry, related);
-  const { rows, ...story } = explained.story;
+  const { rows: selected, ...story } = explained.story;
+  const lostReplies = explained.explanation.steps
+    .flatMap(({ events }) => events)
+    .filter((row) => kindNameAt(history, row) === 'run lost-reply');
+  const rows = [...new Set([...selected, ...lostReplies])];
   const pictures = [entry, ...related].map((one) => renderViolationPicture(history, one.violation, one.checker));
   const picture = pictures.find((one) => one !== undefined);
   const steps = stepsInTimeOrder(violation);

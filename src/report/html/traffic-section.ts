@@ -32,7 +32,7 @@ export function packTraffic(
 const TRAFFIC_CSS = `
 #traffic-filter { display: flex; flex-wrap: wrap; gap: .3rem .5rem; align-items: center; margin-bottom: .4rem; font-size: 13px; } #traffic-count { margin-left: auto; color: var(--faint); }
 #traffic-window { position: relative; flex: 1; min-height: 0; max-height: 85vh; overflow-y: auto; font-size: 12px; } #traffic-window > button:not([hidden]) { display: block; margin: .3rem auto; }
-#traffic-lanes, #exchanges a { display: grid; grid-template-columns: 5.4rem min(calc(var(--lanes) * 52px), 30%) minmax(0, 1fr); column-gap: .4rem; }
+#traffic-lanes, #exchanges a { display: grid; grid-template-columns: 5.4rem clamp(var(--lanes) * var(--heading), 30%, var(--lanes) * 52px) minmax(0, 1fr); column-gap: .4rem; }
 #traffic-lanes { position: sticky; top: 0; z-index: 2; border-bottom: 1px solid var(--line); background: var(--page); } #exchanges { margin: 0; padding: 0; list-style: none; }
 #exchanges a { color: inherit; line-height: 22px; text-decoration: none; } #exchanges a:hover { background: var(--panel); } #exchanges small { text-align: right; font-size: 11px; white-space: nowrap; }
 #exchanges code { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; margin: 3px 0; overflow: hidden; font-size: 12px; line-height: 16px; } #exchanges .explained { background: var(--bad-tint); }

@@ -70,9 +70,11 @@ evenSpacing.parentElement!.hidden = !history.hasTimes;
 const laneCount = state.lanes.length + (history.money.at.length > 0 ? 1 : 0);
 byId('lane-extent').style.height = `${headerHeight(history) + (laneCount + 0.25) * LANE_HEIGHT}px`;
 const linked = positionFromHash(location.hash);
-if (linked !== undefined) {
-  redraw(rangeAround(linked));
-  await selectEvent(linked);
+const opening = linked ?? history.openingFault;
+if (opening !== undefined) {
+  redraw(rangeAround(opening));
+  await selectEvent(opening);
+  views.markLine(history.row[opening]!, 'center');
 } else if (history.focus.length > 0) await showViolation();
 else {
   const invokeKind = history.kinds.findIndex(({ v, k }) => v === 'client' && k === 'invoke');

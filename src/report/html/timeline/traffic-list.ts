@@ -2,6 +2,7 @@ import { formatThousands, pluralize } from '../../../support/pluralize.js';
 import { escapeTerminal } from '../../escape.js';
 import { CLIENTS_LANE, formatExchange, listExchangeDetails, nameMachine } from '../../exchange-text.js';
 import { formatTimestamp } from '../../format.js';
+import { isLongHeading, layOutHeadings } from '../lane-headings.js';
 import type { PackedExchange, PackedTraffic } from '../packed-format.js';
 import { byId, createElement } from './dom.js';
 import type { UnpackedHistory } from './unpack.js';
@@ -27,7 +28,9 @@ export function createTrafficList(
   }));
   let matches: PackedExchange[] = [];
   let first = 0;
-  let anchor = exchanges.find(({ isExplained }) => isExplained);
+  const explained = exchanges.filter(({ isExplained }) => isExplained);
+  const faultTime = history.time[history.openingFault ?? -1] ?? -Infinity;
+  let anchor = explained.findLast(({ start }) => start <= faultTime) ?? explained[0];
   let selected: PackedExchange | undefined;
 
   function isMatch(exchange: PackedExchange): boolean {
@@ -107,11 +110,12 @@ export function createTrafficList(
     onSelect(target);
   }
 
-  frame.style.setProperty('--lanes', String(lanes.length));
-  frame.querySelector('.lanes')!.append(...lanes.map((lane) => createElement('b', escapeTerminal(lane))));
-  frame
-    .querySelector('.lanes')!
-    .classList.toggle('crowded', lanes.length > 5 || lanes.some(({ length }) => length > 7));
+  const { isCrowded, style } = layOutHeadings(lanes);
+  const headings = frame.querySelector('.lanes')!;
+  frame.style.cssText = style;
+  headings.classList.toggle('crowded', isCrowded);
+  for (const lane of lanes)
+    headings.appendChild(createElement('b', escapeTerminal(lane))).classList.toggle('long', isLongHeading(lane));
   member.append(...lanes.map((lane) => new Option(escapeTerminal(lane))));
   protocol.append(...[...new Set(exchanges.map((one) => one.protocol))].sort().map((name) => new Option(name)));
   byId('traffic-filter').addEventListener('input', () => {

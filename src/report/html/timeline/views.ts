@@ -6,7 +6,7 @@ export interface ReportViews {
   /** Shows the timeline, unless the visible diagram has a line for the event. */
   reveal(row: number): void;
   /** Highlights the diagram's line for an event, and returns it. */
-  markLine(row: number): HTMLElement | undefined;
+  markLine(row: number, block?: ScrollLogicalPosition): HTMLElement | undefined;
   /** Highlights the diagram's line for an exchange. Shows the traffic, unless that line is visible. */
   revealExchange(index: number): void;
   /** What each key does. */
@@ -60,10 +60,10 @@ export function createViews(): ReportViews {
     location.hash = exchange === undefined ? `e${eventsOf(line)[0]}` : `x${exchange}`;
   }
 
-  function highlight(line: HTMLElement | undefined): HTMLElement | undefined {
+  function highlight(line: HTMLElement | undefined, block: ScrollLogicalPosition = 'nearest'): HTMLElement | undefined {
     for (const other of queryAll('.diagram .selected')) other.classList.remove('selected');
     line?.classList.add('selected');
-    if (hasPanes()) line?.scrollIntoView({ block: 'nearest' });
+    if (hasPanes()) line?.scrollIntoView({ block });
     return line;
   }
 
@@ -101,7 +101,7 @@ export function createViews(): ReportViews {
     reveal(row) {
       if (!hasPanes() || body.dataset.view !== 'diagram' || findLine(row) === undefined) show('timeline');
     },
-    markLine: (row) => highlight(findLine(row)),
+    markLine: (row, block) => highlight(findLine(row), block),
     revealExchange(index) {
       const line = highlight(listLines().find(({ dataset }) => dataset.exchange === String(index)));
       if (!hasPanes()) byId('details').scrollIntoView();
