@@ -4,6 +4,7 @@ import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { listAllMembers } from '../../history/member-lists.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
+import { traitsOf } from '../../history/traits.js';
 import { escapeXml } from '../escape.js';
 import { groupByCause } from '../explanation/cause-groups.js';
 import { explainViolation } from '../explanation/explain.js';
@@ -56,9 +57,8 @@ export function renderHtmlReport(
     ({ number }) => violationNumber === undefined || number === violationNumber,
   );
   const ranked = violationNumber === undefined ? firstViolationPerRule(report.checks) : all;
-  const hasMembers = listAllMembers(history.header).length > 0;
   // The systems of nodes list their checks from causes to effects, which says more than time does.
-  const firsts = hasMembers ? sortByOccurrence(ranked) : ranked;
+  const firsts = history && listAllMembers(history.header).length > 0 ? sortByOccurrence(ranked) : ranked;
   const featured = firsts.map((first) => {
     const repeats = all.filter((one) => one.number !== first.number && ruleNameOf(one) === ruleNameOf(first));
     return { ...first, repeats: repeats.slice(0, MAX_LISTED_VIOLATIONS) };
@@ -82,7 +82,7 @@ export function renderHtmlReport(
   const cited = explained.flatMap(({ explanation }) =>
     explanation.steps.flatMap(({ exchange }) => exchange?.index ?? []),
   );
-  const openingFault = hasMembers ? findOpeningFault(history, explained[0]?.explanation.steps ?? []) : undefined;
+  const openingFault = findOpeningFault(history, explained[0]?.explanation.steps ?? []);
   const focusTime = history.time[openingFault ?? focus.at(-1) ?? 0] ?? 0;
   // The page of one violation is an excerpt for sharing.
   const packed = traffic && violationNumber === undefined ? packTraffic(traffic, new Set(cited), focusTime) : undefined;
@@ -149,6 +149,7 @@ export function renderHtmlReport(
 
 /** The evidence against members is often a final read, long after the cause. Returns the last fault of the explanation. */
 function findOpeningFault(history: History, steps: readonly ExplanationStep[]): number | undefined {
+  if (traitsOf(history.header.spec).recordsTestedProcesses) return undefined;
   return steps
     .flatMap(({ events, relevance }) => (relevance > RELEVANCE.none ? events : []))
     .findLast((row) => ['fault begin', 'run lost-reply'].includes(kindNameAt(history, row)));
