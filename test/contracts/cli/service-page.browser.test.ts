@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testUnlessMissing } from '../../../test/support/external-programs.js';
-import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/browser.js';
-import { sampleServicePage } from '../../../test/support/report/sample-service.js';
-import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
+import { launchBrowser, MISSING_BROWSER } from '../../support/report/browser.js';
+import { sampleServicePage } from '../../support/report/sample-service.js';
 
 /** Returns the headings whose text is wider than their column. */
 const FIND_OVERFLOWS = `[...document.querySelectorAll('.lanes b')].filter((heading) => {
