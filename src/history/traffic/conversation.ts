@@ -12,6 +12,7 @@ import {
 import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 import type { NatsWireMessage } from './nats-message.js';
 import { PROTOCOL_DECODERS, RECOGNIZED_BYTES, recognizeProtocol } from './protocols.js';
+import type { RedisWireCall } from './redis-call.js';
 
 /** Turns the bytes of one connection into exchanges. `isClient` always names the sender of the bytes. */
 export interface Conversation {
@@ -44,6 +45,8 @@ export interface WireMessage {
   isReply: boolean;
   /** Set once for each publication and delivery of NATS. It is not masked. */
   nats?: NatsWireMessage | undefined;
+  /** Set for each reply of Redis. It is not masked either. */
+  redis?: RedisWireCall | undefined;
 }
 
 const MAX_LINE_LENGTH = 400;
@@ -131,12 +134,12 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
     const isReported = [false, false];
     Object.assign(exchange, clipFields(message.fields, clip));
 
-    function report(part: 0 | 1, nats?: NatsWireMessage): void {
+    function report(part: 0 | 1, { nats, redis }: Partial<DecodedMessage> = {}): void {
       if (isReported[part] || side.parser === undefined) return;
       isReported[part] = true;
       const [sender, receiver] = part === 0 ? [side, other] : [other, side];
       const [from, to, offset] = [sender.machine, receiver.machine, offsetOf(sender)];
-      options.onMessage?.({ from, to, connection, offset, exchange, isReply: part === 1, nats });
+      options.onMessage?.({ from, to, connection, offset, exchange, isReply: part === 1, nats, redis });
     }
 
     /** Records the request (0) or the reply (1), and calls `onArrival` unless it has been replaced by then. */
@@ -154,10 +157,10 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
         delete exchange.arrival;
         record(0, request, (arrival) => (exchange.arrival = arrival));
       },
-      complete: () => report(0, message.nats),
+      complete: () => report(0, message),
       beginReply: () => report(1),
       answer(reply, result = 'ok') {
-        report(1, reply.nats);
+        report(1, reply);
         unanswered.delete(exchange);
         if (reply.request !== undefined) exchange.request = toLine(reply.request);
         exchange.reply = toLine(reply.text);

@@ -2,6 +2,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { type ByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 import type { NatsWireMessage } from './nats-message.js';
+import type { RedisWireCall } from './redis-call.js';
 import type { SqlToken } from './sql-tokens.js';
 
 /** Decodes one protocol. It sees the bytes when they are sent, so a request always precedes its reply. */
@@ -42,6 +43,7 @@ export interface DecodedMessage {
   /** Set in a reply that makes a part of the request's text irrelevant. It replaces that text. */
   request?: string;
   nats?: NatsWireMessage;
+  redis?: RedisWireCall;
   /** The statement, without its parameters. */
   sql?: readonly SqlToken[];
 }

@@ -32,10 +32,15 @@ const ACK_NAMES = new Map(
 const NO_MESSAGE_FOUND = '10037';
 const WRONG_LAST_SEQUENCE = ['10071', '10164'];
 
+/** Returns the part of a subject that names a call of JetStream's API, such as `STREAM.INFO.ORDERS`, or else an empty text. */
+export function readJetStreamCall(subject: string): string {
+  return API_PREFIX.test(subject) ? subject.replace(API_PREFIX, '') : '';
+}
+
 /** `answered` is the subject of the delivery to whose inbox the message goes. */
 export function describeNatsPublication(message: NatsWireMessage, answered: string | undefined): NatsRequest {
   const { subject } = message;
-  const call = API_PREFIX.test(subject) ? subject.replace(API_PREFIX, '') : '';
+  const call = readJetStreamCall(subject);
   const known =
     describeAck(message) ?? describeKvWrite(message) ?? describeGet(message, call) ?? describePull(message, call);
   if (known !== undefined) return known;

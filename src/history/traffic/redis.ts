@@ -12,7 +12,8 @@ import {
 import type { TrafficExchange } from './exchange.js';
 import { isSecretField, WIRE_MASK } from './masking.js';
 import { generalizeIds } from './message-pattern.js';
-import { isRespError, type RespValue, readRespValue } from './resp.js';
+import type { RespValue } from './redis-call.js';
+import { isRespError, readRespValue } from './resp.js';
 
 /** A command that is not listed has no role. */
 const COMMANDS_BY_ROLE = {
@@ -102,7 +103,8 @@ export const REDIS_DECODER: ProtocolDecoder = {
       const isAborted = isExec && value.type === '_';
       let text = isAborted ? 'nil (a watched key has changed)' : formatReply(command, value, clip);
       if (isExec && value.items) text = formatItems(value, (item, i) => formatReply(queued[i], item, clip));
-      command.exchange.answer({ text }, isAborted || [value, ...results].some(isRespError) ? 'error' : 'ok');
+      const redis = { name: command.name, words: command.words, size: command.size, reply: value };
+      command.exchange.answer({ text, redis }, isAborted || [value, ...results].some(isRespError) ? 'error' : 'ok');
       if (value.type === '+' && value.text === 'QUEUED') enqueueRequest(queued, command);
       else if (isExec || command.name === 'DISCARD') queued = [];
     }

@@ -2,11 +2,7 @@
 
 import { type ByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import { decodeIfText, formatByteCount } from './decoder.js';
-
-/** `type` is the value's first byte. An aggregate has only its first `items`, and `size` counts them all. */
-export type RespValue =
-  | { type: string; text: string; isBinary?: boolean; items?: undefined }
-  | { type: string; items: RespValue[]; size: number; text?: undefined };
+import type { RespValue } from './redis-call.js';
 
 const MAX_DEPTH = 32;
 /** Of one message, over all its levels. */
