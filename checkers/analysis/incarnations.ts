@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { readPendingWork } from '../../src/history/pending-work.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
@@ -29,6 +30,8 @@ export const runMilestonesOf = oncePerHistory((history) => {
   // A scenario may wait for the system to settle several times. Only the last wait counts.
   if (last.unsettled > last.settled) last.settled = -1;
   else last.unsettled = -1;
+  // The run ended before a delivery was due. That is no fault of the system, so neither is set.
+  if (readPendingWork(history)?.isPremature) last.settled = -1;
   return { ended, ...last };
 });
 

@@ -1,6 +1,7 @@
 import { holdersOf } from '../../src/history/groups.js';
 import type { Conditions, Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { readPendingWork } from '../../src/history/pending-work.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { isAlive, runMilestonesOf } from '../analysis/incarnations.js';
 import { findFirstOccurrence, hasOccurred } from '../analysis/observed-conditions.js';
@@ -47,6 +48,7 @@ export function whyNoFinalState(
 ): [reason: 'precondition' | 'incomplete-history', why: string, code?: UncheckedCode] | undefined {
   const untolerated = findUntoleratedFault(history)?.why;
   if (untolerated !== undefined) return ['precondition', untolerated];
+  if (readPendingWork(history)?.isPremature) return ['incomplete-history', 'the run ended before a redelivery was due'];
   return runMilestonesOf(history).settled === -1 ? ['incomplete-history', NOT_SETTLED, 'not-settled'] : undefined;
 }
 

@@ -1,5 +1,6 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { readPendingWork } from '../../src/history/pending-work.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
@@ -104,6 +105,8 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
 /** More time does not help a run that was aborted, or a member whose thread has died. */
 export function isRemedyFutile(history: History, reason: UnknownReason): boolean {
   if (reason !== 'incomplete-history') return false;
+  // Its obligation names the limit that would help.
+  if (readPendingWork(history)?.isPremature) return true;
   const { unsettled } = runMilestonesOf(history);
   return (unsettled >= 0 && history.why(unsettled) !== '') || quotePrintedException(history) !== undefined;
 }

@@ -62,6 +62,7 @@ export const EVENT_KINDS = {
     'stop',
     'settled',
     'unsettled',
+    'pending',
     'calm',
     'healed',
     'catch-up',

@@ -1,5 +1,6 @@
 import type { EventSourceName } from '../history/event.js';
 import type { History } from '../history/history.js';
+import { readPendingWork } from '../history/pending-work.js';
 
 /** Counts of what happened in a history. */
 export interface HistoryStatistics {
@@ -29,7 +30,8 @@ export function computeHistoryStatistics(history: History): HistoryStatistics {
   const counts = new Array<number>(history.kinds.length).fill(0);
   for (let row = 0; row < history.length; row++) counts[history.kind[row]!]!++;
   const count = (v: EventSourceName, k: string): number => counts[history.kindOf(v, k)] ?? 0;
-  const settled = count('run', 'unsettled') > 0 ? false : count('run', 'settled') > 0 ? true : undefined;
+  const isUnsettled = count('run', 'unsettled') > 0 || readPendingWork(history)?.isPremature;
+  const settled = isUnsettled ? false : count('run', 'settled') > 0 ? true : undefined;
 
   return {
     events: history.length,

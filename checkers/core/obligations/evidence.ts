@@ -2,6 +2,7 @@ import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
+import { readPendingWork } from '../../../src/history/pending-work.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
@@ -38,7 +39,12 @@ export function listEvidenceObligations(facts: RunFacts): Obligation[] {
   const checkers = checks.map(({ by }) => by);
   return [
     ...(isFinalStateDue
-      ? [...requireReadResults(facts), ...requireAvailableData(history), ...requireEveryReplica(facts)]
+      ? [
+          ...requireFinishedWork(history),
+          ...requireReadResults(facts),
+          ...requireAvailableData(history),
+          ...requireEveryReplica(facts),
+        ]
       : []),
     ...excuseDisagreement(history),
     ...requireMappedErrors(facts),
@@ -65,6 +71,26 @@ export function listEvidenceObligations(facts: RunFacts): Obligation[] {
       }),
     ),
   ];
+}
+
+function requireFinishedWork(history: History): Obligation[] {
+  const pending = readPendingWork(history);
+  if (pending === undefined) return [];
+  const { what, due, others, isPremature } = pending;
+  const obligation = obligate('final-state', 'the members finish their work', systemSourceOf(history));
+  const work = `${what}${others > 0 ? ` (and ${others} more)` : ''}`;
+  const dueAt = `${(Number(due) / 1e9).toFixed(1)} s`;
+  if (!isPremature) {
+    const group = 'work was unfinished when limits.patience ended';
+    return [
+      obligation.note(`${group}: ${work}${due === undefined ? '' : `. It was due again at ${dueAt}`}`, { group }),
+    ];
+  }
+  const advice = 'Raise limits.patience, or let the consumer retry sooner';
+  const why = `the system did not settle: ${work}. Its redelivery is due at ${dueAt}, after the patience ends. ${advice}`;
+  const group = `a redelivery was due after the patience had ended. ${advice}`;
+  // Otherwise a search would pass on its other runs, without ever testing a redelivery.
+  return [obligation.open(why, { group, cause: 'defect', isRootCause: true })];
 }
 
 function requireCleanOutput({ history, checks, isSelection }: RunFacts): Obligation[] {

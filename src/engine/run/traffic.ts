@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { revisionOf } from '../../history/revisions.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../../history/traffic/traffic-file.js';
 import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../runtime/faults/fault.js';
@@ -16,8 +17,13 @@ export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefi
 /** Whether the members' connections must be decoded during the run. A live run may get any step later. */
 export function needsDecodedTraffic(scenario: Scenario): boolean {
   if (!hasSimulatedNetwork(scenario)) return false;
-  if (scenario.definition?.spec.delivery?.subjects !== undefined) return true;
+  if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
   return scenario.live !== undefined || listWirePatterns(scenario).length > 0;
+}
+
+/** A cluster without further groups has neither workers nor a broker, so it is spared the decoding. */
+export function tracksBackgroundWork(scenario: Scenario): boolean {
+  return Object.keys(scenario.members?.members.groups ?? {}).length > 0 && revisionOf(scenario).awaitedWork;
 }
 
 /** Returns the patterns of a scenario's faults and steps that name decoded requests. */

@@ -62,6 +62,7 @@ const RUN_LABELS = new Map([
   ['stop', 'stops'],
   ['settled', 'the system settles'],
   ['unsettled', 'the system does not settle'],
+  ['pending', 'the members have unfinished work'],
   ['episode', 'an episode of faults begins,'],
   ['calm', 'the calm phase begins'],
   ['healed', 'all faults end'],

@@ -53,6 +53,8 @@ export interface MemberHost {
   exchanges?: Pick<PacketExchanges, 'restart' | 'startOf'>;
   /** Returns the members that listen on one of their TCP ports, as far as that can be seen without connecting. */
   listListening(): string[];
+  /** Returns undefined if the host cannot see that. */
+  findNetworkUse(member: string): NetworkUse | undefined;
   /** Returns the files that each member has been seen to execute. */
   executables(): Record<string, string[]>;
   /** Adds the files that a member executes now. Only a host that does not see each start of a program has this. */
@@ -61,6 +63,12 @@ export interface MemberHost {
   explainNoService(member?: string): string;
   /** Returns advice, on a line of its own, for a member that has exited during the startup. */
   explainEarlyExit?(why: string): string;
+}
+
+/** The signs of life of a member that listens on no TCP port. */
+export interface NetworkUse {
+  hasConnected: boolean;
+  hasUdpPort: boolean;
 }
 
 export interface FailoverHost {
@@ -99,6 +107,8 @@ export interface MemberListener {
   exited(member: string, why: string): void;
   /** A fault ends a member. Only the simulator knows what that interrupts. */
   wentDown(loss: MemberLoss): void;
+  /** One end has closed or reset a connection. Called only if the traffic is decoded. */
+  connectionClosed?(connection: number): void;
   /** A simulated member's disk has reported an error. */
   diskFailed(error: MemberDiskError): void;
   /** A fault has discarded a simulated member's reply. */

@@ -5,21 +5,44 @@ import { connect, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { utilityOptions } from '../../support/child-processes.js';
+import type { NetworkUse } from '../hosts/member-host.js';
 import type { Cluster, Member } from './api/members.js';
+import { listOpenFiles } from './real/process-tree.js';
 
 export interface ListeningSocket {
   host: string;
   port: number;
 }
 
+const SOCKET_ROW = /: (\w+):(\w+) \S+ (\w+)(?: +\S+){5} +(\d+)/g;
+const [TCP_ESTABLISHED, TCP_LISTEN] = ['01', '0A'];
+
 /** Returns the listening TCP sockets in the network namespace of a process. */
 export function listListeningSockets(pid: number): ListeningSocket[] {
   if (process.platform !== 'linux')
     return parseNetstatListeners(spawnSync('/usr/sbin/netstat', ['-an', '-p', 'tcp'], utilityOptions()).stdout ?? '');
-  return ['tcp', 'tcp6'].flatMap((table) => {
+  return readSocketTable(pid, 'tcp')
+    .filter(({ state }) => state === TCP_LISTEN)
+    .map(({ host, port }) => ({ host: parseHost(host), port: Number.parseInt(port, 16) }));
+}
+
+/** Returns what the sockets of a process's descendants show. Only Linux lists them. */
+export function readNetworkUse(pid: number | undefined): NetworkUse | undefined {
+  if (process.platform !== 'linux' || pid === undefined) return undefined;
+  const files = new Set(listOpenFiles([pid]));
+  const listOwn = (protocol: 'tcp' | 'udp') =>
+    readSocketTable(pid, protocol).filter(({ inode }) => files.has(`socket:[${inode}]`));
+  return {
+    hasConnected: listOwn('tcp').some(({ state }) => state === TCP_ESTABLISHED),
+    hasUdpPort: listOwn('udp').length > 0,
+  };
+}
+
+function readSocketTable(pid: number, protocol: 'tcp' | 'udp') {
+  return [protocol, `${protocol}6`].flatMap((table) => {
     try {
-      const rows = readFileSync(`/proc/${pid}/net/${table}`, 'latin1').matchAll(/: (\w+):(\w+) \w+:0000 0A /g);
-      return Array.from(rows, ([, host, port]) => ({ host: parseHost(host!), port: Number.parseInt(port!, 16) }));
+      const rows = readFileSync(`/proc/${pid}/net/${table}`, 'latin1').matchAll(SOCKET_ROW);
+      return Array.from(rows, ([, host, port, state, inode]) => ({ host: host!, port: port!, state, inode }));
     } catch {
       // The process has exited, or the kernel has no IPv6.
       return [];

@@ -11,6 +11,7 @@ import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
 import type { RunClients } from '../runner/clients.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
+import { tracksBackgroundWork } from '../traffic.js';
 import { createAdapterCalls } from './adapter-calls.js';
 import { captureMessage } from './captured-messages.js';
 import { createEventOrder } from './event-order.js';
@@ -21,23 +22,28 @@ import { createMemberStates, type MemberStates } from './member-states.js';
 import { createOperator, type Operator } from './operator.js';
 import { createMemberReadiness } from './readiness.js';
 import { createRecoveryTracker, type RecoveryTracker } from './recovery-tracker.js';
+import { createSettling, type Settling } from './settling/settling.js';
+import { createWorkTracker } from './settling/work-tracker.js';
+import { createStartWatch } from './start-watch.js';
 import { aimsAtLeader, findUndeclaredOperation, listStartStages } from './startup-plan.js';
 
 /**
  * Manages the servers of a cluster on any host. It uses only the host's clock, so a simulation of it is deterministic.
  *
- *     load the adapter -> install -> start in order -> prepare -> recovered -> first answer -> leader
+ *     load the adapter -> install -> start in order -> prepare -> recovered -> first answer -> ports and workers -> leader
  */
 export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has' | 'apply'> {
   /** Calls `then` once the members serve requests, or else aborts the run. */
   startAll(then: () => void): void;
   hasStarted(): boolean;
   listRunning(): string[];
+  /** Without decoded traffic, it sees no work. */
+  settling: Settling;
   /** Reports the leaders from now on. */
   watchLeaders(): void;
   /** Counts a packet of the simulated network, and aborts the run if the members flood it. */
   countPacket(route: { from: string; to: string }): void;
-  /** Records a message on one of `delivery.subjects`. */
+  /** Follows the members' work, and records a message on one of `delivery.subjects`. */
   observeMessage(message: WireMessage, hasArrived: boolean): void;
   stalled: EventTiming['stalled'];
   /** Called before an adapter's reply is recorded. As with a node, the events that led to it must come first. */
@@ -97,7 +103,14 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   const leaders = shards
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
     : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
+  const isRealTime = run.host.kind !== 'sim';
+  const starts = createStartWatch(plan, host, now, isRealTime);
+  const tracksWork = tracksBackgroundWork(run.scenario);
+  const work = createWorkTracker(now);
+  const { quiet, settle, patience = settle } = run.scenario.limits;
+  const isRestarting = () => starts.listResubscribing().some(states.isRunning);
   const readiness = createMemberReadiness(run, host, {
+    starts,
     states,
     leaders,
     call: adapter.call,
@@ -140,7 +153,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
 
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
-  const isRealTime = run.host.kind !== 'sim';
   const revision = revisionOf(run.scenario);
   const alwaysAsks = isRealTime || !revision.sparseLeaderQueries;
   const readEvents = createMemberEventReader({
@@ -215,6 +227,8 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       host.finishStartup(revision);
       whenApplied(() => {
         hasStarted = true;
+        starts.finish();
+        work.begin();
         recordExecutables();
         then();
       });
@@ -263,12 +277,15 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     has: states.has,
     apply: states.apply,
     begin: faults.begin,
+    settling: createSettling(work, { now, after, isRestarting, quiet, patience }),
     hasStarted: () => hasStarted,
     listRunning: () => listStartStages(plan).flat().filter(states.isRunning),
     countPacket({ from, to }) {
       if (from !== to && states.has(to)) floodLimit(from, states.has(from));
     },
     observeMessage(message, hasArrived) {
+      if (tracksWork) work.observe(message, hasArrived);
+      if (tracksWork && !hasArrived) starts.observe(message);
       const captured = captureMessage(run.header.spec.delivery ?? {}, message, hasArrived);
       if (captured !== undefined) host.addCapturedEvent?.(captured.member, JSON.stringify(captured.event));
     },
@@ -284,7 +301,12 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
         diskFailed: (error) => run.record({ v: 'run', k: 'member-disk-error', body: JSON.stringify(error) }),
         lostReply: (reply) => run.record({ v: 'run', k: 'lost-reply', body: JSON.stringify(reply) }),
         isAdapterCalled: adapter.isWaiting,
-        wentDown: (loss) => run.record({ v: 'run', k: 'member-loss', body: JSON.stringify(loss) }),
+        connectionClosed: work.close,
+        wentDown(loss) {
+          work.forget(loss.member);
+          starts.wentDown(loss.member);
+          run.record({ v: 'run', k: 'member-loss', body: JSON.stringify(loss) });
+        },
       });
       if (host.pollAdapters !== undefined) keepPolling();
       adapter.call({ hook: 'load' }, ADAPTER_LOAD_TIMEOUT, ({ value, error }) => {

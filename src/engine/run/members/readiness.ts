@@ -7,6 +7,7 @@ import { groupByKey } from '../../../support/collections.js';
 import type { RunContext } from '../runner/run-context.js';
 import type { LeaderWatch, LeaderWatchPorts } from './leader-watch.js';
 import type { MemberStates } from './member-states.js';
+import type { StartWatch } from './start-watch.js';
 import { chooseProbeRequest, listObservableMembers } from './startup-plan.js';
 
 /** Waits until the members serve requests, at the start and after a fault. */
@@ -28,6 +29,7 @@ type OnWaited = (problem?: string, member?: string) => void;
 
 export interface MemberReadinessPorts extends Pick<LeaderWatchPorts, 'call'> {
   states: MemberStates;
+  starts: StartWatch;
   leaders: readonly LeaderWatch[];
   /** Returns which of these functions the adapter has. */
   hooks(): { leader: boolean; recovered: boolean };
@@ -129,6 +131,13 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     );
   };
 
+  // This follows `prepare`, which may create what a worker waits for. It never fails, because a port may stay unused.
+  const haveFinishedStarting: Condition = (remaining, then) => {
+    if (remaining <= 0 || !revisionOf(run.scenario).awaitedStarts) return then({});
+    const areNodesServing = hooks().recovered || probeRequest !== undefined;
+    then(ports.starts.haveAllStarted(timeout - remaining, areNodesServing) ? {} : { observed: 'It is starting' });
+  };
+
   const areAllReplaced: Condition = (_remaining, then) => then(ports.findUnfinished() ?? {});
 
   // The numbers are compared, because a standby may take the place of the only member that listened.
@@ -202,7 +211,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
       );
     };
     const isServing = [areAllStarted, havePrintedReady, haveHadTimeToListen, isPrepared, isRecovered, answers];
-    waitFor([...isServing, ...haveLeaders, haveClaims], () => false, then);
+    waitFor([...isServing, haveFinishedStarting, ...haveLeaders, haveClaims], () => false, then);
   }
 
   return {

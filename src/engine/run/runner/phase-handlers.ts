@@ -5,6 +5,7 @@ import type { Recorder } from '../../../history/recorder.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
+import type { FinalRead } from '../../../systems/api/system.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { hasAdminClient } from '../header.js';
 import { patienceOf } from '../patience.js';
@@ -115,11 +116,15 @@ const settling: PhaseHandler = {
     const { run } = active;
     const { members, supervisor } = active.components;
     const listRunning = members?.listRunning ?? (() => run.header.nodes.filter(supervisor.isAlive));
+    function beginSettling(): void {
+      members?.settling.begin();
+      settle(active);
+    }
     endFaults(active, 'healed', () =>
       active.invariants.awaitCatchUp(run, listRunning, () => {
         const { recovery } = run.scenario.limits;
-        if (recovery === undefined) settle(active);
-        else run.scheduleTimeout(run.host.now() + recovery, () => settle(active));
+        if (recovery === undefined) beginSettling();
+        else run.scheduleTimeout(run.host.now() + recovery, beginSettling);
       }),
     );
   },
@@ -149,11 +154,16 @@ function findLastArrival({ run: { scenario, host }, components }: ActiveRun): nu
 
 function settle(active: ActiveRun, lastArrival = findLastArrival(active)): void {
   const { host } = active.run;
+  const { members } = active.components;
   awaitRunSettled(active, (inTime) => {
     if (active.run.phase() !== 'settling') return;
     if (inTime && host.now() < lastArrival) return void host.schedule(lastArrival, () => settle(active, 0));
-    recordSettled(active, inTime);
-    active.run.advanceTo('final reads');
+    const proceed = () => {
+      recordSettled(active, inTime);
+      active.run.advanceTo('final reads');
+    };
+    if (inTime && members) members.settling.wait(proceed);
+    else proceed();
   });
 }
 
@@ -169,11 +179,10 @@ function recordSettled(active: ActiveRun, inTime: boolean): void {
 /** Reads the final balances from every node, and queries the transactions whose outcome is unknown. */
 const finalReads: PhaseHandler = {
   enter(active) {
-    const { run, components } = active;
+    const { run } = active;
     const { finalRead, spec } = run.system;
-    if (finalRead !== undefined)
-      return readInRounds(run, components, createRoundReader(run, components, finalRead, active.isSettled));
-    if (!traitsOf(spec).hasStandardFinalRead) return run.advanceTo('stopping');
+    if (finalRead !== undefined) return readOpenSystem(active, finalRead);
+    if (!traitsOf(spec).hasStandardFinalRead) return endFinalReads(active);
     // Built-in nodes in the simulator never stall, and the default `quiet` covers their timers.
     let mayRepeat = run.host.kind !== 'sim' || run.scenario.nodes.some((node) => 'command' in node.run);
     if (mayRepeat) run.scheduleTimeout(run.host.now() + run.scenario.limits.settle, () => (mayRepeat = false));
@@ -181,6 +190,26 @@ const finalReads: PhaseHandler = {
   },
   isWaitingFor: ({ clients }, id) => id === clients.harnessTarget(),
 };
+
+/** A new pending message restarts the reads only once, because each read may publish one. */
+function readOpenSystem(active: ActiveRun, finalRead: FinalRead, mayRestart = active.isSettled): void {
+  const { run, components } = active;
+  const settling = components.members?.settling;
+  readInRounds(run, components, createRoundReader(run, components, finalRead, active.isSettled), () => {
+    if (!mayRestart || !settling?.hasNewMessage()) return endFinalReads(active);
+    settling.wait(() => {
+      recordSettled(active, true);
+      readOpenSystem(active, finalRead, false);
+    });
+  });
+}
+
+function endFinalReads(active: ActiveRun): void {
+  const unfinished = active.components.members?.settling.findUnfinished();
+  if (unfinished !== undefined) active.run.record({ v: 'run', k: 'pending', body: JSON.stringify(unfinished) });
+  if (unfinished?.isPremature) active.isSettled = false;
+  active.run.advanceTo('stopping');
+}
 
 /** The pause before the final reads are repeated, in multiples of `limits.quiet`. */
 const PAUSE_BEFORE_REREAD = 4;

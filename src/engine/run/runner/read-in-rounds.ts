@@ -29,8 +29,13 @@ export interface RoundReader {
   pauseAfterRound(standstill: number): number | undefined;
 }
 
-/** Performs the reader's rounds, one request at a time, and then stops the run. */
-export function readInRounds(run: RunContext, { clients }: RunComponents, reader: RoundReader): void {
+/** Performs the reader's rounds, one request at a time, and then calls `onEnd`. */
+export function readInRounds(
+  run: RunContext,
+  { clients }: RunComponents,
+  reader: RoundReader,
+  onEnd: () => void,
+): void {
   const clock = () => run.host.now() - (run.host.lagTime?.() ?? 0);
   const start = clock();
   let lastProgress = start;
@@ -61,7 +66,7 @@ export function readInRounds(run: RunContext, { clients }: RunComponents, reader
   function endRound(hasProgress: boolean): void {
     if (hasProgress) lastProgress = clock();
     const pause = reader.pauseAfterRound(clock() - lastProgress);
-    if (pause === undefined || clock() >= start + reader.timeout) return run.advanceTo('stopping');
+    if (pause === undefined || clock() >= start + reader.timeout) return onEnd();
     // A long wait would otherwise fill the history with equal reads.
     const backoff = patience === undefined || pause === 0 ? 0 : Math.floor((clock() - start) / 4);
     run.scheduleTimeout(run.host.now() + Math.max(pause, backoff), () => {

@@ -5,6 +5,7 @@ import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
 import type { MemberFault, MembersPlan } from '../api/members.js';
 import { findEmptyEventFiles } from '../event-files.js';
+import { readNetworkUse } from '../listening-ports.js';
 import { findPrintedErrors } from '../printed-errors.js';
 import { findMissingServer } from '../requirements.js';
 import type { LossyDisk } from './lossy-disk.js';
@@ -163,6 +164,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         };
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
+      findNetworkUse: (member) => readNetworkUse(machines.servers.find(({ name }) => name === member)!.pid()),
       executables: () => executables,
       noteExecutables: (member) => change([member], () => noteExecutables(member)),
       sendToAdapter: (line) => adapter.send(line),

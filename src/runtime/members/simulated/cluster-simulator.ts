@@ -9,6 +9,7 @@ import { bindToCurrentCore } from '../../hosts/sim/native/shared-core.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../hosts/sim/simulator.js';
 import type { NetworkLayout } from '../../network/streams/stream-network.js';
+import { joinTaps, type TappedPacket } from '../../network/streams/tap.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { parseConsoleCall } from '../api/console-protocol.js';
 import { listFailoverGroups } from '../api/failover.js';
@@ -100,8 +101,14 @@ export function createClusterSimulator(
     ),
   };
   const failover = createFailoverMachines(setups, () => simulator);
+  const connected = new Set<string>();
+  function followConnections({ connection, content: { kind }, from, to }: TappedPacket): void {
+    if (kind === 'accepted' && from !== to) connected.add(from).add(to);
+    else if (kind === 'fin' || kind === 'reset') memberListener.connectionClosed?.(connection!);
+  }
+  const tap = joinTaps(options.tap, options.decodesTraffic ? followConnections : undefined);
   const simulator: Simulator = createSimulator(
-    { ...options, programs: { ...options.programs, ...programs }, layout, powerLoss: false, keepsCache: true },
+    { ...options, programs: { ...options.programs, ...programs }, layout, tap, powerLoss: false, keepsCache: true },
     {
       ...listener,
       started: (name, incarnation) => name in programs || failover.has(name) || listener.started(name, incarnation),
@@ -173,6 +180,10 @@ export function createClusterSimulator(
       ...findPrintedErrors(all),
     }),
     listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),
+    findNetworkUse: (name) => ({
+      hasConnected: connected.has(name),
+      hasUdpPort: simulator.network.listListeners(name, 'udp').length > 0,
+    }),
     executables: () => Object.fromEntries(all.map((member) => [member.name, member.listExecutables()])),
     explainNoService: (member) => explainSilentServers(all, member),
     explainEarlyExit: adviseOnEarlyExit,

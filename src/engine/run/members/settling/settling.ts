@@ -1,0 +1,82 @@
+import type { PendingWorkReport } from '../../../../history/pending-work.js';
+import type { OpenWork } from './work.js';
+import type { WorkTracker } from './work-tracker.js';
+
+/**
+ * Waits for the members' background work, for at most the patience. What is left then is of two kinds. If a broker has yet to
+ * deliver a message again, the run was too short, and its final state proves nothing. All else has had its time: a consumer
+ * that has stopped or keeps failing, or a transaction that was never ended, may be the very bug.
+ */
+export interface Settling {
+  /** Called when the requests and faults are over. The patience counts from here. */
+  begin(): void;
+  /** Calls `then` at once if the members have settled. */
+  wait(then: () => void): void;
+  /** Returns whether a message has become pending since the wait, as when a poller found it during the final reads. */
+  hasNewMessage(): boolean;
+  /** Returns what has outlasted the wait. */
+  findUnfinished(): PendingWorkReport | undefined;
+}
+
+/** Durations are in ns. */
+export interface SettlingPorts {
+  now(): number;
+  after(delay: number, action: () => void): void;
+  /** Returns whether a worker that went down has yet to subscribe again. */
+  isRestarting(): boolean;
+  quiet: number;
+  patience: number;
+}
+
+const CHECK_INTERVAL = 50e6;
+/** The time for handling a message that is delivered just before the patience ends. */
+const HANDLING_TIME = 2e9;
+/** A message that comes back after this many deliveries without a fault will probably do so forever. */
+const FAIR_ATTEMPTS = 2;
+/** One that is rejected without a delay would flood the network long before the patience ends. */
+const MAX_ATTEMPTS = 100;
+
+export function createSettling(tracker: WorkTracker, ports: SettlingPorts): Settling {
+  const { now, after, isRestarting, quiet, patience } = ports;
+  let begunAt = 0;
+  let waitedUntil: number | undefined;
+
+  const isAwaited = ({ changedAt, due = changedAt, attempts = 0 }: OpenWork) =>
+    now() < due + patience && attempts < MAX_ATTEMPTS;
+  const isNew = ({ changedAt, attempts = 0 }: OpenWork) => changedAt > waitedUntil! && attempts <= FAIR_ATTEMPTS;
+  // A backlog that is worked off looks periodic too, but not for all of the patience.
+  const isPeriodic = ({ series }: OpenWork) => tracker.lastRecurrence(series) >= begunAt + patience;
+  const isPremature = ({ due = -Infinity, attempts = 0 }: OpenWork) =>
+    due > now() + (attempts < FAIR_ATTEMPTS ? -CHECK_INTERVAL : patience);
+
+  function isBusy(deadline: number): boolean {
+    if (now() >= deadline + HANDLING_TIME) return false;
+    // The run's own wait for silence covers the writes that follow the last request at once.
+    const lastWrite = tracker.lastWrite();
+    if (lastWrite > begunAt + CHECK_INTERVAL && now() < lastWrite + quiet) return true;
+    return isRestarting() || tracker.list().some(isAwaited);
+  }
+
+  return {
+    begin() {
+      [begunAt, waitedUntil] = [now(), undefined];
+      tracker.drain();
+    },
+    wait(then) {
+      const deadline = (waitedUntil === undefined ? begunAt : now()) + patience;
+      const check = (): void => {
+        if (isBusy(deadline)) return after(CHECK_INTERVAL, check);
+        waitedUntil = now();
+        then();
+      };
+      check();
+    },
+    hasNewMessage: () => tracker.list().some((work) => work.isMessage && isNew(work)),
+    findUnfinished() {
+      // The final reads may cause work themselves.
+      const all = waitedUntil === undefined ? [] : tracker.list().filter((work) => !isNew(work) && !isPeriodic(work));
+      const first = all.find(isPremature) ?? all[0];
+      return first && { what: first.what, due: first.due, isPremature: isPremature(first), others: all.length - 1 };
+    },
+  };
+}
