@@ -1,6 +1,5 @@
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
-import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
@@ -100,11 +99,11 @@ function describeOmittedPairs(pairs: readonly OperationScript[], limit: number):
   return names.length === 0 ? [] : [`${omitted} (--max-pairs ${pairs.length} tries all): ${names.join(', ')}.`];
 }
 
-/** JetStream delivers a message again after 30 s by default. */
+/** Many leases and locks of jobs last 30 s by default. */
 const REDELIVERY_MS = 35_000;
 const MAX_WAIT_MS = 120_000;
 
-/** Final reads end as soon as they look right, so a script must itself outlast a redelivery that applies something twice. */
+/** A run waits for the deliveries that its traffic announces. A script must itself outlast the others, as of a stalled job. */
 function chooseWaits({ host, limits, definition }: Scenario, hasLeader: boolean): { between: string; last: string } {
   if (host !== 'sim') return { between: '200ms', last: '1s' };
   // A leader's heartbeats make waiting costly.
@@ -192,11 +191,8 @@ async function breakEveryStep(
       omissions: ['The steps of all operations: a run without requests did not complete.'],
       hasUnknownSteps: true,
     };
-  const { found, idle, incomplete, acknowledges } = traced;
-  const omissions = [
-    ...(acknowledges && parseDuration(scriptInputs.waits.last)! < REDELIVERY_MS * 1e6 ? [IMPATIENT] : []),
-    ...incomplete.map((title) => `The steps of "${title}": its run did not complete.`),
-  ];
+  const { found, idle, incomplete } = traced;
+  const omissions = incomplete.map((title) => `The steps of "${title}": its run did not complete.`);
   const hasUnknownSteps = incomplete.length > 0;
   const isAllowed = ({ kind, member }: StepBreak): boolean => {
     if (kind === 'restart') return isTolerated(inputs, 'crash', member) && isTolerated(inputs, kind, member);
@@ -249,9 +245,6 @@ function createTitleNumbering(): (title: string) => string {
     return distinct;
   };
 }
-
-const IMPATIENT =
-  "A redelivery after JetStream's default of 30 s, because the scenarios end sooner. Unless the consumer has a shorter ack_wait, set limits.patience to 90s, or its verdict may be wrong.";
 
 const UNTOLERATED = {
   crash: 'A crash at each step: that needs "tolerates: {crashes: true}".',

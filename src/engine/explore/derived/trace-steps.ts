@@ -1,6 +1,5 @@
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { matchesExchange } from '../../../history/traffic/message-pattern.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import type { Recording } from '../../run/simulate.js';
 import { toDuration } from '../generate/draws.js';
@@ -17,8 +16,6 @@ export interface TracedSteps {
   idle: WireTrace;
   /** The titles of the scripts whose steps are unknown. */
   incomplete: string[];
-  /** Whether some message of JetStream was acknowledged. */
-  acknowledges: boolean;
 }
 
 /** Returns undefined if even a run without requests does not complete. */
@@ -44,14 +41,13 @@ export async function traceSteps(
     // A timer that the idle run does not outlast would seem to be caused.
     const idle = (await traceIdle(Math.max(toMs(last), ...scripts.map(sumWaits)))) ?? (await traceIdle(toMs(last)));
     if (idle === undefined) return undefined;
-    const result: TracedSteps = { found: [], idle, incomplete: [], acknowledges: false };
+    const result: TracedSteps = { found: [], idle, incomplete: [] };
     for (const script of scripts) {
       const traced = await trace(script);
       if (traced === undefined) result.incomplete.push(script.title);
       else {
         for (const step of findWireSteps(traced, idle, groupOf))
           result.found.push({ ...step, script, mayBeNew: step.mayBeNew || wait !== between });
-        result.acknowledges ||= traced.exchanges.some((one) => matchesExchange('$JS.ACK.>', one));
       }
     }
     return result;
