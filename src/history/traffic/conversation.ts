@@ -164,6 +164,7 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
         unanswered.delete(exchange);
         if (reply.request !== undefined) exchange.request = toLine(reply.request);
         exchange.reply = toLine(reply.text);
+        if (reply.changedRows !== undefined) exchange.changedRows = reply.changedRows;
         if (result === 'incomplete') return record(1, reply, () => {});
         exchange.replied = other.sentAt;
         exchange.outcome = 'reply-lost';

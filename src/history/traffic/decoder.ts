@@ -42,6 +42,7 @@ export interface DecodedMessage {
   isPartial?: boolean;
   /** Set in a reply that makes a part of the request's text irrelevant. It replaces that text. */
   request?: string;
+  changedRows?: number | undefined;
   nats?: NatsWireMessage;
   redis?: RedisWireCall;
   /** The statement, without its parameters. */

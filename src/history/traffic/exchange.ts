@@ -45,6 +45,8 @@ export interface TrafficExchange {
   deliveries?: number;
   /** One line, such as `201 {"id":7}`, `1 row: n=3` or `ERROR 40001 could not serialize access`. */
   reply?: string;
+  /** How many rows a lone INSERT, UPDATE, DELETE or MERGE has changed. */
+  changedRows?: number;
   /**
    * `error` is a reply that reports a failure, `reply-lost` one that was sent but never arrived, and `unanswered` a request
    * whose connection or run ended without a reply. `sent` is a message that expects none.

@@ -208,6 +208,7 @@ function createBackendParser(server: ConnectionSide, steps: Step[], clip: TextCl
           results.map(({ details }) => details),
           '\n',
         ),
+        changedRows: results.length === 1 ? results[0]!.changedRows : undefined,
         // A preparation that fails is all that is seen of its statement.
         role: hasFailed ? portal?.statement.sql.role : undefined,
       },
@@ -225,7 +226,7 @@ function createBackendParser(server: ConnectionSide, steps: Step[], clip: TextCl
     if (type !== 'E' && type !== 'Q') throw new UndecodableError();
     if (tag === 'ROLLBACK' && statement?.sql.commits)
       addResult(call, { text: `${tag} (the transaction had failed)` }, true);
-    else addResult(call, formatCommandResult(tag, rows, rowCount));
+    else addResult(call, { ...formatCommandResult(tag, rows, rowCount), changedRows: countChangedRows(tag) });
     if (tag === 'COMMIT') batch = [];
     else if (type === 'E' && statement?.sql.role === 'write') enqueueRequest(batch, call);
     if (type === 'E') answer(steps.shift()!.call);
@@ -296,4 +297,9 @@ function createBackendParser(server: ConnectionSide, steps: Step[], clip: TextCl
     } else if (type === 'E') parseError(fields, steps[0]?.call);
     else if (steps[0] !== undefined) parseAnswer(type, fields, steps[0]);
   };
+}
+
+function countChangedRows(tag: string): number | undefined {
+  const count = /^(?:INSERT \d+|UPDATE|DELETE|MERGE) (\d+)$/.exec(tag)?.[1];
+  return count === undefined ? undefined : Number(count);
 }
