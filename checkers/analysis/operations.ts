@@ -1,8 +1,9 @@
-import { harnessOf } from '../../src/history/event.js';
+import { GIVEN_CLIENT, harnessOf } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
-import { addIfAbsent } from '../../src/support/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /** How an operation ended: not at all, with a result, provably without effect, or with an unknown outcome. */
@@ -55,6 +56,7 @@ function readOperations(history: History) {
     Number(participant === harnessOf(history.header)),
   );
   const session = invoke.map((row) => process[row]);
+  const hasGiven = Object(history.header.scenario).given !== undefined;
   return {
     count,
     /** The client's process. Each incarnation of a client is one session. */
@@ -74,10 +76,33 @@ function readOperations(history: History) {
     byEnd: byEnd.subarray(0, ended),
     client: (operation: number) => history.processes[session[operation]].participant,
     isHarness: (operation: number) => isHarness[session[operation]] === 1,
+    /** Whether it only prepares the scenario. Checks see its effect, but it exercises nothing. */
+    isGiven: (operation: number) => hasGiven && history.processes[session[operation]].participant === GIVEN_CLIENT,
     /** The arguments, and the result of an `ok` completion (`{}` otherwise). Each call returns a new object. */
     args: (operation: number): Fields => history.body(invoke[operation]),
     result: (operation: number): Fields => (ending[operation] === ENDED_OK ? history.body(end[operation]) : {}),
   };
+}
+
+/** Returns the operation of each of a client's steps, in order, or undefined for a step whose reference had no value. */
+export function listClientTurns(history: History): Map<string, (number | undefined)[]> {
+  const { invoke, client } = clientOperationsOf(history);
+  const sent = Array.from(invoke, (row, i) => ({ row, name: client(i), i }));
+  const skipped = Array.from(rowsOfKind(history, 'run', 'unresolved'), (row) => ({
+    row,
+    name: history.body(row).client,
+    i: undefined,
+  }));
+  const turns = new Map<string, (number | undefined)[]>();
+  for (const { name, i } of [...sent, ...skipped].sort((a, b) => a.row - b.row))
+    if (typeof name === 'string') getOrCreate(turns, name, () => []).push(i);
+  return turns;
+}
+
+/** Returns how a request of `given` has failed, if one has. */
+export function findGivenFailure(history: History): string | undefined {
+  const [row] = rowsOfKind(history, 'run', 'given');
+  return (row !== undefined && history.why(row)) || undefined;
 }
 
 const ENDINGS: Record<string, number> = { ok: ENDED_OK, fail: ENDED_FAIL, info: ENDED_INFO };

@@ -5,7 +5,7 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, runMilestonesOf } from '../analysis/incarnations.js';
-import { clientOperationsOf, ENDED_INFO, PENDING } from '../analysis/operations.js';
+import { clientOperationsOf, ENDED_INFO, findGivenFailure, PENDING } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';
 import { createFindings, endSentence, type FindingsBuilder, step, withCause } from '../core/findings.js';
@@ -52,7 +52,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   const mayIgnoreRequests = everyNode === false || traitsOf(spec).toleratesErrors;
   const findings = createFindings(history);
   const { unsettled } = runMilestonesOf(history);
-  const { count, session, invoke, end, ending, isHarness } = clientOperationsOf(history);
+  const { count, session, invoke, end, ending, isHarness, isGiven } = clientOperationsOf(history);
   const counts = { operations: 0, answered: 0, disturbed: 0, questions: 0 };
   const adapterErrors = findAdapterErrorReplies(history);
   const untolerated = findUntoleratedFault(history);
@@ -74,6 +74,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   /** Maelstrom lets any operation time out, so for its systems these cause only a warning. */
   const timeouts: number[] = [];
   for (let i = 0; i < count; i++) {
+    if (isGiven(i)) continue;
     if (isHarness(i)) counts.questions++;
     else counts.operations++;
     if (isHarness(i)) continue;
@@ -124,6 +125,7 @@ function whyNotChecked(
 ): [UnknownReason, string] | undefined {
   const { done, unsettled } = runMilestonesOf(history);
   if (untolerated !== undefined) return ['precondition', untolerated];
+  if (findGivenFailure(history) !== undefined) return ['precondition', 'a request of "given" failed'];
   if (wasAborted) return ['incomplete-history', `the run was aborted: ${history.why(unsettled)}`];
   return done === -1 ? ['incomplete-history', 'the history does not record the end of the run'] : undefined;
 }

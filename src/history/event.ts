@@ -40,6 +40,9 @@ export const EVENT_KINDS = {
     'misbehaved',
     'silent',
     'stalled',
+    'given',
+    'reference',
+    'unresolved',
     'warmed-up',
     'episode',
     'skipped',
@@ -106,6 +109,9 @@ export function harnessOf(header: { harness?: string | undefined }): string {
 
 /** The built-in client that performs the migrations of `move` and `reshard`. Only runs with those have it. */
 export const ADMIN_CLIENT = 'admin';
+
+/** The client that sends the requests of `given`. */
+export const GIVEN_CLIENT = 'given';
 
 /** Valid names for nodes, clients and kinds of local events. */
 export const ID_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;

@@ -80,6 +80,7 @@ export const REVISION_CHANGES = {
   countedBytecodes: [5, 'A Python thread on a native machine is preempted after a number of bytecodes.'],
   reliableDatagrams: [5, 'Partitions hold datagrams and delays keep their order, if the system relies on that.'],
 
+  references: [6, "In a step's arguments, `{from: OPERATION.PATH}` stands for a value in an earlier result."],
   dozing: [6, 'Native threads that repeat themselves without progress are paused for longer and longer.'],
   alignedRestarts: [6, 'After an outage of a second or more, a start-up sees a time up to 250 ms before the restart.'],
   longStartups: [6, "A member's start-up may be longer, read its installed files, print, and probe the machine."],

@@ -32,7 +32,7 @@ export const SLOW_TESTS = [
   'src/history/{happens-before,import/malformed-logs,io/read,json/body-shape,traffic/conversation}',
   'src/runtime/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/{diagram,pictures/picture}',
-  'src/engine/run/{drivers/episodes,drivers/workload-scenarios,faults-on-nats,live/live-run}',
+  'src/engine/run/{drivers/episodes,drivers/given,drivers/workload-scenarios,faults-on-nats,live/live-run}',
   'src/engine/run/{aimed-triggers,hostile-payload,memory-recorder-parity,power-loss,resharding/resharder}',
   'src/engine/scenario/{parse,resolve/resharding,short-forms/expand}',
   'src/runtime/nats/embedded-broker/start',

@@ -1,4 +1,5 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
+import { GIVEN_CLIENT } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
@@ -288,7 +289,8 @@ function requireVisibleWrites({ history, exercise: { unseenWrites, operations } 
 /** A correct system may be too fast for any overlap, so this is never required. */
 function noteConcurrency({ history, exercise }: RunFacts): Obligation[] {
   const { operations, overlapping, overlappingUpdates } = exercise;
-  const isAsked = scenarioFieldsOf(history).workload !== undefined && history.header.clients.length > 1;
+  const clients = history.header.clients.filter((client) => client !== GIVEN_CLIENT);
+  const isAsked = scenarioFieldsOf(history).workload !== undefined && clients.length > 1;
   if (!isAsked || operations.due - operations.neverStarted < MIN_ATTEMPTS) return [];
   const obligation = obligate('workload', "the clients' operations overlap", 'workload', false);
   if ((overlappingUpdates ?? overlapping) > 0) return [obligation.met()];

@@ -1,10 +1,8 @@
 import type { Header, PromiseSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { revisionOf } from '../../../src/history/revisions.js';
-import { groupByKey } from '../../../src/support/collections.js';
-import { nodeAt } from '../../analysis/incarnations.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
+import { listClientTurns } from '../../analysis/operations.js';
 import type { Checker } from '../checker.js';
 import type { RunExercise } from '../exercise/exercise.js';
 import type { CheckerRequest } from '../run-checkers.js';
@@ -65,10 +63,10 @@ export const operationStepsOf = oncePerHistory((history) => {
   const planned = steps.flatMap((step, index) =>
     [step?.together ?? step].flat().map((one) => ({ index, client: one?.client, expect: one?.expect })),
   );
-  const byClient = groupByKey(planned.reverse(), ({ client }) => String(client));
-  for (const [i, row] of clientOperationsOf(history).invoke.entries()) {
-    const step = byClient.get(nodeAt(history, row))?.pop();
-    if (step !== undefined) found.set(i, { index: step.index, expect: recorded === true ? undefined : step.expect });
+  const turns = listClientTurns(history);
+  for (const { index, client, expect } of planned) {
+    const i = turns.get(client)?.shift();
+    if (i !== undefined) found.set(i, { index, expect: recorded === true ? undefined : expect });
   }
   return found;
 });

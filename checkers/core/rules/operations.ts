@@ -1,5 +1,5 @@
-import { WHOLE_RESULT } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
+import { unwrapResult } from '../../../src/history/references.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
 import type { RuleOperation } from './types.js';
 
@@ -48,7 +48,7 @@ export function findRealm(rule: object): Realm {
 /** Returns a frozen copy, so that one rule cannot change what the next one sees. */
 export function toRuleOperation(recorded: RecordedOperation, realm: Realm): RuleOperation {
   const { name: type, arguments: args, kind: outcome, result: fields, client, at, start, end } = recorded;
-  const result = outcome !== 'ok' ? undefined : WHOLE_RESULT in fields ? fields[WHOLE_RESULT] : fields;
+  const result = outcome !== 'ok' ? undefined : unwrapResult(fields);
   const copies = { args: copyFrozen(args, realm), result: copyFrozen(result, realm) };
   const operation = { type, args, outcome, result, client, at, start: start / 1e6, end: end / 1e6 };
   return Object.freeze(Object.assign(new realm.Object(), operation, copies)) as RuleOperation;

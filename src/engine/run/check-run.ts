@@ -115,7 +115,9 @@ export function decideVerdict(
 /** Returns the number of operations of a scenario that ran to its end, unless that depends on timing. */
 function countDueOperations(scenario: Scenario, history: History): number | undefined {
   const planned = countPlannedOperations(scenario);
-  return planned === undefined ? undefined : planned + countAdminOperations(scenario, history);
+  // Steps that were skipped for lack of a value have an obligation of their own.
+  const skipped = scenario.steps === undefined ? 0 : rowsOfKind(history, 'run', 'unresolved').length;
+  return planned === undefined ? undefined : planned - skipped + countAdminOperations(scenario, history);
 }
 
 /** The migrations of `move` and `reshard` are operations too, but their number is not known in advance. */

@@ -1,4 +1,5 @@
 import { formatIncarnation } from '../../../checkers/analysis/incarnations.js';
+import { clientOperationsOf, findGivenFailure, listClientTurns } from '../../../checkers/analysis/operations.js';
 import { formatGaveUp } from '../../../checkers/diagnosis/gave-up.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
@@ -24,10 +25,10 @@ export function findUnmetExpectations(scenario: Scenario, history: History, stop
   ];
 }
 
-/** Returns why the scenario's remaining steps were skipped, if an `until` step timed out. */
+/** Returns why the scenario's remaining steps were skipped, if `given` failed or an `until` step timed out. */
 export function stuckReason(history: History): string | undefined {
   const row = history.kind.indexOf(history.kindOf('run', 'stalled'));
-  return row < 0 || row >= history.length ? undefined : history.why(row);
+  return row < 0 || row >= history.length ? findGivenFailure(history) : history.why(row);
 }
 
 /** Returns why a recorded run ended early: it broke, was interrupted, or a node stopped responding. */
@@ -45,7 +46,8 @@ export function earlyStopReason(history: History): string | undefined {
 }
 
 function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean): UnmetExpectation[] {
-  const operations = operationsByClient(history);
+  const { invoke, end } = clientOperationsOf(history);
+  const turns = listClientTurns(history);
   const counts = new Map<string, number>();
   const unmet: UnmetExpectation[] = [];
   for (const step of (scenario.steps ?? []).flatMap(listStepOperations)) {
@@ -53,7 +55,11 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
     counts.set(step.client, nth + 1);
     const allowed = step.expect;
     if (allowed === undefined) continue;
-    const operation = operations.get(step.client)?.[nth];
+    const own = turns.get(step.client) ?? [];
+    const i = own[nth];
+    // A step that was skipped leaves an obligation open.
+    if (i === undefined && nth < own.length) continue;
+    const operation = i === undefined ? undefined : { invoke: invoke[i], ...(end[i] >= 0 && { end: end[i] }) };
     const at = step.isRouted && operation !== undefined ? history.body(operation.invoke).at : step.at;
     const name = step.as ?? `${step.client}'s ${step.operation} at ${at}`;
     const expected = allowed.map(formatAllowed).join(' or ');
@@ -87,25 +93,6 @@ interface RecordedOperation {
   invoke: number;
   /** Index of the completion event. */
   end?: number;
-}
-
-function operationsByClient(history: History): Map<string, RecordedOperation[]> {
-  const [invoke, ...ends] = (['invoke', 'ok', 'fail', 'info'] as const).map((k) => history.kindOf('client', k));
-  const operations = new Map<string, RecordedOperation[]>();
-  const byInvoke = new Map<number, RecordedOperation>();
-  for (let row = 0; row < history.length; row++) {
-    if (history.kind[row] === invoke) {
-      const client = history.processes[history.process[row]!]!.participant;
-      const operation: RecordedOperation = { invoke: row };
-      byInvoke.set(row, operation);
-      if (!operations.has(client)) operations.set(client, []);
-      operations.get(client)!.push(operation);
-    } else if (ends.includes(history.kind[row]!)) {
-      const operation = byInvoke.get(history.ref[row]!);
-      if (operation !== undefined) operation.end = row;
-    }
-  }
-  return operations;
 }
 
 export function listStepOperations(step: NonNullable<Scenario['steps']>[number]): OperationStep[] {

@@ -1,4 +1,4 @@
-import { ADMIN_CLIENT } from '../../history/event.js';
+import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../../history/header.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import { traitsOf } from '../../history/traits.js';
@@ -39,7 +39,11 @@ export function createRunHeader(
     accounts: bank?.accounts(scenario.config, nodes) ?? {},
     ...(groups && { groups }),
     nodes,
-    clients: [...scenarioClients(scenario), ...(hasAdminClient(scenario) ? [ADMIN_CLIENT] : [])],
+    clients: [
+      ...scenarioClients(scenario),
+      ...(hasAdminClient(scenario) ? [ADMIN_CLIENT] : []),
+      ...(scenario.given ? [GIVEN_CLIENT] : []),
+    ],
     ...(services.length > 0 && { harness, services: [...services] }),
     seed: scenario.seed,
     checks: scenario.checks,
@@ -59,6 +63,11 @@ export function createRunHeader(
 export function hasAdminClient({ workload, steps = [], live }: Scenario): boolean {
   if (live !== undefined) return live.hasAdmin;
   return workload?.reshard !== undefined || steps.some((step) => 'move' in step || 'reshard' in step);
+}
+
+/** Whether a client of the run is none of the scenario's own. */
+export function isAuxiliaryClient(scenario: Scenario, client: string): boolean {
+  return client === GIVEN_CLIENT ? scenario.given !== undefined : client === ADMIN_CLIENT && hasAdminClient(scenario);
 }
 
 /** Returns the scenario's own clients in order of first appearance. */

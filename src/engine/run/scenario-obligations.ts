@@ -1,6 +1,6 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../checkers/analysis/incarnations.js';
-import { clientOperationsOf, ENDED_OK } from '../../../checkers/analysis/operations.js';
+import { clientOperationsOf, ENDED_OK, findGivenFailure } from '../../../checkers/analysis/operations.js';
 import { isBetweenGroups } from '../../../checkers/analysis/transfer-groups.js';
 import { type ExpectedVerdict, matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
 import { RUN_COMPLETES, type RunVerdict } from '../../../checkers/core/obligations/conclude.js';
@@ -17,7 +17,9 @@ import {
   scenarioFieldsOf,
 } from '../../../checkers/core/obligations/run-facts.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
+import { harnessOf } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import type { UnresolvedEvent } from '../../history/references.js';
 import { findReshardings } from '../../history/reshardings.js';
 import { readStallEvents } from '../../history/stall-events.js';
 import { traitsOf } from '../../history/traits.js';
@@ -49,7 +51,26 @@ export function listPlanObligations(scenario: Scenario, history: History, author
         ]
       : []),
     ...noteDeclinedSteps(history),
+    ...requireReferences(history, author),
   ];
+}
+
+/** A fault or a fix may keep a source from succeeding, but neither explains a path that its results lack. */
+function requireReferences(history: History, author: ScenarioAuthor): Obligation[] {
+  const obligationOf = (from: string) => obligate('effect', `{from: ${from}} has a value`, operationSourceOf(history));
+  const filled = new Set(
+    [...rowsOfKind(history, 'run', 'reference')].flatMap((row) => Object.keys(Object(history.body(row).sources))),
+  );
+  const byReference = new Map([...filled].map((from) => [from, obligationOf(from).met()]));
+  for (const row of rowsOfKind(history, 'run', 'unresolved')) {
+    const { from, lacksPath, client } = history.body(row) as unknown as UnresolvedEvent;
+    const isAsked = client === harnessOf(history.header) || (client !== undefined && author === 'user');
+    if (filled.has(from) && !isAsked) continue;
+    const required = lacksPath || isAsked;
+    const details = { required, isRootCause: required, isRequiredOnce: true, cause: 'chance' } as const;
+    byReference.set(from, obligationOf(from).open(history.why(row), details));
+  }
+  return [...byReference.values()];
 }
 
 /** The report bears the name of the user's system, which suggests that the user's program has run. */
@@ -132,6 +153,10 @@ export function requireCompletion(
   const stuck = stuckReason(history);
   if (findUnsupportedFeature(history) !== undefined)
     return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(stuck!)];
+  if (findGivenFailure(history) !== undefined) {
+    const given = obligate('completion', 'the requests of "given" succeed', 'given');
+    return [...obligations.filter(({ state }) => state === 'violated'), given.open(stuck!, { cause: 'defect' })];
+  }
   if (stopped !== stuck) return [...obligations, RUN_COMPLETES.open(stopped)];
   const explained = obligations.map((one) =>
     isBlocking(one) && (one.cause === 'starvation' || one.cause === 'timing')

@@ -5,6 +5,7 @@ import { SYSTEMS } from '../catalog/registry.js';
 import { findCorrectLine } from './correct-lines.js';
 import { createScenarioDocument, type ScenarioDocument } from './document.js';
 import type { CompleteRegistries, ScenarioRegistries } from './registries.js';
+import { omitReferenceErrors } from './resolve/references.js';
 import { resolveScenario } from './resolve/resolve.js';
 import type { Scenario } from './scenario.js';
 import { ScenarioError } from './scenario-error.js';
@@ -61,7 +62,7 @@ export function parseScenario(
   const correctable = first.filter(({ correction }) => correction !== undefined);
   for (const { path, correction } of correctable) document.replace(path, correction);
   const errors = correctable.length > 0 ? find(document.value, document.fractionAt) : first;
-  for (const [i, error] of errors.entries()) {
+  for (const [i, error] of omitReferenceErrors(document.value, errors).entries()) {
     // A suggested value already makes the line correct, but a suggested key may be a coincidence.
     const needsExample = i < MAX_PROBLEMS && (error.nearest === undefined || error.key);
     const example = needsExample && findCorrectLine(document.value, error.path, system);

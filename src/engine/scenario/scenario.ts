@@ -8,7 +8,7 @@ import type { ListedStall, LongStalls } from '../../runtime/node-api/stalls.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
 import type { InputSettings } from '../../systems/api/assignment.js';
-import type { System } from '../../systems/api/system.js';
+import type { SetupRequest, System } from '../../systems/api/system.js';
 import type { ReshardOptions } from '../../systems/reshard/problem.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
@@ -33,6 +33,8 @@ export interface Scenario {
   client?: { command: string[] };
   /** The system's configuration, validated and with defaults filled in. */
   config: Record<string, unknown>;
+  /** The requests that precede the workload or the steps, and all faults. */
+  given?: SetupRequest[];
   /** Exactly one of `workload`, `steps` and `program` is set. */
   workload?: ScenarioWorkload;
   steps?: ScenarioStep[];
@@ -182,11 +184,13 @@ export interface OperationStep {
   isRouted?: true;
   operation: string;
   arguments: Record<string, unknown>;
+  /** The references among the arguments, if there are any. */
+  references?: string[];
   /** The delay from the start of a `together` group. If the client is still busy then, the operation waits for it. */
   after?: number;
   /** If true, the next step starts without waiting for the operation. */
   background?: boolean;
-  /** The step's name in messages. */
+  /** The step's name in messages and references. */
   as?: string;
   expect?: AllowedOutcome[];
   /** line:column of the step, for messages. */

@@ -15,6 +15,8 @@ interface OperationBase {
   arguments: object;
   /** The values of the arguments that a step may omit. */
   constants?: Readonly<Record<string, unknown>>;
+  /** The references that `draw` may return in place of values, such as `book.body.id`. */
+  references?: readonly string[];
   /** Maps each argument that names a node to the argument that names an account which that node must hold. */
   contacts?: Readonly<Record<string, string>>;
   /** The argument that names the cluster to contact. Without it, that is the owner of the first account. */

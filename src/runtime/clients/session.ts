@@ -2,6 +2,7 @@ import { isDefiniteError } from '../../history/error-codes.js';
 import type { NewEvent } from '../../history/event.js';
 import { createLazyJson, type LazyJson } from '../../history/json/lazy-json.js';
 import { formatErrorCodeWhy, WHY_NO_REPLY, WHY_TIMEOUT } from '../../history/recorded-why.js';
+import type { ReferenceEvent } from '../../history/references.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Body, Message } from '../node-api/message.js';
 import type { Timer } from '../node-api/program.js';
@@ -49,6 +50,8 @@ export interface OperationRequest {
   timeout?: number;
   /** In a paced workload: when the operation was due, in ns. It is recorded in the invoke event. */
   intended?: number;
+  /** Set if some arguments come from earlier results. */
+  filled?: Omit<ReferenceEvent, 'client'>;
   /** Present with `route: sticky`. */
   contacts?: ClientContext['contacts'];
 }

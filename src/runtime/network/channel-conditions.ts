@@ -10,6 +10,8 @@ export interface BaselineNetwork {
   loss: number;
   /** The probability that a message is duplicated. */
   duplicate: number;
+  /** While this returns true, no message is lost or duplicated. */
+  isSpared?(): boolean;
 }
 
 /** Adds a channel's baseline delay, reordering, loss and duplication to the outcome of its `nth` message. */
@@ -17,7 +19,7 @@ export type ChannelConditions = (outcome: MessageOutcome, nth: number) => void;
 
 /** Returns the conditions on the channel between two nodes, or undefined if the network is ideal. */
 export function createChannelConditions(
-  { delay, order, loss, duplicate }: BaselineNetwork,
+  { delay, order, loss, duplicate, isSpared }: BaselineNetwork,
   seed: number,
   from: string,
   to: string,
@@ -31,6 +33,7 @@ export function createChannelConditions(
   return (outcome, nth) => {
     outcome.delay += sampleDuration(delay, () => delayRandom(nth));
     if (order === 'any') outcome.overtake = true;
+    if (isSpared?.()) return;
     if (loss > 0 && lossRandom(nth) < loss) outcome.dropped ??= 'loss';
     if (duplicate > 0 && duplicateRandom(nth) < duplicate) outcome.copies++;
   };

@@ -25,6 +25,8 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
   faults: readonly PlannedFault[];
   /** Must be true if `addFault` will be called. */
   mayAddFaults?: boolean;
+  /** If true, no trigger counts and the network loses nothing before `startFaults`. */
+  awaitsStart?: boolean;
   /** Both are set if the scenario has an outside system. */
   outside?: OutsideFaults | undefined;
   outsideTargets?: FaultTargets['outside'];
@@ -122,6 +124,9 @@ export function createRelay(options: RelayOptions): Relay {
     onFaultEnd: () => router.resume(),
     apply: options.applyFault,
   });
+  let isSpared = options.awaitsStart === true;
+  if (isSpared) injector.stop(() => {});
+  const network = { ...options.network, ...(isSpared && { isSpared: () => isSpared }) };
   const watcher = createConditionWatcher(roles);
   const intake = createPublicationIntake({ participants, nodes, background: options.background, traits, now, record });
   const serviceHandlers = new Map(
@@ -151,7 +156,7 @@ export function createRelay(options: RelayOptions): Relay {
     harness,
     services,
     participants,
-    network: options.network,
+    network,
     injector: hasFaults ? injector : undefined,
     receivers,
     now,
@@ -194,12 +199,16 @@ export function createRelay(options: RelayOptions): Relay {
       roles.afterEvent(node, kind);
       watcher.onReport(node, kind);
     },
-    decidePacket: createPacketFaults(targetNodes, options, injector),
+    decidePacket: createPacketFaults(targetNodes, { ...options, network }, injector),
     hasTotalLoss: (from, to) =>
-      (options.network.loss === 1 || injector.alwaysDrops({ from, to, type: 'tcp', nth: 0 })) &&
+      !isSpared &&
+      (network.loss === 1 || injector.alwaysDrops({ from, to, type: 'tcp', nth: 0 })) &&
       [from, to].every((name) => targetNodes.includes(name)),
     decideWireMessage: createWireFaults(injector, watcher),
-    startFaults: injector.start,
+    startFaults(episode) {
+      isSpared = false;
+      injector.start(episode);
+    },
     stopFaults: injector.stop,
     heal: injector.heal,
     step: injector.step,

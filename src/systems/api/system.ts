@@ -59,6 +59,8 @@ export interface System<Config = Record<string, unknown>> {
    * single-request operations. They are not recorded as operations, so checkers do not see their effects.
    */
   setup?(node: string, config: Config, nodes: readonly string[]): SetupRequest[];
+  /** The key `given` of derived and generated scenarios. */
+  given?: RequestList;
   /** Replaces `dump` and `outcome` at the end of a run. Without it, a system with an open spec has no final reads. */
   finalRead?: FinalRead;
   /** The relative weights of the operations in a workload without `mix`. If absent, all are equally likely. */
@@ -122,6 +124,9 @@ export interface SearchSetup {
   /** How often it is chosen. The default is 1. */
   weight?: number;
 }
+
+/** Each request is the name of an operation, or a map from that name to arguments. */
+export type RequestList = (string | Record<string, Record<string, unknown>>)[];
 
 export interface SetupRequest {
   operation: string;

@@ -136,6 +136,8 @@ export const DECLARATIONS: readonly Declaration[] = [
   // System files
   ['system', ['check', 'property'], 'extends'],
   ['system', ['check', 'completion'], 'setup'],
+  [FILES, ['completion'], 'given'],
+  ['system.operations.NAME.args.NAME', ['effect'], 'from'],
   ['system', ['effect'], 'operations'],
   ['system', ['final-state', 'final-reads'], 'finalRead'],
   ['system', ['serving'], 'members'],

@@ -14,6 +14,7 @@ const FIELD_ORIGINS = {
   simulator: 'job',
   // A member's templates may read it. See whyConfigUntrusted.
   config: 'job',
+  given: 'job',
   workload: 'job',
   steps: 'job',
   features: 'job',

@@ -69,9 +69,9 @@ export async function runEachOperationAlone(
 
 function measureRequests(run: PilotObservation): LoneOperation[] {
   const { log, stepCounts, isCut } = run;
-  const { invoke, end, ending, args, isHarness } = clientOperationsOf(log);
+  const { invoke, end, ending, args, isHarness, isGiven } = clientOperationsOf(log);
   return [...invoke].flatMap((row, i) => {
-    if (isHarness(i)) return [];
+    if (isHarness(i) || isGiven(i)) return [];
     const next = invoke[i + 1] ?? log.length - 1;
     const reply = end[i] < 0 ? next : end[i];
     const last = Math.max(reply, memberEventsOf(log).findLast((event) => event.row < next)?.row ?? -1);

@@ -5,6 +5,7 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { createPilotRuns, type PilotObservation, type PilotRuns } from '../pilot-runs.js';
 import type { PlannedOperation } from '../shrink/candidate.js';
 import { extractOperations } from '../shrink/freeze.js';
+import { withSources } from '../shrink/sources.js';
 import { toDuration } from './draws.js';
 import { type FaultChoice, selectFaultKinds } from './fault-model.js';
 import { findLeadership, generateStorm } from './generate.js';
@@ -139,8 +140,9 @@ function probeForSilence(
 }
 
 function requestEachKindAtEachNode(calm: History): object[] {
-  const byTarget = new Map(extractOperations(calm).map((one) => [`${one.at} ${one.operation}`, one]));
-  return [...byTarget.values()].map(toRequestStep);
+  const all = extractOperations(calm);
+  const byTarget = new Map(all.map((one) => [`${one.at} ${one.operation}`, one]));
+  return withSources([...byTarget.values()], all).map(toRequestStep);
 }
 
 /** The delay of the first run, and the share of the time scale that a delay may reach. */
@@ -244,8 +246,13 @@ function repeatRequests(history: History, count: number): object[] {
   return requests.length > 0 ? [{ together: requests }] : [];
 }
 
-function toRequestStep({ at, operation, arguments: args }: PlannedOperation, index: number): object {
-  return { client: `c${index + 1}`, at, do: Object.keys(args).length === 0 ? operation : { [operation]: args } };
+function toRequestStep({ at, operation, arguments: args, name }: PlannedOperation, index: number): object {
+  return {
+    client: `c${index + 1}`,
+    at,
+    as: name,
+    do: Object.keys(args).length === 0 ? operation : { [operation]: args },
+  };
 }
 
 export function createStepScenario(pilot: Scenario, steps: readonly object[], settings?: object): Scenario {

@@ -38,6 +38,7 @@ export function createPilotScenario(
     ...(searchHostOf(system, wantsSimulation).repeatsRuns && { host: 'sim' }),
     nodes: { count: nodes },
     ...(config && { config }),
+    given: system.given,
     workload: {
       duration: '3s',
       clients: nodes,
@@ -66,6 +67,7 @@ export function deriveScenario(pilot: Scenario, count: number, { scenario, seed,
     nodes: { ...nodes, count },
     simulator: pilot.simulator,
     tolerates: pilot.tolerates,
+    given: pilot.definition.given,
     ...fields,
   };
   const parsed = parseScenario(JSON.stringify(document), pilot.file, SCENARIO_CONTEXT, pilot.definition);

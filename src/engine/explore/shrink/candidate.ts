@@ -7,6 +7,7 @@ import { isSystemCommand, systemLocator } from '../../run/open-system.js';
 import { withClientCommand } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { NodeRun, PlannedNode, Scenario } from '../../scenario/scenario.js';
+import { ScenarioError } from '../../scenario/scenario-error.js';
 
 /** A failing scenario during shrinking. Every operation is explicit, so that parts can be removed one at a time. */
 export interface ShrinkCandidate {
@@ -35,6 +36,10 @@ export interface PlannedOperation {
   at: string;
   operation: string;
   arguments: ScenarioFields;
+  /** The name by which other operations refer to its result. */
+  name?: string | undefined;
+  /** The names of the operations whose results it uses. */
+  sources?: readonly string[];
   /** Start time in ns, relative to the start of the workload. */
   after: number;
   /** The operation names a node or account that does not exist, which the source scenario may have intended. */
@@ -49,6 +54,7 @@ export interface PlannedOperation {
 export interface CandidateBase {
   name: string;
   system: System;
+  given?: unknown;
   checks?: unknown;
   tolerates?: unknown;
   simulator?: Scenario['simulator'];
@@ -69,7 +75,11 @@ export function candidateToDocument(
   // A single operation becomes a plain step, so a wait must preserve its start time.
   const start = !inSequence && isSequence && after > 0 ? [{ wait: formatScenarioDuration(after) }] : [];
   const migrates = operations.some(({ isMigration }) => isMigration);
-  const steps = [...start, ...operations.map((operation) => stepOf(operation, isSequence, migrates))];
+  const used = new Set<unknown>(operations.flatMap(({ sources = [] }) => sources));
+  const steps = [
+    ...start,
+    ...operations.map((one) => ({ ...stepOf(one, isSequence, migrates), ...(used.has(one.name) && { as: one.name }) })),
+  ];
   const end = rest.tailNs ? [{ wait: formatScenarioDuration(rest.tailNs) }] : [];
   const isNonEmpty = (part: ScenarioFields | readonly ScenarioFields[]): boolean => Object.keys(part).length > 0;
   return {
@@ -82,6 +92,7 @@ export function candidateToDocument(
     generated: true,
     nodes: nodesToDocument(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),
+    ...(base.given !== undefined && { given: base.given }),
     ...(base.program
       ? { program: { ...base.program, ...(rest.input !== undefined && { input: rest.input }) } }
       : { steps: [...(isSequence ? steps : [{ together: steps }]), ...end] }),
@@ -96,6 +107,11 @@ export function candidateToDocument(
 
 /** Converts a candidate to a runnable scenario. Throws ScenarioError if it is invalid. */
 export function candidateToScenario(base: CandidateBase, candidate: ShrinkCandidate): Scenario {
+  // The parser might take such a reference for data.
+  if (lacksSource(candidate.operations))
+    throw new ScenarioError([
+      { file: base.name, line: 1, column: 1, message: 'a step refers to one that was removed' },
+    ]);
   const scenario = parseScenario(
     JSON.stringify(candidateToDocument(base, candidate)),
     base.name,
@@ -152,4 +168,12 @@ function runOf(run: NodeRun): unknown {
   return 'mutant' in run
     ? { mutant: run.mutant }
     : { command: run.command.map(redactUrls), ...(run.transport && { transport: run.transport }) };
+}
+
+function lacksSource(operations: readonly PlannedOperation[]): boolean {
+  const earlier = new Set<string | undefined>();
+  return operations.some(({ name, sources = [] }) => {
+    earlier.add(name);
+    return sources.some((source) => !earlier.has(source));
+  });
 }

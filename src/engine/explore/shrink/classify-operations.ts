@@ -2,6 +2,7 @@ import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { System } from '../../../systems/api/system.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
+import { withSources } from './sources.js';
 
 /** Returns a run's operations with the marks that keep every subset of them a valid scenario. */
 export function classifyOperations(
@@ -11,7 +12,8 @@ export function classifyOperations(
 ): PlannedOperation[] {
   const migration = findMigrationOperation(system.operations)?.name;
   const migrates = whole.operations.some(({ operation }) => operation === migration);
-  const isValid = (operation: PlannedOperation) => tester.isValid({ ...whole, operations: [operation], faults: [] });
+  const isValid = (operation: PlannedOperation) =>
+    tester.isValid({ ...whole, operations: withSources([operation], whole.operations), faults: [] });
   return whole.operations.map((recorded): PlannedOperation => {
     const operation: PlannedOperation =
       recorded.operation === migration ? { ...recorded, isMigration: true } : recorded;

@@ -1,3 +1,4 @@
+import { withSources } from './sources.js';
 /**
  * Guesses from a violation's evidence which small part of a run caused it. A run of a cluster takes seconds, so there is
  * time for dozens of guesses, but not for a blind search.
@@ -275,7 +276,11 @@ export function cutRun(
   return {
     ...candidate,
     ...(candidate.stalls === 'random' && { stalls: 'off' }),
-    operations: operations.map((one) => ({ ...one, at: names.get(one.at) ?? one.at, after: one.after - shift })),
+    operations: withSources(operations, candidate.operations).map((one) => ({
+      ...one,
+      at: names.get(one.at) ?? one.at,
+      after: one.after - shift,
+    })),
     faults: faults
       .toSorted((a, b) => a.from - b.from)
       .map(({ entry, from, to }) => timeFault(replaceAliases(entry, names), from - shift, to - shift).entry),

@@ -1,4 +1,5 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { scenarioFieldsOf } from '../../../../checkers/core/obligations/run-facts.js';
 import { harnessOf } from '../../../history/event.js';
 import { isFaultGenerator } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
@@ -6,6 +7,7 @@ import { FAULTS } from '../../../runtime/faults/registry.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { formatScenarioDuration, type PlannedOperation, type ScenarioFields } from './candidate.js';
+import { readOperationLinks } from './sources.js';
 import { type ActiveFault, readFaultPeriods, workloadStartTime } from './timeline.js';
 
 /** Returns the client operations invoked before event `end`, each with its start time. */
@@ -13,15 +15,28 @@ export function extractOperations(history: History, end = history.length): Plann
   const invoke = history.kindOf('client', 'invoke');
   const operations: PlannedOperation[] = [];
   const start = workloadStartTime(history);
-  for (let row = 0; row < end; row++) {
+  const links = readOperationLinks(history);
+  for (let row = findGivenEnd(history); row < end; row++) {
     if (history.kind[row] !== invoke) continue;
     const client = history.processes[history.process[row]!]!.participant;
     if (client === harnessOf(history.header)) continue;
     const { do: operation, at, tx: _tx, intended: _intended, ...rest } = history.body(row);
     const after = history.time[row]! - start;
-    operations.push({ client, at: String(at), operation: String(operation), arguments: rest, after });
+    operations.push({
+      client,
+      at: String(at),
+      operation: String(operation),
+      arguments: rest,
+      after,
+      ...links.get(row),
+    });
   }
   return operations;
+}
+
+/** A candidate repeats `given` as it is, and its faults count messages from here. */
+function findGivenEnd(history: History): number {
+  return rowsOfKind(history, 'run', 'given')[0] ?? (scenarioFieldsOf(history).given ? history.length : 0);
 }
 
 /**
@@ -108,7 +123,7 @@ export function freezeMessageOutcomes(history: History, baseDelayNs: number): Sc
   const deliveredAt = new Map<number, number>();
   const faults: ScenarioFields[] = [];
   let isHealed = false;
-  for (let row = 0; row < history.length; row++) {
+  for (let row = findGivenEnd(history); row < history.length; row++) {
     const kind = history.kind[row];
     if (kind === kinds.healed) isHealed = true;
     if (kind === kinds.send && !isHealed) {

@@ -147,10 +147,11 @@ export async function shrink(
   });
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference, isHurried } = failure;
-  const { checks, tolerates, program } = scenario.source as ScenarioFields;
+  const { given, checks, tolerates, program } = scenario.source as ScenarioFields;
   const base: CandidateBase = {
     name: scenario.name,
     system: scenario.definition,
+    given,
     checks,
     tolerates,
     simulator: scenario.simulator,

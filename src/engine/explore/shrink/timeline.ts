@@ -1,5 +1,6 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../../../checkers/analysis/operations.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK, listClientTurns } from '../../../../checkers/analysis/operations.js';
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import type { History } from '../../../history/history.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
@@ -11,6 +12,7 @@ import {
   type ShrinkCandidate,
 } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
+import { withSources } from './sources.js';
 
 /** What a failing candidate did up to its violation. Times are in ns from the start of the workload. */
 export interface FailureTimeline {
@@ -86,8 +88,8 @@ function readOperations(
   witness: ReadonlySet<number>,
   timeOf: (row: number) => number,
 ): TimedOperation[] {
-  const { invoke, end, ending, session } = clientOperationsOf(log);
-  const byClient = groupByKey(invoke.keys(), (i) => log.processes[session[i]!]!.participant);
+  const { invoke, end, ending } = clientOperationsOf(log);
+  const byClient = listClientTurns(log);
   const witnessTransactions = new Set([...witness].map((row) => log.tx[row]!).filter((tx) => tx >= 0));
   return operations.flatMap((planned, position): TimedOperation[] => {
     // A client performs its operations in the order in which they are listed.
@@ -140,8 +142,10 @@ export function measureTailNs(history: History): number {
   return last < 0 ? 0 : time[healed]! - time[last]!;
 }
 
-/** The workload starts when the last node becomes ready. */
+/** The workload starts when the last node becomes ready, or after `given`. */
 export function workloadStartTime(history: History): number {
+  const [given] = rowsOfKind(history, 'run', 'given');
+  if (given !== undefined) return history.time[given]!;
   const ready = history.kindOf('run', 'ready');
   const nodes = new Set<string>();
   for (let row = 0; row < history.length; row++) {
@@ -155,7 +159,10 @@ export function workloadStartTime(history: History): number {
 /** Converts a timeline to a candidate whose faults are not healed before the violation is due. */
 export function timelineToCandidate(timeline: FailureTimeline): ShrinkCandidate {
   const { candidate, end, endedBy, warmUp } = timeline;
-  const operations = timeline.operations.map(({ planned }) => planned);
+  const operations = withSources(
+    timeline.operations.map(({ planned }) => planned),
+    candidate.operations,
+  );
   // In another run the event may come later, by about as long as the system takes to get going.
   const untilEvent = Math.ceil((end + warmUp - (operations.at(-1)?.after ?? 0)) / 1e6) * 1e6;
   const tailNs = { client: 0, event: Math.max(0, untilEvent), settling: candidate.tailNs ?? 0 }[endedBy];

@@ -73,6 +73,8 @@ function* probeInRounds(
         const request = requests.generateFor(client, clientNames.indexOf(client), { at, name });
         const timeout = Math.max(patience.firstTimeout, Math.min(patience.firstTimeout * 2 ** round, deadline - now()));
         const completion = yield { client, request: { ...request, timeout } };
+        // It was replaced by the operation whose result it needs.
+        if (request.name !== name) continue;
         if (completion?.kind === 'ok' || patience.acceptsError(name, completion?.errorCode)) unserved.delete(name);
         if (completion?.timedOut) continue;
         const { errorCode, why = '' } = completion ?? {};

@@ -1,4 +1,5 @@
 import type { ErrorMeaning } from '../../../../checkers/analysis/refusals.js';
+import type { EarlierResults } from '../../../runtime/clients/earlier-results.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
 import type { RunPlacement } from '../../../runtime/clients/placement.js';
 import type { ClientSession } from '../../../runtime/clients/session.js';
@@ -40,6 +41,10 @@ export interface WorkloadContext {
   operations: Readonly<Record<string, ClientOperation>>;
   /** The system's configuration, for the generators of arguments. */
   config?: Readonly<Record<string, unknown>>;
+  /** Required if a request has references. */
+  results?: EarlierResults | undefined;
+  /** The ordinals below this, and thus their unique values, belong to `given`. */
+  firstOrdinal?: number | undefined;
   /** Returns the host's real or virtual time, in ns. */
   now(): number;
   schedule(time: number, action: () => void): Timer;

@@ -1,10 +1,12 @@
 import { isUnavailableCode } from '../../../../checkers/analysis/recovery.js';
+import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { isUpdate } from '../../../history/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../../runtime/clients/operation.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import { createStickyContacts, nodeAfter } from '../../../runtime/clients/sticky-contacts.js';
 import { keyedRandom, pickWeighted } from '../../../runtime/node-api/random.js';
+import { getOrCreate } from '../../../support/collections.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { WorkloadContext } from './driver.js';
 import { periodAt } from './periods.js';
@@ -14,6 +16,7 @@ export interface RequestGenerator {
   /**
    * Returns a client's nth operation. Its name, accounts and amount depend only on the seed, the client, the ordinal and
    * the period at `position`, which is the time in the schedule. It goes to the `target` if that node can serve it.
+   * An operation that needs a result which does not exist yet is replaced by its source.
    */
   generate(
     client: string,
@@ -58,7 +61,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   const { contactIn } = contacts;
   const state = {};
   const indefinite = new Map<string, number>();
-  let generated = 0;
+  let generated = context.firstOrdinal ?? 0;
   /** For each kind of operation, the node that served it last. It is usually the leader. */
   const servers = new Map<string, string>();
   const start = context.now();
@@ -108,7 +111,15 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     }
     const serving = nodesServing(operation, args, map);
     const request = { at: serving === undefined ? at : pickNode(serving), name, operation, arguments: args };
-    return route === 'sticky' ? { ...request, contacts } : request;
+    const routed = route === 'sticky' ? { ...request, contacts } : request;
+    if (operation.references === undefined) return routed;
+    // Each result is half as likely as the next, so that requests meet on what is new.
+    const age = target === undefined ? Math.clz32(drawArgument('age') * 2 ** 32) : 0;
+    const references = listReferences(args).filter((one) => operation.references!.includes(one));
+    const filled = context.results!.fill(routed, references, age);
+    if (!('why' in filled)) return filled;
+    context.results!.recordMissing(filled);
+    return generate(client, clientIndex, ordinal, position, { at, name: sourceOfReference(filled.from) });
   }
 
   return {
@@ -165,4 +176,14 @@ function shareDraws(draw: (purpose: string) => number, seed: number, period: num
     const stretched = 2 * keyedRandom(seed, purpose, `period ${period}`)(0) - 0.5;
     return Math.min(Math.max(stretched, 0), 1 - 2 ** -32);
   };
+}
+
+/**
+ * Returns the draws of one scripted request. The nth choice of every operation gets the same number, so that operations meet on one
+ * key or account. Successive choices are far apart, so that `from` differs from `to`, and the first few avoid the ends of a range,
+ * such as an amount of 0.
+ */
+export function createSharedDraw(): (purpose: string) => number {
+  const choices = new Map<string, number>();
+  return (purpose) => getOrCreate(choices, purpose, () => (0.65 + 0.618 * choices.size) % 1);
 }

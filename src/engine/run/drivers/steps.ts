@@ -1,10 +1,12 @@
 import { ADMIN_CLIENT } from '../../../history/event.js';
+import { sourceOfReference } from '../../../history/references.js';
 import { type ClientOperation, nodesServing } from '../../../runtime/clients/operation.js';
 import type { RunPlacement } from '../../../runtime/clients/placement.js';
 import type { ClientSession, OperationCompletion } from '../../../runtime/clients/session.js';
 import { type NodeAliases, replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { WaitCondition } from '../../../runtime/faults/fault.js';
 import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
+import { listStepOperations } from '../expectations.js';
 import type { Resharder } from '../resharding/resharder.js';
 import type { DriverContext } from './driver.js';
 
@@ -12,6 +14,7 @@ export interface StepExecutorPorts {
   sessions: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
   operations: Readonly<Record<string, ClientOperation>>;
   placement: RunPlacement;
+  results?: DriverContext['results'];
   /** Required if there is a `move` or `reshard` step. */
   resharder?: Resharder | undefined;
   /** Calls `then` after `ns` nanoseconds. */
@@ -36,6 +39,7 @@ export function stepExecutorPortsOf(context: DriverContext): StepExecutorPorts {
     sessions: context.clients,
     operations: context.operations,
     placement: context.placement,
+    results: context.results,
     resharder: context.resharder,
     wait: (ns, then) => void context.schedule(context.now() + ns, then),
     untilSettled: context.awaitSettled,
@@ -84,6 +88,8 @@ export function createStepExecutor(
   const aliases = new Map<string, string>();
   /** The unfinished operations of each client. The first one is in progress. */
   const queues = new Map<string, (() => void)[]>();
+  /** The operations that have not ended, in the order of their steps, with what waits for each result. */
+  const waiters = new Map<OperationStep, (() => void)[]>();
   /** Counts the background operations, and the sequence of steps itself. */
   let unfinished = 1;
   let onFinished: () => void;
@@ -93,6 +99,7 @@ export function createStepExecutor(
   }
 
   function run(step: ScenarioStep, then: (outcome?: UntilOutcome) => void): void {
+    for (const one of listStepOperations(step)) waiters.set(one, []);
     if ('wait' in step) ports.wait(step.wait, then);
     else if ('until' in step) step.until === 'settled' ? ports.untilSettled(() => then()) : runUntil(step, then);
     else if ('together' in step) runTogether(step.together, then);
@@ -133,19 +140,37 @@ export function createStepExecutor(
     }
   }
 
-  /** Starts an operation as soon as its client is free. */
+  /** Starts an operation as soon as its client is free, and its references have values or can no longer get any. */
   function perform(step: OperationStep, then: () => void): void {
-    const { client, operation: name } = step;
+    const { client, operation: name, references = [] } = step;
     const { at, args } = replaceAliases({ at: step.at, args: step.arguments }, aliases);
     const operation = ports.operations[name]!;
-    enqueue(client, then, (finish) => {
+    enqueue(client, then, function send(finish) {
       const serving = step.isRouted ? nodesServing(operation, args, ports.placement.of(client)) : undefined;
       const node = serving === undefined || serving.includes(at) ? at : serving[0]!;
-      ports.sessions.get(client)!.perform({ at: node, name, operation, arguments: args }, (completion) => {
-        onCompletion?.(step, completion);
-        finish();
-      });
+      const written = { at: node, name, operation, arguments: args };
+      const request = ports.results?.fill(written, references) ?? written;
+      if (!('why' in request))
+        return ports.sessions.get(client)!.perform(request, (completion) => end(step, finish, completion));
+      const source = findOpenSource(step, sourceOfReference(request.from));
+      if (source !== undefined) return void waiters.get(source)!.push(() => send(finish));
+      ports.results!.recordMissing(request, client);
+      end(step, finish);
     });
+  }
+
+  /** A step waits only for earlier ones, so that no two wait for each other. */
+  function findOpenSource(step: OperationStep, source: string): OperationStep | undefined {
+    const open = [...waiters.keys()];
+    return open.slice(0, open.indexOf(step)).find(({ as, operation }) => as === source || operation === source);
+  }
+
+  function end(step: OperationStep, finish: () => void, completion?: OperationCompletion): void {
+    if (step.as !== undefined) ports.results?.remember(step.as, completion);
+    onCompletion?.(step, completion);
+    for (const resume of waiters.get(step) ?? []) ports.wait(0, resume);
+    waiters.delete(step);
+    finish();
   }
 
   function enqueue(client: string, then: () => void, work: (finish: () => void) => void): void {

@@ -79,6 +79,7 @@ export function chooseProbeRequest({ scenario, system, header, placement }: RunC
   const { byAccount = [], operations = [] } = system.finalRead ?? {};
   for (const name of [used, byAccount, operations].flat()) {
     const operation = system.operations[name]!;
+    if (operation.references !== undefined) continue;
     if (name !== 'txn' && isUpdate({ do: name }, operation.readOnly)) continue;
     const first = startCoroutine(operation, operation.draw(context), { ...context, tx: 'probe', memory: {} }).next();
     const request = first.done ? undefined : first.value.ask?.[0]?.body;

@@ -1,11 +1,18 @@
 import type { RecordedOperation } from '../../../../checkers/core/rules/operations.js';
-import { ADMIN_CLIENT, harnessOf } from '../../../history/event.js';
+import { harnessOf } from '../../../history/event.js';
+import { createLazyJson } from '../../../history/json/lazy-json.js';
+import { sourceOfReference } from '../../../history/references.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { ClientProcess } from '../../../runtime/clients/client-process.js';
+import {
+  createEarlierResults,
+  type EarlierResults,
+  type MissingValue,
+} from '../../../runtime/clients/earlier-results.js';
 import { accountEntriesOf, accountsInArguments } from '../../../runtime/clients/operation.js';
 import { type ClientSession, createSession, type OperationRequest } from '../../../runtime/clients/session.js';
 import type { Relay } from '../../../runtime/network/relay.js';
-import { hasAdminClient } from '../header.js';
+import { isAuxiliaryClient } from '../header.js';
 import { hasRules } from '../open-system.js';
 import type { UnresolvedTransaction } from './final-reads.js';
 import { createMigrationTracker, type MigrationTracker } from './migration-tracker.js';
@@ -26,6 +33,7 @@ export interface RunClients {
   readonly ended: readonly RecordedOperation[];
   /** The same for the harness. */
   readonly finalReads: readonly RecordedOperation[];
+  readonly results: EarlierResults;
   readonly migrations: Pick<MigrationTracker, 'transfers' | 'accounts'>;
   /** Returns the number of operations in progress, including the harness's. */
   openCount(): number;
@@ -59,6 +67,11 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const finalReads: RecordedOperation[] = [];
   const { isComplete, mayLag, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
   const keepsEnded = (isComplete ?? mayLag ?? createCatchUpReader ?? requestsFor) !== undefined || hasRules(run.system);
+  const results = createEarlierResults(run.record);
+  // Results may be large, and a long workload has many.
+  const sources = new Set(
+    Object.values(run.system.operations).flatMap(({ references = [] }) => references.map(sourceOfReference)),
+  );
   let openCount = 0;
   let completedCount = 0;
   let successCount = 0;
@@ -72,16 +85,30 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
     }
   }
 
+  function fillFinalRead(request: OperationRequest): OperationRequest | MissingValue {
+    const { references, constants } = request.operation;
+    return references
+      ? results.fill({ ...request, arguments: { ...constants, ...request.arguments } }, references)
+      : request;
+  }
+
   function createTrackedSession(client: string): ClientSession {
     const isHarness = client === harness;
     const session =
       processes.get(client) ?? createBuiltInSession(run, relay, client, isHarness ? nextHarnessMsgId : undefined);
-    const isAdmin = client === ADMIN_CLIENT && hasAdminClient(run.scenario);
+    const isAuxiliary = isAuxiliaryClient(run.scenario, client);
     const activePhase = isHarness ? 'final reads' : 'working';
     return {
       ...session,
-      perform(request, done) {
+      perform(written, done) {
         if (run.phase() !== activePhase) return;
+        const request = isHarness ? fillFinalRead(written) : written;
+        if ('why' in request) {
+          results.recordMissing(request, client);
+          return run.advanceTo('stopping');
+        }
+        if (request.filled)
+          run.record({ v: 'run', k: 'reference', body: createLazyJson({ client, ...request.filled }) });
         openCount++;
         if (isHarness) harnessTarget = request.at;
         // A silent node is not worth the full timeout.
@@ -90,8 +117,10 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         const start = run.host.now();
         session.perform(timed, (completion) => {
           openCount--;
-          if (!isHarness && !isAdmin) completedCount++;
-          if (!isHarness && !isAdmin && completion?.kind === 'ok') successCount++;
+          if (run.scenario.workload === undefined || isAuxiliary || sources.has(request.name))
+            results.remember(request.name, completion);
+          if (!isHarness && !isAuxiliary) completedCount++;
+          if (!isHarness && !isAuxiliary && completion?.kind === 'ok') successCount++;
           // The harness repeats a query that timed out. After an unusable reply, it would get the same one forever.
           if (completion?.kind === 'info' && completion.tx !== undefined && (!isHarness || completion.timedOut)) {
             unresolved.push({ tx: completion.tx, nodes: () => migrations.nodesInvolved(request) });
@@ -123,6 +152,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
     acknowledged,
     ended,
     finalReads,
+    results,
     migrations,
     openCount: () => openCount,
     completedCount: () => completedCount,

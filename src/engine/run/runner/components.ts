@@ -67,6 +67,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     outsideTargets: outsideTargetsOf(scenario.outside),
     members,
     otherMembers: header.spec.members?.others,
+    awaitsStart: scenario.given !== undefined,
     mayAddFaults: scenario.live !== undefined,
     background: run.system.spec.background,
     ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),

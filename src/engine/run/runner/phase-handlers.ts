@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { interpretError } from '../../../../checkers/analysis/refusals.js';
-import { ADMIN_CLIENT } from '../../../history/event.js';
+import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../../history/event.js';
 import type { Recorder } from '../../../history/recorder.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { FinalRead } from '../../../systems/api/system.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
-import { hasAdminClient } from '../header.js';
+import { runGiven } from '../drivers/given.js';
+import { hasAdminClient, isAuxiliaryClient } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { superviseProgram } from '../program/supervise-program.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
@@ -74,10 +75,15 @@ const working: PhaseHandler = {
   enter(active) {
     active.components.members?.watchLeaders();
     if (skipIfUnsupported(active)) return;
-    if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
-    active.driver.start(createDriverContext(active), () => {
-      active.isDriverDone = true;
-      awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
+    const { run, components } = active;
+    const context = createDriverContext(active);
+    if (run.scenario.given === undefined) return startDriver(active, context);
+    runGiven(run.scenario, components.clients.sessions.get(GIVEN_CLIENT)!, context, (why) => {
+      if (run.phase() !== 'working') return;
+      run.record({ v: 'run', k: 'given', why });
+      // Rules about the final state may rely on what `given` creates.
+      if (why === undefined) startDriver(active, context);
+      else run.advanceTo('stopping');
     });
   },
   leave({ driver, isDriverDone }) {
@@ -85,6 +91,14 @@ const working: PhaseHandler = {
   },
   isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
 };
+
+function startDriver(active: ActiveRun, context: DriverContext): void {
+  if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
+  active.driver.start(context, () => {
+    active.isDriverDone = true;
+    awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
+  });
+}
 
 /** A script may end just before the message that its fault aims at. A workload, in contrast, sets the length of its run. */
 function awaitPlannedFaults({ run, components }: ActiveRun, then: () => void): void {
@@ -334,7 +348,9 @@ function createDriverContext(active: ActiveRun): DriverContext {
     now: run.host.now,
     schedule: run.host.schedule,
     isRealTime: run.host.kind !== 'sim',
-    clients: new Map([...components.clients.sessions].filter(([client]) => !hasAdmin || client !== ADMIN_CLIENT)),
+    clients: new Map([...components.clients.sessions].filter(([client]) => !isAuxiliaryClient(run.scenario, client))),
+    results: components.clients.results,
+    firstOrdinal: run.scenario.given?.length,
     resharder: hasAdmin ? createRunResharder(active) : undefined,
     awaitSettled: (then) => awaitRunSettled(active, then),
     awaitCondition(condition, then) {

@@ -1,4 +1,4 @@
-import { ADMIN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
+import { ADMIN_CLIENT, GIVEN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
 import { isOperatorKind } from '../../../history/fault-kinds.js';
 import { holdersOf, rolesOf } from '../../../history/groups.js';
 import { revisionOf } from '../../../history/revisions.js';
@@ -8,7 +8,7 @@ import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
-import type { ConfigError, System } from '../../../systems/api/system.js';
+import type { ConfigError, RequestList, System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { Scenario, ScenarioLimits } from '../scenario.js';
@@ -21,6 +21,7 @@ import { resolveFinally } from './final-states.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
 import { resolveOutsideAndMembers } from './outside.js';
 import { resolveProgram } from './program.js';
+import { listSetupRequests, validateGiven } from './references.js';
 import { resolveStalls } from './stalls.js';
 import { resolveClientIds, resolveSteps } from './steps.js';
 import { resolveTargets } from './targets.js';
@@ -70,7 +71,12 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     traits,
   };
   const features = findRequiredFeatures(document, system);
+  const given = 'given' in value && document.isValid(['given']) ? listSetupRequests(value.given as RequestList) : [];
+  if (system !== undefined) validateGiven(document.report, given, system.operations);
+  if (given.length > 0 && 'program' in value)
+    document.report({ path: ['given'], key: true, message: 'a whole program gets no requests' });
   const steps = resolveSteps(document, {
+    earlier: new Set(given.flatMap(({ operation }, i) => [operation, `${GIVEN_CLIENT}-${i + 1}`])),
     known: names,
     roles,
     reserved: [
@@ -132,6 +138,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     host: (value.host as Scenario['host'] | undefined) ?? 'any',
     nodes: plannedNodes,
     config: config ?? {},
+    ...(given.length > 0 && { given }),
     ...(workload && { workload }),
     ...(steps && { steps }),
     ...(program && { program }),

@@ -1,5 +1,6 @@
-import { ID_PATTERN } from '../../../history/event.js';
+import { GIVEN_CLIENT, ID_PATTERN } from '../../../history/event.js';
 import type { Group } from '../../../history/header.js';
+import { listReferences } from '../../../history/references.js';
 import { traitsOf } from '../../../history/traits.js';
 import { MIGRATION_FEATURE, type MigrationArguments } from '../../../runtime/clients/migration.js';
 import { accountsInArguments } from '../../../runtime/clients/operation.js';
@@ -14,6 +15,7 @@ import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
 import { isFaultStep } from './faults.js';
 import { possibleResults } from './possible-results.js';
+import { resolveReferences } from './references.js';
 import { checkMigration, rejectAdminName, resolveReshardingStep } from './resharding.js';
 import { resolveUntilStep, type UntilContext } from './until.js';
 import { resolveValueRule } from './value-rules.js';
@@ -37,6 +39,8 @@ interface StepContext extends UntilContext {
   hasAdmin: boolean;
   /** See `ScenarioRegistries.allowUnknownNames`. */
   allowUnknownNames: boolean;
+  /** See `ReferenceScope.earlier`. */
+  earlier: Set<string>;
   /** The names defined with `as` so far. */
   names: Set<string>;
   /** The number of each fault that a step starts, keyed by step index and by its `as` name. */
@@ -109,7 +113,7 @@ function registerName({ document, names }: StepContext, name: string, path: Fiel
 function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): OperationStep {
   const { document, system, nodes } = context;
   const client = step.client as string;
-  const reserved = traitsOf(system?.spec).reservedNames;
+  const reserved = [...traitsOf(system?.spec).reservedNames, ...('given' in document.value ? [GIVEN_CLIENT] : [])];
   if (reserved.includes(client) || nodes.includes(client)) {
     const message = reserved.includes(client) ? `"${client}" is a reserved name` : `"${client}" is a node`;
     document.report({
@@ -132,6 +136,11 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
     ? { ...context, nodes: [], accounts: [], groups: {} }
     : { ...context, nodes: targets };
   const args = resolveArguments(known, operation, raw, step.do, [...path, 'do']);
+  const references = resolveReferences({ ...context, operations: system?.operations ?? {} }, operation, args, [
+    ...path,
+    'do',
+  ]);
+  context.earlier.add(operation).add(String(step.as ?? operation));
   if (!allowsUnknownNames && system?.operations[operation]?.feature === MIGRATION_FEATURE)
     checkMigration(document, args as MigrationArguments, [...path, 'do', operation]);
   const [account] = system === undefined ? [] : accountsInArguments(system.operations[operation]!, args);
@@ -148,6 +157,7 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
     ...(context.mayMigrate && step.at === undefined && { isRouted: true }),
     operation,
     arguments: args,
+    ...(references.length > 0 && { references }),
     ...(step.background === true && { background: true }),
     ...(step.as !== undefined && { as: step.as as string }),
     ...(step.expect !== undefined && {
@@ -200,7 +210,7 @@ function resolveArguments(
     const noun = String((items as RawMap | undefined)?.format ?? format);
     const names = known[noun];
     const value = args[name];
-    if (names === undefined || value === undefined) continue;
+    if (names === undefined || value === undefined || listReferences([value]).length > 0) continue;
     const checked = (one: unknown, ...place: number[]): string => {
       const word = String(one);
       const isKnown = names.length === 0 || names.includes(word);

@@ -10,7 +10,7 @@ import { nodesSchema } from './nodes.js';
 import { OUTSIDE_SCHEMA } from './outside.js';
 import { PROGRAM_SCHEMA } from './program.js';
 import { STALLS_SCHEMA } from './stalls.js';
-import { FINALLY_SCHEMA, stepsSchema } from './steps.js';
+import { FINALLY_SCHEMA, REQUEST_LIST_SCHEMA, stepsSchema } from './steps.js';
 import { TARGETS_SCHEMA } from './targets.js';
 import { toleratesSchema } from './tolerates.js';
 import { workloadSchema } from './workload.js';
@@ -107,6 +107,11 @@ function topLevelSchema(
         'Marks a scenario that the search or the shrinker wrote. Its faults are optional, because a fix may keep them from firing.',
       type: 'boolean',
       default: false,
+    },
+    given: {
+      description:
+        'The requests that run once, in order, before the workload or the steps and before any fault, each as OPERATION or {OPERATION: ARGUMENTS}.',
+      ...REQUEST_LIST_SCHEMA,
     },
     ...sections,
     consistency: {

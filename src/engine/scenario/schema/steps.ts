@@ -44,7 +44,8 @@ function operationStep(system: System<any> | undefined, more: Record<string, Gra
       },
       as: {
         ...schemaRef('id'),
-        description: 'A name for this step. Error messages use it, and "heal" ends a fault by the name of its step.',
+        description:
+          'A name for this step. Error messages and {from: NAME.PATH} use it, and "heal" ends a fault by the name of its step.',
       },
       expect: expected,
       ...more,
@@ -161,3 +162,11 @@ export const FINALLY_SCHEMA: GrammarSchema = {
   anyOf: [state, recordSchema({ anyOf: listSchema(state) }, ['anyOf'], 'Any one of these states is accepted.')],
   examples: ['{balances: {n1: 10}}', '{anyOf: [{balances: {n1: 10}}, {balances: {n1: 6}}]}'],
 };
+
+/** The value of `setup` and `given`. */
+export const REQUEST_LIST_SCHEMA = listSchema({
+  anyOf: [
+    { type: 'string' },
+    { type: 'object', additionalProperties: { type: 'object' }, minProperties: 1, maxProperties: 1 },
+  ],
+});

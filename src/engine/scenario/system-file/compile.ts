@@ -6,11 +6,12 @@ import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { defineSystem } from '../../../systems/api/define-system.js';
 import type { System } from '../../../systems/api/system.js';
 import { resolveDuration } from '../resolve/durations.js';
+import { listSetupRequests, validateGiven } from '../resolve/references.js';
 import { compileChecks } from './checks.js';
 import { compileConfiguration, compileVariedSettings } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
-import { compileFinalRead, compileSetup, listSetupRequests } from './harness-requests.js';
+import { compileFinalRead, compileSetup } from './harness-requests.js';
 import { declarePrintedEvents } from './member-terminals.js';
 import { compileMembers } from './members.js';
 import { compileOperations } from './operations.js';
@@ -28,7 +29,8 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     Object.entries(document.operations ?? {}).map(([name, one]) => [name, one ?? {}]),
   );
   const hasAccounts = base !== undefined || document.accounts !== undefined;
-  const own = compileOperations({ source, hasAccounts }, definitions);
+  const operationNames = Object.keys({ ...base?.operations, ...definitions });
+  const own = compileOperations({ source, hasAccounts, operationNames }, definitions);
   const operations = { ...base?.operations, ...own.operations };
   const spec = compileSpec(source, document, base?.spec, own.messages);
   if (document.members !== undefined) declarePrintedEvents(source, document.members, spec);
@@ -61,6 +63,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const others = checks.checks.filter((name) => !checkers.some((own) => own.name === name && own.acceptsFinalReads));
   const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
   const setup = compileSetup(source, document, operations, checks);
+  validateGiven(source.report, listSetupRequests(document.given ?? []), operations);
   const configuration = compileConfiguration(source, document, base);
   const cluster = compileMembers(source, document, spec, configuration.configSchema, base);
   return defineSystem({
@@ -86,6 +89,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...(document.outside && { outside: { ...document.outside, folder } }),
     ...(finalRead && { finalRead }),
     ...(setup && { setup }),
+    ...(document.given && { given: document.given }),
   });
 }
 

@@ -4,7 +4,7 @@ import type { FaultModel, SystemSpec } from '../../../history/header.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
-import type { System } from '../../../systems/api/system.js';
+import type { RequestList, System } from '../../../systems/api/system.js';
 
 type Fields = Record<string, unknown>;
 
@@ -36,7 +36,8 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   accounts?: Record<string, number>;
   operations?: Record<string, OperationDefinition | null>;
   finalRead?: string | string[];
-  setup?: (string | Record<string, Fields>)[] | System['setup'];
+  setup?: RequestList | System['setup'];
+  given?: RequestList;
   messages?: 'open' | Record<string, MessageDefinition | null>;
   events?: string[] | Record<string, { description?: string; fields?: object } | null>;
   tolerates?: Partial<FaultModel>;

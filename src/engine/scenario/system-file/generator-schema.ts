@@ -37,6 +37,11 @@ export function generatorSchema(nested: GrammarSchema): GrammarSchema {
       form('const', {}, 'Always this value.'),
       form('int', { ...pairSchema(integer), examples: ['[0, 4]'] }, 'An integer in this inclusive range.'),
       form('oneOf', listSchema({}), 'One of these values.'),
+      form(
+        'from',
+        { type: 'string', examples: ['book.body.id'] },
+        'OPERATION.PATH: the value at that path in an earlier result of the operation.',
+      ),
       form('anyOf', listSchema(nested), 'A value from one of these generators.'),
       form('list', recordSchema(list, ['of']), 'A list of values from one generator.'),
       form('tuple', listSchema(nested), 'A list with one value from each generator.'),

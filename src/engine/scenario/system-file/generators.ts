@@ -1,3 +1,4 @@
+import { listReferences, REFERENCE_PATTERN, sourceOfReference } from '../../../history/references.js';
 import type { GenerationContext } from '../../../runtime/clients/operation.js';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
 import { integerIn } from '../../../runtime/node-api/random.js';
@@ -5,6 +6,7 @@ import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { ArgumentContext } from './definition.js';
 import { GENERATOR_SCHEMA } from './generator-schema.js';
+import { requireKnownName } from './sections.js';
 import { formatFieldPath, isPlainMap, type SystemFileSource } from './source.js';
 import { guardUserFunction, isExactJsonValue, type ReturnContract } from './user-code.js';
 
@@ -29,6 +31,9 @@ export interface ValueGenerator {
 export interface GeneratorScope {
   source: SystemFileSource;
   hasAccounts: boolean;
+  operationNames: readonly string[];
+  /** Collects the references of one operation. */
+  references?: string[];
 }
 
 /** The number of unique values that is reserved for one call of a user's function. */
@@ -106,6 +111,7 @@ interface GeneratorForms {
   const?: unknown;
   int?: [number, number];
   oneOf?: unknown[];
+  from?: string;
   anyOf?: unknown[];
   list?: { of: unknown; length?: number | [number, number] };
   tuple?: unknown[];
@@ -138,12 +144,20 @@ export function compileGenerator(scope: GeneratorScope, raw: unknown, path: Fiel
   }
   if (!isPlainMap(raw)) return constantGenerator(raw);
 
-  const { int, oneOf, anyOf, list, tuple, map, text, const: constant } = raw as GeneratorForms;
+  const { int, oneOf, from, anyOf, list, tuple, map, text, const: constant } = raw as GeneratorForms;
   if (int !== undefined) {
     if (int[0] > int[1]) return rejectReversed(int, 'int');
     return { schema: { type: 'integer' }, uniques: 0, generate: ({ random }) => random.int(...int) };
   }
   if (oneOf !== undefined) return { schema: {}, uniques: 0, generate: ({ random }) => random.oneOf(oneOf) };
+  if (from !== undefined) {
+    const at = [...path, 'from'];
+    if (!REFERENCE_PATTERN.test(from) || from.includes('['))
+      return reject('this is not a path in a result', 'OPERATION.PATH, as in book.body.id or list.items.0.id', at);
+    if (requireKnownName(source, 'operation', sourceOfReference(from), scope.operationNames, at))
+      scope.references?.push(from);
+    return constantGenerator({ from });
+  }
   if (anyOf !== undefined) {
     const choices = anyOf.map((choice, i) => nested(choice, 'anyOf', i));
     const uniques = choices.reduce((max, choice) => Math.max(max, choice.uniques), 0);
@@ -165,7 +179,10 @@ export function compileGenerator(scope: GeneratorScope, raw: unknown, path: Fiel
   return {
     ...parts,
     schema: { type: 'string' },
-    generate: (generation) => (parts.generate(generation) as []).join(''),
+    generate(generation) {
+      const values = parts.generate(generation) as unknown[];
+      return listReferences(values).length > 0 ? { text: values } : values.join('');
+    },
   };
 }
 

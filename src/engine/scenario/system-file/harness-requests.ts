@@ -1,12 +1,14 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import { CHECKERS } from '../../../../checkers/registry.js';
 import type { SystemSpec } from '../../../history/header.js';
+import { sourceOfReference } from '../../../history/references.js';
 import { isUpdate } from '../../../history/updates.js';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
 import type { EndedOperation, SetupRequest, System } from '../../../systems/api/system.js';
 import { isPossibleSum } from '../../../systems/maelstrom/counters.js';
 import { distinctKeys } from '../../../systems/maelstrom/key-pool.js';
 import { hasAllElements } from '../../../systems/maelstrom/sets.js';
+import { listSetupRequests } from '../resolve/references.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
@@ -20,7 +22,7 @@ type Checks = Pick<SystemSpec, 'checks' | 'checkOptions'>;
 /** Compiles `finalRead`. Returns undefined if the document has none. */
 export function compileFinalRead(
   source: SystemFileSource,
-  { finalRead }: SystemDocument,
+  { finalRead, given = [] }: SystemDocument,
   operations: Operations,
   spec: SystemSpec,
 ): System['finalRead'] {
@@ -28,6 +30,15 @@ export function compileFinalRead(
   if (!spec.open)
     source.report({ path: ['finalRead'], key: true, message: 'the extended system has its own final read' });
   const names = [finalRead].flat();
+  for (const reference of names.flatMap((name) => operations[name]?.references ?? [])) {
+    const needed = sourceOfReference(reference);
+    if (!listSetupRequests(given).some(({ operation }) => operation === needed))
+      source.report({
+        path: ['finalRead'],
+        message: `a final read needs {from: ${reference}}`,
+        expected: `${needed} in "given"`,
+      });
+  }
   const isKeyed = names.length === 1 && requiredArgumentsOf(operations[names[0]!]).join() === 'key';
   if (isKeyed) {
     const checks = spec.checks.filter((check) => check === 'set' || check === 'counter');
@@ -99,6 +110,12 @@ export function compileSetup(
           message: `${operation} is not a single request`,
           expected: 'an operation without "errors" or "program"',
         });
+      else if (operations[operation]!.references !== undefined)
+        source.report({
+          path,
+          message: `${operation} needs an earlier result`,
+          expected: '"given" in place of "setup"',
+        });
       else source.validate(operations[operation]!.arguments as GrammarSchema, args, [...path, operation]);
     }
     const misled = findMisledCheck(checks, operation, args, operations[operation]?.readOnly);
@@ -110,13 +127,6 @@ export function compileSetup(
       });
   }
   return () => requests;
-}
-
-export function listSetupRequests(entries: Extract<SystemDocument['setup'], readonly unknown[]>) {
-  return entries.map((entry) => {
-    const [operation, args] = typeof entry === 'string' ? [entry, {}] : Object.entries(entry)[0]!;
-    return { operation, arguments: args };
-  });
 }
 
 /** Finds a check whose initial state the request changes. One with a `key` may write a key that no client uses. */

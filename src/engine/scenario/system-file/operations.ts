@@ -1,4 +1,5 @@
 import type { MessageSpec } from '../../../history/header.js';
+import { sourceOfReference } from '../../../history/references.js';
 import type {
   ClientOperation,
   ClientProgram,
@@ -7,6 +8,7 @@ import type {
 } from '../../../runtime/clients/operation.js';
 import { TX_ARGUMENT } from '../../../runtime/clients/operation-builders.js';
 import type { Body } from '../../../runtime/node-api/message.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import { recordSchema } from '../schema/definitions.js';
 import { guardClientProgram } from './client-program.js';
 import type { OperationDefinition } from './definition.js';
@@ -75,6 +77,7 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
       says,
       arguments: args.schema,
       constants: args.constants,
+      ...(args.references.length > 0 && { references: args.references }),
       ...(readOnly !== undefined && { readOnly }),
       ...(request !== name && { requestType: request }),
       draw: (context) => args.generator.generate(startGeneration(context, stride)) as Fields,
@@ -85,7 +88,24 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
           : { program: withErrorResults(exchange, definition.errors) }),
     };
   }
+  rejectCycle(source, operations);
   return { operations, messages };
+}
+
+function rejectCycle(source: SystemFileSource, operations: Readonly<Record<string, ClientOperation>>): void {
+  const visited = new Set<string>();
+  function visit(name: string, trail: readonly string[]): void {
+    if (trail.includes(name))
+      source.report({
+        path: ['operations', name, 'args'],
+        key: true,
+        message: `${name} can never be sent, because it needs its own result (${[...trail.slice(trail.indexOf(name)), name].join(' → ')})`,
+        expected: 'a first operation without "from"',
+      });
+    else if (addIfAbsent(visited, name))
+      for (const next of new Set(operations[name]?.references?.map(sourceOfReference))) visit(next, [...trail, name]);
+  }
+  for (const name of Object.keys(operations)) visit(name, []);
 }
 
 function messageTypesOf(name: string, { request, replyType }: OperationDefinition): [request: string, reply: string] {
@@ -95,6 +115,7 @@ function messageTypesOf(name: string, { request, replyType }: OperationDefinitio
 
 function compileArguments(scope: GeneratorScope, name: string, { args = {} }: OperationDefinition) {
   const path = ['operations', name, 'args'];
+  const references: string[] = [];
   if (typeof args === 'function') {
     const isValid = (value: unknown) =>
       JSON_OBJECT.isValid(value) &&
@@ -102,7 +123,7 @@ function compileArguments(scope: GeneratorScope, name: string, { args = {} }: Op
       !RESERVED_ARGUMENTS.some((key) => key in (value as object));
     const expected = `${JSON_OBJECT.expected} (no function, undefined or NaN) without the keys ${RESERVED_ARGUMENTS.join(', ')}`;
     const generator = functionGenerator(scope.source, path, args, { isValid, expected });
-    return { generator, schema: { type: 'object' }, txNames: [], constants: {} };
+    return { generator, schema: { type: 'object' }, txNames: [], constants: {}, references };
   }
   const entries = Object.entries(args);
   for (const [key] of entries.filter(([key]) => RESERVED_ARGUMENTS.includes(key)))
@@ -115,10 +136,10 @@ function compileArguments(scope: GeneratorScope, name: string, { args = {} }: Op
   const txNames = entries.filter(([, raw]) => raw === 'tx').map(([key]) => key);
   const generators = entries
     .filter(([, raw]) => raw !== 'tx')
-    .map(([key, raw]) => [key, compileGenerator(scope, raw, [...path, key])] as const);
+    .map(([key, raw]) => [key, compileGenerator({ ...scope, references }, raw, [...path, key])] as const);
   const constants = Object.fromEntries(
     entries.flatMap(([key, raw]) => {
-      if (isPlainMap(raw)) return 'const' in raw ? [[key, raw.const]] : [];
+      if (isPlainMap(raw)) return 'const' in raw ? [[key, raw.const]] : 'from' in raw ? [[key, raw]] : [];
       return typeof raw === 'string' || typeof raw === 'function' ? [] : [[key, raw]];
     }),
   ) as Fields;
@@ -127,7 +148,13 @@ function compileArguments(scope: GeneratorScope, name: string, { args = {} }: Op
     ...txNames.map((key) => [key, TX_ARGUMENT]),
   ]);
   const required = generators.map(([key]) => key).filter((key) => !Object.hasOwn(constants, key));
-  return { generator: mapGenerator(generators), schema: recordSchema(properties, required), txNames, constants };
+  return {
+    generator: mapGenerator(generators),
+    schema: recordSchema(properties, required),
+    txNames,
+    constants,
+    references,
+  };
 }
 
 type Exchange = Pick<SingleRequestOperation, 'request' | 'outcome'>;

@@ -7,6 +7,7 @@ import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schem
 import { MEMBERS_SCHEMA } from '../schema/members.js';
 import { limitsSchema } from '../schema/network.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
+import { REQUEST_LIST_SCHEMA } from '../schema/steps.js';
 import { toleratesSchema } from '../schema/tolerates.js';
 import { SPEC_SECTIONS } from './definition.js';
 import { generatorSchema } from './generator-schema.js';
@@ -32,7 +33,8 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
     description: text('A one-line description of the operation.'),
     args: mapOf(generator, 'A generator for each argument. The arguments are the fields of the request.'),
     weight: {
-      description: 'The relative frequency in a workload without `mix`. Use 0 for operations of `setup` and of steps.',
+      description:
+        'The relative frequency in a workload without `mix`. Use 0 for operations of `setup`, of `given` and of steps.',
       type: 'number',
       minimum: 0,
       default: 1,
@@ -191,12 +193,12 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     operations: { ...mapOf(operationSchema(generator), 'The operations of clients, by name.'), minProperties: 1 },
     setup: {
       description: 'The requests that a node gets after each `init`, each as OPERATION or {OPERATION: ARGUMENTS}.',
-      ...listSchema({
-        anyOf: [
-          { type: 'string' },
-          { type: 'object', additionalProperties: { type: 'object' }, minProperties: 1, maxProperties: 1 },
-        ],
-      }),
+      ...REQUEST_LIST_SCHEMA,
+    },
+    given: {
+      description:
+        'The requests that run once, in order and without faults, before each derived or generated scenario, each as OPERATION or {OPERATION: ARGUMENTS}.',
+      ...REQUEST_LIST_SCHEMA,
     },
     finalRead: {
       description:

@@ -1,0 +1,80 @@
+import { isUnavailableCode } from '../../../../checkers/analysis/recovery.js';
+import { GIVEN_CLIENT } from '../../../history/event.js';
+import { canonicalJson } from '../../../history/json/exact-json.js';
+import { isRefusingResult, listReferences, sourceOfReference } from '../../../history/references.js';
+import { traitsOf } from '../../../history/traits.js';
+import { nodesServing } from '../../../runtime/clients/operation.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import { keyedRandom } from '../../../runtime/node-api/random.js';
+import { truncateText } from '../../../support/format-text.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { DriverContext } from './driver.js';
+import { createSharedDraw } from './requests.js';
+
+/** The pause before all nodes are tried again, in ns. */
+const RETRY_PAUSE = 500e6;
+/** Nothing shows what a member has left to a timer. Derived scenarios wait as long between two requests. */
+const BACKGROUND_WAIT = 2e9;
+const MAX_RESULT_LENGTH = 200;
+
+/** Sends the requests of `given` in order, and waits for what they cause. `done` gets the reason if one has failed. */
+export function runGiven(
+  { given = [], limits, definition }: Scenario,
+  session: Pick<ClientSession, 'perform'>,
+  context: DriverContext,
+  done: (failure?: string) => void,
+): void {
+  const { nodes, accounts, config, operations, placement, now, schedule } = context;
+  const results = context.results!;
+  const shared = { nodes, accounts, config, at: nodes[0]!, client: GIVEN_CLIENT, amount: [1, 1] as const, state: {} };
+
+  function start(ordinal: number): void {
+    if (ordinal === given.length) return awaitEffects();
+    const { operation: name, arguments: written } = given[ordinal]!;
+    const operation = operations[name]!;
+    // No argument depends on the seed, because shrinking changes that.
+    const drawDistinct = (purpose: string) => keyedRandom(1, purpose, GIVEN_CLIENT)(ordinal);
+    const drawn = operation.draw({
+      ...shared,
+      placement: placement.latest,
+      ordinal,
+      draw: createSharedDraw(),
+      drawDistinct,
+    });
+    const args = { ...drawn, ...written };
+    const references = listReferences(args).filter((one) => Object.hasOwn(operations, sourceOfReference(one)));
+    const request = results.fill(
+      { at: shared.at, name, operation, arguments: args, timeout: limits.settle },
+      references,
+    );
+    if ('why' in request) done(`"given" failed, so nothing was tested: ${request.why}`);
+    else send(ordinal, request, 0, now() + limits.settle);
+  }
+
+  /** A node that is unavailable has done nothing, and may be a follower or still be electing a leader. */
+  function send(ordinal: number, request: OperationRequest, attempt: number, deadline: number): void {
+    const serving = nodesServing(request.operation, request.arguments, placement.latest) ?? nodes;
+    session.perform({ ...request, at: serving[attempt % serving.length]! }, (completion) => {
+      const { kind, errorCode, result } = completion!;
+      if (kind === 'ok' && !isRefusingResult(result)) {
+        results.remember(`${GIVEN_CLIENT}-${ordinal + 1}`, completion);
+        schedule(now(), () => start(ordinal + 1));
+      } else if (kind === 'fail' && isUnavailableCode(errorCode) && now() < deadline) {
+        const pause = (attempt + 1) % serving.length === 0 ? RETRY_PAUSE : 0;
+        schedule(now() + pause, () => send(ordinal, request, attempt + 1, deadline));
+      } else done(`"given" failed, so nothing was tested: "${request.name}" ${describeEnding(completion!)}`);
+    });
+  }
+
+  function awaitEffects(): void {
+    // Nodes whose heartbeats are recorded never settle.
+    if (traitsOf(definition.spec).recordsTestedProcesses) schedule(now() + limits.quiet, () => done());
+    else schedule(now() + (context.isRealTime ? 0 : BACKGROUND_WAIT), () => context.awaitSettled(() => done()));
+  }
+
+  start(0);
+}
+
+function describeEnding({ kind, result, why }: OperationCompletion): string {
+  return kind === 'ok' ? `returned ${truncateText(canonicalJson(result), MAX_RESULT_LENGTH)}` : `ended with: ${why}`;
+}

@@ -1,0 +1,89 @@
+import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
+import { revisionOf } from '../../../history/revisions.js';
+import type { ClientOperation } from '../../../runtime/clients/operation.js';
+import type { RequestList, SetupRequest } from '../../../systems/api/system.js';
+import type { ScenarioDocument } from '../document.js';
+import type { GrammarSchema } from '../schema/definitions.js';
+import type { FieldError, FieldPath } from '../validate/field-error.js';
+import { unknownNameFields } from '../validate/unknown-name.js';
+import { createSchemaValidator } from '../validate/validator.js';
+
+type Operations = Readonly<Record<string, ClientOperation>>;
+type Fields = Record<string, unknown>;
+
+/** Whether an error is about a value that is not known yet. `path` leads from `root` to an argument, or into one. */
+function isAboutReference(root: unknown, { path, key }: FieldError): boolean {
+  const value = path.reduce((parent, part) => Object(parent)[part], root);
+  return !key && [value, Object(value).text].flat().some(readReference);
+}
+
+/** A reference may stand for an argument of any type, so the schema's errors about it do not count. */
+export function omitReferenceErrors(scenario: Fields, errors: readonly FieldError[]): FieldError[] {
+  const isInArgument = ({ path }: FieldError) => path[0] === 'steps' && path.slice(0, -2).includes('do');
+  return errors.filter((error) => !isInArgument(error) || !isAboutReference(scenario, error));
+}
+
+export interface ReferenceScope {
+  document: ScenarioDocument;
+  operations: Operations;
+  /** The operations and the names of the requests so far. */
+  earlier: ReadonlySet<string>;
+  allowUnknownNames: boolean;
+}
+
+/** Returns the references in the arguments of a step. Data such as `{from: ann}` has the same form, and is left alone. */
+export function resolveReferences(scope: ReferenceScope, name: string, args: Fields, path: FieldPath): string[] {
+  const { document, operations, earlier, allowUnknownNames } = scope;
+  if (!revisionOf({ workloadRevision: document.value.revision as number | undefined }).references) return [];
+  const { properties = {} } = Object(operations[name]?.arguments);
+  return Object.entries(args).flatMap(([key, value]) => {
+    const { type = 'object' } = properties[key] ?? {};
+    const cannotBeData =
+      readReference(operations[name]?.constants?.[key]) !== undefined || !['object', 'array'].includes(type);
+    return listReferences([value]).filter((reference) => {
+      const source = sourceOfReference(reference);
+      const isOperation = Object.hasOwn(operations, source);
+      if (earlier.has(source) || (isOperation && allowUnknownNames)) return true;
+      if (isOperation) {
+        const message = `${name} needs {from: ${reference}}, but no earlier step sends ${source}`;
+        document.report({ path, message, expected: `such a step, or "given: [${source}]" in this scenario` });
+      } else if (cannotBeData)
+        document.report({
+          path,
+          ...unknownNameFields('operation or step', source, [...new Set([...Object.keys(operations), ...earlier])]),
+        });
+      return false;
+    });
+  });
+}
+
+/** Reports the errors in the `given` of a system file or a scenario. The arguments that it omits are generated. */
+export function validateGiven(
+  report: (error: FieldError) => void,
+  requests: readonly SetupRequest[],
+  operations: Operations,
+): void {
+  for (const [i, { operation: name, arguments: args }] of requests.entries()) {
+    const path = ['given', i];
+    if (!Object.hasOwn(operations, name)) {
+      report({ path, ...unknownNameFields('operation', name, Object.keys(operations)) });
+      continue;
+    }
+    const { arguments: schema, constants } = operations[name]!;
+    const { find } = createSchemaValidator({ ...(schema as GrammarSchema), required: [] });
+    for (const error of find(args, () => undefined))
+      if (!isAboutReference(args, error)) report({ ...error, path: [...path, name, ...error.path] });
+    for (const reference of listReferences({ ...constants, ...args })) {
+      const source = sourceOfReference(reference);
+      if (Object.hasOwn(operations, source) && !requests.slice(0, i).some(({ operation }) => operation === source))
+        report({ path, message: `${name} needs {from: ${reference}}`, expected: `${source} before it in "given"` });
+    }
+  }
+}
+
+export function listSetupRequests(entries: RequestList) {
+  return entries.map((entry) => {
+    const [operation, args] = typeof entry === 'string' ? [entry, {}] : Object.entries(entry)[0]!;
+    return { operation, arguments: args };
+  });
+}
