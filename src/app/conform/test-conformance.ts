@@ -125,7 +125,9 @@ export async function testConformance(
   const { interrupted } = results;
   const lacksSteps = wantsSearch && code === EXIT.asExpected && summary.derived?.hasUnknownSteps === true;
   if (lacksSteps) code = EXIT.undecided;
-  const searchConclusion = formatSearchConclusion(search) ?? (lacksSteps && !interrupted ? UNKNOWN_STEPS : undefined);
+  const searchConclusion =
+    formatSearchConclusion(search) ??
+    (lacksSteps && !interrupted ? `Fix next: no scenario failed, but ${suite.plan.derived!.whyUnknown}` : undefined);
   const searchFix = searchConclusion === undefined || interrupted ? undefined : (searchFailure ?? searchConclusion);
   hooks.onSummary?.(results, guard.explain() ?? searchFix ?? chooseRunToFix(runs, baseline)?.report);
 
@@ -150,9 +152,6 @@ export async function testConformance(
   const isInterrupted = interrupted || shrunk.some((file) => 'interrupted' in file);
   return { ...results, conclusion, shrunk, nextStep, code: isInterrupted ? EXIT.interrupted : code };
 }
-
-const UNKNOWN_STEPS =
-  'Fix next: no scenario failed, but some steps got no faults, because the run that looks for them was too long. Lower limits.patience, or make idle members poll less often.';
 
 async function runSuite(
   { plan, selected, unselected: titles, baseline }: PlannedSuite,

@@ -38,6 +38,7 @@ export interface ConformancePlan {
     seeds: number;
     steps?: number;
     hasUnknownSteps?: boolean | undefined;
+    whyUnknown?: string | undefined;
     omissions: string[];
   };
 }

@@ -1,5 +1,6 @@
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
+import { CAPTURE_LIMITS } from '../../../runtime/network/capture/traffic-capture.js';
 import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
@@ -22,7 +23,7 @@ import {
   scriptEachPair,
 } from './operation-scripts.js';
 import type { StepBreak } from './step-breaks.js';
-import { traceSteps } from './trace-steps.js';
+import { type TracedSteps, type TraceProblem, traceSteps } from './trace-steps.js';
 
 /** The conformance suite of a system with members. It depends only on the system file and on runs with a fixed seed. */
 export interface DerivedSuite {
@@ -34,6 +35,8 @@ export interface DerivedSuite {
   omissions: string[];
   /** True if the steps of some operation are unknown, so that the suite cannot pass. */
   hasUnknownSteps?: boolean | undefined;
+  /** Why they are, and the remedy. */
+  whyUnknown?: string | undefined;
 }
 
 export interface DerivedScenario {
@@ -67,17 +70,21 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const { pilot, setup, profile, maxPairs = DEFAULT_MAX_PAIRS } = inputs;
   const waits = chooseWaits(pilot, 'lead' in profile.events);
   const scriptInputs = { pilot, setup, waits, hasLeader: 'lead' in profile.events };
-  const serial = [...scriptEachAlone(scriptInputs), ...scriptAllInTurn(scriptInputs)];
-  const pairs = scriptEachPair(scriptInputs);
   const broken = pilot.host === 'sim' ? await breakEveryStep(inputs, scriptInputs, trace) : undefined;
+  const prepared = { ...scriptInputs, preparations: broken?.preparations };
+  const serial = [...scriptEachAlone(prepared), ...scriptAllInTurn(scriptInputs)];
+  const pairs = scriptEachPair(prepared);
+  const chosenPairs = pairs.slice(0, maxPairs);
+  const races = [...chosenPairs, ...chosenPairs.flatMap(({ variants }) => variants)];
   const operations = Math.min(60, profile.shape.contentionOperations ?? Infinity);
   return {
     ...(broken?.steps !== undefined && { steps: broken.steps }),
-    hasUnknownSteps: broken?.hasUnknownSteps,
+    hasUnknownSteps: broken?.whyUnknown !== undefined,
+    whyUnknown: broken?.whyUnknown,
     scenarios: [
-      ...[...serial, ...pairs.slice(0, maxPairs)].map(({ name, title, steps }, i) => ({
+      ...[...serial, ...races].map(({ name, title, steps, mayBeNew }, i) => ({
         ...createScenario(inputs, name, title, { steps }),
-        mayBeNew: i >= serial.length + FORMER_MAX_PAIRS,
+        mayBeNew: mayBeNew || i >= serial.length + FORMER_MAX_PAIRS,
       })),
       createScenario(inputs, 'concurrent requests', 'concurrent requests', {
         workload: { ...chooseLoad(inputs, 3, false, 3), operations },
@@ -179,21 +186,26 @@ async function breakEveryStep(
   inputs: SuiteInputs,
   scriptInputs: ScriptInputs,
   trace: ScriptTracer,
-): Promise<DerivedSuite & { lagMs?: number }> {
+): Promise<DerivedSuite & Pick<ScriptInputs, 'preparations'> & { lagMs?: number }> {
   const groups = Object.entries(nameMembersByGroup(inputs.pilot.members!.members));
   const groupOf = (member: string) => groups.find(([, members]) => members.includes(member))?.[0];
   const isServing = (machine: string) => inputs.pilot.nodes.some(({ id }) => id === machine);
   const record = (title: string, steps: object[]) => trace(createScenario(inputs, title, title, { steps }).scenario);
   const traced = await traceSteps(scriptInputs, record, groupOf);
-  if (traced === undefined)
+  if (typeof traced === 'string')
     return {
       scenarios: [],
-      omissions: ['The steps of all operations: a run without requests did not complete.'],
-      hasUnknownSteps: true,
+      omissions: [`The steps of all operations: a run without requests ${TRACE_PROBLEMS[traced].what}.`],
+      whyUnknown: TRACE_PROBLEMS[traced].why,
     };
-  const { found, idle, incomplete } = traced;
-  const omissions = incomplete.map((title) => `The steps of "${title}": its run did not complete.`);
-  const hasUnknownSteps = incomplete.length > 0;
+  const { found, idle, incomplete, preparations } = traced;
+  const omissions = [
+    ...incomplete.map(({ title, problem }) => `The steps of "${title}": its run ${TRACE_PROBLEMS[problem].what}.`),
+    ...[...preparations.ineffective].map(
+      ([name, why]) => `The work of "${name}", which never did anything: ${why}. It may need "given" or "from".`,
+    ),
+  ];
+  const whyUnknown = explainUnknownSteps(traced);
   const isAllowed = ({ kind, member }: StepBreak): boolean => {
     if (kind === 'restart') return isTolerated(inputs, 'crash', member) && isTolerated(inputs, kind, member);
     if (isTolerated(inputs, kind, member)) return true;
@@ -231,8 +243,32 @@ async function breakEveryStep(
     (most, [step]) => Math.max(most, step.lagMs),
     periodic ? (periodic.start - idle.start) / 1e6 : 0,
   );
-  return { scenarios, lagMs, steps: total, omissions: [...new Set([...omissions, ...leftOut])], hasUnknownSteps };
+  return {
+    scenarios,
+    lagMs,
+    steps: total,
+    omissions: [...new Set([...omissions, ...leftOut])],
+    whyUnknown,
+    preparations,
+  };
 }
+
+function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {
+  const [[name, why] = []] = preparations.ineffective;
+  if (name === undefined) return incomplete[0] && TRACE_PROBLEMS[incomplete[0].problem].why;
+  return `"${name}" never did anything, alone or after the other updates: ${why}. List the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}. If it is not meant to change anything, set "readOnly: true".`;
+}
+
+const TRACE_PROBLEMS: Record<TraceProblem, { what: string; why: string }> = {
+  unfinished: {
+    what: 'did not complete',
+    why: 'some steps got no faults, because the run that looks for them was too long. Lower limits.patience, or make idle members poll less often.',
+  },
+  'too-much-traffic': {
+    what: 'had more traffic than can be captured',
+    why: `some steps got no faults, because the run that looks for them exceeded the capture limit of ${pluralize(CAPTURE_LIMITS.exchanges, 'exchange')} or ${CAPTURE_LIMITS.jsonBytes / 2 ** 20} MiB of their text. Make the members send less, also while they start, or lower limits.patience.`,
+  },
+};
 
 /** Steps on different paths of an operation may have the same title, and so may two titles that are cut. */
 function createTitleNumbering(): (title: string) => string {

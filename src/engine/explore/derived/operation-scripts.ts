@@ -1,12 +1,16 @@
+import { isDeepStrictEqual } from 'node:util';
 import { holdersOf } from '../../../history/groups.js';
+import { sourceOfReference } from '../../../history/references.js';
+import { isUpdate } from '../../../history/updates.js';
 import { nodesServing } from '../../../runtime/clients/operation.js';
 import { createRunPlacement } from '../../../runtime/clients/placement.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
-import { getOrCreate } from '../../../support/collections.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
-import { splitMix } from '../../run/drivers/requests.js';
+import { createSharedDraw, splitMix } from '../../run/drivers/requests.js';
 import { createRunHeader } from '../../run/header.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { isPlainMap } from '../../scenario/system-file/source.js';
 
 /** A few steps that exercise some of a system's operations, without faults. */
 export interface OperationScript {
@@ -16,9 +20,28 @@ export interface OperationScript {
   /** The operations under test. The steps may have others, which prepare or observe them. */
   subjects: string[];
   steps: object[];
+  /** How many of the first steps only prepare the state, although they may send a subject. */
+  preparingSteps?: number;
+  /** Whether earlier versions lacked it, or ran it in another state. */
+  mayBeNew?: boolean;
   /** Further requests to a member, which show that it has recovered. The first may meet a dead connection. */
   probe?(member: string): object[];
 }
+
+export interface PairScript extends OperationScript {
+  /** The same pair with arguments that differ, or in another state. */
+  variants: OperationScript[];
+}
+
+/** How a script reaches the state in which an update does its work. */
+export interface Preparation {
+  /** The updates to send first. */
+  after: readonly string[];
+  /** A number in [0, 1) that replaces all of the script's shared draws. */
+  choice?: number | undefined;
+}
+
+type Preparations = ReadonlyMap<string, Preparation>;
 
 export interface ScriptInputs {
   /** Names the system, its members and its mix. */
@@ -28,80 +51,186 @@ export interface ScriptInputs {
   hasLeader: boolean;
   /** How long a script waits for background work: between two operations, after the last, and after those that prepare a read. */
   waits: { between: string; last: string; prepared?: string };
+  /** See `FoundPreparations`. Only the simulator finds any. */
+  preparations?: { needed: Preparations; further: Preparations } | undefined;
 }
 
 const MAX_MEMBERS = 3;
 
-/** Returns a script for each operation, which sends it to several members, one request at a time. */
 export function scriptEachAlone(inputs: ScriptInputs): OperationScript[] {
-  const { updates, reads } = listOperations(inputs);
+  const { updates, reads } = listScriptedOperations(inputs);
+  return [...updates, ...reads].map((name) => scriptAlone(inputs, name, inputs.preparations?.needed.get(name)));
+}
+
+/** Returns a script that sends an operation to several members, one request at a time. */
+export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Preparation): OperationScript {
+  const { updates, reads } = listScriptedOperations(inputs);
   const { between, last, prepared } = inputs.waits;
   const members = chooseMembers(inputs);
-  return [...updates, ...reads].map((name) => {
-    const request = createStepWriter(inputs);
-    const isRead = reads.includes(name);
-    // After a fault, another member may not have seen the earlier requests.
-    const targets = inputs.setup.serialOperations?.includes(name) ? [members[0], members[0]] : members;
-    const writers = inputs.hasLeader ? members : members.slice(0, 1);
-    const writes = isRead && updates.length > 0 ? writers.map((at) => request(updates[0], at)) : [];
-    const steps = [
-      ...writes,
-      ...(writes.length > 0 && prepared !== undefined ? [{ wait: prepared }] : []),
-      ...targets.flatMap((at, i) => [request(name, at), { wait: i < targets.length - 1 ? between : last }]),
-      ...(isRead ? [] : reads.slice(0, 1).map((read) => request(read, members[0]))),
-    ];
-    return {
-      name,
-      title: `${name} alone`,
-      subjects: [name],
-      steps,
-      probe: (at) => [request(name, at), request(name, at)],
-    };
-  });
+  const { request, requestEverywhere, prepare } = createStepWriter(inputs, preparation?.choice);
+  const isRead = reads.includes(name);
+  // After a fault, another member may not have seen the earlier requests.
+  const targets = inputs.setup.serialOperations?.includes(name) ? [members[0], members[0]] : members;
+  const writes = isRead && updates.length > 0 ? [...prepare([updates[0]]), ...requestEverywhere(updates[0])] : [];
+  const preparing = [
+    ...writes,
+    ...(writes.length > 0 && prepared !== undefined ? [{ wait: prepared }] : []),
+    ...prepare([name], preparation?.after),
+  ];
+  const steps = [
+    ...preparing,
+    ...targets.flatMap((at, i) => [request(name, at), { wait: i < targets.length - 1 ? between : last }]),
+    ...(isRead ? [] : reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, members[0])])),
+  ];
+  return {
+    name,
+    title: `${name} alone`,
+    subjects: [name],
+    steps,
+    preparingSteps: preparing.length,
+    mayBeNew: preparation !== undefined,
+    probe: (at) => [request(name, at), request(name, at)],
+  };
+}
+
+/** Returns a script whose subjects are all reads, which it sends before and after an update. */
+export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparation?: Preparation): OperationScript {
+  const subjects = listAllReads(inputs);
+  const { requestEverywhere, prepare } = createStepWriter(inputs, preparation?.choice);
+  const wait = { wait: inputs.waits.last };
+  const preparing = [...prepare([name, ...subjects], preparation?.after), wait];
+  const reads = subjects.flatMap(requestEverywhere);
+  const steps = [...preparing, ...reads, ...requestEverywhere(name), wait, ...reads];
+  return { name, title: `${name} between reads`, subjects, steps, preparingSteps: preparing.length };
 }
 
 /** An update such as `cancel` does its work only after another, and system files tend to list them in that order. */
 export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
-  const { updates, reads } = listOperations(inputs);
+  const { updates, reads } = listScriptedOperations(inputs);
   if (updates.length < 2) return [];
-  const request = createStepWriter(inputs);
+  const { request, requestEverywhere, prepare } = createStepWriter(inputs);
   const { between, last } = inputs.waits;
-  const members = chooseMembers(inputs).slice(0, inputs.hasLeader ? undefined : 1);
   const steps = [
     ...updates.flatMap((name, i) => [
-      ...members.map((at) => request(name, at)),
+      ...prepare([name]),
+      ...requestEverywhere(name),
       { wait: i < updates.length - 1 ? between : last },
     ]),
-    ...reads.slice(0, 1).map((read) => request(read, members[0])),
+    ...reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, chooseMembers(inputs)[0])]),
   ];
   const probe = (at: string) => updates.slice(0, 2).map((name) => request(name, at));
   return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, steps, probe }];
 }
 
-/** Returns a script for each pair of operations that could conflict. They meet at two members, and then at one. */
-export function scriptEachPair(inputs: ScriptInputs): OperationScript[] {
-  const { updates, reads } = listOperations(inputs);
-  const { setup, hasLeader, waits } = inputs;
-  const concurrent = updates.filter((name) => !setup.serialOperations?.includes(name));
+/** Returns a script for each pair of operations that could conflict. */
+export function scriptEachPair(inputs: ScriptInputs): PairScript[] {
+  const { updates, reads } = listScriptedOperations(inputs);
+  const { needed, further } = inputs.preparations ?? {};
+  const concurrent = updates.filter((name) => !inputs.setup.serialOperations?.includes(name));
   const pairs = [
     ...concurrent.map((name) => [name, name]),
     ...concurrent.flatMap((name, i) => [...concurrent.slice(i + 1), ...reads].map((other) => [name, other])),
   ];
-  const members = chooseMembers(inputs);
-  const places = [members.slice(0, 2), ...members.slice(0, hasLeader ? undefined : 1).map((at) => [at, at])];
   return pairs.map((pair) => {
-    const request = createStepWriter(inputs);
-    const steps = places.flatMap((at, round) => [
-      { together: pair.map((name, i) => request(name, at[i], `c${2 * round + i + 1}`)) },
-      { wait: waits.between },
-    ]);
-    return { name: pair.join('-and-'), title: `${pair.join(' and ')} at once`, subjects: pair, steps };
+    const usual = combinePreparations(pair.flatMap((name) => needed?.get(name) ?? []));
+    const fuller = combinePreparations([usual, ...pair.flatMap((name) => further?.get(name) ?? [])]);
+    // `cancel` must also meet the `book` that it cancels.
+    const own = usual.after.findIndex((name) => pair.includes(name));
+    const early = { ...usual, after: usual.after.slice(0, own) };
+    const variant = (suffix: string, preparation: Preparation, changed?: string): OperationScript => {
+      const script = scriptPair(inputs, pair, preparation, changed);
+      return { ...script, name: `${script.name} ${suffix}`, title: `${script.title}, ${suffix}`, mayBeNew: true };
+    };
+    const mayDiffer = pair.every((name) => updates.includes(name) && isOwnOperation(inputs, name));
+    const changes = mayDiffer ? findChanges(inputs, pair, fuller.choice) : [];
+    const variants = [
+      ...(own >= 0 ? [variant(`with no earlier ${usual.after[own]}`, early)] : []),
+      ...(fuller.after.length > usual.after.length ? [variant(`after ${fuller.after.join(', ')}`, fuller)] : []),
+      ...[...changes].map(([argument, purpose]) => variant(`with another ${argument}`, fuller, purpose)),
+    ];
+    return { ...scriptPair(inputs, pair, usual), mayBeNew: pair.some((name) => needed?.has(name)), variants };
   });
 }
 
-function listOperations({ pilot: { workload, definition } }: ScriptInputs) {
+/** The two meet at two members, and then at one. The second gets another number for the draw with the purpose `changed`. */
+function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparation, changed?: string): OperationScript {
+  const members = chooseMembers(inputs);
+  const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];
+  const { request, prepare } = createStepWriter(inputs, preparation.choice);
+  const { given, definition } = inputs.pilot;
+  const [read] = listAllReads(inputs).filter((name) => !isUpdate({ do: name }, definition.operations[name].readOnly));
+  const wait = { wait: inputs.waits.between };
+  // Sending both values again would restore the one that was lost.
+  const rounds = changed === undefined ? places : inputs.hasLeader ? places.slice(1) : places.slice(0, 1);
+  const steps = rounds.flatMap((at, round) => {
+    const clients = pair.map((_, i) => `c${2 * round + i + 1}`);
+    // The previous round may have used up what was prepared.
+    const preparing = prepare(pair, preparation.after, new Set());
+    // Earlier requests leave connections open for one of the two, which would be done before the other has connected.
+    if (read !== undefined && (preparing.length > 0 || given !== undefined))
+      preparing.push(
+        ...prepare([read]),
+        ...clients.map((client, i) => ({ ...request(read, at[i], client), background: true })),
+        wait,
+      );
+    const together = pair.map((name, i) => request(name, at[i], clients[i], i === 1 ? changed : undefined));
+    return [...preparing, { together }, wait];
+  });
+  return { name: pair.join('-and-'), title: `${pair.join(' and ')} at once`, subjects: pair, steps };
+}
+
+function combinePreparations(all: readonly Preparation[]): Preparation {
+  const choice = all.find((one) => one.choice !== undefined)?.choice;
+  return { after: [...new Set(all.flatMap(({ after }) => after))], choice };
+}
+
+/**
+ * Equal values hide a lost update. Nothing says which argument names the row, so this returns each that the two have in common,
+ * with the purpose of a draw that changes it.
+ */
+function findChanges(inputs: ScriptInputs, pair: string[], choice: number | undefined): Map<string, string> {
+  const members = chooseMembers(inputs);
+  const drawBoth = (changed?: string) => {
+    const { drawArguments } = createStepWriter(inputs, choice);
+    return pair.map((name, i) => drawArguments(name, members[i], `c${i + 1}`, i === 1 ? changed : undefined));
+  };
+  const [first, second] = drawBoth();
+  const common = listLeaves(second.args).filter((leaf) =>
+    listLeaves(first.args).some((one) => isDeepStrictEqual(one, leaf)),
+  );
+  // Requests that differ already, and share only one value, would no longer meet.
+  if (common.length < 2 && (pair[0] !== pair[1] || !isDeepStrictEqual(first.args, second.args))) return new Map();
+  return new Map(
+    second.purposes.flatMap((purpose): [string, string][] => {
+      const changed = new Map(listLeaves(drawBoth(purpose)[1].args));
+      const [path] = common.find(([key, value]) => !isDeepStrictEqual(changed.get(key), value)) ?? [];
+      return path === undefined ? [] : [[path, purpose]];
+    }),
+  );
+}
+
+/** The fields of a map count as arguments of their own. */
+function listLeaves(args: object, prefix = ''): [path: string, value: unknown][] {
+  return Object.entries(args).flatMap(([key, value]): [string, unknown][] =>
+    isPlainMap(value) ? listLeaves(value, `${prefix}${key}.`) : [[prefix + key, value]],
+  );
+}
+
+/** The generators of a built-in system already choose arguments that work, and whose loss would show. */
+export function isOwnOperation({ pilot }: ScriptInputs, name: string): boolean {
+  return pilot.definition.spec.definedAt?.[`operations.${name}`] !== undefined;
+}
+
+export function listScriptedOperations({ pilot: { workload, definition } }: ScriptInputs) {
   const required = Object.entries(workload!.mix).filter(([name]) => definition.operations[name].feature === undefined);
   return splitMix(Object.fromEntries(required), definition.operations);
+}
+
+/** The final reads need not be in the mix. */
+function listAllReads(inputs: ScriptInputs): string[] {
+  return [
+    ...new Set([...listScriptedOperations(inputs).reads, ...(inputs.pilot.definition.finalRead?.operations ?? [])]),
+  ];
 }
 
 /** A second request may take another path, so a single member is named twice. */
@@ -110,35 +239,74 @@ function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): string[] 
   return members.length > 1 ? members : [members[0], members[0]];
 }
 
-/**
- * The nth choice of every operation gets the same number, so that operations meet on one key or account. Successive choices are
- * far apart, so that `from` differs from `to`, and the first few avoid the ends of a range, such as an amount of 0.
- */
-const sharedChoice = (position: number) => (0.65 + 0.618 * position) % 1;
-
-/** Returns a function that writes the operation steps of one script. Unique values differ between its steps. */
-function createStepWriter({ pilot, setup }: ScriptInputs) {
+/** Writes the operation steps of one script. Unique values differ between its steps. */
+function createStepWriter(inputs: ScriptInputs, choice?: number) {
+  const { pilot, setup, hasLeader, waits, preparations } = inputs;
+  const { operations } = pilot.definition;
+  const given = (pilot.given ?? []).map(({ operation }) => operation);
   const header = createRunHeader(pilot, pilot.definition, { run: '', host: 'sim', identities: 'enforced' });
   const { nodes, config } = header;
   const placement = createRunPlacement(holdersOf(header), nodes).latest;
   const amount = setup.amount ?? pilot.workload!.amount;
   const shared = { nodes, config, placement, amount, accounts: Object.keys(header.accounts), state: {} };
-  let count = 0;
+  const sent = new Set<string>();
+  let count = given.length;
   // A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable.
   const mayMove = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
-  return (name: string, at: string, client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`): object => {
-    const [operation, ordinal, choices] = [pilot.definition.operations[name], count++, new Map<string, number>()];
-    const args = operation.draw({
+
+  function drawArguments(name: string, at: string, client: string, changed?: string) {
+    const [ordinal, drawShared] = [count++, createSharedDraw()];
+    const purposes: string[] = [];
+    const use = (purpose: string, number: number) => {
+      purposes.push(purpose);
+      return purpose === changed ? (number + 0.5) % 1 : number;
+    };
+    const args = operations[name].draw({
       ...shared,
       ...{ at, client, ordinal, clientIndex: Number(client.slice(1)) - 1 },
-      draw: (purpose) => getOrCreate(choices, purpose, () => sharedChoice(choices.size)),
-      drawDistinct: (purpose) => keyedRandom(1, purpose, client)(ordinal),
+      draw: (purpose) => use(purpose, choice ?? drawShared(purpose)),
+      drawDistinct: (purpose) => use(purpose, keyedRandom(1, purpose, client)(ordinal)),
     });
-    const serving = nodesServing(operation, args, placement) ?? nodes;
+    return { args, purposes };
+  }
+
+  function request(
+    name: string,
+    at: string,
+    client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`,
+    changed?: string,
+  ): object {
+    const { args } = drawArguments(name, at, client, changed);
+    const serving = nodesServing(operations[name], args, placement) ?? nodes;
+    sent.add(name);
     return {
       client,
       at: serving.includes(at) ? at : serving[nodes.indexOf(at) % serving.length],
       do: Object.keys(args).length === 0 ? name : { [name]: args },
     };
-  };
+  }
+
+  /** Sends a request to as many members as it takes for one to serve it. */
+  function requestEverywhere(name: string): object[] {
+    return chooseMembers(inputs)
+      .slice(0, hasLeader ? undefined : 1)
+      .map((at) => request(name, at));
+  }
+
+  /** Sends `after`, and then the operations whose results the subjects need, except those that are `done`. */
+  function prepare(subjects: readonly string[], after: readonly string[] = [], done = sent): object[] {
+    const sourcesOf = (name: string) =>
+      (operations[name].references ?? []).map(sourceOfReference).filter((source) => !given.includes(source));
+    const send = (name: string): object[] =>
+      addIfAbsent(done, name)
+        ? [...sourcesOf(name).flatMap(send), ...requestEverywhere(name), { wait: waits.between }]
+        : [];
+    const sources = subjects.flatMap(sourcesOf);
+    return [
+      ...after,
+      ...sources.flatMap((source) => [...(preparations?.needed.get(source)?.after ?? []), source]),
+    ].flatMap(send);
+  }
+
+  return { drawArguments, request, requestEverywhere, prepare };
 }

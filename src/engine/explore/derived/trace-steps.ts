@@ -1,11 +1,24 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { operationStepsOf } from '../../../../checkers/core/obligations/run-facts.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { getOrCreate } from '../../../support/collections.js';
 import type { Recording } from '../../run/simulate.js';
 import { toDuration } from '../generate/draws.js';
 import { listConnections } from '../generate/member-pilot.js';
 import { workloadStartTime } from '../shrink/timeline.js';
-import { type OperationScript, type ScriptInputs, scriptAllInTurn, scriptEachAlone } from './operation-scripts.js';
+import {
+  isOwnOperation,
+  listScriptedOperations,
+  type OperationScript,
+  type ScriptInputs,
+  scriptAllInTurn,
+  scriptAlone,
+  scriptEachAlone,
+} from './operation-scripts.js';
+import { type FoundPreparations, findPreparations, type ScriptTrace } from './preparations.js';
+import { readTracedRequest } from './request-effects.js';
 import { findWireSteps, type WireStep, type WireTrace } from './wire-steps.js';
 
 /** Runs each operation without faults. A request is taken to cause what happens until the next, so its script must wait for that. */
@@ -14,52 +27,76 @@ export interface TracedSteps {
   /** A step is listed once for each request that caused it, with the script in which its faults hit. */
   found: (WireStep & { script: OperationScript })[];
   idle: WireTrace;
-  /** The titles of the scripts whose steps are unknown. */
-  incomplete: string[];
+  preparations: FoundPreparations;
+  /** The scripts whose steps are unknown. */
+  incomplete: { title: string; problem: TraceProblem }[];
 }
 
-/** Returns undefined if even a run without requests does not complete. */
+/** The run was cut or broke, or the start of its traffic was dropped, without which steps would be missing and counts wrong. */
+export type TraceProblem = 'unfinished' | 'too-much-traffic';
+
+/** Returns a problem if even a run without requests has it. */
 export async function traceSteps(
   inputs: ScriptInputs,
   record: (title: string, steps: object[]) => Promise<Recording | undefined>,
   groupOf: (member: string) => string | undefined,
-): Promise<TracedSteps | undefined> {
+): Promise<TracedSteps | TraceProblem> {
   const { between, last } = inputs.waits;
-  const writeScripts = (wait: string) => {
-    const spaced = { ...inputs, waits: { between: wait, prepared: wait, last } };
-    return [...scriptEachAlone(spaced), ...scriptAllInTurn(spaced)];
-  };
-  async function trace({ title, steps, subjects }: Omit<OperationScript, 'name'>): Promise<WireTrace | undefined> {
+  async function capture(title: string, steps: object[]): Promise<Recording | TraceProblem> {
     const recording = await record(title, steps);
-    // Without the start of the traffic, steps would be missing and counts wrong.
-    return recording === undefined || recording.traffic?.omitted ? undefined : readTrace(recording, subjects);
+    return recording?.traffic?.omitted ? 'too-much-traffic' : (recording ?? 'unfinished');
   }
-  const traceIdle = (ms: number) => trace({ title: 'idle members', steps: [{ wait: toDuration(ms) }], subjects: [] });
+  const captureIdle = (ms: number) => capture('idle members', [{ wait: toDuration(ms) }]);
 
-  async function traceAll(wait: string): Promise<TracedSteps | undefined> {
-    const scripts = writeScripts(wait);
+  async function traceAll(wait: string): Promise<TracedSteps | TraceProblem> {
+    const spaced = { ...inputs, waits: { between: wait, prepared: wait, last } };
     // A timer that the idle run does not outlast would seem to be caused.
-    const idle = (await traceIdle(Math.max(toMs(last), ...scripts.map(sumWaits)))) ?? (await traceIdle(toMs(last)));
-    if (idle === undefined) return undefined;
-    const result: TracedSteps = { found: [], idle, incomplete: [] };
-    for (const script of scripts) {
+    const longest = await captureIdle(Math.max(toMs(last), ...listLongestScripts(spaced).map(sumWaits)));
+    const idleRun = typeof longest === 'string' ? await captureIdle(toMs(last)) : longest;
+    if (typeof idleRun === 'string') return idleRun;
+    const idle = readTrace(idleRun, []);
+    const traces = new Map<string, Promise<ScriptTrace | TraceProblem>>();
+    const trace = (script: OperationScript) =>
+      getOrCreate(traces, JSON.stringify([script.subjects, script.steps]), async () => {
+        const recording = await capture(script.title, script.steps);
+        if (typeof recording === 'string') return recording;
+        return readScriptTrace(recording, script, idle, groupOf);
+      });
+    const preparations = await findPreparations(spaced, (script) =>
+      trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced)),
+    );
+
+    const result: Pick<TracedSteps, 'found' | 'incomplete'> = { found: [], incomplete: [] };
+    async function collect(script: OperationScript, idSuffix = ''): Promise<void> {
       const traced = await trace(script);
-      if (traced === undefined) result.incomplete.push(script.title);
-      else {
-        for (const step of findWireSteps(traced, idle, groupOf))
-          result.found.push({ ...step, script, mayBeNew: step.mayBeNew || wait !== between });
-      }
+      if (typeof traced === 'string') return void result.incomplete.push({ title: script.title, problem: traced });
+      const mayBeNew = script.mayBeNew || wait !== between;
+      for (const step of traced.steps)
+        result.found.push({ ...step, id: step.id + idSuffix, script, mayBeNew: step.mayBeNew || mayBeNew });
     }
-    return result;
+    for (const script of [...scriptEachAlone({ ...spaced, preparations }), ...scriptAllInTurn(spaced)])
+      await collect(script);
+    for (const [name, further] of preparations.further)
+      await collect(scriptAlone(spaced, name, further), further.hasOtherResult ? ' prepared' : '');
+    return { ...result, idle, preparations };
   }
 
   const first = await traceAll(between);
-  const lagMs = first?.found.reduce((most, step) => Math.max(most, step.lagMs), 0) ?? 0;
+  if (typeof first === 'string') return first;
+  const lagMs = first.found.reduce((most, step) => Math.max(most, step.lagMs), 0);
   const longerMs = Math.min(2000 * Math.ceil(lagMs / 1000), toMs(last));
-  if (first === undefined || Math.min(lagMs, longerMs) <= toMs(between)) return first;
+  if (Math.min(lagMs, longerMs) <= toMs(between)) return first;
   // The work of two requests has overlapped, so that some steps were counted twice, or for the wrong operation.
   const second = await traceAll(toDuration(longerMs));
-  return second !== undefined && second.incomplete.length <= first.incomplete.length ? second : first;
+  return typeof second !== 'string' && second.incomplete.length <= first.incomplete.length ? second : first;
+}
+
+function listLongestScripts(inputs: ScriptInputs): OperationScript[] {
+  const { updates } = listScriptedOperations(inputs);
+  const afterOthers = updates
+    .filter((name) => isOwnOperation(inputs, name))
+    .map((name) => scriptAlone(inputs, name, { after: updates.filter((other) => other !== name) }));
+  return [...scriptEachAlone(inputs), ...scriptAllInTurn(inputs), ...afterOthers];
 }
 
 function toMs(duration: string): number {
@@ -70,14 +107,35 @@ function sumWaits({ steps }: OperationScript): number {
   return steps.reduce((sum, step) => sum + ('wait' in step ? toMs(step.wait as string) : 0), 0);
 }
 
-function readTrace({ log, traffic }: Recording, subjects: readonly string[]): WireTrace {
-  const start = workloadStartTime(log);
-  const { invoke, args, isHarness } = clientOperationsOf(log);
-  const windows = [...invoke].flatMap((row, i) => {
-    const operation = String(args(i).do);
-    const to = log.time[invoke[i + 1]] ?? Infinity;
-    return subjects.includes(operation) && !isHarness(i) ? { operation, from: log.time[row], to } : [];
+function readScriptTrace(
+  recording: Recording,
+  { subjects, preparingSteps = 0 }: OperationScript,
+  idle: WireTrace,
+  groupOf: (member: string) => string | undefined,
+): ScriptTrace {
+  const { log } = recording;
+  const tested = [...operationStepsOf(log)].flatMap(([i, { index }]) =>
+    index >= preparingSteps && subjects.includes(String(clientOperationsOf(log).args(i).do)) ? i : [],
+  );
+  const trace = readTrace(recording, tested);
+  const steps = findWireSteps(trace, idle, groupOf);
+  const requests = trace.windows.map(({ from, to }, i) => {
+    const caused = steps.flatMap(({ exchange }) => (from <= exchange.start && exchange.start < to ? exchange : []));
+    return readTracedRequest(log, tested[i], caused);
   });
+  const [unresolved] = rowsOfKind(log, 'run', 'unresolved');
+  return { requests, steps, unsent: unresolved === undefined ? undefined : log.why(unresolved) };
+}
+
+/** `tested` are the indexes of the operations under test. */
+function readTrace({ log, traffic }: Recording, tested: readonly number[]): WireTrace {
+  const start = workloadStartTime(log);
+  const { invoke, args } = clientOperationsOf(log);
+  const windows = tested.map((i) => ({
+    operation: String(args(i).do),
+    from: log.time[invoke[i]],
+    to: log.time[invoke[i + 1]] ?? Infinity,
+  }));
   const isOpen = (one: TrafficExchange) =>
     (one.replied ?? (one.outcome === 'unanswered' ? Infinity : one.start)) >= start;
   const exchanges = (traffic?.exchanges ?? []).filter(isOpen);

@@ -39,6 +39,7 @@ export interface WireStep {
   isRead: boolean;
   /** How long after the request it began, in ms. */
   lagMs: number;
+  exchange: TrafficExchange;
   breaks: StepBreak[];
   /** Whether a version that tried fewer steps may have dropped it, or broken it at another moment. */
   mayBeNew: boolean;
@@ -112,6 +113,7 @@ export function findWireSteps(
         effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
         isRead: exchange.role === 'read',
         lagMs: (time - from) / 1e6,
+        exchange,
         breaks,
         mayBeNew:
           count > FORMER_MAX_REPEATS ||

@@ -1,0 +1,149 @@
+import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
+import { canonicalJson } from '../../../history/json/exact-json.js';
+import { truncateText } from '../../../support/format-text.js';
+import {
+  isOwnOperation,
+  listScriptedOperations,
+  type OperationScript,
+  type Preparation,
+  type ScriptInputs,
+  scriptAlone,
+  scriptBetweenReads,
+} from './operation-scripts.js';
+import { REQUEST_EFFECTS, type TracedRequest } from './request-effects.js';
+import type { WireStep } from './wire-steps.js';
+
+/**
+ * Finds a state in which each update does its work. One that is refused or writes nothing when alone is tried after the others,
+ * and with other arguments. But a refusal may look like a success, such as a 200 from a member that keeps its state in memory. So
+ * the remaining updates are tried after others too, and get both states if they behave differently there.
+ */
+
+export interface ScriptTrace {
+  /** The requests under test. */
+  requests: TracedRequest[];
+  steps: WireStep[];
+  /** Why a request was not sent. */
+  unsent?: string | undefined;
+}
+
+export interface FoundPreparations {
+  /** These replace the initial state. */
+  needed: Map<string, Preparation>;
+  /** These are tried as well. With `hasOtherResult`, a step that looks the same is still on another path. */
+  further: Map<string, Preparation & { hasOtherResult: boolean }>;
+  /** The updates that never did anything, each with a clause on what happened. */
+  ineffective: Map<string, string>;
+}
+
+/** Returns undefined if the run is of no use. It must not run the same script twice. */
+type Tracer = (script: OperationScript) => Promise<ScriptTrace | undefined>;
+
+const DONE = REQUEST_EFFECTS.indexOf('done');
+/** Ranges that differ tend to begin alike, and `given` tends to create their first value. */
+const [LOWEST, HIGHEST] = [0, 0.999];
+const MAX_REPLY_LENGTH = 120;
+
+export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Promise<FoundPreparations> {
+  const found: FoundPreparations = { needed: new Map(), further: new Map(), ineffective: new Map() };
+  const { updates } = listScriptedOperations(inputs);
+  const attempt = (name: string, preparation?: Preparation) => trace(scriptAlone(inputs, name, preparation));
+  const best = new Map<string, ScriptTrace>();
+  for (const name of updates.filter((one) => isOwnOperation(inputs, one))) {
+    const alone = await attempt(name);
+    if (alone !== undefined) best.set(name, alone);
+  }
+  const othersOf = (name: string) => updates.filter((other) => other !== name);
+
+  function listCandidates(name: string): Preparation[] {
+    const working = othersOf(name).filter((other) => !best.has(other) || rankOf(best.get(other)) > 0);
+    const chains = working.map((other) => [...(found.needed.get(other)?.after ?? []), other]);
+    const lists = [...chains, updates.slice(0, updates.indexOf(name)), othersOf(name)];
+    return [
+      ...lists.map((after) => ({ after })),
+      ...[[], ...lists].map((after) => ({ after, choice: LOWEST })),
+      { after: [], choice: HIGHEST },
+    ];
+  }
+
+  // Once `pay` works after `book`, `refund` may work after both.
+  for (let hasImproved = true; hasImproved; ) {
+    hasImproved = false;
+    for (const name of best.keys())
+      for (const candidate of listCandidates(name)) {
+        if (rankOf(best.get(name)) === DONE) break;
+        const traced = await attempt(name, candidate);
+        if (rankOf(traced) <= rankOf(best.get(name))) continue;
+        best.set(name, traced!);
+        found.needed.set(name, candidate);
+        hasImproved = true;
+      }
+  }
+
+  // A built-in check knows when an operation such as `cas` takes effect, and requires that of the workloads.
+  const modelled = new Set(inputs.pilot.checks.flatMap((check) => [...operationsReadBy(check).keys()]));
+  for (const [name, usual] of best) {
+    if (modelled.has(name)) continue;
+    const others = othersOf(name);
+    for (const after of found.needed.has(name) ? [] : [others.slice(0, 1), others]) {
+      const traced = await attempt(name, { after });
+      if (traced === undefined || rankOf(traced) < Math.max(1, rankOf(usual))) continue;
+      const hasOtherResult = differsInResult(usual, traced);
+      if (!hasOtherResult && !hasNewWrite(usual, traced)) continue;
+      found.further.set(name, { after, hasOtherResult });
+      break;
+    }
+    const states = [found.needed.get(name), found.further.get(name) ?? { after: others }];
+    if (rankOf(usual) < DONE && !(await changesReads(inputs, name, states, trace)))
+      found.ineffective.set(name, describeIneffective(usual));
+  }
+  return found;
+}
+
+function rankOf(traced: ScriptTrace | undefined): number {
+  return Math.max(0, ...(traced?.requests ?? []).map(({ effect }) => REQUEST_EFFECTS.indexOf(effect)));
+}
+
+/** A member may write where no traffic shows it, such as to a file or through a function in a SELECT. */
+async function changesReads(
+  inputs: ScriptInputs,
+  name: string,
+  states: readonly (Preparation | undefined)[],
+  trace: Tracer,
+): Promise<boolean> {
+  for (const preparation of states) {
+    const script = scriptBetweenReads(inputs, name, preparation);
+    const results = (script.subjects.length > 0 && (await trace(script))?.requests.map(({ result }) => result)) || [];
+    const half = results.length / 2;
+    if (canonicalJson(results.slice(0, half)) !== canonicalJson(results.slice(half))) return true;
+  }
+  return false;
+}
+
+function hasNewWrite(usual: ScriptTrace, other: ScriptTrace): boolean {
+  return other.steps.some(({ id, effect }) => effect === 'lasting' && !usual.steps.some((step) => step.id === id));
+}
+
+/** Compares only the fields on which the usual requests agree, which leaves out IDs and times. */
+function differsInResult(usual: ScriptTrace, other: ScriptTrace): boolean {
+  const [first = [], ...rest] = usual.requests.map(({ result }) => outlineResult(result));
+  const stable = first.filter((field) => rest.every((fields) => fields.includes(field)));
+  return other.requests.some(
+    ({ effect, result }) => effect !== 'refused' && stable.some((field) => !outlineResult(result).includes(field)),
+  );
+}
+
+/** Of a number or a list, only whether it is zero or empty counts. A text with a digit may be an ID. */
+function outlineResult(value: unknown, path = ''): string[] {
+  if (typeof value === 'number') return [`${path} ${Math.sign(value)}`];
+  if (Array.isArray(value)) return outlineResult(value.length, path);
+  if (typeof value !== 'object' || value === null) return [`${path} ${/\d/.test(String(value)) ? '' : value}`];
+  const fields = Object.entries(value).flatMap(([key, field]) => outlineResult(field, `${path}.${key}`));
+  return [`${path} {${Object.keys(value)}}`, ...fields];
+}
+
+function describeIneffective({ requests, unsent = 'it was never sent' }: ScriptTrace): string {
+  if (requests.length === 0) return unsent;
+  const refusal = `it was refused (${truncateText(requests[0].reply, MAX_REPLY_LENGTH)})`;
+  return requests.some(({ effect }) => effect === 'unwritten') ? 'it wrote nothing' : refusal;
+}

@@ -1,0 +1,54 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+import { sample } from '../../support/sample.js';
+
+// This service refunds a booking again when it is cancelled again. Without a booking, `cancel` only gets a 404.
+const testService = testUnlessMissing(
+  probeNativeLink(),
+  probeProgram('Python', PACKAGE_ROOT, '/usr/bin/python3', '--version'),
+);
+const testFully = sample<typeof testService>(test.skip, testService);
+
+const folder = mkdtempSync(join(tmpdir(), 'second-step-'));
+afterAll(discardPooledProcesses);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function conform(system: string, flags: string[], [before, after] = ['', '']) {
+  const copy = mkdtempSync(join(folder, 'service-'));
+  cpSync(join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/steps/second-step'), copy, { recursive: true });
+  writeFileSync(join(copy, 'app.py'), readFileSync(join(copy, 'app.py'), 'utf8').replace(before, after));
+  return runCli(['conform', join(copy, system), '--sim', '--jobs', '1', '--out', join(copy, 'runs'), ...flags]);
+}
+
+testService('breaks the steps of an update after the one that it needs', async () => {
+  const { code, out } = await conform('system.yaml', ['--only', 'cancel: lost reply', '--no-shrink']);
+  expect([code, out]).toEqual([1, expect.stringMatching(/refunded 2 times.*lost reply of n1 to POST \/cancel/s)]);
+});
+
+testService('races an update with itself on an earlier result, and finds no steps in "given"', async () => {
+  const { code, out } = await conform('given.yaml', ['--only', 'cancel and cancel', '--no-shrink', '--json']);
+  expect([code, out]).toEqual([1, expect.stringContaining('refunded 2 times')]);
+  expect(JSON.parse(out).conformance.derived.steps.total).toBe(2);
+});
+
+testFully('passes the fixed service', async () => {
+  expect((await conform('given.yaml', [], ['refunds + 1', '1'])).code).toBe(0);
+});
+
+testFully('is undecided if an update never does anything', async () => {
+  const { code, out } = await conform(
+    'system.yaml',
+    ['--seeds', '1'],
+    ['rowcount == 0', 'rowcount >= 0 and db.execute("UPDATE bookings SET refunds = 0")'],
+  );
+  expect([code, out.replace(/\s+/g, ' ')]).toEqual([
+    3,
+    expect.stringMatching(/Fix next: .*"cancel" never did anything.*refused \(404/),
+  ]);
+});
