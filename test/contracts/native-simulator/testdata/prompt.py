@@ -21,9 +21,14 @@ else:
 lock, grants = threading.Lock(), queue.Queue()
 
 
+def say(line, file=sys.stdout):
+    """Under PYTHONUNBUFFERED, print writes the newline separately, so another thread's line could come before it."""
+    file.write(f"{line}\n")
+
+
 def serve():
     for line in peer.makefile():
-        print(f"got {line.strip()} from {'n2' if name == 'n1' else 'n1'}", file=sys.stderr)
+        say(f"got {line.strip()} from {'n2' if name == 'n1' else 'n1'}", file=sys.stderr)
         if line == "REQUEST\n":
             lock.acquire()
             send("GRANT")
@@ -34,7 +39,7 @@ def serve():
 
 
 def send(message):
-    print(f"sending {message}")
+    say(f"sending {message}")
     peer.sendall(f"{message}\n".encode())
 
 
@@ -46,11 +51,11 @@ while True:
         grants.get()
     elif mode != "careless":
         lock.acquire()
-    print("Entering the critical section")
+    say("Entering the critical section")
     time.sleep(0.3)
-    print("Leaving the critical section")
+    say("Leaving the critical section")
     if name == "n2":
         send("RELEASE")
     elif mode != "careless":
         lock.release()
-    print("Done")
+    say("Done")
