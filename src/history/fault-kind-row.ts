@@ -7,6 +7,7 @@ export type FaultKind =
   | 'partition'
   | 'pause'
   | 'delay'
+  | 'hold'
   | 'loss'
   | 'reorder'
   | 'duplicate'

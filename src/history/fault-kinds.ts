@@ -76,6 +76,14 @@ const ROWS = {
     hosts: ON_MESSAGES,
     search: { hosts: SIMULATORS, isDefault: () => true, isAssumed: true },
   },
+  hold: {
+    label: 'held requests',
+    target: 'message',
+    hosts: {
+      ...onlySimulated('only the simulator decodes the requests of members'),
+      ...notOnNodes('only the requests of members can be held (for nodes, use delay)'),
+    },
+  },
   loss: {
     label: 'message loss',
     breaks: ({ probability }) => ({ loss: probability !== 0 }),

@@ -23,6 +23,7 @@ import type { UnresolvedEvent } from '../../history/references.js';
 import { findReshardings } from '../../history/reshardings.js';
 import { readStallEvents } from '../../history/stall-events.js';
 import { traitsOf } from '../../history/traits.js';
+import { isWirePattern, type MessagePattern } from '../../runtime/faults/fault.js';
 import { pluralize } from '../../support/pluralize.js';
 import { isBuiltInProgram } from '../catalog/registry.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -51,6 +52,7 @@ export function listPlanObligations(scenario: Scenario, history: History, author
         ]
       : []),
     ...noteDeclinedSteps(history),
+    ...noteBroadDelays(scenario),
     ...requireReferences(history, author),
   ];
 }
@@ -71,6 +73,16 @@ function requireReferences(history: History, author: ScenarioAuthor): Obligation
     byReference.set(from, obligationOf(from).open(history.why(row), details));
   }
   return [...byReference.values()];
+}
+
+/** Under `faults`, the same entry would delay only the request that it names. */
+function noteBroadDelays({ faults }: Scenario): Obligation[] {
+  return faults.flatMap(({ fault, trigger, only, lasts }) => {
+    if (fault !== 'delay' || !('step' in trigger) || !isWirePattern(trigger.when) || only || lasts) return [];
+    const { message } = trigger.when as MessagePattern;
+    const why = `as a step, the delay at "${message}" slows all later traffic between members. To hold only that request, write "hold" in place of "delay"`;
+    return obligate('workload', `the delay at "${message}" affects one request`, 'steps').note(why);
+  });
 }
 
 /** The report bears the name of the user's system, which suggests that the user's program has run. */

@@ -31,7 +31,7 @@ export function labelFault(history: DescribableHistory, row: number): string {
   const { k } = history.kinds[history.kind[row]!]!;
   const { name, nodes, sides, target } = describeFaultEvent(history, row);
   const body = history.body(findFaultBegin(history, row));
-  const only = field(body.entry, 'only') ?? body;
+  const only = field(body.entry, 'only') ?? (name === 'hold' ? body.options : body);
   const clause = (word: string, names: string[]) => (names.length === 0 ? [] : [`${word} ${names.join(', ')}`]);
   const skew = field(body.options, 'skew');
   const { aims } = findFaultKind(name) ?? {};

@@ -27,6 +27,8 @@ export interface MessageInfo {
   exchange?: NamedExchange;
   /** Set if a broker delivers it, so that it has been seen before as a publication. */
   isForwarded?: boolean | undefined;
+  /** Lets such a request go on, after a fault has held it. */
+  release?: (() => void) | undefined;
 }
 
 export const PACKET_KINDS = ['connect', 'data'] as const;

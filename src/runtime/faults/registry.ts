@@ -5,6 +5,7 @@ import { delay } from './delay.js';
 import { bitFlip, diskFull, failedSync, slowSync, tornWrite } from './disk-fault.js';
 import { duplicate } from './duplicate.js';
 import type { Fault } from './fault.js';
+import { hold } from './hold.js';
 import { loseReply } from './lose-reply.js';
 import { loss } from './loss.js';
 import { dropConnections, resetConnections, split } from './machine-fault.js';
@@ -23,6 +24,7 @@ const BASIC_FAULTS = {
   crash,
   delay,
   duplicate,
+  hold,
   loss,
   partition,
   pause,

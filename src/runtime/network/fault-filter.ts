@@ -4,6 +4,7 @@ import { type FaultDecider, isLasting, type KeyedFault } from './fault-decisions
 import type { FaultRecorder } from './fault-recorder.js';
 import type { FaultTriggers } from './fault-triggers.js';
 import type { AttributedDecision } from './message-outcome.js';
+import type { RequestHolds } from './request-holds.js';
 
 /** Passes each message through the faults of a run. */
 export interface FaultFilter {
@@ -17,6 +18,8 @@ export interface FaultFilter {
 
 interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<FaultRecorder, 'fired'> {
   triggers: Pick<FaultTriggers, 'armed' | 'matchMessage' | 'fire'>;
+  /** Absent unless the system has members. */
+  holds: RequestHolds | undefined;
   isHealed(): boolean;
   /** Ending a fault releases messages and restarts nodes, which must wait until the current message is on its way. */
   endSoon(plan: KeyedFault): void;
@@ -28,7 +31,7 @@ const HIGHEST_SAMPLE = 1 - Number.EPSILON;
 export function createFaultFilter(
   plans: readonly KeyedFault[],
   active: ReadonlyMap<KeyedFault, unknown>,
-  { appliesTo, decide, fired, triggers, isHealed, endSoon }: FilterPorts,
+  { appliesTo, decide, fired, triggers, holds, isHealed, endSoon }: FilterPorts,
 ): FaultFilter {
   function fireOnce(plan: KeyedFault, when: MessagePattern, message: MessageInfo): AttributedDecision[] {
     const decisions = decide(plan, plan.options, message);
@@ -40,6 +43,7 @@ export function createFaultFilter(
   return {
     onSend(message) {
       const decisions: AttributedDecision[] = [];
+      holds?.onSend(message);
       for (const plan of plans) {
         const when = isHealed() ? undefined : triggers.matchMessage(plan, message);
         if (when !== undefined) {
@@ -51,8 +55,11 @@ export function createFaultFilter(
         }
         // The packet with a decoded request has passed before that request triggers a fault.
         const only = plan.only ?? (message.exchange && !isLasting(plan) ? when : undefined);
-        if (active.has(plan) && appliesTo(plan, only, message))
-          decisions.push(...decide(plan, active.get(plan), message));
+        if (active.has(plan) && appliesTo(plan, only, message)) {
+          const own = decide(plan, active.get(plan), message);
+          if (own[0]?.hold && message.release) holds?.add(plan, message.release);
+          decisions.push(...own);
+        }
         if (plan.until && !('event' in plan.until) && active.has(plan) && appliesTo(plan, plan.until, message))
           endSoon(plan);
       }

@@ -21,6 +21,7 @@ import { createFaultDecider, type KeyedFault } from './fault-decisions.js';
 import { createFaultFilter, type FaultFilter } from './fault-filter.js';
 import { createFaultRecorder } from './fault-recorder.js';
 import { createFaultTriggers, type TriggerSources } from './fault-triggers.js';
+import { createRequestHolds } from './request-holds.js';
 import type { RoleTracker } from './roles.js';
 import { createSlowFaults } from './slow-faults.js';
 
@@ -96,6 +97,8 @@ export function createFaultInjector(
   const recorder = createFaultRecorder(ports.record);
   // A duration counts from when the fault is in effect, and the fault explains timeouts until the system has recovered.
   const slowFaults = createSlowFaults({ begun: scheduleEnd, ended: recorder.end });
+  const endSoon = (plan: KeyedFault) => ports.schedule(ports.now(), () => end(plan));
+  const holds = ports.members && createRequestHolds(ports.targets.clients, endSoon);
   let generatedCount = 0;
   let isHealed = false;
   /** Set by `stop`. */
@@ -186,6 +189,7 @@ export function createFaultInjector(
     if (slowFaults.has(plan)) slowFaults.end(plan);
     else recorder.end(plan, plan.wireHits);
     plan.wireHits = undefined;
+    holds?.release(plan);
     for (const action of actionsOf(plan, options, 'end')) ports.apply(action, false, false);
     ports.onFaultEnd();
     reportIfAllOver();
@@ -220,7 +224,8 @@ export function createFaultInjector(
     triggers,
     fired: recorder.fired,
     isHealed: () => isHealed,
-    endSoon: (plan) => ports.schedule(ports.now(), () => end(plan)),
+    holds,
+    endSoon,
   });
 
   return {

@@ -125,6 +125,9 @@ test.each([
   [{ at: '0ms', duplicate: 1, only: { message: 'orders.*' } }, /TCP discards duplicates.*lose-reply: all/],
   [{ at: '0ms', 'lose-reply': 'broker', only: { from: 'n1' } }, /takes a "message" and nothing else/],
   [{ when: { message: 'orders.*', from: 'c1' }, crash: 'n1' }, /no member or group "c1"/],
+  [{ at: '0ms', hold: '1s' }, /hold needs a statement, command or subject under "when"/],
+  [{ when: { message: 'KV get' }, hold: '1s', for: '1s' }, /hold cannot have "for"/],
+  [{ hold: 'KV get' }, /expected the longest time to hold/],
   [CRASH_AT_ACK, /only the simulator decodes.*--sim/],
 ])('%j is refused', async (fault, expected) => {
   expect(await touchstone('run', writeScenario('consumer', { faults: [fault] }))).toMatch(expected);

@@ -94,7 +94,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['scenario.steps.move', 'setting', 'accounts to'],
 
   // Faults
-  [TIMED_FAULTS, ['fault', 'fault-effect'], `${FAULT_NAMES} random nemesis`],
+  [TIMED_FAULTS, ['fault', 'fault-effect'], `${FAULT_NAMES} hold random nemesis`],
   [TIMED_FAULTS, ['fault', 'fault-effect', 'action'], 'action'],
   [TIMED_FAULTS, ['fault', 'fault-effect', 'member-exit'], 'replace'],
   [TIMED_FAULTS, ['fault'], 'when'],

@@ -36,6 +36,7 @@ const FAULT_VALUES: Record<FaultKind, unknown> = {
   restart: 'n1',
   failover: 'cache',
   'drop-connections': 'n1',
+  hold: '10ms',
   random: { rate: '10/s', of: { crash: 1, loss: 1 }, for: '10ms' },
   nemesis: 'crash',
 };
@@ -58,13 +59,14 @@ function addUnfiredFault(kind: FaultKind): IrrelevantChange {
   return (project, { pick }) => {
     const start = pick(...UNREACHED_STARTS);
     const hasOneNode = Object(project.scenario.nodes).count === 1;
-    const fault = {
+    const timed = {
       [kind]: kind === 'partition' && !hasOneNode ? { isolate: 'n1' } : FAULT_VALUES[kind],
       ...pick({}, HARSHER_OPTIONS[kind]),
       ...start,
       ...(!FAULT_KINDS[kind].endsByItself && ('when' in start || pick(true, false)) && { for: '10ms' }),
       ...pick({}, { optional: true }),
     };
+    const fault = kind === 'hold' ? { hold: FAULT_VALUES.hold, when: { message: 'never sent' } } : timed;
     // A fault's position selects its random choices, so the others must keep theirs.
     return withScenario(project, { faults: [...(project.scenario.faults ?? []), fault] });
   };

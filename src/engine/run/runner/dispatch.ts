@@ -104,10 +104,10 @@ export function createHostListener(
       return relay.decidePacket(packet);
     },
     hasTotalLoss: (from, to) => current().components.relay.hasTotalLoss(from, to),
-    wireMessage(message, hasArrived) {
+    wireMessage(message, hasArrived, release) {
       const { members, relay } = current().components;
       members?.observeMessage(message, hasArrived);
-      return relay.decideWireMessage(message, hasArrived);
+      return relay.decideWireMessage(message, hasArrived, release);
     },
     traffic: (routes) => void current().run.record({ v: 'run', k: 'traffic', body: JSON.stringify({ routes }) }),
     diskCalled: (...call) => current().components.relay.triggers.onDiskCall(...call),

@@ -18,7 +18,7 @@ import {
   resolveTrigger,
   resolveTriggerPattern,
 } from './triggers.js';
-import { checkWireFault, resolveWirePattern } from './wire-patterns.js';
+import { checkWireFault, resolveHoldTiming, resolveWirePattern } from './wire-patterns.js';
 
 type RawMap = Record<string, unknown>;
 
@@ -110,7 +110,7 @@ function resolveFault(
     ? resolveStepTrigger(document, names, entry, path)
     : resolveTrigger(document, names, fault, entry, path);
   const lasts = entry.for === undefined ? undefined : resolvePositiveDuration(document, [...path, 'for'], entry.for);
-  checkScope(document, fault, entry, path);
+  if (name !== 'hold') checkScope(document, fault, entry, path);
   const resolveOnly = fault.selectsRequests ? resolveWirePattern : resolveMessagePattern;
   const only =
     entry.only === undefined ? undefined : resolveOnly(document, names, entry.only as RawMap, [...path, 'only']);
@@ -118,7 +118,8 @@ function resolveFault(
     entry.until === undefined
       ? undefined
       : resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']);
-  const siblings = fault.selectsRequests && only ? { ...entry, message: only.message } : entry;
+  const selected = name === 'hold' ? (entry.when as RawMap | undefined) : fault.selectsRequests && only;
+  const siblings = selected ? { ...entry, message: selected.message } : entry;
   const options = resolveOptions(document, fault, name, siblings, withDynamicTargets(names, entry), path);
   if (trigger === undefined || options === undefined) return undefined;
   const why = findUnsupportedHosts(fault, options.value, names)[names.host as 'sim'];
@@ -132,6 +133,7 @@ function resolveFault(
     options: options.value,
     trigger,
     ...(lasts !== undefined && { lasts }),
+    ...(name === 'hold' && resolveHoldTiming(document, entry, trigger, path)),
     ...(until && { until }),
     ...(only && { only }),
     ...(stream !== undefined && { stream: stream as number }),

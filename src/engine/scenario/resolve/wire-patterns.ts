@@ -3,6 +3,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import {
   type FaultTargets,
+  type FaultTrigger,
   isWirePattern,
   type MessagePattern,
   type PlannedFault,
@@ -11,6 +12,7 @@ import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import type { ScenarioDocument } from '../document.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
+import { resolveDuration } from './durations.js';
 
 type WireNames = FaultTargets & { messages: readonly string[] };
 
@@ -45,6 +47,28 @@ export function resolveWirePattern(
       document.report({ path: [...path, key], ...unknownNameFields('member or group', name, [...machines.keys()]) });
   }
   return pattern;
+}
+
+/** A hold begins as one request is sent, and its value is its duration. */
+export function resolveHoldTiming(
+  document: ScenarioDocument,
+  entry: Record<string, unknown>,
+  trigger: FaultTrigger,
+  path: FieldPath,
+): Pick<PlannedFault, 'trigger' | 'lasts'> | undefined {
+  const when = 'when' in trigger ? trigger.when : undefined;
+  const extra = ['for', 'until', 'only', 'after', 'arrived'].find((key) => key in { ...entry, ...when });
+  if (when !== undefined && isWirePattern(when) && extra === undefined) {
+    const lasts = resolveDuration(document, [...path, 'hold'], entry.hold);
+    return { trigger: { ...trigger, when: { nth: 1, ...when } }, lasts };
+  }
+  document.report({
+    path: [...path, 'hold'],
+    key: true,
+    message: extra ? `hold cannot have "${extra}"` : 'hold needs a statement, command or subject under "when"',
+    expected: 'a fault such as {when: {message: UPDATE stock}, hold: 400ms}',
+  });
+  return undefined;
 }
 
 /** The faults that cannot single out a request on a connection, each with the reason and with a fault that can. */

@@ -163,9 +163,14 @@ function createTcpEnd(
     let previousEnd = 0;
     for (const { message, end: messageEnd } of written) {
       if (end.id === undefined) return;
-      const { delay = 0, dropped } = ports.onMessage!(message, false) ?? {};
+      const {
+        delay = 0,
+        dropped,
+        held,
+      } = ports.onMessage!(message, false, () => queued && outgoing.release(queued)) ?? {};
       if (queued === undefined || hasLostData) continue;
       queued.due = Math.max(queued.due, due + delay);
+      if (held) queued.awaitsRelease = true;
       // If the message has triggered a crash of its sender, the rest of the write is never sent.
       if (dropped || end.id === undefined)
         queued.segment = { kind: 'data', bytes: bytes.subarray(0, dropped ? previousEnd : messageEnd) };

@@ -4,8 +4,15 @@ import { restoreOldNames } from '../../../history/traffic/old-names.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { MessageOutcome } from '../message-outcome.js';
 
-/** Receives a decoded message when it is sent, and again when it has arrived. Returns what faults do to one that is being sent. */
-export type WireListener = (message: WireMessage, hasArrived: boolean) => MessageOutcome | undefined;
+/**
+ * Receives a decoded message when it is sent, and again when it has arrived. Returns what faults do to one that is being sent.
+ * One that they hold waits for a call of `release`.
+ */
+export type WireListener = (
+  message: WireMessage,
+  hasArrived: boolean,
+  release?: () => void,
+) => MessageOutcome | undefined;
 
 /** Decodes one direction of a connection during the run. */
 export interface LiveDecoder {

@@ -27,11 +27,11 @@ export function createPacketFaults(
 /** Passes decoded requests to the faults and steps whose patterns name them. */
 export function createWireFaults(injector: FaultInjector, watcher: ConditionWatcher): WireListener {
   const counts = new Map<string, number>();
-  return ({ from, to, exchange, isReply, nats }, hasArrived) => {
+  return ({ from, to, exchange, isReply, nats }, hasArrived, release) => {
     if (isReply || exchange.message === undefined) return undefined;
     const key = `${from}->${to}`;
     if (!hasArrived) counts.set(key, (counts.get(key) ?? 0) + 1);
-    const message = { from, to, type: '', nth: counts.get(key)!, exchange, isForwarded: nats?.isDelivery };
+    const message = { from, to, type: '', nth: counts.get(key)!, exchange, isForwarded: nats?.isDelivery, release };
     if (hasArrived) return void injector.triggers.onArrival(message);
     const decisions = injector.onSend(message);
     watcher.onSend(message);

@@ -7,6 +7,7 @@ import { type MachineRoute, RETRANSMISSION_TIME, type RoutePorts } from './route
 export interface SegmentQueue {
   /** The caller may postpone or shorten the result until the current step ends. */
   push(segment: TcpSegment): QueuedSegment;
+  release(queued: QueuedSegment): void;
   /** Forgets what has not arrived, because its sender has given up or lost power. */
   clear(): void;
 }
@@ -14,6 +15,8 @@ export interface SegmentQueue {
 export interface QueuedSegment {
   segment: TcpSegment;
   due: number;
+  /** While this is set, neither the segment nor a later one arrives. */
+  awaitsRelease?: boolean;
 }
 
 export interface SegmentQueuePorts extends Pick<RoutePorts, 'now' | 'schedule'> {
@@ -42,6 +45,7 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
 
   function deliverHead(): void {
     timer = undefined;
+    if (queue[0]!.awaitsRelease) return;
     if (queue[0]!.due > now()) return scheduleHead();
     if (!ports.canArrive(queue[0]!.segment)) {
       hold();
@@ -68,8 +72,8 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
   /** Joins the data that is due, because each arrival costs a step of the receiver. */
   function takeDueData(): TcpSegment {
     const parts: Uint8Array[] = [];
-    for (const { segment, due } of queue) {
-      if (segment.kind !== 'data' || due > now()) break;
+    for (const { segment, due, awaitsRelease } of queue) {
+      if (segment.kind !== 'data' || due > now() || awaitsRelease) break;
       parts.push(segment.bytes);
     }
     queue.splice(0, parts.length);
@@ -90,6 +94,10 @@ export function createSegmentQueue(ports: SegmentQueuePorts): SegmentQueue {
       if (!isHeld) scheduleHead();
       else if (route.isCut) route.hits++;
       return queued;
+    },
+    release(queued) {
+      queued.awaitsRelease = false;
+      if (!isHeld) scheduleHead();
     },
     clear() {
       queue.length = 0;
