@@ -61,6 +61,27 @@ for (const [service, total, title] of sample(CASES.slice(0, 4), CASES))
     if (service === 'undecoded') expect(out).toMatch(/POST \/payments .*no reply.* bytes .*fault +crash of n1\n/s);
   });
 
+testService('hold')('a hold finds a lost update that requests at once miss', async () => {
+  const { byTitle } = await derive('hold', '--sim');
+  expect((await run(byTitle.get('buy and top-up at once'))).out).toMatch(/^PASS/);
+  const held = await run(byTitle.get('buy and top-up at once: buy is held at SET credit'));
+  expect(held.out).toMatch(/^FAIL +rules\/.*hold of SET credit.*INCRBY credit 10.*hold of SET credit ends/s);
+});
+
+testService('hold')('a hold ends with the other operation, or at its limit if that is blocked', async () => {
+  async function measureHold(locks: boolean) {
+    const file = join(TESTDATA, 'hold/race.yaml');
+    const { code, out } = await runCli(['run', file, '--sim', '--config', `locks=${locks}`, '--out', folder]);
+    const lines = readFileSync(/^history +(\S+)/m.exec(out)![1], 'utf8')
+      .trim()
+      .split('\n');
+    const [begin, end] = lines.map((line) => JSON.parse(line)).filter(({ v }) => v === 'fault');
+    return { code, reachesLimit: end.t - begin.t >= 400e6 };
+  }
+  expect(await measureHold(false)).toEqual({ code: 1, reachesLimit: false });
+  expect(await measureHold(true)).toEqual({ code: 0, reachesLimit: true });
+});
+
 testService('pair-limit')('runs the 21st pair, and names the pairs that a limit leaves out', async () => {
   const { byTitle } = await derive('pair-limit');
   expect((await run(byTitle.get('publish and retract at once'))).out).toMatch(/^FAIL +rules\//);

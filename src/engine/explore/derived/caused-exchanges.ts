@@ -3,8 +3,8 @@ import { getOrCreate, groupByKey } from '../../../support/collections.js';
 
 /**
  * Separates what requests cause from what members do anyway. The wire does not say why something was sent, so a run is compared
- * with one that has no requests. An exchange is caused if the idle run has none like it, with such a reply. One that looks the
- * same is still caused if it is out of the idle rhythm, if it follows caused work at once, or if it belongs to a caused
+ * with one that has no requests. An exchange is caused if the idle run has none like it, with such a text and reply. One that
+ * looks the same is still caused if it is out of the idle rhythm, if it follows caused work at once, or if it belongs to a caused
  * transaction. A doubt counts as caused, because a needless step only costs a run.
  */
 
@@ -46,6 +46,7 @@ export function findCausedExchanges(
   const idleWaits = new Set(idle.exchanges.filter(waitsInVain).map(signatureOf));
   const rhythms = new Map([...groupByKey(idle.exchanges, seriesOf)].map(([key, all]) => [key, learnRhythm(all, idle)]));
   const wasWoken = createWakeTest(trace);
+  const hasNewText = createNewTextTest(idle);
   const latestDue = new Map<string, TrafficExchange>();
   /** When each machine sent or received something that was caused. */
   const inputs = new Map<string, number[]>();
@@ -58,6 +59,7 @@ export function findCausedExchanges(
   }
 
   function isCaused(one: TrafficExchange): boolean {
+    if (hasNewText(one) && one.start >= trace.start && !waitsInVain(one)) return true;
     const [series, time] = [seriesOf(one), one.start - trace.start];
     const [rhythm, previous] = [rhythms.get(series), latestDue.get(series)];
     const isDue = time < 0 || rhythm?.expects(time, previous && previous.start - trace.start) === true;
@@ -87,6 +89,27 @@ export function findCausedExchanges(
     .map((exchange) => ({ exchange, wasWoken: wasWoken(exchange) }))
     .map((one) => ({ ...one, time: one.wasWoken ? one.exchange.replied! : one.exchange.start }))
     .sort((a, b) => a.time - b.time);
+}
+
+/** Numbers and UUIDs. The digits in `stage2` are part of a name. */
+const COUNTED_VALUE = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|(?<![a-z\d])\d+/gi;
+
+export function withoutCounters(request: string): string {
+  return request.replace(COUNTED_VALUE, '0');
+}
+
+/** If a series of idle members repeats a few texts, the first exchange with any other text is new. */
+function createNewTextTest(idle: TracedTraffic): (exchange: TrafficExchange) => boolean {
+  const known = new Map<string, Set<string>>();
+  for (const [series, all] of groupByKey(idle.exchanges, seriesOf)) {
+    const texts = new Set(all.map(({ request }) => withoutCounters(request)));
+    if (2 * texts.size <= all.length) known.set(series, texts);
+  }
+  return (one) => {
+    const texts = known.get(seriesOf(one));
+    const count = texts?.size;
+    return texts?.add(withoutCounters(one.request)).size !== count;
+  };
 }
 
 /** A worker goes back to waiting whenever it has finished something. */

@@ -22,6 +22,7 @@ import {
   scriptEachAlone,
   scriptEachPair,
 } from './operation-scripts.js';
+import { holdEachRace } from './pair-holds.js';
 import type { StepBreak } from './step-breaks.js';
 import { type TracedSteps, type TraceProblem, traceSteps } from './trace-steps.js';
 
@@ -71,11 +72,12 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const waits = chooseWaits(pilot, 'lead' in profile.events);
   const scriptInputs = { pilot, setup, waits, hasLeader: 'lead' in profile.events };
   const broken = pilot.host === 'sim' ? await breakEveryStep(inputs, scriptInputs, trace) : undefined;
-  const prepared = { ...scriptInputs, preparations: broken?.preparations };
+  const prepared = { ...scriptInputs, preparations: broken?.traced?.preparations };
   const serial = [...scriptEachAlone(prepared), ...scriptAllInTurn(scriptInputs)];
   const pairs = scriptEachPair(prepared);
   const chosenPairs = pairs.slice(0, maxPairs);
   const races = [...chosenPairs, ...chosenPairs.flatMap(({ variants }) => variants)];
+  const holds = broken?.traced && (await holdEachRace(races, broken.traced, inputs.maxSteps));
   const operations = Math.min(60, profile.shape.contentionOperations ?? Infinity);
   return {
     ...(broken?.steps !== undefined && { steps: broken.steps }),
@@ -91,11 +93,16 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
         ...(pilot.host === 'sim' && { network: { delay: { exponential: '1ms' } } }),
       }),
       ...(broken?.scenarios ?? []),
+      ...(holds?.chosen ?? []).map(({ name, title, steps, faults }) => ({
+        ...createScenario(inputs, name, title, { steps, faults }),
+        mayBeNew: true,
+      })),
       ...faultEachGroup(inputs, broken?.lagMs ?? 0),
     ],
     omissions: [
       ...describeOmittedPairs(pairs, maxPairs),
       ...(broken?.omissions ?? ['A crash and a lost reply at each step of an operation: that needs --sim.']),
+      ...(holds?.omissions ?? []),
     ],
   };
 }
@@ -186,7 +193,7 @@ async function breakEveryStep(
   inputs: SuiteInputs,
   scriptInputs: ScriptInputs,
   trace: ScriptTracer,
-): Promise<DerivedSuite & Pick<ScriptInputs, 'preparations'> & { lagMs?: number }> {
+): Promise<DerivedSuite & { traced?: TracedSteps; lagMs?: number }> {
   const groups = Object.entries(nameMembersByGroup(inputs.pilot.members!.members));
   const groupOf = (member: string) => groups.find(([, members]) => members.includes(member))?.[0];
   const isServing = (machine: string) => inputs.pilot.nodes.some(({ id }) => id === machine);
@@ -249,7 +256,7 @@ async function breakEveryStep(
     steps: total,
     omissions: [...new Set([...omissions, ...leftOut])],
     whyUnknown,
-    preparations,
+    traced,
   };
 }
 

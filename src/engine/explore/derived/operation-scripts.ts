@@ -28,9 +28,14 @@ export interface OperationScript {
   probe?(member: string): object[];
 }
 
-export interface PairScript extends OperationScript {
+export interface RaceScript extends OperationScript {
+  /** The first two requests that meet, in the order of `subjects`, and the steps before them. */
+  firstRound: { preparing: object[]; together: object[] };
+}
+
+export interface PairScript extends RaceScript {
   /** The same pair with arguments that differ, or in another state. */
-  variants: OperationScript[];
+  variants: RaceScript[];
 }
 
 /** How a script reaches the state in which an update does its work. */
@@ -137,7 +142,7 @@ export function scriptEachPair(inputs: ScriptInputs): PairScript[] {
     // `cancel` must also meet the `book` that it cancels.
     const own = usual.after.findIndex((name) => pair.includes(name));
     const early = { ...usual, after: usual.after.slice(0, own) };
-    const variant = (suffix: string, preparation: Preparation, changed?: string): OperationScript => {
+    const variant = (suffix: string, preparation: Preparation, changed?: string): RaceScript => {
       const script = scriptPair(inputs, pair, preparation, changed);
       return { ...script, name: `${script.name} ${suffix}`, title: `${script.title}, ${suffix}`, mayBeNew: true };
     };
@@ -153,7 +158,7 @@ export function scriptEachPair(inputs: ScriptInputs): PairScript[] {
 }
 
 /** The two meet at two members, and then at one. The second gets another number for the draw with the purpose `changed`. */
-function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparation, changed?: string): OperationScript {
+function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparation, changed?: string): RaceScript {
   const members = chooseMembers(inputs);
   const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];
   const { request, prepare } = createStepWriter(inputs, preparation.choice);
@@ -162,7 +167,7 @@ function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparati
   const wait = { wait: inputs.waits.between };
   // Sending both values again would restore the one that was lost.
   const rounds = changed === undefined ? places : inputs.hasLeader ? places.slice(1) : places.slice(0, 1);
-  const steps = rounds.flatMap((at, round) => {
+  const meetings = rounds.map((at, round) => {
     const clients = pair.map((_, i) => `c${2 * round + i + 1}`);
     // The previous round may have used up what was prepared.
     const preparing = prepare(pair, preparation.after, new Set());
@@ -174,9 +179,16 @@ function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparati
         wait,
       );
     const together = pair.map((name, i) => request(name, at[i], clients[i], i === 1 ? changed : undefined));
-    return [...preparing, { together }, wait];
+    return { preparing, together };
   });
-  return { name: pair.join('-and-'), title: `${pair.join(' and ')} at once`, subjects: pair, steps };
+  const steps = meetings.flatMap(({ preparing, together }) => [...preparing, { together }, wait]);
+  return {
+    name: pair.join('-and-'),
+    title: `${pair.join(' and ')} at once`,
+    subjects: pair,
+    steps,
+    firstRound: meetings[0],
+  };
 }
 
 function combinePreparations(all: readonly Preparation[]): Preparation {

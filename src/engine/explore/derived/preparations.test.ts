@@ -37,7 +37,7 @@ function prepare(
     const requests = steps.flatMap((step, i): TracedRequest | [] => {
       if (!('do' in step)) return [];
       const [name, args] = typeof step.do === 'string' ? [step.do, {}] : Object.entries(step.do!)[0];
-      const request = { effect: 'done' as const, result: {}, reply: '404', ...serve(name, done, args) };
+      const request = { effect: 'done' as const, result: {}, latencyMs: 0, reply: '404', ...serve(name, done, args) };
       if (request.effect !== 'refused') done.add(name);
       return i >= preparingSteps! && subjects.includes(name) ? request : [];
     });

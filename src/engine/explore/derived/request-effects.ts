@@ -17,16 +17,19 @@ export interface TracedRequest {
   result: Record<string, unknown>;
   /** The reply or the error, for a message. */
   reply: string;
+  /** How long its client waited. */
+  latencyMs: number;
 }
 
 /** `caused` are the steps that the operation with this index has caused, in order. */
 export function readTracedRequest(log: History, i: number, caused: readonly TrafficExchange[]): TracedRequest {
-  const { ending, end, result: resultOf } = clientOperationsOf(log);
+  const { invoke, ending, end, result: resultOf } = clientOperationsOf(log);
   const result = resultOf(i);
   const reply = ending[i] === ENDED_OK || end[i] < 0 ? canonicalJson(result) : log.why(end[i]);
+  const latencyMs = end[i] < 0 ? 0 : (log.time[end[i]] - log.time[invoke[i]]) / 1e6;
   if (operationEffectsOf(log)[i] !== TOOK_EFFECT || isRefusingResult(result))
-    return { effect: 'refused', result, reply };
-  return { result, reply, ...classifyExchanges(caused) };
+    return { effect: 'refused', result, reply, latencyMs };
+  return { result, reply, latencyMs, ...classifyExchanges(caused) };
 }
 
 export function classifyExchanges(

@@ -55,16 +55,14 @@ function stopCaller(
   findNext: (member: string) => string | undefined,
   trace: BreakableTrace,
 ): StepBreak[] {
-  const { from, to, message, protocol, role } = exchange;
-  const isDelivery =
-    protocol !== 'udp' && !trace.connections.some(([client, server]) => client === from && server === to);
+  const { from, to, message, role } = exchange;
+  const isDelivery = isSentByServer(exchange, trace);
   const member = isDelivery ? to : from;
   const next = findNext(member);
   const moment = `${isDelivery ? 'at' : 'after'} ${title}${wasWoken ? ' returns' : ''}${next ? ` and before ${next}` : ''}`;
   const findTiming = () => {
     if (message === undefined || wasWoken) return { at: formatScenarioDuration(time + 1 - trace.start) };
-    const sent = listAlike(exchange, trace).filter(({ start }) => start >= trace.start);
-    return { when: { message, from, to, nth: sent.indexOf(exchange) + 1, arrived: true } };
+    return { when: { ...aimAtRequest(exchange, trace), arrived: true } };
   };
   return (role === 'read' ? (['crash'] as const) : (['crash', 'restart'] as const)).map((kind) => ({
     kind,
@@ -97,6 +95,18 @@ function loseReply({ exchange, title }: TitledExchange, trace: BreakableTrace): 
     ...(message === undefined ? { nth: 1 } : { only: { message }, nth: countReplies() }),
   });
   return [{ kind: 'lose-reply', member, title: `lost reply of ${member} to ${title}`, aim }];
+}
+
+/** Returns the `when` that matches only this exchange, which has a `message`. */
+export function aimAtRequest(exchange: TrafficExchange, trace: BreakableTrace) {
+  const { message, from, to } = exchange;
+  const sent = listAlike(exchange, trace).filter(({ start }) => start >= trace.start);
+  return { message, from, to, nth: sent.indexOf(exchange) + 1 };
+}
+
+/** Returns whether a server has sent the exchange to its client. */
+export function isSentByServer({ protocol, from, to }: TrafficExchange, { connections }: BreakableTrace): boolean {
+  return protocol !== 'udp' && !connections.some(([client, server]) => client === from && server === to);
 }
 
 /** Returns the exchanges that a fault counts if it aims at this one, which has a `message`. */

@@ -23,11 +23,15 @@ import { findWireSteps, type WireStep, type WireTrace } from './wire-steps.js';
 
 /** Runs each operation without faults. A request is taken to cause what happens until the next, so its script must wait for that. */
 
+type TracedScript = ScriptTrace & { trace: WireTrace };
+
 export interface TracedSteps {
   /** A step is listed once for each request that caused it, with the script in which its faults hit. */
   found: (WireStep & { script: OperationScript })[];
   idle: WireTrace;
   preparations: FoundPreparations;
+  /** Traces a further script, unless it has run already. */
+  trace(script: OperationScript): Promise<TracedScript | TraceProblem>;
   /** The scripts whose steps are unknown. */
   incomplete: { title: string; problem: TraceProblem }[];
 }
@@ -55,7 +59,7 @@ export async function traceSteps(
     const idleRun = typeof longest === 'string' ? await captureIdle(toMs(last)) : longest;
     if (typeof idleRun === 'string') return idleRun;
     const idle = readTrace(idleRun, []);
-    const traces = new Map<string, Promise<ScriptTrace | TraceProblem>>();
+    const traces = new Map<string, Promise<TracedScript | TraceProblem>>();
     const trace = (script: OperationScript) =>
       getOrCreate(traces, JSON.stringify([script.subjects, script.steps]), async () => {
         const recording = await capture(script.title, script.steps);
@@ -78,7 +82,7 @@ export async function traceSteps(
       await collect(script);
     for (const [name, further] of preparations.further)
       await collect(scriptAlone(spaced, name, further), further.hasOtherResult ? ' prepared' : '');
-    return { ...result, idle, preparations };
+    return { ...result, idle, preparations, trace };
   }
 
   const first = await traceAll(between);
@@ -112,7 +116,7 @@ function readScriptTrace(
   { subjects, preparingSteps = 0 }: OperationScript,
   idle: WireTrace,
   groupOf: (member: string) => string | undefined,
-): ScriptTrace {
+): TracedScript {
   const { log } = recording;
   const tested = [...operationStepsOf(log)].flatMap(([i, { index }]) =>
     index >= preparingSteps && subjects.includes(String(clientOperationsOf(log).args(i).do)) ? i : [],
@@ -124,7 +128,7 @@ function readScriptTrace(
     return readTracedRequest(log, tested[i], caused);
   });
   const [unresolved] = rowsOfKind(log, 'run', 'unresolved');
-  return { requests, steps, unsent: unresolved === undefined ? undefined : log.why(unresolved) };
+  return { requests, steps, trace, unsent: unresolved === undefined ? undefined : log.why(unresolved) };
 }
 
 /** `tested` are the indexes of the operations under test. */

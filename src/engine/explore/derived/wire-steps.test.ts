@@ -5,6 +5,7 @@ import { matchesExchange } from '../../../history/traffic/message-pattern.js';
 import { parseSql } from '../../../history/traffic/sql.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { chooseSteps } from './choose-steps.js';
+import { findHoldPoints } from './pair-holds.js';
 import { findWireSteps, type WireStep } from './wire-steps.js';
 
 type Sent = Partial<TrafficExchange> & { start: number };
@@ -89,6 +90,12 @@ describe('idle traffic', () => {
   test('a slow request is a step if idle members get its reply at once', () => {
     const ticks = every(1000, 900, (ms) => sql(ms, 'UPDATE t SET n = 1'));
     expect(listLags(findSteps([sql(10, 'UPDATE t SET n = 2', { replied: 700 * MS }), ...ticks], ticks))).toEqual([10]);
+  });
+
+  test('a request with a text of its own is a step, even in the rhythm of a timer', () => {
+    const log = (ms: number, kind = 'tick') => sql(ms, `INSERT INTO log VALUES ('${kind}', ${ms})`);
+    const ticks = every(1000, 20, log);
+    expect(listLags(findSteps([log(19, 'paid'), ...ticks], ticks))).toContain(19);
   });
 
   test('a poll is no step because it is late, has random pauses, or still sees a change', () => {
@@ -180,6 +187,31 @@ test("a library's bookkeeping does not use up the limit", () => {
     total: 11,
     chosen: ['EXEC', 'EXEC', 'DELETE a', 'DELETE b'].map((label) => ({ label })),
     omissions: ['7 steps beyond the limit of 4 (--max-steps 11 tries all): in order, EXEC #3 to #8, SELECT a.'],
+  });
+});
+
+describe('holds', () => {
+  function traceRequest(sent: Sent[], latencyMs = 20) {
+    return { steps: findSteps(sent), latencyMs, trace: { ...createTraffic(sent), connections: [] } };
+  }
+  const request = (...statements: string[]) => traceRequest(inTurn(0, statements));
+  const listHolds = (...pair: Parameters<typeof findHoldPoints>) =>
+    findHoldPoints(...pair).map(({ step }) => step.label);
+  const update = request('BEGIN', 'SELECT * FROM a', 'SELECT * FROM b', 'UPDATE a SET n = 1', 'COMMIT');
+
+  test('lie between the statements that conflict with the other request', () => {
+    expect(listHolds(update, update)).toEqual(['UPDATE a', 'COMMIT']);
+    expect(listHolds(update, request('SELECT * FROM a'))).toEqual(['COMMIT']);
+    expect(listHolds(update, request('SELECT * FROM b', 'DELETE FROM c'))).toEqual([]);
+    expect(listHolds(update, request('CALL pay()'))).toEqual(['SELECT b', 'UPDATE a', 'COMMIT']);
+    expect(listHolds(request('SELECT * FROM a', 'SELECT * FROM a'), update)).toEqual(['SELECT a']);
+  });
+
+  test('outlast the background work of the other request', () => {
+    expect(findHoldPoints(update, update)[0]).toMatchObject({ after: '7ms', fault: { hold: '140ms' } });
+    expect(findHoldPoints(update, traceRequest([sql(300, 'DELETE FROM a')]))[0].fault).toMatchObject({
+      delay: '700ms',
+    });
   });
 });
 

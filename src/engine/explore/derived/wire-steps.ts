@@ -2,8 +2,8 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
-import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
-import { type BreakableTrace, listStepBreaks, type StepBreak } from './step-breaks.js';
+import { type CausedExchange, findCausedExchanges, type TracedTraffic, withoutCounters } from './caused-exchanges.js';
+import { type BreakableTrace, isSentByServer, listStepBreaks, type StepBreak } from './step-breaks.js';
 
 /**
  * A step is one exchange that an operation causes, directly or in the background. It is identified by its place: it is the nth
@@ -28,6 +28,9 @@ export interface WireStep {
   /** Names it in files and baselines. Steps on different paths of an operation may share it. */
   name: string;
   operation: string;
+  exchange: TrafficExchange;
+  /** The requests to a group with which it reads or writes data: itself, or the writes that it commits. */
+  accesses: readonly TrafficExchange[];
   /** The groups of its two ends. */
   route: string;
   /** Such as `COMMIT`. */
@@ -39,7 +42,6 @@ export interface WireStep {
   isRead: boolean;
   /** How long after the request it began, in ms. */
   lagMs: number;
-  exchange: TrafficExchange;
   breaks: StepBreak[];
   /** Whether a version that tried fewer steps may have dropped it, or broken it at another moment. */
   mayBeNew: boolean;
@@ -108,12 +110,14 @@ export function findWireSteps(
       upcoming.get(exchange.from)!.pop();
       const breaks = listStepBreaks(step, findNext, trace, groupOf(exchange.to) === undefined);
       if (breaks.length === 0) return [];
+      const isCall = caller !== ALL_CLIENTS && groupOf(exchange.to) !== undefined && !isSentByServer(exchange, trace);
       return {
         ...{ id, name: count > 1 ? `${name} ${count}` : name, operation, route: `${caller} ${server}`, label, ordinal },
+        exchange,
+        accesses: !isCall || step.wasWoken ? [] : exchange.role === 'transaction' ? writes : [exchange],
         effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
         isRead: exchange.role === 'read',
         lagMs: (time - from) / 1e6,
-        exchange,
         breaks,
         mayBeNew:
           count > FORMER_MAX_REPEATS ||
@@ -135,7 +139,7 @@ function createCounter(): (key: string) => number {
   return (key) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key)!;
 }
 
-function mayWrite({ role }: TrafficExchange): boolean {
+export function mayWrite({ role }: TrafficExchange): boolean {
   return role === 'write' || role === undefined;
 }
 
@@ -157,9 +161,6 @@ function listTransactions(exchanges: readonly TrafficExchange[]): Map<TrafficExc
   return transactions;
 }
 
-/** Numbers and UUIDs. The digits in `stage2` are part of a name. */
-const COUNTED_VALUE = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|(?<![a-z\d])\d+/gi;
-
 /**
  * In a loop, a machine sends the same requests again and again with nothing in between, and only their numbers change. The size
  * of a request that is not decoded is no such evidence.
@@ -169,7 +170,7 @@ function findMiddleTurns(caused: readonly CausedExchange[]): Set<TrafficExchange
   const middle = new Set<TrafficExchange>();
   for (const sent of groupByKey(exchanges, ({ from }) => from).values()) {
     const shapes = sent.map(({ to, label, request }, i) =>
-      label === undefined ? `${i}` : `${to} ${label} ${request.replace(COUNTED_VALUE, '0')}`,
+      label === undefined ? `${i}` : `${to} ${label} ${withoutCounters(request)}`,
     );
     for (let at = 0; at < sent.length; ) {
       const { length, turns } = findLoopAt(shapes, at);

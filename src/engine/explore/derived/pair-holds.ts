@@ -1,0 +1,132 @@
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { groupByKey } from '../../../support/collections.js';
+import { pluralize } from '../../../support/pluralize.js';
+import { toDuration } from '../generate/draws.js';
+import type { FaultEntry } from '../generate/ingredient.js';
+import { formatScenarioDuration } from '../shrink/candidate.js';
+import { DEFAULT_MAX_STEPS } from './choose-steps.js';
+import type { RaceScript } from './operation-scripts.js';
+import { aimAtRequest, type BreakableTrace } from './step-breaks.js';
+import type { TracedSteps } from './trace-steps.js';
+import { formatStepLabel, mayWrite, type WireStep } from './wire-steps.js';
+
+/**
+ * Two requests that are sent at once interleave in only one way. A hold stops the first before one of its statements, and lets
+ * all of the second run there. Only the statements that conflict with the second matter, and holding the first of those would
+ * give a serial order.
+ */
+
+export interface HeldRace {
+  name: string;
+  title: string;
+  steps: object[];
+  faults: FaultEntry[];
+}
+
+/** How long a trace outlasts the last step that its operation is known to have. */
+const TRACE_MARGIN_MS = 1000;
+
+/** The races take turns under the limit. Like steps, the middle turns of loops count only under a limit that the user has set. */
+export async function holdEachRace(
+  races: readonly RaceScript[],
+  { found, trace }: TracedSteps,
+  maxSteps: number | undefined,
+): Promise<{ chosen: HeldRace[]; omissions: string[] }> {
+  const accessing = groupByKey(
+    found.filter(({ accesses }) => accesses.length > 0),
+    ({ operation }) => operation,
+  );
+  const all: (HeldRace & { turn: number })[] = [];
+  const omissions: string[] = [];
+
+  // A request may take another path after the steps of a race than in its own script.
+  async function traceAlone({ name, title, subjects, firstRound }: RaceScript, i: number) {
+    const lagMs = accessing.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
+    const { preparing, together } = firstRound;
+    const steps = [...preparing, together[i], { wait: toDuration(2 * lagMs + TRACE_MARGIN_MS) }];
+    const traced = await trace({ name, title, subjects: [subjects[i]], steps, preparingSteps: preparing.length });
+    return typeof traced === 'string' ? [] : traced.requests.map(({ latencyMs }) => ({ ...traced, latencyMs }));
+  }
+
+  for (const race of races.filter(({ subjects }) => subjects.every((name) => accessing.has(name)))) {
+    const requests = [...(await traceAlone(race, 0)), ...(await traceAlone(race, 1))];
+    if (requests.length < 2) omissions.push(`The holds of "${race.title}": one of its requests could not be traced.`);
+    else
+      for (const held of race.subjects[0] === race.subjects[1] ? [0] : [0, 1]) {
+        const points = findHoldPoints(requests[held], requests[1 - held]);
+        const wanted = points.filter(({ step }) => step.effect !== 'repeated' || maxSteps !== undefined);
+        for (const [turn, point] of wanted.entries()) all.push({ ...scriptHold(race, held, point), turn });
+      }
+  }
+  const limit = maxSteps ?? DEFAULT_MAX_STEPS;
+  const beyond = new Set(all.toSorted((a, b) => a.turn - b.turn).slice(limit));
+  const titles = all.flatMap((one) => (beyond.has(one) ? one.title : []));
+  if (titles.length > 0)
+    omissions.push(
+      `${pluralize(titles.length, 'hold')} beyond the limit of ${limit} (raise --max-steps): ${titles.join('; ')}.`,
+    );
+  return { chosen: all.filter((one) => !beyond.has(one)), omissions };
+}
+
+function scriptHold(race: RaceScript, held: number, { step, after, fault, limit }: HoldPoint): HeldRace {
+  const { preparing, together } = race.firstRound;
+  return {
+    name: `hold ${race.name} ${step.name}`,
+    title: `${race.title}: ${step.operation} is held at ${formatStepLabel(step.label, step.ordinal)}`,
+    steps: [
+      ...preparing,
+      { together: [together[held], { ...together[1 - held], after }] },
+      { wait: limit },
+      race.steps.at(-1)!,
+    ],
+    faults: [fault],
+  };
+}
+
+/** What one request does when it runs alone. */
+interface LoneRequest {
+  steps: readonly WireStep[];
+  latencyMs: number;
+  trace: BreakableTrace;
+}
+
+interface HoldPoint {
+  step: WireStep;
+  /** How long after the first request the second is sent. */
+  after: string;
+  /** The longest time for which the first is held. */
+  limit: string;
+  fault: FaultEntry;
+}
+
+/** A request counts as blocked once it has taken twice as long as alone, and this much more to open connections. */
+const BLOCKED_MARGIN_MS = 100;
+
+export function findHoldPoints(held: LoneRequest, other: LoneRequest): HoldPoint[] {
+  const lastLagMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
+  const limit = toDuration(2 * Math.ceil(Math.max(other.latencyMs, lastLagMs)) + BLOCKED_MARGIN_MS);
+  // A hold would end with the other operation, before that has done its background work.
+  const kind = lastLagMs > other.latencyMs ? 'delay' : 'hold';
+  return listConflicts(held, other)
+    .slice(1)
+    .map((step) => {
+      const { from, to, message, start } = step.exchange;
+      const since = formatScenarioDuration(start - held.trace.start);
+      const fault =
+        message === undefined
+          ? { when: { packet: 'data', from, to, since, nth: 1 }, delay: limit }
+          : { when: aimAtRequest(step.exchange, held.trace), [kind]: limit };
+      return { step, after: toDuration(Math.ceil(step.lagMs) + 1), limit, fault };
+    });
+}
+
+function listConflicts(request: LoneRequest, other: LoneRequest): WireStep[] {
+  const others = other.steps.flatMap(({ accesses }) => accesses);
+  return request.steps.filter(({ accesses }) => accesses.some((a) => others.some((b) => areInConflict(a, b))));
+}
+
+/** A request that names no table or key, such as the call of a procedure, may touch any. */
+function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
+  if (a.protocol !== b.protocol || !(mayWrite(a) || mayWrite(b))) return false;
+  return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
+}
