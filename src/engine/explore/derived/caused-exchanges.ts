@@ -47,6 +47,7 @@ export function findCausedExchanges(
   const rhythms = new Map([...groupByKey(idle.exchanges, seriesOf)].map(([key, all]) => [key, learnRhythm(all, idle)]));
   const wasWoken = createWakeTest(trace);
   const hasNewText = createNewTextTest(idle);
+  const ticks = findTimerTicks(trace, idle);
   const latestDue = new Map<string, TrafficExchange>();
   /** When each machine sent or received something that was caused. */
   const inputs = new Map<string, number[]>();
@@ -70,7 +71,7 @@ export function findCausedExchanges(
     if (!routine.has(signatureOf(one)) && !isRepeated) return true;
     if (waitsInVain(one) && idleWaits.has(signatureOf(one))) return false;
     if (!isDue || transactions.get(one.connection)) return true;
-    return rhythm?.isBusy === false && followsWork(one);
+    return rhythm?.isBusy === false && followsWork(one) && !ticks.has(one);
   }
 
   const caused = trace.exchanges.filter((one) => {
@@ -112,6 +113,35 @@ function createNewTextTest(idle: TracedTraffic): (exchange: TrafficExchange) => 
   };
 }
 
+/**
+ * Returns the exchanges that come from a timer even if they follow work at once. In the idle run, their series has a fixed period and
+ * usually follows nothing. In this run, each is one period away from both of its neighbours.
+ */
+function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficExchange> {
+  const lastActive = new Map<string, number>();
+  const unprompted = new Set<TrafficExchange>();
+  for (const one of idle.exchanges) {
+    if (one.start - (lastActive.get(one.from) ?? -Infinity) > REACTION_NS) unprompted.add(one);
+    lastActive.set(one.from, waitsInVain(one) ? one.start : (one.end ?? one.start));
+    lastActive.set(one.to, one.arrival ?? one.start);
+  }
+  const idleSeries = groupByKey(idle.exchanges, seriesOf);
+  const ticks = [...groupByKey(trace.exchanges, seriesOf)].flatMap(([series, all]) => {
+    const usual = idleSeries.get(series) ?? [];
+    if (usual.length < 3 || 2 * usual.filter((one) => unprompted.has(one)).length <= usual.length) return [];
+    const period = (usual.at(-1)!.start - usual[0]!.start) / (usual.length - 1);
+    const isInPeriod = ({ start }: TrafficExchange, other: TrafficExchange | undefined) =>
+      other === undefined || Math.abs(Math.abs(start - other.start) - period) <= slackOf(period);
+    return all.filter((one, i) => isInPeriod(one, all[i - 1]) && isInPeriod(one, all[i + 1]));
+  });
+  return new Set(ticks);
+}
+
+/** Returns how far a timer may deviate from a pause of this length. */
+function slackOf(gap: number): number {
+  return 2e6 + Math.min(gap / 10, 10e6 + gap / 100);
+}
+
 /** A worker goes back to waiting whenever it has finished something. */
 function waitsInVain({ outcome, start, replied = Infinity }: TrafficExchange): boolean {
   return outcome !== 'sent' && replied - start >= TIMEOUT_NS;
@@ -144,8 +174,8 @@ function learnRhythm(series: readonly TrafficExchange[], { start, end }: TracedT
     isBusy: longest < BUSY_GAP_NS,
     expects(time, previous) {
       const gap = time - (previous ?? 0);
-      // Work may postpone a poll. Timers also have some slack.
-      const slack = 2e6 + Math.min(gap / 10, 10e6 + gap / 100);
+      const slack = slackOf(gap);
+      // Work may postpone a poll.
       if (gap >= longest - slack) return true;
       if (previous === undefined) return Math.abs(time - times[0]!) <= slack;
       const similar = usual.filter((one) => one >= gap / 2 - slack && one <= 2 * gap + slack);

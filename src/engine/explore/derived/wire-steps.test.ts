@@ -98,6 +98,11 @@ describe('idle traffic', () => {
     expect(listLags(findSteps([log(19, 'paid'), ...ticks], ticks))).toContain(19);
   });
 
+  test('a timer that coincides with a step is none', () => {
+    const ticks = every(900, 12, (ms) => redis(ms, 'INCR heartbeats'));
+    expect(listLags(findSteps([sql(10, 'DELETE FROM a'), ...ticks], ticks))).toEqual([10]);
+  });
+
   test('a poll is no step because it is late, has random pauses, or still sees a change', () => {
     const read = (ms: number, reply = 'none') => sql(ms, 'SELECT * FROM jobs', { reply });
     expect(findSteps(every(1300, 500, read), every(1000, 500, read))).toEqual([]);
