@@ -51,7 +51,9 @@ function decodeIfEncoded(text: string): string {
 
 /** Replaces each character of such passwords by `*`, so that columns stay where they are. */
 export function maskPasswords(text: string): string {
-  return text.replace(PASSWORDS, (_, login?: string, inUrl?: string, name?: string, value?: string) => {
+  return text.replace(PASSWORDS, (all, login?: string, inUrl?: string, name?: string, value?: string) => {
+    // In a system file, this begins a reference to an earlier result.
+    if (value === '{from:') return all;
     return (login ?? name) + '*'.repeat([...(inUrl ?? value!)].length);
   });
 }

@@ -133,6 +133,11 @@ test.each([
   expect(await touchstone('run', writeScenario('consumer', { faults: [fault] }))).toMatch(expected);
 });
 
+test('a step with a trigger is taken for a fault, even if its kind is misspelled', async () => {
+  const steps = [{ when: { message: 'KV get' }, hodl: '1s' }];
+  expect(await run('consumer', { steps })).toMatch(/unknown key "hodl".*did you mean "?hold/i);
+});
+
 sample(test.skip, testOnNats)('the search aims at an acknowledgement, and shrinking keeps that trigger', async () => {
   const system = openSystemFile(join(folder, 'consumer/system.yaml'));
   const setups = searchSetupsOf(system);

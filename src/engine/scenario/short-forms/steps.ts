@@ -97,7 +97,7 @@ function expandStep(written: YamlNode, vocabulary: StepVocabulary, nextClient: (
       step = withChild(withoutChild(step, operation), 'do', call);
     } else if (isBareRestart(step)) {
       return step;
-    } else if (keys.some(isFault)) {
+    } else if (keys.some(isFault) || keys.includes('when')) {
       const as = childOf(step, 'as');
       step = mapAt(step, { fault: withoutChild(step, 'as'), ...(as && { as }) });
     } else step = renameMapKeys(step, STEP_KEY_ALIASES);
