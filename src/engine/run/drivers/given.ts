@@ -8,6 +8,7 @@ import type { ClientSession, OperationCompletion, OperationRequest } from '../..
 import { keyedRandom } from '../../../runtime/node-api/random.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import type { Settling } from '../members/settling/settling.js';
 import type { DriverContext } from './driver.js';
 import { createSharedDraw } from './requests.js';
 
@@ -22,6 +23,7 @@ export function runGiven(
   { given = [], limits, definition }: Scenario,
   session: Pick<ClientSession, 'perform'>,
   context: DriverContext,
+  settling: Settling | undefined,
   done: (failure?: string) => void,
 ): void {
   const { nodes, accounts, config, operations, placement, now, schedule } = context;
@@ -67,9 +69,10 @@ export function runGiven(
   }
 
   function awaitEffects(): void {
+    const awaitWork = () => (settling ? settling.waitBetweenRequests(done) : done());
     // Nodes whose heartbeats are recorded never settle.
     if (traitsOf(definition.spec).recordsTestedProcesses) schedule(now() + limits.quiet, () => done());
-    else schedule(now() + (context.isRealTime ? 0 : BACKGROUND_WAIT), () => context.awaitSettled(() => done()));
+    else schedule(now() + (context.isRealTime ? 0 : BACKGROUND_WAIT), () => context.awaitSettled(awaitWork));
   }
 
   start(0);

@@ -78,7 +78,8 @@ const working: PhaseHandler = {
     const { run, components } = active;
     const context = createDriverContext(active);
     if (run.scenario.given === undefined) return startDriver(active, context);
-    runGiven(run.scenario, components.clients.sessions.get(GIVEN_CLIENT)!, context, (why) => {
+    const session = components.clients.sessions.get(GIVEN_CLIENT)!;
+    runGiven(run.scenario, session, context, components.members?.settling, (why) => {
       if (run.phase() !== 'working') return;
       run.record({ v: 'run', k: 'given', why });
       // Rules about the final state may rely on what `given` creates.

@@ -24,10 +24,10 @@ function connect() {
     ...{ client, server, tracker, settling },
     at: (seconds: number, action: () => void) => after(seconds * 1e9, action),
     /** Returns the length of the wait, and what it left. */
-    settle() {
+    settle(wait = settling.wait) {
       let isOver = false;
       settling.begin();
-      settling.wait(() => (isOver = true));
+      wait(() => (isOver = true));
       while (!isOver) {
         const { due, action } = timers.sort((a, b) => a.due - b.due).shift()!;
         time = due;
@@ -113,6 +113,20 @@ describe('JetStream', () => {
     deliver();
     for (let i = 1; i < 9; i++) at(5 * i, () => deliver(1, i + 1));
     expect(settle()).toEqual([22, 'unfinished']);
+  });
+
+  test('after a wait between requests, repeated work counts as caused again', () => {
+    const { at, deliver, ack, settle, settling, tracker } = consume();
+    deliver();
+    at(7, ack);
+    for (let i = 2; i < 7; i++) {
+      at(i, () => deliver(i));
+      at(i + 0.5, () => ack('', i));
+    }
+    expect(settle(settling.waitBetweenRequests)).toEqual([7, 'settled']);
+    deliver(7);
+    expect(tracker.list()).toMatchObject([{ attempts: 0 }]);
+    expect(settle()).toEqual([29, expect.stringMatching(/^due at 67/)]);
   });
 
   test('an ephemeral consumer ends with its reader', () => {

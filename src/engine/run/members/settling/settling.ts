@@ -12,6 +12,8 @@ export interface Settling {
   begin(): void;
   /** Calls `then` at once if the members have settled. */
   wait(then: () => void): void;
+  /** Waits in the same way for the work so far, when more requests will follow. */
+  waitBetweenRequests(then: () => void): void;
   /** Returns whether a message has become pending since the wait, as when a poller found it during the final reads. */
   hasNewMessage(): boolean;
   /** Returns what has outlasted the wait. */
@@ -57,19 +59,31 @@ export function createSettling(tracker: WorkTracker, ports: SettlingPorts): Sett
     return isRestarting() || tracker.list().some(isAwaited);
   }
 
+  function begin(): void {
+    begunAt = now();
+    tracker.drain();
+  }
+
+  function wait(then: () => void): void {
+    const deadline = (waitedUntil === undefined ? begunAt : now()) + patience;
+    const check = (): void => {
+      if (isBusy(deadline)) return after(CHECK_INTERVAL, check);
+      waitedUntil = now();
+      then();
+    };
+    check();
+  }
+
   return {
-    begin() {
-      [begunAt, waitedUntil] = [now(), undefined];
-      tracker.drain();
-    },
-    wait(then) {
-      const deadline = (waitedUntil === undefined ? begunAt : now()) + patience;
-      const check = (): void => {
-        if (isBusy(deadline)) return after(CHECK_INTERVAL, check);
-        waitedUntil = now();
+    begin,
+    wait,
+    waitBetweenRequests(then) {
+      begin();
+      wait(() => {
+        waitedUntil = undefined;
+        tracker.resume();
         then();
-      };
-      check();
+      });
     },
     hasNewMessage: () => tracker.list().some((work) => work.isMessage && isNew(work)),
     findUnfinished() {

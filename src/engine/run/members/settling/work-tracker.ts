@@ -22,6 +22,8 @@ export interface WorkTracker {
   begin(): void;
   /** Called when the requests and faults are over. */
   drain(): void;
+  /** Undoes `drain`, because more requests follow. */
+  resume(): void;
   list(): OpenWork[];
   /** Returns when a member last wrote or published something that was caused. */
   lastWrite(): number;
@@ -115,6 +117,9 @@ export function createWorkTracker(now: () => number): WorkTracker {
     drain() {
       stage = 'draining';
       countBursts = createBurstCounter(now);
+    },
+    resume() {
+      stage = 'working';
     },
     list: () =>
       [...jetStream.list(), ...redisStreams.list(), ...listExchanges()].filter(
