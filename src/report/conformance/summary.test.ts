@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
@@ -125,4 +126,16 @@ test('the badge is not green if the steps of an operation are unknown', () => {
   const runs = [passingRun(1), passingRun(2)].map((run) => ({ ...run, report: { ...run.report, file: 'a.yaml' } }));
   const summary = summarizeConformance({ ...PLAN, derived }, runs, 'fail-fast');
   expect(renderBadge(summary)).toContain('#6b6f76');
+});
+
+test('gives the reason why a derived scenario is undecided', () => {
+  const [idle, undecided] = [passingRun(1), passingRun(2)];
+  const pending = obligate('final-state', 'the work ends', 'system').open('a redelivery was due', { cause: 'defect' });
+  Object.assign(idle.report, { file: 'a.yaml', obligations: [] });
+  Object.assign(undecided.report, { file: 'b.yaml', verdict: 'unknown', obligations: [pending] });
+  const derived = { scenarios: PLAN.scenarios, seeds: 1, omissions: [] };
+  expect(summarizeConformance({ ...PLAN, derived }, [idle, undecided], 'fail-fast').derived!.omissions).toEqual([
+    'Scenarios whose faults had no effect, or that left nothing to check: 1.',
+    'Scenarios that are undecided (2): a redelivery was due.',
+  ]);
 });

@@ -1,3 +1,4 @@
+import { isDefect, sortObligations } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { SystemSpec } from '../../history/header.js';
 import { groupByKey } from '../../support/collections.js';
@@ -163,16 +164,26 @@ function summarizeDerived(
   const byName = groupByKey(completed, ({ report }) => scenarioNameOf(report.file!));
   const ran = scenarios.filter(({ name }) => byName.has(name));
   const useful = ran.filter(({ name }) => byName.get(name)!.some(hasTestedItsPurpose));
-  const idle = ran.filter((one) => !useful.includes(one)).map(({ name }) => byName.get(name)![0].number);
+  const idle = ran.filter((one) => !useful.includes(one)).map(({ name }) => byName.get(name)![0]);
   const tried = new Set(useful.flatMap(({ step }) => step ?? [])).size;
-  const why = `Scenarios whose faults had no effect, or that left nothing to check: ${idle.join(', ')}.`;
+  const reasons = Array.from(groupByKey(idle, describeDefect), ([defect, runs]) => {
+    const numbers = runs.map(({ number }) => number).join(', ');
+    return defect === undefined
+      ? `Scenarios whose faults had no effect, or that left nothing to check: ${numbers}.`
+      : `Scenarios that are undecided (${numbers}): ${defect}.`;
+  });
   return {
     scenarios: scenarios.map(({ name }) => name),
     seeds,
     ...(steps !== undefined && { steps: { total: steps, tried } }),
     ...(hasUnknownSteps && { hasUnknownSteps }),
-    omissions: [...omissions, ...(idle.length > 0 ? [why] : [])],
+    omissions: [...omissions, ...reasons],
   };
+}
+
+function describeDefect({ report: { verdict, obligations = [] } }: ConformanceRun): string | undefined {
+  const defect = verdict === 'unknown' ? sortObligations(obligations).find(isDefect) : undefined;
+  return defect?.group ?? defect?.why;
 }
 
 function hasTestedItsPurpose({ report: { exercise, obligations = [] } }: ConformanceRun): boolean {
