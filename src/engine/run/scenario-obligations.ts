@@ -155,6 +155,12 @@ function noteDeclinedSteps(history: History): Obligation[] {
   });
 }
 
+const GIVEN_SUCCEEDS = 'the requests of "given" succeed';
+
+export function isFailedGiven({ what, state }: Obligation): boolean {
+  return what === GIVEN_SUCCEEDS && state === 'open';
+}
+
 /** Adds that the run must reach its end. `stopped` says why it did not, which may also explain what else is open. */
 export function requireCompletion(
   obligations: readonly Obligation[],
@@ -166,7 +172,7 @@ export function requireCompletion(
   if (findUnsupportedFeature(history) !== undefined)
     return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(stuck!)];
   if (findGivenFailure(history) !== undefined) {
-    const given = obligate('completion', 'the requests of "given" succeed', 'given');
+    const given = obligate('completion', GIVEN_SUCCEEDS, 'given');
     return [...obligations.filter(({ state }) => state === 'violated'), given.open(stuck!, { cause: 'defect' })];
   }
   if (stopped !== stuck) return [...obligations, RUN_COMPLETES.open(stopped)];

@@ -1,7 +1,9 @@
+import { obligate } from '../../../../checkers/core/obligations/obligation.js';
 import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
 import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
+import type { ConformanceSummary } from '../../../report/conformance/summary.js';
 import type { Report } from '../../../report/report.js';
-import { compareWithBaseline, formatGap, listGaps } from './apply-baseline.js';
+import { compareWithBaseline, createBaseline, formatGap, listGaps } from './apply-baseline.js';
 import { parseBaseline } from './parse-baseline.js';
 
 const FAILED = { ...sampleReport(), file: 'scenarios/mutex-ledger/reference-who-comes-first.yaml', unmet: [] };
@@ -31,4 +33,18 @@ test.each([
   const text = 'two at once: broken\ntwo at once: mutual-exclusion/safety\n';
   const baseline = parseBaseline(text, 'mutex-ledger', ['reference-contention', 'reference-new']);
   expect(compareWithBaseline(baseline, [run], () => {})).toBe(code);
+});
+
+test('a failure of "given" is neither excused nor written', () => {
+  const obligations = [obligate('completion', 'the requests of "given" succeed', 'given').open('401')];
+  const runs = [runOf({ ...UNDECIDED, obligations })];
+  const baseline = parseBaseline('reference-who-comes-first: unknown\n', 'mutex-ledger', []);
+  const lines: string[] = [];
+  const print = (line: string) => void lines.push(line);
+  expect(compareWithBaseline(baseline, runs, print)).toBe(3);
+  expect(createBaseline('known.txt', runs, {} as ConformanceSummary, false, print)).toBe(3);
+  expect(lines).toEqual([
+    'A request of "given" failed. A baseline never excuses that.\n',
+    'Did not write the baseline known.txt: a request of "given" failed.\n',
+  ]);
 });

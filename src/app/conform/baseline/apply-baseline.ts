@@ -1,5 +1,6 @@
 import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { isDeath } from '../../../engine/explore/tally.js';
+import { isFailedGiven } from '../../../engine/run/scenario-obligations.js';
 import {
   type ConformanceRun,
   DERIVED_PREFIX,
@@ -21,11 +22,16 @@ import { type Baseline, DERIVED_FORMAT_LINE } from './parse-baseline.js';
 export function listGaps(runs: readonly ConformanceRun[]): string[] {
   const gaps = runs.flatMap((run) => {
     const { report } = run;
-    if (report.asExpected || isInconclusive(run)) return [];
+    if (report.asExpected || isInconclusive(run) || isUnprepared(run)) return [];
     const problems = report.verdict === 'fail' ? listFindingIds(report.checks) : [deriveReportOutcome(report).kind];
     return problems.map((problem) => formatGap(report, problem));
   });
   return [...new Set(gaps)].sort();
+}
+
+/** If a baseline could list such runs, a suite that tests nothing would pass. */
+function isUnprepared({ report: { verdict, obligations = [] } }: ConformanceRun): boolean {
+  return verdict === 'unknown' && obligations.some(isFailedGiven);
 }
 
 /** A crash is listed without its name, which may quote a secret, and changes when a function is renamed. */
@@ -47,7 +53,7 @@ function isCovered(gap: string, lines: ReadonlySet<string>): boolean {
   return lines.has(gap) || lines.has(ruleOfFinding(gap));
 }
 
-/** Returns an exit code that counts only new gaps and inconclusive runs. */
+/** Returns an exit code that counts only new gaps, inconclusive runs and a failure of `given`. */
 export function compareWithBaseline(
   baseline: Baseline,
   runs: readonly ConformanceRun[],
@@ -62,6 +68,10 @@ export function compareWithBaseline(
   if (excused > 0) print(`The baseline excuses ${pluralize(excused, 'known failure')}.\n`);
   const codes = inconclusiveExitCodes(runs);
   if (codes.length > 0) print(`${pluralize(codes.length, 'run')} did not complete. A baseline never excuses that.\n`);
+  if (runs.some(isUnprepared)) {
+    print('A request of "given" failed. A baseline never excuses that.\n');
+    codes.push(EXIT.undecided);
+  }
   return worstExitCode([...codes, newGaps.length === 0 ? EXIT.asExpected : EXIT.notAsExpected]);
 }
 
@@ -84,6 +94,7 @@ export function createBaseline(
   if (interrupted) return refuse('the test was interrupted', EXIT.interrupted);
   const codes = inconclusiveExitCodes(runs);
   if (codes.length > 0) return refuse(`${pluralize(codes.length, 'run')} did not complete`, worstExitCode(codes));
+  if (runs.some(isUnprepared)) return refuse('a request of "given" failed', EXIT.undecided);
   if (countSkipped('fail-fast') > 0)
     return refuse('--fail-fast skipped some runs. Run once without it', EXIT.notAsExpected);
   if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))

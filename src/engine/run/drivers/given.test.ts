@@ -5,6 +5,7 @@ import { readRecordedOperations } from '../../../../checkers/core/rules/operatio
 import { runCli } from '../../../../test/support/cli/run-cli.js';
 import { shrink } from '../../explore/shrink/shrink.js';
 import { openScenario } from '../open-scenario.js';
+import { isFailedGiven } from '../scenario-obligations.js';
 import { runInSimulation } from '../simulate.js';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'given-')));
@@ -105,7 +106,8 @@ test.each([
   ['bob', 'returned {"status":401}'],
   ['mute', 'ended with: timeout'],
 ])('a failure of "given" leaves the run undecided: %s', (user, ending) => {
-  const { verdict, because, sent } = run({ given: [{ login: { user } }], steps: [{ book: 1 }] });
+  const { verdict, because, sent, obligations } = run({ given: [{ login: { user } }], steps: [{ book: 1 }] });
+  expect(obligations.filter(isFailedGiven)).toHaveLength(1);
   expect([verdict, because, sent.length]).toEqual([
     'unknown',
     `"given" failed, so nothing was tested: "login" ${ending}`,
