@@ -11,6 +11,7 @@ import type { SkippedSuite } from '../../report/ci/junit.js';
 import { type ConformanceRun, measureCoverage } from '../../report/conformance/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
 import { type ConformanceSummary, summarizeConformance } from '../../report/conformance/summary.js';
+import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, worstExitCode } from '../exit-code.js';
@@ -110,10 +111,9 @@ export async function testConformance(
   const { runs, summary } = results;
   let [code, conclusion] = [worstExitCode(codes), ''];
   const canSearch = summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
+  const isFullTest = [request.baseline, request.first, request.only?.[0]].every((one) => one === undefined);
   // A baseline has no line for a known bug that a search finds again, and the other options ask to spare this machine.
-  const wantsSearch = [request.baseline, request.first, request.only?.[0], hooks.distribute].every(
-    (one) => one === undefined,
-  );
+  const wantsSearch = isFullTest && hooks.distribute === undefined;
   let searchFailure: Report | undefined;
   if (canSearch && wantsSearch && !results.interrupted && (code === EXIT.asExpected || code === EXIT.undecided))
     results.search = await searchAfterScenarios(nameOrPath, summary, request, searching, (report, history) => {
@@ -123,11 +123,12 @@ export async function testConformance(
   const search = results.search && 'report' in results.search ? results.search : undefined;
   results.interrupted ||= search?.code === EXIT.interrupted;
   const { interrupted } = results;
-  const lacksSteps = wantsSearch && code === EXIT.asExpected && summary.derived?.hasUnknownSteps === true;
+  const whyUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
+  const lacksSteps = isFullTest && code === EXIT.asExpected && whyUnknown !== '';
   if (lacksSteps) code = EXIT.undecided;
   const searchConclusion =
     formatSearchConclusion(search) ??
-    (lacksSteps && !interrupted ? `Fix next: no scenario failed, but ${suite.plan.derived!.whyUnknown}` : undefined);
+    (lacksSteps && !interrupted ? `Fix next: no scenario failed, but ${whyUnknown}` : undefined);
   const searchFix = searchConclusion === undefined || interrupted ? undefined : (searchFailure ?? searchConclusion);
   hooks.onSummary?.(results, guard.explain() ?? searchFix ?? chooseRunToFix(runs, baseline)?.report);
 
@@ -135,6 +136,8 @@ export async function testConformance(
   const addNote = (text: string): void => void (conclusion += text);
   if (baseline !== undefined) code = compareWithBaseline(baseline, runs, addNote);
   else if (request.baseline !== undefined) code = createBaseline(request.baseline, runs, summary, interrupted, addNote);
+  if (request.baseline !== undefined && code === EXIT.asExpected && whyUnknown !== '')
+    addNote(`The suite is incomplete, which does not count with --baseline: ${whyUnknown}\n`);
   conclusion +=
     guard.explain() ?? searchConclusion ?? formatConformanceConclusion(runs, summary, baseline, context.program);
   hooks.onConclusion?.(conclusion);

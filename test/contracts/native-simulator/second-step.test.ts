@@ -41,14 +41,21 @@ testFully('passes the fixed service', async () => {
   expect((await conform('given.yaml', [], ['refunds + 1', '1'])).code).toBe(0);
 });
 
+const REFUSE_CANCEL: [string, string] = [
+  'rowcount == 0',
+  'rowcount >= 0 and db.execute("UPDATE bookings SET refunds = 0")',
+];
+
 testFully('is undecided if an update never does anything', async () => {
-  const { code, out } = await conform(
-    'system.yaml',
-    ['--seeds', '1'],
-    ['rowcount == 0', 'rowcount >= 0 and db.execute("UPDATE bookings SET refunds = 0")'],
-  );
+  const { code, out } = await conform('system.yaml', ['--seeds', '1'], REFUSE_CANCEL);
   expect([code, out.replace(/\s+/g, ' ')]).toEqual([
     3,
     expect.stringMatching(/Fix next: .*"cancel" never did anything.*refused \(404/),
   ]);
+});
+
+testFully('names such an update although a baseline lets the suite pass', async () => {
+  const flags = ['--first', '1', '--baseline', join(folder, 'known.txt')];
+  const { code, out } = await conform('system.yaml', flags, REFUSE_CANCEL);
+  expect([code, out]).toEqual([0, expect.stringMatching(/The suite is incomplete.*"cancel" never did/)]);
 });
