@@ -2,14 +2,13 @@ import type { Exploration, ExploreOptions } from '../../engine/explore/explorati
 import { explore } from '../../engine/explore/explore.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import type { ExplorationShard } from '../../engine/explore/seed-range.js';
-import { searchHostOf } from '../../engine/run/host-traits.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
-import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
+import { announceConfirmation } from '../run/confirm-run.js';
 import { saveInterruptedRun } from '../run/interrupted-run.js';
 import type { PlannedRun } from '../run/plan-runs.js';
 import { exploreOnBrokers } from './explore-on-brokers.js';
@@ -54,12 +53,7 @@ export function searchSeeds(
       signal,
       onProgress: (soFar: Exploration) => showProgress(formatExploreProgress(planned.scenario, soFar)),
       onBatch: (batch) => saver.add(batch, signal),
-      onUnconfirmedFindings(findings, seed) {
-        const { definition, name } = planned.scenario;
-        const found = `Found ${findings.join(', ')} in "${name}" on seed ${seed}.`;
-        if (searchHostOf(definition, true).hasCostlyRuns)
-          context.onNotice(escapeTerminal(`${found} Confirming it with a second run.`));
-      },
+      onUnconfirmedFindings: (findings, seed) => announceConfirmation(context, planned.scenario, findings, seed),
       onInterruptedRun: (run) => saveInterruptedRun(run, request.out, context),
     };
     if (planned.hostChoice.kind !== 'sim') return exploreOnBrokers(planned, options, request, context, onSaved);

@@ -15,6 +15,7 @@ import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import { recordInterruptibly } from '../../engine/run/simulate.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import type { AppContext } from '../context.js';
@@ -62,10 +63,7 @@ export async function confirmRun(
   if (!isDue && !hasUntestedSnapshot(snapshots))
     return { result, isConfirmed: broken === undefined && (hasFailed || isRestored(snapshots)) };
 
-  if (isDue && findings.length > 0 && !result.asExpected && searchHostOf(scenario.definition, true).hasCostlyRuns)
-    context.onNotice(
-      escapeTerminal(`Found ${findings.join(', ')} in "${scenario.name}". Confirming it with a second run.`),
-    );
+  if (isDue && findings.length > 0 && !result.asExpected) announceConfirmation(context, scenario, findings);
   options.onProgress?.(hasFailed ? 'repeating the failing run' : 'repeating the run');
   // New processes also show a dependence on what an earlier run has left in the adapter's.
   if (isDue) discardPooledProcesses();
@@ -92,4 +90,16 @@ export async function confirmRun(
     result: { ...result, checks: [], unmet: [], verdict, asExpected: false, broken: because },
     isConfirmed: false,
   };
+}
+
+/** Shows findings at once if the run that confirms them will take long. */
+export function announceConfirmation(
+  context: Pick<AppContext, 'onNotice'>,
+  { name, definition }: Pick<Scenario, 'name' | 'definition'>,
+  findings: readonly string[],
+  seed?: number,
+): void {
+  if (!searchHostOf(definition, true).hasCostlyRuns) return;
+  const place = `"${name}"${seed === undefined ? '' : ` on seed ${seed}`}`;
+  context.onNotice(escapeTerminal(`Found ${findings.join(', ')} in ${place}. Confirming it with a second run.`));
 }
