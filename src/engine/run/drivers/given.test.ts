@@ -91,6 +91,10 @@ test('data in the form of a reference stays as it is', () => {
   });
 });
 
+test.each(['ann', 'book'])('the constant {from: %s} is data', (from) => {
+  expect(run({ steps: ['cancel'] }, withCancel({ const: { from } })).sent[1].arguments).toEqual({ id: { from } });
+});
+
 test('a workload sends the source first, and reports a path that no result has', () => {
   const { verdict, because } = run(
     { workload: { operations: 5, mix: { cancel: 1 } } },
@@ -134,6 +138,8 @@ test.each<[string, object, object]>([
   ['needs its own result (cancel → cancel)', {}, withCancel({ from: 'cancel.id' })],
   ['no earlier step sends book', { steps: ['cancel'] }, {}],
   ['no operation or step "bok"', { steps: [{ book: { seat: { from: 'bok.seat' } } }] }, {}],
+  ['no operation or step "bok"', { steps: [{ cancel: { id: { from: 'bok.ids' } } }] }, withCancel({ list: { of: 1 } })],
+  ['integer', { given: ['login', { book: { seat: { from: 'logon.seat' } } }] }, {}],
 ])('rejects bad input: %s', (text, fields, changes) => {
   expect(() => openScenario(write({ steps: ['list'], ...fields }, changes))).toThrow(text);
 });

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
@@ -11,16 +12,20 @@ import { createSchemaValidator } from '../validate/validator.js';
 type Operations = Readonly<Record<string, ClientOperation>>;
 type Fields = Record<string, unknown>;
 
-/** Whether an error is about a value that is not known yet. `path` leads from `root` to an argument, or into one. */
-function isAboutReference(root: unknown, { path, key }: FieldError): boolean {
+/** Returns the references that an error is about. `path` leads from `root` to an argument, or into one. */
+function listReferencesAt(root: unknown, { path, key }: FieldError): string[] {
   const value = path.reduce((parent, part) => Object(parent)[part], root);
-  return !key && [value, Object(value).text].flat().some(readReference);
+  return key ? [] : [value, Object(value).text].flat().flatMap((one) => readReference(one) ?? []);
+}
+
+function findArgumentErrors({ arguments: schema }: ClientOperation, args: Fields): FieldError[] {
+  return createSchemaValidator({ ...(schema as GrammarSchema), required: [] }).find(args, () => undefined);
 }
 
 /** A reference may stand for an argument of any type, so the schema's errors about it do not count. */
 export function omitReferenceErrors(scenario: Fields, errors: readonly FieldError[]): FieldError[] {
   const isInArgument = ({ path }: FieldError) => path[0] === 'steps' && path.slice(0, -2).includes('do');
-  return errors.filter((error) => !isInArgument(error) || !isAboutReference(scenario, error));
+  return errors.filter((error) => !isInArgument(error) || listReferencesAt(scenario, error).length === 0);
 }
 
 export interface ReferenceScope {
@@ -35,11 +40,14 @@ export interface ReferenceScope {
 export function resolveReferences(scope: ReferenceScope, name: string, args: Fields, path: FieldPath): string[] {
   const { document, operations, earlier, allowUnknownNames } = scope;
   if (!revisionOf({ workloadRevision: document.value.revision as number | undefined }).references) return [];
-  const { properties = {} } = Object(operations[name]?.arguments);
+  const operation = operations[name];
+  if (operation === undefined) return [];
   return Object.entries(args).flatMap(([key, value]) => {
-    const { type = 'object' } = properties[key] ?? {};
-    const cannotBeData =
-      readReference(operations[name]?.constants?.[key]) !== undefined || !['object', 'array'].includes(type);
+    const constant = operation.constants?.[key];
+    const takesReference = operation.references?.includes(readReference(constant) ?? '');
+    if (!takesReference && isDeepStrictEqual(value, constant)) return [];
+    const violatesSchema = (reference: string) =>
+      findArgumentErrors(operation, args).some((error) => listReferencesAt(args, error).includes(reference));
     return listReferences([value]).filter((reference) => {
       const source = sourceOfReference(reference);
       const isOperation = Object.hasOwn(operations, source);
@@ -47,7 +55,7 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
       if (isOperation) {
         const message = `${name} needs {from: ${reference}}, but no earlier step sends ${source}`;
         document.report({ path, message, expected: `such a step, or "given: [${source}]" in this scenario` });
-      } else if (cannotBeData)
+      } else if (takesReference || violatesSchema(reference))
         document.report({
           path,
           ...unknownNameFields('operation or step', source, [...new Set([...Object.keys(operations), ...earlier])]),
@@ -69,10 +77,10 @@ export function validateGiven(
       report({ path, ...unknownNameFields('operation', name, Object.keys(operations)) });
       continue;
     }
-    const { arguments: schema, constants } = operations[name]!;
-    const { find } = createSchemaValidator({ ...(schema as GrammarSchema), required: [] });
-    for (const error of find(args, () => undefined))
-      if (!isAboutReference(args, error)) report({ ...error, path: [...path, name, ...error.path] });
+    const { constants } = operations[name]!;
+    for (const error of findArgumentErrors(operations[name]!, args))
+      if (!listReferencesAt(args, error).some((one) => Object.hasOwn(operations, sourceOfReference(one))))
+        report({ ...error, path: [...path, name, ...error.path] });
     for (const reference of listReferences({ ...constants, ...args })) {
       const source = sourceOfReference(reference);
       if (Object.hasOwn(operations, source) && !requests.slice(0, i).some(({ operation }) => operation === source))
