@@ -13,6 +13,7 @@ export interface PendingWorkReport {
 }
 
 export function readPendingWork(history: History): PendingWorkReport | undefined {
-  const row = history.kind.lastIndexOf(history.kindOf('run', 'pending'));
+  const pending = history.kindOf('run', 'pending');
+  const row = pending < 0 ? -1 : history.kind.lastIndexOf(pending);
   return row < 0 || row >= history.length ? undefined : (history.body(row) as unknown as PendingWorkReport);
 }

@@ -1,4 +1,3 @@
-import { withSources } from './sources.js';
 /**
  * Guesses from a violation's evidence which small part of a run caused it. A run of a cluster takes seconds, so there is
  * time for dozens of guesses, but not for a blind search.
@@ -21,6 +20,7 @@ import { guessOutages } from './outage-guesses.js';
 import { pinFaults, timeFault } from './pinned-faults.js';
 import { guessRaces } from './races.js';
 import { renumberClients } from './simplify.js';
+import { withSources } from './sources.js';
 import {
   type FailureTimeline,
   measureTailNs,

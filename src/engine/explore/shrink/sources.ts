@@ -36,7 +36,7 @@ export function readOperationLinks(history: History): Map<number, Links> {
     if (i === invoke.length || isHarness(i)) continue;
     const used = Object.entries(event.sources);
     const pinned = new Map(used.map(([from, source]) => [from, { from: withReferenceSource(from, nameOf(source)) }]));
-    const steps = used.filter(([, source]) => !isGiven(invoke.indexOf(source)));
+    const steps = used.filter(([, source]) => !isGiven(firstAbove(invoke, source) - 1));
     link(invoke[i], {
       arguments: replaceReferences(event.arguments, pinned),
       sources: steps.map(([, one]) => nameOf(one)),
