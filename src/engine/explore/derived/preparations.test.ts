@@ -69,6 +69,14 @@ test('finds a chain of updates in any order, and names the update that nothing h
   expect(listTitles({ ...inputs, preparations })).toContain('cancel and book at once, with no earlier book');
 });
 
+test('masks the refusal that it quotes', async () => {
+  const { ineffective } = await prepare(inputsOf('pay: {}'), () => ({
+    effect: 'refused',
+    reply: '401 api_key=abcdef',
+  }));
+  expect(ineffective.get('pay')).toBe('it was refused (401 api_key=***)');
+});
+
 test('tries other arguments', async () => {
   const { needed } = await prepare(inputsOf('pay: {args: {id: {int: [1, 9]}}}'), (_, __, { id }) =>
     id === 1 ? {} : { effect: 'unwritten' },

@@ -1,6 +1,6 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import { truncateText } from '../../../support/format-text.js';
+import { clipWireText } from '../../../history/traffic/masking.js';
 import {
   isOwnOperation,
   listScriptedOperations,
@@ -144,6 +144,6 @@ function outlineResult(value: unknown, path = ''): string[] {
 
 function describeIneffective({ requests, unsent = 'it was never sent' }: ScriptTrace): string {
   if (requests.length === 0) return unsent;
-  const refusal = `it was refused (${truncateText(requests[0].reply, MAX_REPLY_LENGTH)})`;
+  const refusal = `it was refused (${clipWireText(requests[0].reply, MAX_REPLY_LENGTH)})`;
   return requests.some(({ effect }) => effect === 'unwritten') ? 'it wrote nothing' : refusal;
 }

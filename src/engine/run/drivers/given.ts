@@ -2,11 +2,11 @@ import { isUnavailableCode } from '../../../../checkers/analysis/recovery.js';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { isRefusingResult, listReferences, sourceOfReference } from '../../../history/references.js';
+import { clipWireText } from '../../../history/traffic/masking.js';
 import { traitsOf } from '../../../history/traits.js';
 import { nodesServing } from '../../../runtime/clients/operation.js';
 import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
-import { truncateText } from '../../../support/format-text.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { Settling } from '../members/settling/settling.js';
 import type { DriverContext } from './driver.js';
@@ -79,5 +79,5 @@ export function runGiven(
 }
 
 function describeEnding({ kind, result, why }: OperationCompletion): string {
-  return kind === 'ok' ? `returned ${truncateText(canonicalJson(result), MAX_RESULT_LENGTH)}` : `ended with: ${why}`;
+  return kind === 'ok' ? `returned ${clipWireText(canonicalJson(result), MAX_RESULT_LENGTH)}` : `ended with: ${why}`;
 }
