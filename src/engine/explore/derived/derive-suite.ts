@@ -1,6 +1,7 @@
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { CAPTURE_LIMITS } from '../../../runtime/network/capture/traffic-capture.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
@@ -97,7 +98,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
         ...createScenario(inputs, name, title, { steps, faults }),
         mayBeNew: true,
       })),
-      ...faultEachGroup(inputs, broken?.lagMs ?? 0),
+      ...faultEachGroup(inputs, broken?.lagMs ?? 0, broken?.leaseMs ?? 0),
     ],
     omissions: [
       ...describeOmittedPairs(pairs, maxPairs),
@@ -113,8 +114,12 @@ function describeOmittedPairs(pairs: readonly OperationScript[], limit: number):
   return names.length === 0 ? [] : [`${omitted} (--max-pairs ${pairs.length} tries all): ${names.join(', ')}.`];
 }
 
-/** Many leases and locks of jobs last 30 s by default. */
+/** Many locks and retries last 30 s by default. */
 const REDELIVERY_MS = 35_000;
+/** A queue may notice a lease of that length only at the second of its checks, which are as far apart. */
+const LEASE_MS = 95_000;
+/** Bounds the cost of waiting for a lease, if idle members poll often. */
+const MAX_IDLE_EXCHANGES = 5000;
 const MAX_WAIT_MS = 120_000;
 
 /** A run waits for the deliveries that its traffic announces. A script must itself outlast the others, as of a stalled job. */
@@ -124,6 +129,13 @@ function chooseWaits({ host, limits, definition }: Scenario, hasLeader: boolean)
   const usualMs = hasLeader ? 5000 : REDELIVERY_MS;
   const lastMs = definition.limits?.patience === undefined ? usualMs : limits.patience! / 1e6;
   return { between: '2s', last: toDuration(Math.min(lastMs, MAX_WAIT_MS)) };
+}
+
+/** Returns how much longer than `waitedMs` a scenario must wait for a job whose worker has lost it. */
+function measureLeaseWait({ found, idle }: TracedSteps, waitedMs: number): number {
+  if (!found.some(({ isLeased }) => isLeased)) return 0;
+  const affordableMs = (MAX_IDLE_EXCHANGES * (idle.end - idle.start)) / 1e6 / idle.exchanges.length;
+  return Math.max(0, Math.min(LEASE_MS, affordableMs) - waitedMs);
 }
 
 function createScenario(
@@ -158,7 +170,7 @@ function isTolerated({ pilot, setup, profile }: SuiteInputs, kind: FaultKind, me
   );
 }
 
-function faultEachGroup(inputs: SuiteInputs, lagMs: number): DerivedScenario[] {
+function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: number): DerivedScenario[] {
   const { pilot, setup, profile } = inputs;
   const loadFor = (ms: number) => ({
     ...chooseLoad(inputs, 2, true, ms / FAULT_LOAD_OPERATIONS),
@@ -183,8 +195,14 @@ function faultEachGroup(inputs: SuiteInputs, lagMs: number): DerivedScenario[] {
   return [first, ...leaders, ...groups.flatMap(([, members]) => members.slice(0, 1))].flatMap((member) => {
     const allows = (kind: FaultKind) => suits(kind, member) && isTolerated(inputs, kind, member);
     return listGroupFaults(member, placeOf(member), allows, profile.operator?.actions ?? [], lagMs).map(
-      ({ kind, title, faults, durationMs, detectionMs }) =>
-        createScenario(inputs, `${kind} ${member}`, title, { workload: loadFor(durationMs), faults }, detectionMs),
+      ({ kind, title, faults, durationMs, detectionMs = 0 }) =>
+        createScenario(
+          inputs,
+          `${kind} ${member}`,
+          title,
+          { workload: loadFor(durationMs), faults },
+          detectionMs + leaseMs,
+        ),
     );
   });
 }
@@ -193,7 +211,7 @@ async function breakEveryStep(
   inputs: SuiteInputs,
   scriptInputs: ScriptInputs,
   trace: ScriptTracer,
-): Promise<DerivedSuite & { traced?: TracedSteps; lagMs?: number }> {
+): Promise<DerivedSuite & { traced?: TracedSteps; lagMs?: number; leaseMs?: number }> {
   const groups = Object.entries(nameMembersByGroup(inputs.pilot.members!.members));
   const groupOf = (member: string) => groups.find(([, members]) => members.includes(member))?.[0];
   const isServing = (machine: string) => inputs.pilot.nodes.some(({ id }) => id === machine);
@@ -206,7 +224,11 @@ async function breakEveryStep(
       whyUnknown: TRACE_PROBLEMS[traced].why,
     };
   const { found, idle, incomplete, preparations } = traced;
+  const waitedMs = parseDuration(scriptInputs.waits.last)! / 1e6;
+  const leaseMs = measureLeaseWait(traced, waitedMs);
+  const worker = found.find(({ isLeased }) => isLeased)?.exchange.from;
   const omissions = [
+    ...(worker === undefined ? [] : [describeLongLeases(worker, waitedMs + leaseMs)]),
     ...incomplete.map(({ title, problem }) => `The steps of "${title}": its run ${TRACE_PROBLEMS[problem].what}.`),
     ...[...preparations.ineffective].map(
       ([name, why]) => `The work of "${name}", which never did anything: ${why}. It may need "given" or "from".`,
@@ -229,16 +251,17 @@ async function breakEveryStep(
   const makeDistinct = createTitleNumbering();
   const scenarios = chosen
     .toSorted((a, b) => Number(a.isRead) - Number(b.isRead))
-    .flatMap(({ id, name, operation, script, breaks, mayBeNew }) =>
+    .flatMap(({ id, name, operation, script, breaks, isLeased, mayBeNew }) =>
       breaks.map(({ kind, member, title, aim }) => {
         const probed = groupOf(member) ? inputs.pilot.nodes[0].id : member;
-        const steps = [...script.steps, ...(hasFinalRead(inputs.pilot) ? [] : script.probe!(probed))];
+        const lease = isLeased && leaseMs > 0 ? [{ wait: toDuration(leaseMs) }] : [];
+        const steps = [...script.steps, ...lease, ...(hasFinalRead(inputs.pilot) ? [] : script.probe!(probed))];
         const distinct = makeDistinct(`${operation}: ${title}`);
         const created = createScenario(inputs, `${kind} ${name}`, distinct, { steps, faults: [aim()] });
         return {
           ...created,
           step: id,
-          mayBeNew: mayBeNew || total > FORMER_MAX_STEPS || byName.get(name)![0].id !== id,
+          mayBeNew: mayBeNew || lease.length > 0 || total > FORMER_MAX_STEPS || byName.get(name)![0].id !== id,
         };
       }),
     );
@@ -253,11 +276,16 @@ async function breakEveryStep(
   return {
     scenarios,
     lagMs,
+    leaseMs,
     steps: total,
     omissions: [...new Set([...omissions, ...leftOut])],
     whyUnknown,
     traced,
   };
+}
+
+function describeLongLeases(worker: string, waitMs: number): string {
+  return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. The traffic does not show its lease. A search waits only for limits.patience, so that must outlast the lease.`;
 }
 
 function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {

@@ -103,6 +103,17 @@ describe('idle traffic', () => {
     expect(listLags(findSteps([sql(10, 'DELETE FROM a'), ...ticks], ticks))).toEqual([10]);
   });
 
+  test('a job is leased from the poll that takes it for good until its last step', () => {
+    const polls = every(1000, 500, (ms) => poll(ms, Number(ms === 1500)));
+    const listLeased = (workMs: number) => {
+      const work = [redis(workMs, 'INCR paid', { connection: 2 }), redis(workMs + 2, 'SADD done', { connection: 2 })];
+      return findSteps([...polls, ...work], every(1000, 500, poll)).flatMap(({ isLeased, label }) =>
+        isLeased ? label : [],
+      );
+    };
+    expect([listLeased(1540), listLeased(1510)]).toEqual([['COMMIT', 'INCR paid'], []]);
+  });
+
   test('a poll is no step because it is late, has random pauses, or still sees a change', () => {
     const read = (ms: number, reply = 'none') => sql(ms, 'SELECT * FROM jobs', { reply });
     expect(findSteps(every(1300, 500, read), every(1000, 500, read))).toEqual([]);

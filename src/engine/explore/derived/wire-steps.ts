@@ -42,6 +42,8 @@ export interface WireStep {
   isRead: boolean;
   /** How long after the request it began, in ms. */
   lagMs: number;
+  /** Whether its caller may hold the lease of a job, which is tried again only when that ends. */
+  isLeased: boolean;
   breaks: StepBreak[];
   /** Whether a version that tried fewer steps may have dropped it, or broken it at another moment. */
   mayBeNew: boolean;
@@ -89,6 +91,11 @@ export function findWireSteps(
   return trace.windows.flatMap(({ operation, from, to }) => {
     const own = caused.filter(({ time }) => from <= time && time < to);
     const repeated = findMiddleTurns(own);
+    const leased = findLeasedWork(
+      own,
+      transactions,
+      (one) => groupOf(one.to) !== undefined && idleKinds.has(kindOf(one)),
+    );
     const [countLabel, countName, countPlace] = [createCounter(), createCounter(), createCounter()];
     const named = own.map((one) => {
       const label = labelOf(one.exchange);
@@ -118,6 +125,7 @@ export function findWireSteps(
         effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
         isRead: exchange.role === 'read',
         lagMs: (time - from) / 1e6,
+        isLeased: leased.has(exchange),
         breaks,
         mayBeNew:
           count > FORMER_MAX_REPEATS ||
@@ -147,6 +155,26 @@ function effectOf(exchange: TrafficExchange, transaction: readonly TrafficExchan
   if (exchange.transaction === 'end') return (transaction ?? [exchange]).some(mayWrite) ? 'lasting' : 'none';
   if (mayWrite(exchange)) return transaction === undefined ? 'lasting' : 'pending';
   return exchange.outcome === 'sent' ? 'pending' : 'none';
+}
+
+/**
+ * A worker takes a job with a lasting write that it also sends while idle, or in a transaction with such a poll. It holds the job
+ * until its last step. JetStream is left out, because its traffic shows when a message comes back.
+ */
+function findLeasedWork(
+  caused: readonly CausedExchange[],
+  transactions: ReadonlyMap<TrafficExchange, TrafficExchange[]>,
+  isSentWhileIdle: (exchange: TrafficExchange) => boolean,
+): Set<TrafficExchange> {
+  const isPoll = (one: TrafficExchange) =>
+    one.protocol !== 'nats' && one.role !== 'transaction' && isSentWhileIdle(one);
+  const takesJob = (one: TrafficExchange) =>
+    effectOf(one, transactions.get(one)) === 'lasting' && (transactions.get(one) ?? [one]).some(isPoll);
+  const bySender = groupByKey(
+    caused.map(({ exchange }) => exchange),
+    ({ from }) => from,
+  );
+  return new Set([...bySender.values()].flatMap((sent) => sent.slice(sent.findIndex(takesJob), -1)));
 }
 
 /** Maps each exchange of a transaction to all of them. */
