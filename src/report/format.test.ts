@@ -1,4 +1,6 @@
+import { sampleHistory } from '../../test/support/report/sample-history.js';
 import { joinWithAnd, truncateText } from '../support/format-text.js';
+import { labelEvent } from './explanation/event-label.js';
 import { formatCounter, formatElapsed, formatFields, formatTimestamp, splitIdentifier } from './format.js';
 
 test('formats durations and timestamps', () => {
@@ -34,4 +36,12 @@ test('truncates and escapes event data', () => {
   expect(formatFields({ '\u001b[2J': '\u202e' }, 80)).toBe('\\x1b[2J="\\u202e"');
   expect(formatFields({ hash: '86862e08c8b3cb43c433ed3f9d21d1c5' }, 80)).toBe('hash=86862e08…');
   expect(truncateText('abcdef', 6)).toBe('abcdef');
+});
+
+test('masks the secret fields of an event, but not a fencing token', () => {
+  const fields = { token: 'a7f3', user: { password: 'pw' }, lock: { token: 1234567 } };
+  const body = JSON.stringify({ do: 'order', ...fields });
+  const history = sampleHistory([{ v: 'client', k: 'invoke', node: 'c1', life: 1, op: 1, body }]);
+  expect(labelEvent(history, 0)).toBe('invokes order token ***, user {password:***}, lock {token:1234567}');
+  expect(formatFields(fields, 80)).toBe('token="***" user={"password":"***"} lock={"token":1234567}');
 });

@@ -26,6 +26,11 @@ export function isSecretField(name: string, value = ''): boolean {
   return words.endsWith('token') && !HARMLESS_TOKEN.test(words) && !/^["']?\d{1,5}["']?$/.test(value);
 }
 
+/** Returns the value of an event's field as it may be shown. A number may be a fencing token, so only strings are masked. */
+export function maskFieldValue(name: string, value: unknown): unknown {
+  return typeof value === 'string' && value !== '' && isSecretField(name, value) ? WIRE_MASK : value;
+}
+
 /** Returns a header as it may be shown. */
 export function maskHeaderLine(line: string): string {
   const name = line.split(':', 1)[0]!;

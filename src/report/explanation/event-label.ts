@@ -1,6 +1,7 @@
 import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import { ASKED_MEMBER, TIMED_OUT, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
+import { maskFieldValue } from '../../history/traffic/masking.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
@@ -235,7 +236,7 @@ function isOnlyField(body: Record<string, unknown>, name: string): boolean {
 }
 
 function formatField(name: string, body: Record<string, unknown>, focus: Focus, depth: number): string[] {
-  const value = body[name];
+  const value = maskFieldValue(name, body[name]);
   if (name === WHOLE_RESULT) return formatField('value', { value }, focus, depth);
   if (name === 'phase' && (value === 'entry' || body.number !== undefined)) return [];
   if (name === 'result' && value === 'read') return [];
@@ -275,7 +276,9 @@ function formatValue(value: unknown, focus = NO_FOCUS, depth = 0): string {
   const format = (element: unknown) => formatValue(element, focus, depth + 1);
   if (Array.isArray(value)) return `[${shortenList(value, focus).map(format).join(' ')}]`;
   const entries = Object.entries(value);
-  const shown = entries.slice(0, MAX_VALUE_LENGTH / 2).map(([key, element]) => `${key}:${format(element)}`);
+  const shown = entries
+    .slice(0, MAX_VALUE_LENGTH / 2)
+    .map(([key, element]) => `${key}:${format(maskFieldValue(key, element))}`);
   return `{${shown.join(' ')}${entries.length > shown.length ? ' …' : ''}}`;
 }
 
