@@ -3,8 +3,10 @@ import { formatSummaryText } from '../../report/conformance/render-summary.js';
 import type { ConformanceSummary } from '../../report/conformance/summary.js';
 import { formatConformanceTable } from '../../report/conformance/table.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
+import { isExplainedByTraffic } from '../../report/explanation/step.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { rerunCommandOf } from '../../report/report.js';
+import { formatFailureScreen } from '../../report/terminal/failure-screen.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
 import { wrapText } from '../../report/terminal/layout.js';
 import { splitMessageLines } from '../../support/plain-text.js';
@@ -64,12 +66,13 @@ export function chooseRunToFix(
   );
 }
 
-/** Suggests one thing to fix. If there is none, claims success only for what ran. */
+/** Suggests one thing to fix, with its traffic if `layout` is given. If there is none, claims success only for what ran. */
 export function formatConformanceConclusion(
   runs: readonly ConformanceRun[],
   { scenarios, notRun, notSupported, host, derived }: ConformanceSummary,
   baseline: Baseline | undefined,
   program: readonly string[],
+  layout?: TextLayout,
 ): string {
   const first = chooseRunToFix(runs, baseline);
   if (first === undefined) {
@@ -94,5 +97,8 @@ export function formatConformanceConclusion(
   // The title of a derived scenario names the fault and its place.
   const isDerived = derived?.scenarios.includes(scenarioNameOf(first.report.file!));
   const title = isDerived ? [`Scenario ${first.number}: ${first.report.scenario}`] : [];
-  return [...[...splitMessageLines(`Fix next: ${summary}`), ...title].map(escapeTerminal), ...commands].join('\n');
+  const head = [...splitMessageLines(`Fix next: ${summary}`), ...title].map(escapeTerminal);
+  const steps = first.report.explanations?.[0]?.steps ?? [];
+  if (layout === undefined || !isExplainedByTraffic(steps)) return [...head, ...commands].join('\n');
+  return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
 }

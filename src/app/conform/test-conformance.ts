@@ -13,6 +13,7 @@ import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conforman
 import { type ConformanceSummary, summarizeConformance } from '../../report/conformance/summary.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
+import { PLAIN_LAYOUT, type TextLayout } from '../../report/terminal/layout.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, worstExitCode } from '../exit-code.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from '../explore/shrink-failures.js';
@@ -36,6 +37,8 @@ import { createSeedMerger } from './seed-merger.js';
 import { createSimulationGuard, type MachineCheck, type SimulationGuard } from './simulation-guard.js';
 
 export interface ConformHooks extends ShrinkObserver {
+  /** The layout of the conclusion. */
+  layout?: TextLayout;
   /** Moves the runs to other machines. Each selected scenario runs on `seeds` consecutive seeds. */
   distribute?:
     | ((selected: readonly PlannedRun[], seeds: number) => { execute: RunExecutor; checkMachine: MachineCheck })
@@ -138,9 +141,6 @@ export async function testConformance(
   else if (request.baseline !== undefined) code = createBaseline(request.baseline, runs, summary, interrupted, addNote);
   if (request.baseline !== undefined && code === EXIT.asExpected && whyUnknown !== '')
     addNote(`The suite is incomplete, which does not count with --baseline: ${whyUnknown}\n`);
-  conclusion +=
-    guard.explain() ?? searchConclusion ?? formatConformanceConclusion(runs, summary, baseline, context.program);
-  hooks.onConclusion?.(conclusion);
 
   const canShrink =
     summary.host === 'sim' && request.shrink !== false && !interrupted && guard.stopReason() === undefined;
@@ -148,6 +148,14 @@ export async function testConformance(
   const target = canShrink
     ? (chooseFailureToShrink(failures, selected, baseline) ?? (search && findSearchFailure(search.report)))
     : undefined;
+  // A shrunk scenario comes with its own explanation.
+  const layout = target === undefined ? (hooks.layout ?? PLAIN_LAYOUT) : undefined;
+  conclusion +=
+    guard.explain() ??
+    searchConclusion ??
+    formatConformanceConclusion(runs, summary, baseline, context.program, layout);
+  hooks.onConclusion?.(conclusion);
+
   const shrunk = target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, request, context, hooks)];
   const suggestsSearch =
     canSearch && !interrupted && (results.search === undefined ? code === EXIT.asExpected : search !== undefined);

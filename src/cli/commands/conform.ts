@@ -117,6 +117,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
   const { print, layout } = reports;
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
   const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
+    layout,
     distribute: workers && distributeConformance(workers, request, context),
     onUnsupported: lines.addUnsupported,
     onRun(run, history, errorText) {

@@ -60,7 +60,10 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
     .option('--violation <K>', 'print violation number K with its steps and what led to it')
     .option('--traffic', 'print the requests and replies that the machines of a simulated run sent each other')
     .option('--logs', 'print the logs of all nodes and members, merged in the order of time')
-    .option('--verbose', 'with --traffic or --logs, print handshakes and idle polls too, and cut no line')
+    .option(
+      '--verbose',
+      'with --traffic or --logs, print handshakes and idle polls too, and cut no line; with --violation, print all steps',
+    )
     .option('--counters', 'print the performance counters of every node, or of the one given with --node')
     .option('--json', 'with --counters, print JSON instead of a table')
     .option(...CHECK_OPTIONS.checker)
@@ -77,7 +80,8 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
       const isListing = options.traffic || options.logs;
       if (isListing && (options.txn ?? options.violation ?? options.counters) !== undefined)
         throw new UsageError('--traffic and --logs cannot be combined with --txn, --violation or --counters.');
-      if (options.verbose && !isListing) throw new UsageError('--verbose requires --traffic or --logs.');
+      if (options.verbose && !isListing && number === undefined)
+        throw new UsageError('--verbose requires --traffic, --logs or --violation.');
       if (options.json && !options.counters)
         throw new UsageError('--json requires --counters. For the verdicts as JSON, use "check --json".');
       const events = options.events === undefined ? undefined : parseEventRange('--events', options.events);
@@ -90,7 +94,10 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
         : options.counters
           ? showCounters(history, options, console)
           : number !== undefined
-            ? showViolation(history, file, number, checkSelection, console)
+            ? showViolation(history, file, number, checkSelection, {
+                ...showLayout(console),
+                isVerbose: options.verbose,
+              })
             : events === undefined && options.node === undefined && options.txn === undefined
               ? showOverview(history, file, checkSelection, options, console)
               : showEvents(history, { ...(events && { events }), ...eventFilterOf(options) }, console);
@@ -131,7 +138,7 @@ function showViolation(
   file: string,
   number: number,
   checkSelection: CheckSelection,
-  console: CliConsole,
+  layout: TextLayout,
 ): Iterable<string> {
   const checks = runSelectedChecks(history, checkSelection);
   const all = numberViolations(checks);
@@ -145,7 +152,7 @@ function showViolation(
     );
   }
   const { steps } = explainAmong(history, checks, chosen, readNodeLogs(file, history), readTraffic(file, history));
-  return formatViolationDetails(history, { ...chosen, of: total }, steps, showLayout(console));
+  return formatViolationDetails(history, { ...chosen, of: total }, steps, layout);
 }
 
 function showListing(

@@ -1,6 +1,7 @@
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport } from '../../../test/support/report/sample-report.js';
+import { sampleServiceRun } from '../../../test/support/report/sample-service.js';
 import { historyFromEvents } from '../../history/io/hand-written.js';
 import { explainViolation } from '../explanation/explain.js';
 import { contextRows, filterEvents, formatEventList, formatViolationDetails } from './event-list.js';
@@ -96,4 +97,18 @@ test.each(Object.entries(HOSTILE_STRINGS))('hostile text from a node cannot add 
   const lines = [...formatEventList(hostile, filterEvents(hostile, {}))];
   expect(lines).toHaveLength(events.length);
   for (const line of lines) expect(line).toMatch(/^ {2}[^\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]{1,150}$/u);
+});
+
+test.each([false, true])('cuts the traffic of a violation to one screen (verbose: %s)', (isVerbose) => {
+  const { history, report } = sampleServiceRun('an item is missing', ({ cite, send }) => {
+    cite(10, 200, 'c1 n1', 'POST /fill => 200');
+    for (let i = 0; i < 50; i++) send(11 + 2 * i, 'n1 db', `INSERT INTO items VALUES (${i}) => INSERT 1`);
+  });
+  const entry = { checker: 'rules', violation: report.checks[0].violations[0], number: 1, of: 1 };
+  entry.violation.steps[0].why = "c1 calls fill { token: 'a7f3' }";
+  const lines = [
+    ...formatViolationDetails(history, entry, report.explanations[0].steps, { ...PLAIN_LAYOUT, isVerbose }),
+  ];
+  expect(lines.length > 35).toBe(isVerbose);
+  expect(lines).toContain("1. c1 calls fill { token: '***' }");
 });

@@ -2,11 +2,13 @@ import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { clipWireText } from '../../history/traffic/masking.js';
 import { escapeTerminal } from '../escape.js';
-import type { ExplanationStep } from '../explanation/step.js';
+import { type ExplanationStep, isExplainedByTraffic } from '../explanation/step.js';
 import { stepsInTimeOrder } from '../violations.js';
 import { formatEventLine } from './event-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
+import { formatFailureScreen } from './failure-screen.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 
 /** Selects events. An event must match every field that is set. */
@@ -47,7 +49,7 @@ export function* formatEventList(
   }
 }
 
-/** Formats a violation in full: its summary, each step with its events, and what led to it. */
+/** Formats a violation: its summary, each step with its events, and what led to it. Traffic is cut to one screen, unless the layout is verbose. */
 export function* formatViolationDetails(
   history: History,
   { checker, violation, number, of }: { checker: string; violation: Violation; number: number; of: number },
@@ -55,12 +57,25 @@ export function* formatViolationDetails(
   layout: TextLayout = PLAIN_LAYOUT,
 ) {
   const { palette } = layout;
-  yield palette.bold(`Violation ${number} of ${of}: ${escapeTerminal(findingIdOf(checker, violation))}`);
-  yield* wrapText('', 2, violation.summary, layout, 0).map(palette.bad);
+  const head = [
+    palette.bold(`Violation ${number} of ${of}: ${escapeTerminal(findingIdOf(checker, violation))}`),
+    ...wrapText('', 2, violation.summary, layout, 0).map(palette.bad),
+  ];
+  const hasTraffic = isExplainedByTraffic(explanation);
+  const evidence = stepsInTimeOrder(violation).map(({ why, events }, i) => ({
+    lines: wrapText(`${i + 1}. `, 3, hasTraffic ? clipWireText(why, Infinity) : why, layout),
+    events,
+  }));
+  if (hasTraffic && !layout.isVerbose) {
+    head.push(...evidence.flatMap(({ lines }) => lines));
+    yield* formatFailureScreen({ head, steps: explanation, tail: [] }, layout).trimEnd().split('\n');
+    return;
+  }
+  yield* head;
   yield palette.dim(`The evidence comes from ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
   yield '';
-  for (const [index, step] of stepsInTimeOrder(violation).entries()) {
-    yield* wrapText(`${index + 1}. `, 3, step.why, layout);
+  for (const step of evidence) {
+    yield* step.lines;
     yield* formatEventList(history, step.events, layout);
   }
   if (explanation.every(({ proves }) => proves.length > 0) && !hasCauseSteps(explanation)) return;
