@@ -304,11 +304,21 @@ function describeProblems({ call, time }: Draft, all: readonly Draft[]): string[
   const isOvertaken = all.some(
     ({ call: { exchange: other } }) => other.to === to && other.start > time && other.arrival! <= arrival! - TICK_NS,
   );
+  const original = all.find((other) => isChangedRetry(other.call.exchange, exchange));
   const isOpen = transaction?.at(-1) === call && exchange.transaction !== 'end';
   return [
     describeExchangeOutcome(exchange),
     arrival !== undefined && (isOvertaken || arrival - time > DELAY_NS) && `arrives at ${formatMilliseconds(arrival)}`,
     arrival !== undefined && deliveries?.length === 0 && 'never delivered',
     isOpen && 'never committed',
+    original !== undefined && `repeats the write at ${formatMilliseconds(original.time)}`,
   ].filter((note) => typeof note === 'string');
+}
+
+/** Whether a write took effect without its sender learning of it, so that a second attempt finds nothing to change. */
+function isChangedRetry(first: TrafficExchange, second: TrafficExchange): boolean {
+  const isRetry = first.to === second.to && first.request === second.request && first.start < second.start;
+  return (
+    isRetry && first.role === 'write' && first.outcome === 'reply-lost' && !isEmptyReply(first) && isEmptyReply(second)
+  );
 }

@@ -13,9 +13,17 @@ type Loop = [
 ];
 
 const HEARTBEAT: Loop = [0, 60, 1, 'worker cache', 'SET alive 1 => OK'];
+const ACK: Loop = [1, 1, 1, 'worker broker', 'ACK JOBS #1'];
+const PULL = [
+  'worker broker',
+  'PULL JOBS for all {"expires":20000000000}',
+  { role: 'housekeeping', topic: '$JS.API.CONSUMER.MSG.NEXT.JOBS.all' },
+] as const;
 
 test.each<[string, Loop[], string[]]>([
   ['a live worker', [HEARTBEAT], []],
+  ['a consumer that keeps pulling', [ACK, [2, 60, 20, ...PULL]], []],
+  ['a consumer that stops pulling', [ACK, [2, 2, 20, ...PULL]], [expect.stringContaining('for the last 59 s')]],
   ['a slow poll', [[0, 50, 25, 'worker cache', 'LPOP jobs => nil']], []],
   ['a burst at the start', [HEARTBEAT, [1, 1.01, 0.002, 'worker cache', 'LLEN jobs => 0']], []],
   [

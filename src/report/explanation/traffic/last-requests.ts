@@ -99,12 +99,20 @@ function findSilence(sent: readonly TrafficExchange[], end: number): Ending | un
   const work = sent.filter((one) => one.role !== 'housekeeping' || hasFailed(one));
   const exchange = work.at(-1) ?? sent.at(-1)!;
   const length = end - exchange.start;
-  if (length < MIN_SILENCE_NS || isWithinRhythm(work, end)) return undefined;
+  if (length < MIN_SILENCE_NS || isWithinRhythm(work, end) || isPulling(sent, end)) return undefined;
   const failures = listFinalFailures(work.length > 0 ? work : sent);
   const attempts =
     failures.length > 1 ? `${failures.length} times since ${formatMilliseconds(failures[0]!.start)}; ` : '';
   const rest = exchange === sent.at(-1) ? 'nothing' : 'only handshakes and pings';
   return { exchange, note: `${attempts}then ${exchange.from} sends ${rest} for the last ${formatElapsed(length)}` };
+}
+
+/** A JetStream consumer that waits for messages renews its pull when that expires. */
+function isPulling(sent: readonly TrafficExchange[], end: number): boolean {
+  const pull = sent.findLast(({ topic }) => topic?.includes('.CONSUMER.MSG.NEXT.'));
+  if (pull === undefined || sent.slice(sent.indexOf(pull)).some(hasFailed)) return false;
+  const expiresNs = Number(/"expires": ?(\d+)/.exec(pull.request)?.[1] ?? 0);
+  return end - pull.start < expiresNs + MIN_SILENCE_NS;
 }
 
 /** Whether the next of these requests may simply not be due yet, because the last two like it came as slowly. */

@@ -1,7 +1,7 @@
 import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
 import { addIfAbsent, getOrCreate, groupByKey } from '../../../support/collections.js';
 import { findBookkeeping } from './bookkeeping.js';
-import { findIdlePolls, MIN_ROUTINE_COUNT } from './routine.js';
+import { findEmptyPolls, findIdlePolls, MIN_ROUTINE_COUNT } from './routine.js';
 import type { WireCall, WireOperation, WireTask } from './tasks.js';
 import { isDelivery, listNamedValues, listResources, listWireValues } from './wire-text.js';
 
@@ -79,6 +79,8 @@ export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues):
     tasks.filter((task) => !idle.has(task)),
     findBookkeeping(tasks),
   ).filter((one) => one.end >= clues.workloadStart && one.start <= clues.evidenceEnd && !isProbe(one));
+  const polls = findEmptyPolls(tasks, idle);
+  for (const activity of active) activity.calls = activity.calls.filter((call) => !polls.has(call));
   relateToEvidence(active, findRecurring(active), clues);
   const related = active.filter(({ relatedness }) => relatedness >= RELATEDNESS.floor);
   const [repeats, races] = [findRepeatedWrites(related), findRaces(related)];

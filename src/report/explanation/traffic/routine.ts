@@ -11,13 +11,25 @@ export const MIN_ROUTINE_COUNT = 3;
 export function findIdlePolls(tasks: readonly WireTask[]): Set<WireTask> {
   const statementsOf = ({ calls }: WireTask) => calls.filter(({ exchange }) => exchange.role !== 'transaction');
   const isEmpty = ({ exchange }: WireCall) => isEmptyReply(exchange);
-  const background = tasks.filter(({ trigger, machine }) => trigger === undefined && machine !== ADAPTER_NAME);
+  const background = tasks.filter(isBackground);
   const empty = background.map(statementsOf).filter((calls) => calls.every(isEmpty));
   const shapes = groupByKey(empty.flat(), ({ shape }) => shape);
   const isPoll = (call: WireCall) =>
     (shapes.get(call.shape)?.length ?? 0) >= MIN_ROUTINE_COUNT &&
     (isEmpty(call) || ['error', 'unanswered'].includes(call.exchange.outcome));
   return new Set(background.filter((task) => statementsOf(task).every(isPoll)));
+}
+
+/** Returns the polls that found nothing, including those that a worker sends while it handles a job. */
+export function findEmptyPolls(tasks: readonly WireTask[], idle: ReadonlySet<WireTask>): Set<WireCall> {
+  const shapes = new Set([...idle].flatMap(({ calls }) => calls.map(({ shape }) => shape)));
+  const isEmptyPoll = ({ shape, exchange, transaction }: WireCall) =>
+    shapes.has(shape) && transaction === undefined && exchange.outcome === 'ok' && isEmptyReply(exchange);
+  return new Set(tasks.filter(isBackground).flatMap(({ calls }) => calls.filter(isEmptyPoll)));
+}
+
+function isBackground({ trigger, machine }: WireTask): boolean {
+  return trigger === undefined && machine !== ADAPTER_NAME;
 }
 
 /** Returns the indexes of the handshakes, pings and idle polls, which lists of traffic hide at first. */

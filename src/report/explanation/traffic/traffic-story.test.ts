@@ -309,3 +309,17 @@ test("a request that a crash interrupts is shown even if its database's protocol
   });
   expect(steps).toMatch(/POST \/payments.*3 exchanges that are not decoded.*17 bytes.*crash of n1/s);
 });
+
+test('a job that runs twice shows its repeated write, but not the empty polls beside it', () => {
+  const steps = explain('credit 41 is missing', ({ cite, send }) => {
+    cite(10, 14, 'c1 n1', 'POST /credit {"id":41} => 202');
+    send(11, 'n1 cache', 'LPUSH jobs 41 => 1');
+    for (let at = 100; at < 9000; at += 1000) send(at, 'worker cache', `EVALSHA next ${at} => [0 0 0 0]`);
+    send(102, 'worker cache', 'SET seen:41 1 NX => OK', LOST);
+    send(2098, 'worker cache', 'LPOP jobs => 41');
+    send(2102, 'worker cache', 'SET seen:41 1 NX => nil');
+    cite(9500, 9504, 'c1 n1', 'GET /credits => 200 []');
+  });
+  expect(steps).toContain('nil [repeats the write at 102 ms]');
+  expect(steps).not.toContain('EVALSHA');
+});

@@ -45,7 +45,9 @@ export function listResources({ to, resources = [], role }: TrafficExchange): st
 
 /** Whether a reply says that there was nothing to return or to change. */
 export function isEmptyReply({ reply = '' }: TrafficExchange): boolean {
-  return /^(?:0 rows\b.*|[A-Z ]+ 0|0|not found|\(?(?:nil|null)\)?|\[\]|204\b.*|200 (?:\[\]|\{\}|null))$/.test(reply);
+  return /^(?:0 rows\b.*|[A-Z ]+ 0|0|not found|\(?(?:nil|null)\)?|\[(?:0(?: 0)+)?\]|204\b.*|200 (?:\[\]|\{\}|null))$/.test(
+    reply,
+  );
 }
 
 /** Whether a server pushes the message to a subscriber. */
