@@ -56,3 +56,11 @@ test('splits a table that is wider than a line', () => {
     '            1  2\nhash-chain  +  +\n\n            3\nhash-chain  +\n',
   );
 });
+
+test('a large table keeps its numbers apart, and leaves out the blocks that passed', () => {
+  const passes = Array<Report>(101).fill(PASSED);
+  expect(tableOf(...passes)).toEqual(['Every check passed in 101 scenarios.', '']);
+  expect(tableOf(...passes, { ...PASSED, broken: 'the broker died' }).join('\n')).toMatch(
+    /^.* 101 102\n.*!\n\nEvery check passed in \d+ other scenarios/,
+  );
+});

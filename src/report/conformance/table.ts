@@ -1,4 +1,5 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
+import { pluralize } from '../../support/pluralize.js';
 import { formatUnmetExpectation, type Report } from '../report.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from '../terminal/layout.js';
 import type { ConformanceRun } from './conformance-run.js';
@@ -22,7 +23,9 @@ interface Cell {
 
 /** The row for the results that a scenario expects of its steps. No checker reports those. */
 const EXPECTATIONS_ROW = 'expected results';
-const COLUMN_WIDTH = 3;
+const MIN_COLUMN_WIDTH = 3;
+/** A larger table leaves out the blocks in which everything passed. */
+const MAX_FULL_COLUMNS = 60;
 
 /**
  * Formats a table with a row per checker and a column per scenario, split into blocks that fit the line width. A legend
@@ -41,13 +44,20 @@ export function formatConformanceTable(runs: readonly ConformanceRun[], layout: 
   if (expectations.some(({ mark }) => mark === 'x')) rows.push({ name: EXPECTATIONS_ROW, cells: expectations });
 
   const nameWidth = Math.max(...rows.map(({ name }) => name.length));
-  const perBlock = Math.max(Math.floor((layout.width - nameWidth) / COLUMN_WIDTH), 1);
+  const columnWidth = Math.max(MIN_COLUMN_WIDTH, String(Math.max(...numbers)).length + 1);
+  const perBlock = Math.max(Math.floor((layout.width - nameWidth) / columnWidth), 1);
   const lines: string[] = [];
+  let omitted = 0;
   for (let start = 0; start < numbers.length; start += perBlock) {
+    const hasPassed = rows.every(({ cells }) => cells.slice(start, start + perBlock).every(({ mark }) => mark === '+'));
+    if (hasPassed && numbers.length > MAX_FULL_COLUMNS) {
+      omitted += Math.min(perBlock, numbers.length - start);
+      continue;
+    }
     const formatRow = (name: string, cells: readonly string[]) =>
       cells
         .slice(start, start + perBlock)
-        .reduce((row, cell) => row + cell.padStart(COLUMN_WIDTH), name.padEnd(nameWidth));
+        .reduce((row, cell) => row + cell.padStart(columnWidth), name.padEnd(nameWidth));
     lines.push(formatRow('', numbers.map(String)));
     for (const { name, cells } of rows)
       lines.push(
@@ -58,6 +68,8 @@ export function formatConformanceTable(runs: readonly ConformanceRun[], layout: 
       );
     lines.push('');
   }
+  if (omitted === numbers.length) return `Every check passed in ${omitted} scenarios.\n`;
+  if (omitted > 0) lines.push(`Every check passed in ${pluralize(omitted, 'other scenario')}.`, '');
   lines.push(MARKS.map((mark) => `${mark} ${LEGEND[mark]}`).join('   '), '');
   const reasons = rows.flatMap(({ name, cells }) => {
     const explained = cells.filter(({ reason }) => reason !== undefined);
