@@ -63,9 +63,13 @@ function findReason(history: History, kind: string, only: Fields, options: Field
 /** Says why a `when` that names a decoded request may never have matched. Returns undefined for any other. */
 export function explainUnmatchedRequest(history: History, when: Fields): string | undefined {
   if (!isRequestPattern(history, when)) return undefined;
-  const advice =
-    explainIndirectRoute(history, when) ??
-    '"touchstone show HISTORY --traffic" lists the requests. Those in TLS or HTTP/2 are not decoded';
+  return formatUnmatchedRequest(when, explainIndirectRoute(history, when));
+}
+
+export function formatUnmatchedRequest(
+  when: Fields,
+  advice = '"touchstone show HISTORY --traffic" lists the requests. Those in TLS or HTTP/2 are not decoded',
+): string {
   return `${Number(when.nth) > 1 ? `fewer than ${when.nth} requests` : 'no request'} matched "${when.message}": ${advice}`;
 }
 

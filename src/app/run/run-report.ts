@@ -15,7 +15,7 @@ import type { Report } from '../../report/report.js';
 import { formatOptions } from '../options/run-request.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
 import { trafficOfRun } from '../reports/run-traffic.js';
-import { listUnmatchedPatterns } from './unmatched-patterns.js';
+import { addUnmatchedPatterns } from './unmatched-patterns.js';
 
 /** Builds the report for a completed run. */
 export function buildRunReport(
@@ -49,8 +49,7 @@ export function buildRunReport(
     notExercised: verdict.notExercised,
     remarks: [
       ...(verdict.verdict === 'unknown' && log ? describeRepeatedLine(log, nodeLogsOfRun(result, log)) : []),
-      ...verdict.remarks,
-      ...listUnmatchedPatterns(result),
+      ...addUnmatchedPatterns(verdict.remarks, result),
       ...listDateRemarks(result),
     ],
     ...(verdict.verdict === 'fail' && log && { printedException: quoteMemberError(log)?.text }),

@@ -1,6 +1,7 @@
+import { formatUnmatchedRequest } from '../../../checkers/core/obligations/member-fault-advice.js';
 import type { TrafficExchange } from '../../history/traffic/exchange.js';
 import { parseSql } from '../../history/traffic/sql.js';
-import { describeUnmatchedPattern } from './unmatched-patterns.js';
+import { describeUnmatchedPattern, mergePatternRemarks } from './unmatched-patterns.js';
 
 const REQUESTS = [
   'BEGIN',
@@ -21,4 +22,12 @@ test('shows the nearest requests for a pattern that matches none', () => {
   expect(describeUnmatchedPattern({ message: 'COMMIT', from: 'n2', wire: { from: ['n2'] } }, REQUESTS)).toMatch(
     /^no request from n2 matched "COMMIT". Nearest: "COMMIT" from n1 to db1/,
   );
+});
+
+test('the nearest requests replace the general advice', () => {
+  const pattern = { message: 'UPDATE stocks', wire: {} };
+  expect(mergePatternRemarks(['other', formatUnmatchedRequest(pattern)], [pattern], REQUESTS)).toEqual([
+    'other',
+    expect.stringContaining('Nearest'),
+  ]);
 });

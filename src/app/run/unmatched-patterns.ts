@@ -1,3 +1,4 @@
+import { formatUnmatchedRequest } from '../../../checkers/core/obligations/member-fault-advice.js';
 import { workloadStartTime } from '../../engine/explore/shrink/timeline.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { listWirePatterns } from '../../engine/run/traffic.js';
@@ -13,17 +14,33 @@ import { trafficOfRun } from '../reports/run-traffic.js';
 
 const MAX_NEAREST = 3;
 
-/** Returns a remark for each `message:` that matched no request of a run, if the run's traffic has been kept. */
-export function listUnmatchedPatterns(result: RunResult): string[] {
+/** Returns a run's remarks, with one for each `message:` that matched no request if the traffic has been kept. */
+export function addUnmatchedPatterns(remarks: string[], result: RunResult): string[] {
   const { scenario, log } = result;
   const patterns = listWirePatterns(scenario);
   // Captured traffic has today's names, which an older revision does not match.
-  if (patterns.length === 0 || log === undefined || !revisionOf(scenario).requestNames) return [];
+  if (patterns.length === 0 || log === undefined || !revisionOf(scenario).requestNames) return remarks;
   const traffic = trafficOfRun(result, log);
-  if (traffic === undefined || traffic.omitted > 0) return [];
+  if (traffic === undefined || traffic.omitted > 0) return remarks;
   const start = workloadStartTime(log);
   const requests = traffic.exchanges.filter((one) => one.message !== undefined && (one.replied ?? one.start) >= start);
-  return [...new Set(patterns.flatMap((pattern) => describeUnmatchedPattern(pattern, requests) ?? []))];
+  return mergePatternRemarks(remarks, patterns, requests);
+}
+
+/** The nearest requests replace the general advice of the checkers, which see no traffic. */
+export function mergePatternRemarks(
+  remarks: readonly string[],
+  patterns: readonly MessagePattern[],
+  requests: readonly TrafficExchange[],
+): string[] {
+  const merged = new Set(remarks);
+  for (const pattern of patterns) {
+    const remark = describeUnmatchedPattern(pattern, requests);
+    if (remark === undefined) continue;
+    if (requests.length > 0) merged.delete(formatUnmatchedRequest({ ...pattern }));
+    merged.add(remark);
+  }
+  return [...merged];
 }
 
 export function describeUnmatchedPattern(
