@@ -5,6 +5,7 @@ import { readPendingWork } from '../../src/history/pending-work.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { isAlive, runMilestonesOf } from '../analysis/incarnations.js';
 import { findFirstOccurrence, hasOccurred } from '../analysis/observed-conditions.js';
+import { findGivenFailure } from '../analysis/operations.js';
 import type { UncheckedCode } from './verdict.js';
 
 /**
@@ -48,6 +49,7 @@ export function whyNoFinalState(
 ): [reason: 'precondition' | 'incomplete-history', why: string, code?: UncheckedCode] | undefined {
   const untolerated = findUntoleratedFault(history)?.why;
   if (untolerated !== undefined) return ['precondition', untolerated];
+  if (findGivenFailure(history) !== undefined) return ['incomplete-history', 'a request of "given" failed'];
   if (readPendingWork(history)?.isPremature) return ['incomplete-history', 'the run ended before a redelivery was due'];
   return runMilestonesOf(history).settled === -1 ? ['incomplete-history', NOT_SETTLED, 'not-settled'] : undefined;
 }

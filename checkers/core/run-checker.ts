@@ -5,6 +5,7 @@ import { traitsOf } from '../../src/history/traits.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { checkWithMapping } from '../analysis/mapping.js';
+import { findGivenFailure } from '../analysis/operations.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
@@ -105,6 +106,7 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
 /** More time does not help a run that was aborted, or a member whose thread has died. */
 export function isRemedyFutile(history: History, reason: UnknownReason): boolean {
   if (reason !== 'incomplete-history') return false;
+  if (findGivenFailure(history) !== undefined) return true;
   // Its obligation names the limit that would help.
   if (readPendingWork(history)?.isPremature) return true;
   const { unsettled } = runMilestonesOf(history);
