@@ -79,7 +79,7 @@ export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues):
     tasks.filter((task) => !idle.has(task)),
     findBookkeeping(tasks),
   ).filter((one) => one.end >= clues.workloadStart && one.start <= clues.evidenceEnd && !isProbe(one));
-  const polls = findEmptyPolls(tasks, idle);
+  const polls = findEmptyPolls(tasks);
   for (const activity of active) activity.calls = activity.calls.filter((call) => !polls.has(call));
   relateToEvidence(active, findRecurring(active), clues);
   const related = active.filter(({ relatedness }) => relatedness >= RELATEDNESS.floor);

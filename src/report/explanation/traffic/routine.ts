@@ -20,12 +20,29 @@ export function findIdlePolls(tasks: readonly WireTask[]): Set<WireTask> {
   return new Set(background.filter((task) => statementsOf(task).every(isPoll)));
 }
 
-/** Returns the polls that found nothing, including those that a worker sends while it handles a job. */
-export function findEmptyPolls(tasks: readonly WireTask[], idle: ReadonlySet<WireTask>): Set<WireCall> {
-  const shapes = new Set([...idle].flatMap(({ calls }) => calls.map(({ shape }) => shape)));
-  const isEmptyPoll = ({ shape, exchange, transaction }: WireCall) =>
-    shapes.has(shape) && transaction === undefined && exchange.outcome === 'ok' && isEmptyReply(exchange);
-  return new Set(tasks.filter(isBackground).flatMap(({ calls }) => calls.filter(isEmptyPoll)));
+/** Faster repeats may be the items of one job. */
+const MIN_POLLING_NS = 1e9;
+
+/**
+ * Returns the polls that found nothing, including those amid a job, because a worker's loop may be one long task.
+ * A request counts as a poll if its sender keeps repeating it after the last reply that was not empty.
+ */
+export function findEmptyPolls(tasks: readonly WireTask[]): Set<WireCall> {
+  const calls = tasks
+    .filter(isBackground)
+    .flatMap((task) => task.calls)
+    .sort((a, b) => a.index - b.index);
+  const answered = calls.filter(({ exchange, transaction }) => exchange.outcome === 'ok' && transaction === undefined);
+  const keyOf = ({ shape, exchange }: WireCall) => `${exchange.from} ${shape} ${exchange.resources}`;
+  const polls = [...groupByKey(answered, ({ exchange }) => exchange.from).values()]
+    .map((sent) => sent.slice(sent.findLastIndex(({ exchange }) => !isEmptyReply(exchange)) + 1))
+    .flatMap((idle) => [...groupByKey(idle, keyOf).values()])
+    .filter(
+      (alike) =>
+        alike.length >= MIN_ROUTINE_COUNT && alike.at(-1)!.exchange.start - alike[0].exchange.start >= MIN_POLLING_NS,
+    );
+  const keys = new Set(polls.map(([first]) => keyOf(first)));
+  return new Set(answered.filter((call) => isEmptyReply(call.exchange) && keys.has(keyOf(call))));
 }
 
 function isBackground({ trigger, machine }: WireTask): boolean {

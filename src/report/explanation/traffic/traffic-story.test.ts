@@ -320,6 +320,6 @@ test('a job that runs twice shows its repeated write, but not the empty polls be
     send(2102, 'worker cache', 'SET seen:41 1 NX => nil');
     cite(9500, 9504, 'c1 n1', 'GET /credits => 200 []');
   });
-  expect(steps).toContain('nil [repeats the write at 102 ms]');
+  expect(steps).toContain('nil [repeats the write at 103 ms]');
   expect(steps).not.toContain('EVALSHA');
 });
