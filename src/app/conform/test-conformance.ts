@@ -114,9 +114,10 @@ export async function testConformance(
   const { runs, summary } = results;
   let [code, conclusion] = [worstExitCode(codes), ''];
   const canSearch = summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
-  const isFullTest = [request.baseline, request.first, request.only?.[0]].every((one) => one === undefined);
   // A baseline has no line for a known bug that a search finds again, and the other options ask to spare this machine.
-  const wantsSearch = isFullTest && hooks.distribute === undefined;
+  const wantsSearch = [request.baseline, request.first, request.only?.[0], hooks.distribute].every(
+    (one) => one === undefined,
+  );
   let searchFailure: Report | undefined;
   if (canSearch && wantsSearch && !results.interrupted && (code === EXIT.asExpected || code === EXIT.undecided))
     results.search = await searchAfterScenarios(nameOrPath, summary, request, searching, (report, history) => {
@@ -127,7 +128,8 @@ export async function testConformance(
   results.interrupted ||= search?.code === EXIT.interrupted;
   const { interrupted } = results;
   const whyUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
-  const lacksSteps = isFullTest && code === EXIT.asExpected && whyUnknown !== '';
+  const isSelection = summary.notRun.some(({ reason }) => reason === 'first' || reason === 'only');
+  const lacksSteps = request.baseline === undefined && !isSelection && code === EXIT.asExpected && whyUnknown !== '';
   if (lacksSteps) code = EXIT.undecided;
   const searchConclusion =
     formatSearchConclusion(search) ??

@@ -47,7 +47,7 @@ const REFUSE_CANCEL: [string, string] = [
 ];
 
 testFully('is undecided if an update never does anything', async () => {
-  const { code, out } = await conform('system.yaml', ['--seeds', '1'], REFUSE_CANCEL);
+  const { code, out } = await conform('system.yaml', ['--first', '999'], REFUSE_CANCEL);
   expect([code, out.replace(/\s+/g, ' ')]).toEqual([
     3,
     expect.stringMatching(/Fix next: .*"cancel" never did anything.*refused \(404/),
