@@ -93,7 +93,9 @@ function thinWorkload(file: string): void {
 
 const readHistory = (out: string) => readFileSync(/history\s+(\S+\.jsonl)/.exec(out)![1]!, 'utf8').split('\n');
 
-const SAMPLED_CASES = SIMULATED_CASES.filter(([database]) => !['mariadb', 'redis-cluster'].includes(database));
+const SAMPLED_CASES = SIMULATED_CASES.filter(
+  ([database, scenario]) => ['postgresql', 'redis'].includes(database) || `${database} ${scenario}` === 'nats correct',
+);
 
 for (const [database, scenario, verdict] of sample(SAMPLED_CASES, SIMULATED_CASES)) {
   const repeats = REPEATED_CASES.includes(`${database} ${scenario}`);

@@ -214,7 +214,7 @@ test.each([{}, { legacyFakeTimers: true }, { doNotFake: ['setTimeout'] }])('brok
 }, 200_000);
 `;
 
-test('a Jest test explores and shrinks a buggy node, and runs conform and bench', async () => {
+testUnlessSampled('a Jest test explores and shrinks a buggy node, and runs conform and bench', async () => {
   const source = readFileSync(join(home, 'node.mjs'), 'utf8');
   const buggy = source.replace(' || !isFirstInQueue()', '');
   expect(buggy).not.toBe(source);

@@ -5,6 +5,7 @@ import { killCliProcesses, startCliProcess } from '../../../test/support/cli/cli
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../test/support/external-programs.js';
 import { MISSING_NATS_SERVER, startJetStream } from '../../../test/support/nats/jetstream.js';
+import { sample, testUnlessSampled } from '../../../test/support/sample.js';
 import { exploreSeeds } from '../../api/explore.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { splitCommand } from '../split-command.js';
@@ -74,7 +75,7 @@ test('parallel jobs and merged shards give the result of one process', async () 
   expect([other.code, other.err]).toEqual([2, expect.stringContaining('for the same clusters')]);
 });
 
-testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', async () => {
+sample(test.skip, testUnlessMissing(MISSING_NATS_SERVER))('a worker generates the same scenarios', async () => {
   const servers = await startJetStream();
   try {
     startCliProcess(['worker', servers.url, '--jobs', '1', '--node', wrongWith(5)]);
@@ -87,7 +88,7 @@ testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', 
   }
 });
 
-test('the library takes a system, restricts its size, and shrinks by default', async () => {
+testUnlessSampled('the library takes a system, restricts its size, and shrinks by default', async () => {
   const options = { generate: true, node: wrongWith(5), firstSeed: 1, out: newFolder() };
   expect(await exploreSeeds('echo', { ...options, seeds: 4, nodes: 3 })).toMatchObject({
     asExpected: true,
@@ -108,7 +109,7 @@ test('a name that matches one scenario still means that scenario', async () => {
   });
 });
 
-test('takes a system file, and tries stdio if the node does not start on NATS', async () => {
+testUnlessSampled('takes a system file, and tries stdio if the node does not start on NATS', async () => {
   const file = join(root, 'mine.yaml');
   writeFileSync(file, 'name: mine\nextends: bank\n');
   const flags = ['--node', 'node examples/bank/primary-backup.mjs', '--seeds', '1', '--first-seed', '1', '--no-shrink'];

@@ -11,6 +11,7 @@ import { runCli } from '../../support/cli/run-cli.js';
 import { LINKED_PYTHON } from '../../support/examples/python-programs.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
+import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -55,7 +56,7 @@ for (const flag of ['-fplt', '-Wl,-z,ibtplt'])
     expect(sites.at(-1)!.place!.at).toBe('probe+0x16');
   });
 
-testNatively('a lost update is shrunk to a stall at its source line', async () => {
+sample(test.skip, testNatively)('a lost update is shrunk to a stall at its source line', async () => {
   const program = compile('counter.c', '-g');
   expect(await touchstone(`${program} race`, ...SEARCH, '--seeds', '200')).toEqual(
     ending(1, /thread of n0 stall\w+ at counter\.c:\d+ in add/),

@@ -122,7 +122,7 @@ testNatively('the bug blank-vote is found if the wiped member is left with one t
   );
 });
 
-testNatively('shrinking keeps only the upgrade, and pins it to its member', async () => {
+sample(test.skip, testNatively)('shrinking keeps only the upgrade, and pins it to its member', async () => {
   const faults = [EVERYTHING[0], { at: '1500ms', upgrade: 'follower' }];
   const search = ['explore', '--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
   const output = await run(search, { config: { bug: 'old-format' }, faults });
