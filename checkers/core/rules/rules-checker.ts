@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { maskFieldValue } from '../../../src/history/traffic/masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
@@ -222,8 +223,17 @@ function listLikeliestCauses(operations: readonly RuleOperation[]): RuleOperatio
   return [...sorted.filter((one, i) => !isSuspect(one, i)), ...sorted.filter(isSuspect)].slice(-MAX_CITED);
 }
 
+/** A login returns a token, which later requests pass on. */
+function maskSecretFields(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(maskSecretFields);
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name, maskSecretFields(maskFieldValue(name, field))]),
+  );
+}
+
 function describeOperation(history: History, { client, type, args, outcome, result }: RuleOperation, invoke: number) {
-  const [shownArgs, shownResult] = [args, result].map((value) => formatRuleValue(value));
+  const [shownArgs, shownResult] = [args, result].map((value) => formatRuleValue(maskSecretFields(value)));
   const node = askedNodeOf(history, invoke);
   const request = `${client} calls ${type}${shownArgs === '{}' ? '' : ` ${shownArgs}`}${node ? ` at ${node}` : ''}`;
   if (outcome !== 'ok') return `${request}, which ${outcome === 'fail' ? 'fails' : 'may have taken effect'}`;

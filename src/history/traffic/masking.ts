@@ -1,6 +1,5 @@
 import { truncateText } from '../../support/format-text.js';
 import { maskSecrets } from '../../support/redact.js';
-import type { TextClipper } from './decoder.js';
 
 export const WIRE_MASK = '***';
 
@@ -74,9 +73,12 @@ function findValueEnd(text: string, start: number): number {
   return at;
 }
 
+// The HTML page's script includes this module, so it cannot use Buffer.
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder('utf-8', { ignoreBOM: true })];
+
 /** Masks the known secrets wherever they occur, logins in URLs, and the values of fields with secret names. */
-export const clipWireText: TextClipper = (text, limit) => {
+export function clipWireText(text: string, limit: number): string {
   const masked = maskFields(maskSecrets(text).replace(LOGIN_OR_TOKEN, WIRE_MASK));
   // A slice of a string keeps all of it in memory, but a copy does not.
-  return masked.length <= limit ? masked : Buffer.from(truncateText(masked, limit)).toString();
-};
+  return masked.length <= limit ? masked : decoder.decode(encoder.encode(truncateText(masked, limit)));
+}
