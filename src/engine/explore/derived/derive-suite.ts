@@ -116,8 +116,8 @@ function describeOmittedPairs(pairs: readonly OperationScript[], limit: number):
 
 /** Many locks and retries last 30 s by default. */
 const REDELIVERY_MS = 35_000;
-/** A queue may notice a lease of that length only at the second of its checks, which are as far apart. */
-const LEASE_MS = 95_000;
+/** By default, BullMQ retries a stalled job within 90 s, and Celery looks for expired tasks every 100 s. */
+const LEASE_MS = 120_000;
 /** Bounds the cost of waiting for a lease, if idle members poll often. */
 const MAX_IDLE_EXCHANGES = 5000;
 const MAX_WAIT_MS = 120_000;
