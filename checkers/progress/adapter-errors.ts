@@ -29,16 +29,13 @@ export function checkAdapterErrors({ history, unjudged }: FindingsBuilder, error
   const { invoke, end, ending, at, isHarness } = clientOperationsOf(history);
   const own = [...invoke.keys()].filter((i) => !isHarness(i));
   const finalReads = [...invoke.keys()].filter((i) => isHarness(i) && i > (own.at(-1) ?? -1));
-  const leaveUnchecked = (rule: string, what: string, last: number) =>
-    unjudged(
-      rule,
-      'ambiguous',
-      `${what} ended with an error or a timeout, last: ${history.why(end[last])}`,
-      'only-errors',
-    );
+  const leaveUnchecked = (rule: string, what: string, last: number, reason: 'ambiguous' | 'vacuous' = 'ambiguous') =>
+    unjudged(rule, reason, `${what} ended with an error or a timeout, last: ${history.why(end[last])}`, 'only-errors');
 
+  // If the members serve the final reads, a fault that has hit the only request leaves nothing in doubt, and nothing to check.
+  const isStarved = own.length === 1 && faultImpactOf(history).lastEnd >= 0 && finalReads.some((i) => !errors.has(i));
   if (own.length > 0 && own.every((i) => errors.has(i)))
-    return leaveUnchecked('unanswered', 'every operation', own.at(-1)!);
+    return leaveUnchecked('unanswered', 'every operation', own.at(-1)!, isStarved ? 'vacuous' : 'ambiguous');
   if (finalReads.length > 0) {
     if (finalReads.every((i) => errors.has(i))) leaveUnchecked('silent', 'every final read', finalReads.at(-1)!);
     return;

@@ -42,6 +42,11 @@ const CASES: [service: string, steps: number, title: string][] = [
   ['ticking-stream', 7, 'order: crash of n1 after ACK ORDERS and before KV put shipped'],
   ['blocking-pop', 4, 'upload: crash of worker1 after BRPOP jobs returns and before SADD done'],
   ['same-label', 6, 'buy: crash of n1 after SADD log #4 and before SADD log #5'],
+  [
+    'equal-requests',
+    4,
+    'upload: crash of worker1 after BRPOP jobs returns and before SADD done, with no second request',
+  ],
   ['fifth-step', 16, 'send: crash of n1 after ACK PARCELS #4 and before KV put loaded'],
   [
     'provisioning',
@@ -60,6 +65,11 @@ for (const [service, total, title] of sample(CASES.slice(0, 4), CASES))
     expect(out).toMatch(/^FAIL +rules\//);
     if (service === 'undecoded') expect(out).toMatch(/POST \/payments .*no reply.* bytes .*fault +crash of n1\n/s);
   });
+
+testService('equal-requests')('a suite passes although a crash has hit the only request of a scenario', async () => {
+  const { code, out } = await conform('equal-requests', '--sim', '--only', 'crash of n1 after LPUSH');
+  expect([code, out]).toEqual([0, expect.stringContaining('LPUSH jobs, with no second request')]);
+});
 
 testService('hold')('a hold finds a lost update that requests at once miss', async () => {
   const { byTitle } = await derive('hold', '--sim');

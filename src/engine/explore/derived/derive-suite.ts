@@ -249,9 +249,9 @@ async function breakEveryStep(
   // The paths of an operation used to share the steps that have one name.
   const byName = groupByKey(found, ({ name }) => name);
   const makeDistinct = createTitleNumbering();
-  const scenarios = chosen
-    .toSorted((a, b) => Number(a.isRead) - Number(b.isRead))
-    .flatMap(({ id, name, operation, script, breaks, isLeased, mayBeNew }) =>
+  const ordered = chosen.toSorted((a, b) => Number(a.isRead) - Number(b.isRead));
+  const scenarios = [...ordered, ...(hasFinalRead(inputs.pilot) ? ordered.flatMap(withoutRepeats) : [])].flatMap(
+    ({ id, name, operation, script, breaks, isLeased, mayBeNew }) =>
       breaks.map(({ kind, member, title, aim }) => {
         const probed = groupOf(member) ? inputs.pilot.nodes[0].id : member;
         const lease = isLeased && leaseMs > 0 ? [{ wait: toDuration(leaseMs) }] : [];
@@ -261,10 +261,10 @@ async function breakEveryStep(
         return {
           ...created,
           step: id,
-          mayBeNew: mayBeNew || lease.length > 0 || total > FORMER_MAX_STEPS || byName.get(name)![0].id !== id,
+          mayBeNew: mayBeNew || lease.length > 0 || total > FORMER_MAX_STEPS || byName.get(name)?.[0].id !== id,
         };
       }),
-    );
+  );
   // Periodic messages may carry an operation and still look idle.
   const periodic = idle.exchanges.find(
     ({ from, to, start }) => start >= idle.start && from !== to && [from, to].every(isServing),
@@ -282,6 +282,16 @@ async function breakEveryStep(
     whyUnknown,
     traced,
   };
+}
+
+/** A repeated request shows work that is done twice, but hides work that is lost. So a crash is also tried without it. */
+function withoutRepeats(step: TracedSteps['found'][number]): TracedSteps['found'] {
+  const { name, script, effect, isOfFirstRequest } = step;
+  if (script.unrepeated === undefined || !isOfFirstRequest || effect === 'none') return [];
+  const breaks = step.breaks
+    .filter(({ kind }) => kind === 'crash')
+    .map((one) => ({ ...one, title: `${one.title}, with no second request` }));
+  return [{ ...step, name: `${name} once`, script: { ...script, steps: script.unrepeated }, breaks, mayBeNew: true }];
 }
 
 function describeLongLeases(worker: string, waitMs: number): string {

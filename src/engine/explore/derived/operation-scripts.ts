@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { holdersOf } from '../../../history/groups.js';
 import { sourceOfReference } from '../../../history/references.js';
-import { isUpdate } from '../../../history/updates.js';
 import { nodesServing } from '../../../runtime/clients/operation.js';
 import { createRunPlacement } from '../../../runtime/clients/placement.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
@@ -22,6 +21,8 @@ export interface OperationScript {
   steps: object[];
   /** How many of the first steps only prepare the state, although they may send a subject. */
   preparingSteps?: number;
+  /** The steps without the later requests, if those equal the first. They may redo the work that a fault has lost. */
+  unrepeated?: object[] | undefined;
   /** Whether earlier versions lacked it, or ran it in another state. */
   mayBeNew?: boolean;
   /** Further requests to a member, which show that it has recovered. The first may meet a dead connection. */
@@ -82,9 +83,11 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
     ...(writes.length > 0 && prepared !== undefined ? [{ wait: prepared }] : []),
     ...prepare([name], preparation?.after),
   ];
+  const requests = targets.map((at) => request(name, at));
+  const isRepeated = !isRead && isOwnOperation(inputs, name) && isDeepStrictEqual(requests[0].do, requests[1].do);
   const steps = [
     ...preparing,
-    ...targets.flatMap((at, i) => [request(name, at), { wait: i < targets.length - 1 ? between : last }]),
+    ...requests.flatMap((one, i) => [one, { wait: i < targets.length - 1 ? between : last }]),
     ...(isRead ? [] : reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, members[0])])),
   ];
   return {
@@ -93,6 +96,7 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
     subjects: [name],
     steps,
     preparingSteps: preparing.length,
+    unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }] : undefined,
     mayBeNew: preparation !== undefined,
     probe: (at) => [request(name, at), request(name, at)],
   };
@@ -162,8 +166,9 @@ function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparati
   const members = chooseMembers(inputs);
   const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];
   const { request, prepare } = createStepWriter(inputs, preparation.choice);
-  const { given, definition } = inputs.pilot;
-  const [read] = listAllReads(inputs).filter((name) => !isUpdate({ do: name }, definition.operations[name].readOnly));
+  const { given } = inputs.pilot;
+  // A rule may assume that clients never send an operation of weight 0, such as the final read.
+  const [read] = listScriptedOperations(inputs).reads;
   const wait = { wait: inputs.waits.between };
   // Sending both values again would restore the one that was lost.
   const rounds = changed === undefined ? places : inputs.hasLeader ? places.slice(1) : places.slice(0, 1);
@@ -282,12 +287,7 @@ function createStepWriter(inputs: ScriptInputs, choice?: number) {
     return { args, purposes };
   }
 
-  function request(
-    name: string,
-    at: string,
-    client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`,
-    changed?: string,
-  ): object {
+  function request(name: string, at: string, client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`, changed?: string) {
     const { args } = drawArguments(name, at, client, changed);
     const serving = nodesServing(operations[name], args, placement) ?? nodes;
     sent.add(name);

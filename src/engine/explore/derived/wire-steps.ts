@@ -28,6 +28,8 @@ export interface WireStep {
   /** Names it in files and baselines. Steps on different paths of an operation may share it. */
   name: string;
   operation: string;
+  /** Whether the first request of its trace has caused it. */
+  isOfFirstRequest: boolean;
   exchange: TrafficExchange;
   /** The requests to a group with which it reads or writes data: itself, or the writes that it commits. */
   accesses: readonly TrafficExchange[];
@@ -88,7 +90,7 @@ export function findWireSteps(
   // Queued commands used to be steps, which shifted the counts and used up the limit.
   const hasQueued = work.exchanges.some(isQueued);
 
-  return trace.windows.flatMap(({ operation, from, to }) => {
+  return trace.windows.flatMap(({ operation, from, to }, index) => {
     const own = caused.filter(({ time }) => from <= time && time < to);
     const repeated = findMiddleTurns(own);
     const leased = findLeasedWork(
@@ -125,6 +127,7 @@ export function findWireSteps(
         effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
         isRead: exchange.role === 'read',
         lagMs: (time - from) / 1e6,
+        isOfFirstRequest: index === 0,
         isLeased: leased.has(exchange),
         breaks,
         mayBeNew:
