@@ -53,7 +53,7 @@ function decodeIfEncoded(text: string): string {
 export function maskPasswords(text: string): string {
   return text.replace(PASSWORDS, (all, login?: string, inUrl?: string, name?: string, value?: string) => {
     // In a system file, this begins a reference to an earlier result.
-    if (value === '{from:') return all;
+    if (value === '{from:' || value === '{') return all;
     return (login ?? name) + '*'.repeat([...(inUrl ?? value!)].length);
   });
 }

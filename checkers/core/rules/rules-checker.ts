@@ -224,12 +224,10 @@ function listLikeliestCauses(operations: readonly RuleOperation[]): RuleOperatio
 }
 
 /** A login returns a token, which later requests pass on. */
-function maskSecretFields(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(maskSecretFields);
-  return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, maskSecretFields(maskFieldValue(name, field))]),
-  );
+function maskSecretFields(value: unknown, name = ''): unknown {
+  if (typeof value !== 'object' || value === null) return maskFieldValue(name, value);
+  if (Array.isArray(value)) return value.map((item) => maskSecretFields(item, name));
+  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, maskSecretFields(field, key)]));
 }
 
 function describeOperation(history: History, { client, type, args, outcome, result }: RuleOperation, invoke: number) {
