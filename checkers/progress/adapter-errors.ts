@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { askedNodeOf } from '../analysis/asked-members.js';
+import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { lastErrorsOf } from '../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_INFO } from '../analysis/operations.js';
 import { isUnavailableCode, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
@@ -33,7 +34,8 @@ export function checkAdapterErrors({ history, unjudged }: FindingsBuilder, error
     unjudged(rule, reason, `${what} ended with an error or a timeout, last: ${history.why(end[last])}`, 'only-errors');
 
   // If the members serve the final reads, a fault that has hit the only request leaves nothing in doubt, and nothing to check.
-  const isStarved = own.length === 1 && faultImpactOf(history).lastEnd >= 0 && finalReads.some((i) => !errors.has(i));
+  const isStarved =
+    own.length === 1 && faultLookupOf(history)(invoke[own[0]], end[own[0]]) && finalReads.some((i) => !errors.has(i));
   if (own.length > 0 && own.every((i) => errors.has(i)))
     return leaveUnchecked('unanswered', 'every operation', own.at(-1)!, isStarved ? 'vacuous' : 'ambiguous');
   if (finalReads.length > 0) {

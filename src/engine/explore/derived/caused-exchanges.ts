@@ -114,8 +114,8 @@ function createNewTextTest(idle: TracedTraffic): (exchange: TrafficExchange) => 
 }
 
 /**
- * Returns the exchanges that come from a timer even if they follow work at once. In the idle run, their series has a fixed period and
- * usually follows nothing. In this run, each is one period away from both of its neighbours.
+ * Returns the exchanges that come from a timer even if they follow work at once. In the idle run, their series usually
+ * follows nothing. In this run, each is the idle run's mean period away from both of its neighbours.
  */
 function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficExchange> {
   const lastActive = new Map<string, number>();
@@ -128,7 +128,8 @@ function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficE
   const idleSeries = groupByKey(idle.exchanges, seriesOf);
   const ticks = [...groupByKey(trace.exchanges, seriesOf)].flatMap(([series, all]) => {
     const usual = idleSeries.get(series) ?? [];
-    if (usual.length < 3 || 2 * usual.filter((one) => unprompted.has(one)).length <= usual.length) return [];
+    if (usual.length < 3 || all.length < 2 || 2 * usual.filter((one) => unprompted.has(one)).length <= usual.length)
+      return [];
     const period = (usual.at(-1)!.start - usual[0]!.start) / (usual.length - 1);
     const isInPeriod = ({ start }: TrafficExchange, other: TrafficExchange | undefined) =>
       other === undefined || Math.abs(Math.abs(start - other.start) - period) <= slackOf(period);

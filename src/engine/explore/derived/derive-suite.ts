@@ -131,11 +131,10 @@ function chooseWaits({ host, limits, definition }: Scenario, hasLeader: boolean)
   return { between: '2s', last: toDuration(Math.min(lastMs, MAX_WAIT_MS)) };
 }
 
-/** Returns how much longer than `waitedMs` a scenario must wait for a job whose worker has lost it. */
-function measureLeaseWait({ found, idle }: TracedSteps, waitedMs: number): number {
-  if (!found.some(({ isLeased }) => isLeased)) return 0;
+/** Returns how long a script waits for a job whose worker has lost it, in case it then runs twice. */
+function limitLeaseWait({ idle }: TracedSteps, waitedMs: number): number {
   const affordableMs = (MAX_IDLE_EXCHANGES * (idle.end - idle.start)) / 1e6 / idle.exchanges.length;
-  return Math.max(0, Math.min(LEASE_MS, affordableMs) - waitedMs);
+  return Math.max(waitedMs, Math.min(LEASE_MS, affordableMs));
 }
 
 function createScenario(
@@ -225,10 +224,12 @@ async function breakEveryStep(
     };
   const { found, idle, incomplete, preparations } = traced;
   const waitedMs = parseDuration(scriptInputs.waits.last)! / 1e6;
-  const leaseMs = measureLeaseWait(traced, waitedMs);
+  const leaseWaitMs = limitLeaseWait(traced, waitedMs);
   const worker = found.find(({ isLeased }) => isLeased)?.exchange.from;
+  // More patience costs time only while a job is missing, so every scenario with a fault gets it.
+  const leaseMs = worker === undefined ? 0 : LEASE_MS - waitedMs;
   const omissions = [
-    ...(worker === undefined ? [] : [describeLongLeases(worker, waitedMs + leaseMs)]),
+    ...(worker === undefined ? [] : [describeLongLeases(worker, leaseWaitMs)]),
     ...incomplete.map(({ title, problem }) => `The steps of "${title}": its run ${TRACE_PROBLEMS[problem].what}.`),
     ...[...preparations.ineffective].map(
       ([name, why]) => `The work of "${name}", which never did anything: ${why}. It may need "given" or "from".`,
@@ -254,10 +255,10 @@ async function breakEveryStep(
     ({ id, name, operation, script, breaks, isLeased, mayBeNew }) =>
       breaks.map(({ kind, member, title, aim }) => {
         const probed = groupOf(member) ? inputs.pilot.nodes[0].id : member;
-        const lease = isLeased && leaseMs > 0 ? [{ wait: toDuration(leaseMs) }] : [];
+        const lease = isLeased && leaseWaitMs > waitedMs ? [{ wait: toDuration(leaseWaitMs - waitedMs) }] : [];
         const steps = [...script.steps, ...lease, ...(hasFinalRead(inputs.pilot) ? [] : script.probe!(probed))];
         const distinct = makeDistinct(`${operation}: ${title}`);
-        const created = createScenario(inputs, `${kind} ${name}`, distinct, { steps, faults: [aim()] });
+        const created = createScenario(inputs, `${kind} ${name}`, distinct, { steps, faults: [aim()] }, leaseMs);
         return {
           ...created,
           step: id,
@@ -295,7 +296,7 @@ function withoutRepeats(step: TracedSteps['found'][number]): TracedSteps['found'
 }
 
 function describeLongLeases(worker: string, waitMs: number): string {
-  return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. The traffic does not show its lease. A search waits only for limits.patience, so that must outlast the lease.`;
+  return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. If the queue has leases, limits.patience must outlast them, because a search waits no longer.`;
 }
 
 function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {

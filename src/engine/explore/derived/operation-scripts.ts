@@ -21,7 +21,7 @@ export interface OperationScript {
   steps: object[];
   /** How many of the first steps only prepare the state, although they may send a subject. */
   preparingSteps?: number;
-  /** The steps without the later requests, if those equal the first. They may redo the work that a fault has lost. */
+  /** The steps without the later requests, if those equal the first. A later one may redo the work that a fault has lost. */
   unrepeated?: object[] | undefined;
   /** Whether earlier versions lacked it, or ran it in another state. */
   mayBeNew?: boolean;
@@ -85,10 +85,11 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
   ];
   const requests = targets.map((at) => request(name, at));
   const isRepeated = !isRead && isOwnOperation(inputs, name) && isDeepStrictEqual(requests[0].do, requests[1].do);
+  const observing = isRead ? [] : reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, members[0])]);
   const steps = [
     ...preparing,
     ...requests.flatMap((one, i) => [one, { wait: i < targets.length - 1 ? between : last }]),
-    ...(isRead ? [] : reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, members[0])])),
+    ...observing,
   ];
   return {
     name,
@@ -96,7 +97,7 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
     subjects: [name],
     steps,
     preparingSteps: preparing.length,
-    unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }] : undefined,
+    unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }, ...observing] : undefined,
     mayBeNew: preparation !== undefined,
     probe: (at) => [request(name, at), request(name, at)],
   };

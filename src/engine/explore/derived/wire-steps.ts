@@ -177,7 +177,9 @@ function findLeasedWork(
     caused.map(({ exchange }) => exchange),
     ({ from }) => from,
   );
-  return new Set([...bySender.values()].flatMap((sent) => sent.slice(sent.findIndex(takesJob), -1)));
+  return new Set(
+    [...bySender.values()].flatMap((sent) => (sent.some(takesJob) ? sent.slice(sent.findIndex(takesJob), -1) : [])),
+  );
 }
 
 /** Maps each exchange of a transaction to all of them. */
