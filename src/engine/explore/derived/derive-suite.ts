@@ -10,7 +10,7 @@ import type { Recording } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { toDuration } from '../generate/draws.js';
 import { listSparedMembers, selectFaultKinds } from '../generate/fault-model.js';
-import { chooseRequirements } from '../generate/generate.js';
+import { chooseRequirements, LEASE_MS } from '../generate/generate.js';
 import { hasFinalRead, restrictSerialOperations, thinkTimeFor } from '../generate/load.js';
 import type { SystemProfile } from '../generate/profile.js';
 import { deriveScenario } from '../generate/setups.js';
@@ -116,8 +116,6 @@ function describeOmittedPairs(pairs: readonly OperationScript[], limit: number):
 
 /** Many locks and retries last 30 s by default. */
 const REDELIVERY_MS = 35_000;
-/** By default, BullMQ retries a stalled job within 90 s, and Celery looks for expired tasks every 100 s. */
-const LEASE_MS = 120_000;
 /** Bounds the cost of waiting for a lease, if idle members poll often. */
 const MAX_IDLE_EXCHANGES = 5000;
 const MAX_WAIT_MS = 120_000;
@@ -296,7 +294,7 @@ function withoutRepeats(step: TracedSteps['found'][number]): TracedSteps['found'
 }
 
 function describeLongLeases(worker: string, waitMs: number): string {
-  return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. If the queue has leases, limits.patience must outlast them, because a search waits no longer.`;
+  return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. If the queue has leases, limits.patience must outlast them.`;
 }
 
 function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {

@@ -293,6 +293,8 @@ export function chooseRequirements(
   if (!profile.shape.scalesTimeouts) {
     const limits = { patience, ...stated, ...Object.fromEntries(raised) };
     if (backoffMs > 0) limits.patience = `${Math.ceil(parseDuration(limits.patience)! / 1e9 + backoffMs / 1000)}s`;
+    const hasJobQueue = profile.requests?.some(({ waitsForJob }) => waitsForJob);
+    if (hasJobQueue && parseDuration(limits.patience)! < LEASE_MS * 1e6) limits.patience = `${LEASE_MS / 1000}s`;
     return { limits };
   }
   // Where no reply is owed, a longer wait would prove nothing.
@@ -304,6 +306,9 @@ export function chooseRequirements(
   };
   return { limits: { ...limits, ...stated }, ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }) };
 }
+
+/** By default, BullMQ retries a stalled job within 90 s, and Celery looks for expired tasks every 100 s. */
+export const LEASE_MS = 120_000;
 
 /** A title has at most 200 characters. */
 const MAX_LISTED_INGREDIENTS = 7;

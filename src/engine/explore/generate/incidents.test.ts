@@ -8,6 +8,7 @@ import { generateWithIngredients } from './generate.js';
 import { chooseIncidentRate } from './incidents.js';
 import type { FaultContext, FaultEntry } from './ingredient.js';
 import { assumeMemberProfile, type SystemProfile } from './profile.js';
+import { listRequestKinds } from './request-faults.js';
 import type { IncidentRate } from './run-shape.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 
@@ -33,6 +34,15 @@ function generate(first: number, changes: Partial<SystemProfile> = {}, faults: F
     return { scenario, name: ingredients.join(), faults: (Object(scenario.source).faults ?? []) as FaultEntry[] };
   });
 }
+
+test('the patience outlasts a lease if a worker waits for jobs in Redis', () => {
+  const findLeastPatience = (message: string) => {
+    const sent = { protocol: 'redis', connection: 1, from: 'worker1', to: 'n1', start: 0, outcome: 'ok' } as const;
+    const runs = generate(1, { requests: listRequestKinds([{ ...sent, request: message, message }]) });
+    return Math.min(...runs.map(({ scenario }) => scenario.limits.patience!));
+  };
+  expect(['BZPOPMIN jobs', 'SET jobs'].map(findLeastPatience)).toEqual([120e9, 40e9]);
+});
 
 const isLong = ({ name }: { name: string }) => name.startsWith('a long');
 

@@ -64,6 +64,8 @@ export interface RequestKind {
   to: string;
   senders: string[];
   hasReply: boolean;
+  /** Set for a blocking read of a queue. The traffic may not show when a job that was lost comes back. */
+  waitsForJob?: boolean;
 }
 
 /** What a system with members declares about its operator, beyond the kinds of fault. */

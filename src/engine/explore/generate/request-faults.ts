@@ -3,6 +3,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { groupByKey } from '../../../support/collections.js';
+import { isBlockingRead } from '../../run/members/settling/work-tracker.js';
 import { toDuration } from './draws.js';
 import { drawTimes, wholeStorm } from './fault-entries.js';
 import type { FaultContext, Ingredient } from './ingredient.js';
@@ -29,6 +30,7 @@ export function listRequestKinds(exchanges: readonly TrafficExchange[]): Request
       to: all[0]!.to,
       senders: [...new Set(all.map(({ from }) => from))].sort(),
       hasReply: all.some(({ reply }) => reply !== undefined),
+      ...(all.some(isBlockingRead) && { waitsForJob: true }),
     }));
 }
 
