@@ -69,7 +69,7 @@ export function unwrapResult(result: Fields): unknown {
   return WHOLE_RESULT in result ? result[WHOLE_RESULT] : result;
 }
 
-/** Whether a result says that its request was not carried out, by `ok`, `result` or an HTTP `status`. */
+/** Whether a result reports that its request was refused, by `ok`, `result` or an HTTP `status`. */
 export function isRefusingResult({ ok, result, status }: Fields): boolean {
   return ok === false || result === 'refused' || (typeof status === 'number' && status >= 400 && status < 600);
 }

@@ -65,7 +65,7 @@ function quoteNewLines(
   });
   const errors = lines.filter(looksLikeError);
   const firstErrors = callers.flatMap((caller) => errors.find(({ member }) => member === caller) ?? []);
-  // A database also complains when its caller crashes.
+  // A database also logs an error when its caller crashes.
   const firstError = errors.find((line) => firstErrors.includes(line)) ?? errors[0];
   const ranked = [
     ...new Set([firstError, ofCallers[0], ...firstErrors, ...ofCallers, findMostRepeated(history, lines)]),

@@ -65,7 +65,7 @@ export interface MemberHost {
   explainEarlyExit?(why: string): string;
 }
 
-/** The signs of life of a member that listens on no TCP port. */
+/** The network activity of a member that listens on no TCP port. */
 export interface NetworkUse {
   hasConnected: boolean;
   hasUdpPort: boolean;

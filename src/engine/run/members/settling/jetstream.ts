@@ -93,7 +93,7 @@ export function createJetStreamLedger({ now, isCaused, isDraining }: LedgerConte
     } else unacknowledged.delete(sequence);
   }
 
-  /** A publisher that asks for no reply is not told the `sequence`, so the lowest possible one stands for it. */
+  /** A publisher that asks for no reply does not get the `sequence`, so the lowest possible one stands for it. */
   function store({ consumers }: Stream, subject: string, sequence?: number): void {
     if (consumers.size === 0 || !isCaused(`stored ${generalizeSubject(subject)}`)) return;
     for (const consumer of consumers.values()) {
