@@ -1,3 +1,4 @@
+import { isDataErrorCode, isOwnErrorCode } from '../../src/history/error-codes.js';
 import { TIMED_OUT } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { isErrorCodeWhy } from '../../src/history/recorded-why.js';
@@ -9,7 +10,6 @@ import { lastErrorsOf } from './last-errors.js';
 import { oncePerHistory } from './once-per-history.js';
 import { operationEffectsOf, UNANSWERED } from './operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
-import { isDataErrorCode, isOwnErrorCode } from './recovery.js';
 import { type ErrorMeaning, interpretError } from './refusals.js';
 import { clientRepliesOf } from './replies.js';
 

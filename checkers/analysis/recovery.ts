@@ -1,4 +1,4 @@
-import { ERROR_CODES } from '../../src/history/error-codes.js';
+import { isFinalAnswerCode, isOwnErrorCode, isUnavailableCode } from '../../src/history/error-codes.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
@@ -8,6 +8,7 @@ import { faultImpactOf } from '../core/exercise/faults.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
 import { clientRepliesOf } from './replies.js';
+import { MIN_RECOVERY_ATTEMPTS } from './thresholds.js';
 
 /** A kind of operation that failed every time from some point to the end of the run, although no fault was active. */
 export interface LastingOutage {
@@ -23,42 +24,6 @@ export interface LastingOutage {
   outlastsPatience: boolean;
   /** True if the errors may be the system's way to decline, because it defines them or other updates still work. */
   mayBeDeclined: boolean;
-}
-
-/** Fewer failures prove nothing, because a request may be what makes a system notice its state and recover. */
-export const MIN_RECOVERY_ATTEMPTS = 3;
-
-const codesOf = (...names: (keyof typeof ERROR_CODES)[]): readonly unknown[] =>
-  names.map((name) => ERROR_CODES[name].code);
-const FINAL_ANSWERS = codesOf(
-  'notSupported',
-  'malformedRequest',
-  'keyDoesNotExist',
-  'keyAlreadyExists',
-  'preconditionFailed',
-);
-const UNAVAILABLE = codesOf('timeout', 'nodeNotFound', 'temporarilyUnavailable', 'crash');
-
-/** Whether an error is about the request or the data, so that a healthy system may return it any number of times. */
-export function isFinalAnswerCode(code: unknown): boolean {
-  return FINAL_ANSWERS.includes(code);
-}
-
-const DATA_ERRORS = codesOf('keyDoesNotExist', 'keyAlreadyExists', 'preconditionFailed', 'txnConflict');
-
-/** Whether an error shows that the node understood the request and consulted its data. */
-export function isDataErrorCode(code: unknown): boolean {
-  return DATA_ERRORS.includes(code);
-}
-
-/** From 1000 up, a system defines the meaning of a code, which may be "sold out". */
-export function isOwnErrorCode(code: unknown): boolean {
-  return Number(code) >= 1000;
-}
-
-/** Whether an error says only that the request was not served. An adapter reports its timeouts and exceptions so. */
-export function isUnavailableCode(code: unknown): boolean {
-  return UNAVAILABLE.includes(code);
 }
 
 /**

@@ -1,8 +1,13 @@
-import { isDefiniteError } from '../../src/history/error-codes.js';
+import {
+  isDataErrorCode,
+  isDefiniteError,
+  isFinalAnswerCode,
+  isOwnErrorCode,
+  isUnavailableCode,
+} from '../../src/history/error-codes.js';
 import type { Header } from '../../src/history/header.js';
 import { isErrorCodeWhy } from '../../src/history/recorded-why.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { isDataErrorCode, isFinalAnswerCode, isOwnErrorCode, isUnavailableCode } from './recovery.js';
 
 /**
  * What an error says about the node that sent it. Its code does not suffice, because an adapter gives its own exceptions the

@@ -1,3 +1,4 @@
+import { isUnavailableCode } from '../../src/history/error-codes.js';
 import { TIMED_OUT } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
@@ -6,7 +7,7 @@ import { askedNodeOf } from '../analysis/asked-members.js';
 import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { lastErrorsOf } from '../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_INFO } from '../analysis/operations.js';
-import { isUnavailableCode, MIN_RECOVERY_ATTEMPTS } from '../analysis/recovery.js';
+import { MIN_RECOVERY_ATTEMPTS } from '../analysis/thresholds.js';
 import { describeCalm, faultImpactOf } from '../core/exercise/faults.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import { formatWait } from '../diagnosis/gave-up.js';

@@ -1,3 +1,4 @@
+import { isFinalAnswerCode, isUnavailableCode } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
@@ -7,7 +8,6 @@ import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
-import { isFinalAnswerCode, isUnavailableCode } from '../analysis/recovery.js';
 import { lastRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';
 import { faultImpactOf } from '../core/exercise/faults.js';

@@ -20,3 +20,36 @@ export const ERROR_CODES = {
 export function isDefiniteError(code: unknown): boolean {
   return Object.values(ERROR_CODES).some((e) => e.code === code && e.definite);
 }
+
+const codesOf = (...names: (keyof typeof ERROR_CODES)[]): readonly unknown[] =>
+  names.map((name) => ERROR_CODES[name].code);
+const FINAL_ANSWERS = codesOf(
+  'notSupported',
+  'malformedRequest',
+  'keyDoesNotExist',
+  'keyAlreadyExists',
+  'preconditionFailed',
+);
+const UNAVAILABLE = codesOf('timeout', 'nodeNotFound', 'temporarilyUnavailable', 'crash');
+
+/** Whether an error is about the request or the data, so that a healthy system may return it any number of times. */
+export function isFinalAnswerCode(code: unknown): boolean {
+  return FINAL_ANSWERS.includes(code);
+}
+
+const DATA_ERRORS = codesOf('keyDoesNotExist', 'keyAlreadyExists', 'preconditionFailed', 'txnConflict');
+
+/** Whether an error shows that the node understood the request and consulted its data. */
+export function isDataErrorCode(code: unknown): boolean {
+  return DATA_ERRORS.includes(code);
+}
+
+/** From 1000 up, a system defines the meaning of a code, which may be "sold out". */
+export function isOwnErrorCode(code: unknown): boolean {
+  return Number(code) >= 1000;
+}
+
+/** Whether an error says only that the request was not served. An adapter reports its timeouts and exceptions so. */
+export function isUnavailableCode(code: unknown): boolean {
+  return UNAVAILABLE.includes(code);
+}

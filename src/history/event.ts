@@ -183,3 +183,9 @@ export const ASKED_MEMBER = 'asked_member';
 export const WHOLE_RESULT = '$result';
 /** The field of an adapter's error which says that the request used up its time. */
 export const TIMED_OUT = 'timed_out';
+/** The field of an adapter's error which says that the adapter has thrown it: `timeout` or `error`. */
+export const THROWN = '$thrown';
+/** The field of an adapter's reply with the HTTP status that the adapter has received, unless that was a success. */
+export const HTTP_STATUS = '$status';
+/** Without this pause of an adapter, the clients of a member that is down would fill the history with refused connections. */
+export const PAUSE_AFTER_EXCEPTION_MS = 100;

@@ -156,8 +156,10 @@ export interface SystemSpec {
   definedAt?: Record<string, string>;
   /** For a system file: the `rename` of each operation that has one. */
   renames?: Record<string, Record<string, string>>;
-  /** For a system file: the `errors` of each operation that has them, as results by error code. */
+  /** For a system file: the rows of `errors` that give a result, by operation. */
   errorResults?: Record<string, Record<string, Record<string, unknown>>>;
+  /** For a system file: the other rows of `errors`, by operation. Those at the top of the file are under `*`. */
+  errorClasses?: Record<string, Record<string, 'refused' | 'redirect' | 'unknown'>>;
   /** For a system file: whether an operation changes nothing that a check reads. For those not listed, the name decides. */
   readOnly?: Record<string, boolean>;
   /** For a system file: the requests of `setup`, unless that is a function. */

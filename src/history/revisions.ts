@@ -81,6 +81,10 @@ export const REVISION_CHANGES = {
   reliableDatagrams: [5, 'Partitions hold datagrams and delays keep their order, if the system relies on that.'],
 
   references: [6, "In a step's arguments, `{from: OPERATION.PATH}` stands for a value in an earlier result."],
+  classifiedReplies: [
+    6,
+    "An adapter's replies record exceptions and HTTP statuses. A calm phase reads those, and no texts.",
+  ],
   dozing: [6, 'Native threads that repeat themselves without progress are paused for longer and longer.'],
   alignedRestarts: [6, 'After an outage of a second or more, a start-up sees a time up to 250 ms before the restart.'],
   longStartups: [6, "A member's start-up may be longer, read its installed files, print, and probe the machine."],

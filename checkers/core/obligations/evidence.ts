@@ -1,4 +1,4 @@
-import { ERROR_CODES } from '../../../src/history/error-codes.js';
+import { ERROR_CODES, isFinalAnswerCode, isUnavailableCode } from '../../../src/history/error-codes.js';
 import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
@@ -15,8 +15,8 @@ import { isOpenBank } from '../../analysis/open-bank/calls.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isFinalAnswerCode, isUnavailableCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
 import { isProgramError, isRedirect } from '../../analysis/refusals.js';
+import { MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
 import { warnSilentReplicas } from '../../invariants/convergence.js';
 import { findMisspelledInvariants } from '../../invariants/events.js';
 import { formatReported } from '../../invariants/values.js';

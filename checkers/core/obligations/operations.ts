@@ -1,4 +1,4 @@
-import { ERROR_CODES } from '../../../src/history/error-codes.js';
+import { ERROR_CODES, isDataErrorCode, isFinalAnswerCode } from '../../../src/history/error-codes.js';
 import { GIVEN_CLIENT } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
@@ -10,9 +10,9 @@ import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isDataErrorCode, isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
 import { isHandlerError, isProgramError } from '../../analysis/refusals.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
+import { MIN_ANSWERED_SHARE, MIN_ATTEMPTS, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
 import { BETWEEN_CLUSTERS, findSkippedOperations, type KindExercise, kindOfOperation } from '../exercise/exercise.js';
 import type { UnseenWrites } from '../exercise/unseen-writes.js';
@@ -30,9 +30,6 @@ import {
   scenarioFieldsOf,
   sourceOfOperation,
 } from './run-facts.js';
-
-/** Something that did not happen in fewer attempts than this may be bad luck. */
-export const MIN_ATTEMPTS = 10;
 
 /** A system that does nothing violates no safety rule, so operations must be answered, take effect and be seen. */
 export function listOperationObligations(facts: RunFacts): Obligation[] {
@@ -112,9 +109,6 @@ export function countExpectedFailures(history: History): number {
   return [...operationStepsOf(history).keys()].filter((i) => effects[i] === UNANSWERED && isExpected(history, i))
     .length;
 }
-
-/** A handful of answers suffices for a short scenario, but not for one that asked for twenty times as many. */
-const MIN_ANSWERED_SHARE = 0.05;
 
 function requireLoad({ history, exercise }: RunFacts): Obligation[] {
   const { due, tookEffect, declined, neverStarted } = exercise.operations;

@@ -4,13 +4,14 @@ import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_INFO } from '../../analysis/operations.js';
 import { lastingOutagesOf } from '../../analysis/recovery.js';
+import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, NOTABLE_OUTAGES } from '../../analysis/thresholds.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
 import { countAnsweredAfter } from '../exercise/exercise.js';
 import { describeCalm, faultImpactOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { isDefect, type Obligation, obligate } from './obligation.js';
-import { countExpectedFailures, MIN_ATTEMPTS } from './operations.js';
+import { countExpectedFailures } from './operations.js';
 import { isExpected, isScenarioRun, operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
 
 /** Lost data shows only if the system works after its faults, and something reads its final state. */
@@ -50,14 +51,6 @@ function requireAnswerAfterFaults({ history, exercise, author, isSelection }: Ru
     : 'no operation succeeded after the last fault or restart, so recovery from it was not tested';
   return [obligation.open(why, { required, cause: 'starvation' })];
 }
-
-/** A few failures just after a fault are normal, as during an election. An outage counts if it meets one of these. */
-const NOTABLE_OUTAGES = [
-  { attempts: MIN_ATTEMPTS, ns: 1e9 },
-  { attempts: 2, ns: 5e9 },
-];
-
-export const MIN_FAILURES_IN_A_ROW = 30;
 
 /** An outage violates `progress` only if the scenario says how long a recovery may take. */
 function requireLastingService(history: History): Obligation {

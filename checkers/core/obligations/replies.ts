@@ -1,4 +1,4 @@
-import { ERROR_CODES } from '../../../src/history/error-codes.js';
+import { ERROR_CODES, isDataErrorCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
@@ -14,15 +14,13 @@ import { isOpenBank } from '../../analysis/open-bank/calls.js';
 import { DECLINED, operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
-import { isDataErrorCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
 import { isHandlerError, isProgramError, isRedirect } from '../../analysis/refusals.js';
 import { clientRepliesOf, type ObservedReply } from '../../analysis/replies.js';
+import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { type Obligation, obligate } from './obligation.js';
-import { MIN_ATTEMPTS } from './operations.js';
-import { MIN_FAILURES_IN_A_ROW } from './recovery.js';
 import {
   findGeneratingAuthor,
   isExpected,

@@ -1,4 +1,4 @@
-import { ERROR_CODES } from '../../../src/history/error-codes.js';
+import { ERROR_CODES, isFinalAnswerCode } from '../../../src/history/error-codes.js';
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
@@ -16,15 +16,20 @@ import {
   wasServed,
 } from '../../analysis/node-answers.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isFinalAnswerCode, MIN_RECOVERY_ATTEMPTS } from '../../analysis/recovery.js';
 import { isHandlerError, isProgramError } from '../../analysis/refusals.js';
+import {
+  BRIEF_RECOVERY,
+  MIN_ATTEMPTS,
+  MIN_FAILURES_IN_A_ROW,
+  MIN_FAILURES_OF_KIND,
+  MIN_PATIENCE_SHARE,
+  MIN_RECOVERY_ATTEMPTS,
+} from '../../analysis/thresholds.js';
 import type { FaultInstance } from '../exercise/fault-touch.js';
 import { faultImpactOf, faultInstancesOf, scenarioFaultsOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { type Obligation, obligate } from './obligation.js';
-import { MIN_ATTEMPTS } from './operations.js';
-import { MIN_FAILURES_IN_A_ROW } from './recovery.js';
 import { findGeneratingAuthor, isExpected, isScenarioRun, type RunFacts } from './run-facts.js';
 
 /**
@@ -133,15 +138,12 @@ function maySilentlyFollow({ history, checks }: RunFacts, failed: readonly numbe
   );
 }
 
-/** In ns. */
-const BRIEF_RECOVERY = 10e9;
-
-/** Whether failures went on for `limits.patience` after the last fault. A calm phase spends some of that before its first request. */
+/** Whether failures went on for `limits.patience` after the last fault. */
 function hasWaitedOut(history: History, failed: readonly number[]): boolean {
   const { invoke, end } = clientOperationsOf(history);
   const calm = failed.filter((i) => invoke[i] > faultImpactOf(history).lastEnd);
   const length = history.time[end[calm.at(-1)!]] - history.time[invoke[calm[0]]];
-  return calm.length >= MIN_RECOVERY_ATTEMPTS && 2 * length >= (history.header.patience ?? Infinity);
+  return calm.length >= MIN_RECOVERY_ATTEMPTS && length >= MIN_PATIENCE_SHARE * (history.header.patience ?? Infinity);
 }
 
 /** Returns the failures after a node's last answer that no fault explains, or else those of one kind of operation. */
@@ -202,8 +204,6 @@ function isServedElsewhere(history: History, failed: readonly number[]): boolean
     (row, i) => row > since && end[i] < end[first] && args(i).do === args(first).do && wasServed(history, i),
   );
 }
-
-const MIN_FAILURES_OF_KIND = 4;
 
 /** Any fault explains a few failures. Only one that names the node explains many, while another node serves requests. */
 function listUnexplained(history: History, node: string, failures: readonly number[]): number[] {

@@ -1,4 +1,4 @@
-import { ERROR_CODES } from '../../../src/history/error-codes.js';
+import { ERROR_CODES, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
@@ -6,7 +6,6 @@ import { finalReadsOf } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
-import { isUnavailableCode } from '../../analysis/recovery.js';
 import { isRedirect } from '../../analysis/refusals.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { whyNoFinalState } from '../preconditions.js';

@@ -1,4 +1,5 @@
-import { isFinalAnswerCode, isUnconditional } from '../../../checkers/analysis/recovery.js';
+import { isUnconditional } from '../../../checkers/analysis/recovery.js';
+import { isFinalAnswerCode } from '../../history/error-codes.js';
 import { revisionOf } from '../../history/revisions.js';
 import { traitsOf } from '../../history/traits.js';
 import type { Scenario } from '../scenario/scenario.js';

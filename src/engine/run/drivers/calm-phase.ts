@@ -1,4 +1,5 @@
-import { isFinalAnswerCode, isOwnErrorCode, MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/recovery.js';
+import { MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/thresholds.js';
+import { isFinalAnswerCode, isOwnErrorCode } from '../../../history/error-codes.js';
 import { isUpdate } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';

@@ -1,4 +1,4 @@
-import { isFinalAnswerCode } from '../../../../checkers/analysis/recovery.js';
+import { isFinalAnswerCode } from '../../../history/error-codes.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { DriverContext } from './driver.js';

@@ -1,4 +1,4 @@
-import { isUnavailableCode } from '../../../../checkers/analysis/recovery.js';
+import { isUnavailableCode } from '../../../history/error-codes.js';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { isRefusingResult, listReferences, sourceOfReference } from '../../../history/references.js';

@@ -1,4 +1,4 @@
-import { isUnavailableCode } from '../../../../checkers/analysis/recovery.js';
+import { isUnavailableCode } from '../../../history/error-codes.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { isUpdate } from '../../../history/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';

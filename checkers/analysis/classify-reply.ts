@@ -1,0 +1,83 @@
+import {
+  ERROR_CODES,
+  isDataErrorCode,
+  isDefiniteError,
+  isFinalAnswerCode,
+  isOwnErrorCode,
+} from '../../src/history/error-codes.js';
+import { findErrorRow, hasDefaultRedirect, statusOfReply } from '../../src/history/error-table.js';
+import { THROWN, TIMED_OUT } from '../../src/history/event.js';
+import type { SystemSpec } from '../../src/history/header.js';
+
+/** What one reply shows by its code, its status and the `errors` table. operation-classes.ts adds what other events show. */
+
+export type OperationClass = 'acknowledged' | 'refused' | 'redirected' | 'unknown';
+
+/**
+ * Why a request was not acknowledged:
+ * - `data`: the node has consulted its data, as for a failed comparison.
+ * - `own`: a reason that the system defines, which may be "sold out".
+ * - `request`: the node does not understand the request.
+ * - `unavailable`: the node does not serve it now. It may be a follower, overloaded or broken.
+ * - `denied`: the client is not authenticated, or is throttled. That says nothing about the node's role.
+ * - `exception`: the node or its adapter has failed.
+ * - `timeout`: somebody has stopped waiting.
+ */
+export type ReplyCause = 'data' | 'own' | 'request' | 'unavailable' | 'denied' | 'exception' | 'timeout';
+
+export interface ReplyClass {
+  class: OperationClass;
+  cause?: ReplyCause;
+  /** Whether a row of the system file applies. */
+  isDeclared?: boolean;
+}
+
+export const ACKNOWLEDGED: ReplyClass = { class: 'acknowledged' };
+
+/** `reply` is the body of an error or of a result. */
+export function classifyReply(spec: SystemSpec, operation: string, reply: Record<string, unknown>): ReplyClass {
+  const plain = classifyByNumbers(reply, statusOfReply(spec, reply));
+  if (plain === ACKNOWLEDGED) return plain;
+  const row = findErrorRow(spec, operation, reply);
+  if (row === undefined) return hasDefaultRedirect(reply) ? { ...plain, class: 'redirected' } : plain;
+  if (typeof row === 'object') return { class: 'refused', cause: 'data', isDeclared: true };
+  if (row === 'refused') return { class: row, cause: plain.cause === 'denied' ? 'denied' : 'own', isDeclared: true };
+  return { ...plain, class: row === 'redirect' ? 'redirected' : row, isDeclared: true };
+}
+
+function classifyByNumbers(reply: Record<string, unknown>, status = 0): ReplyClass {
+  const { type, code, ok, result } = reply;
+  if (type !== 'error') {
+    if (status >= 400) return classifyStatus(status);
+    if (result === 'refused') return { class: 'refused', cause: 'data' };
+    return ok === false ? { class: 'refused', cause: 'own' } : ACKNOWLEDGED;
+  }
+  if (isDataErrorCode(code)) return { class: 'refused', cause: 'data' };
+  if (isFinalAnswerCode(code)) return { class: 'refused', cause: 'request' };
+  // Such a code does not promise that the request had no effect.
+  if (isOwnErrorCode(code)) return { class: 'unknown', cause: 'own' };
+  if (code === ERROR_CODES.timeout.code || reply[TIMED_OUT] === true || reply[THROWN] === 'timeout')
+    return { class: 'unknown', cause: 'timeout' };
+  // An adapter's exception has a definite code too, if the request is a read or was never sent.
+  const isRefusal = isDefiniteError(code) && reply[THROWN] === undefined;
+  if (status >= 300)
+    return isRefusal && status >= 500 ? { ...classifyStatus(status), class: 'refused' } : classifyStatus(status);
+  return isRefusal ? { class: 'refused', cause: 'unavailable' } : { class: 'unknown', cause: 'exception' };
+}
+
+const CAUSE_BY_STATUS: Readonly<Record<number, ReplyCause>> = {
+  401: 'denied',
+  404: 'data',
+  405: 'request',
+  407: 'denied',
+  429: 'denied',
+  503: 'unavailable',
+  504: 'timeout',
+};
+const MISDIRECTED_REQUEST = 421;
+
+function classifyStatus(status: number): ReplyClass {
+  if (status < 400 || status === MISDIRECTED_REQUEST) return { class: 'redirected', cause: 'unavailable' };
+  const cause = CAUSE_BY_STATUS[status];
+  return status < 500 ? { class: 'refused', cause: cause ?? 'own' } : { class: 'unknown', cause: cause ?? 'exception' };
+}

@@ -1,0 +1,66 @@
+import { HTTP_STATUS } from './event.js';
+import type { SystemSpec } from './header.js';
+import { traitsOf } from './traits.js';
+
+type Fields = Record<string, unknown>;
+
+export const DECLARED_CLASSES = ['refused', 'redirect', 'unknown'] as const;
+
+/** What a row of `errors` makes of a reply: a class, or the result that it stands for. */
+export type ErrorRow = (typeof DECLARED_CLASSES)[number] | Fields;
+
+/** In `errorClasses`: the rows at the top of the system file. */
+export const EVERY_OPERATION = '*';
+
+/** The default rows. No other words of a reply can change a verdict, unless the system file lists them. */
+const DEFAULT_REDIRECTS = ['not the leader', 'not leader', 'wrong shard', 'redirect'];
+
+export const isNumericKey = (key: string): boolean => /^\d+$/.test(key);
+
+/** Returns the HTTP status that an adapter has returned, or else the one that it has received. */
+export function statusOfReply(spec: SystemSpec, reply: Fields): number | undefined {
+  if (!traitsOf(spec).hasAdapterErrors) return undefined;
+  return [reply.status, reply[HTTP_STATUS]].find(
+    (status): status is number => typeof status === 'number' && status >= 100 && status < 600,
+  );
+}
+
+export function errorTableOf({ errorClasses, errorResults }: SystemSpec, operation: string): Record<string, ErrorRow> {
+  return { ...errorClasses?.[EVERY_OPERATION], ...errorResults?.[operation], ...errorClasses?.[operation] };
+}
+
+/**
+ * Returns the row for an error, or for a result with `ok: false` or a status from 400 up. The most specific row applies: the
+ * longest text, then the status, then the code.
+ */
+export function findErrorRow(
+  spec: SystemSpec,
+  operation: string,
+  reply: Fields,
+  table = errorTableOf(spec, operation),
+): ErrorRow | undefined {
+  const status = statusOfReply(spec, reply);
+  if (reply.type !== 'error' && reply.ok !== false && (status ?? 0) < 400) return undefined;
+  const [text] = Object.keys(table)
+    .filter((key) => !isNumericKey(key) && containsText(reply, key))
+    .sort((a, b) => b.length - a.length);
+  const key = [text, status, reply.code].find((one) => one !== undefined && Object.hasOwn(table, String(one)));
+  return key === undefined ? undefined : table[String(key)];
+}
+
+export function hasDefaultRedirect(reply: Fields): boolean {
+  return DEFAULT_REDIRECTS.some((phrase) => containsText(reply, phrase));
+}
+
+/** Returns the text of an error, or the strings of a result. */
+export function listReplyTexts({ type, ...fields }: Fields): string[] {
+  const listStrings = (value: unknown): string[] =>
+    typeof value === 'string' ? [value] : Object.values(value ?? {}).flatMap(listStrings);
+  return listStrings(type === 'error' ? fields.text : fields);
+}
+
+/** Ignores case and separators, so that "sold out" also matches `SOLD_OUT` and `SoldOutError`. */
+function containsText(reply: Fields, phrase: string): boolean {
+  const normalize = (text: string) => text.toLowerCase().replace(/[\s_-]/g, '');
+  return listReplyTexts(reply).some((text) => normalize(text).includes(normalize(phrase)));
+}
