@@ -1,7 +1,7 @@
 import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
-import { EXIT } from '../app/exit-code.js';
+import { EXIT, outcomeOfExitCode } from '../app/exit-code.js';
 import { formatExploreWarnings } from '../app/explore/explore-report.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
 import { OPTION_NAMES, type OptionName, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../app/options/option-table.js';
@@ -121,13 +121,6 @@ export function createRunResult(report: Report, history: History | undefined, { 
   return createApiResult(report, history, isBuiltInSystem(definition) ? undefined : definition);
 }
 
-const OUTCOMES: Readonly<Record<number, SearchSummary['outcome']>> = {
-  [EXIT.asExpected]: 'as expected',
-  [EXIT.notAsExpected]: 'not as expected',
-  [EXIT.undecided]: 'undecided',
-  [EXIT.interrupted]: 'interrupted',
-};
-
 /** Summarizes a search from its exit code. */
 export function summarizeSearch(
   code: number,
@@ -138,7 +131,7 @@ export function summarizeSearch(
   return {
     notes: exploration === undefined ? [] : formatExploreWarnings(exploration).map((note) => escapeTerminal(note)),
     asExpected: code === EXIT.asExpected,
-    outcome: OUTCOMES[code] ?? 'broken',
+    outcome: outcomeOfExitCode(code),
     shrunk: files.flatMap((file) => {
       if ('problem' in file) return [];
       const { operations, faults, summary, timedOut } = file.shrunk;

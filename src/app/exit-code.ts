@@ -27,6 +27,22 @@ export function exitCodeOf(report: Report): number {
   return report.asExpected && kind !== 'broken' ? EXIT.asExpected : EXIT_BY_OUTCOME[kind];
 }
 
+/** The exit code of each outcome of a search or a suite. */
+export const EXIT_BY_SEARCH_OUTCOME = {
+  'as expected': EXIT.asExpected,
+  'not as expected': EXIT.notAsExpected,
+  undecided: EXIT.undecided,
+  broken: EXIT.broken,
+  interrupted: EXIT.interrupted,
+} as const;
+
+type SearchOutcome = keyof typeof EXIT_BY_SEARCH_OUTCOME;
+
+export function outcomeOfExitCode(code: number): SearchOutcome {
+  const outcomes = Object.keys(EXIT_BY_SEARCH_OUTCOME) as SearchOutcome[];
+  return outcomes.find((outcome) => EXIT_BY_SEARCH_OUTCOME[outcome] === code) ?? 'broken';
+}
+
 /** Returns the most severe of several exit codes. */
 export function worstExitCode(codes: readonly number[]): number {
   const { interrupted, badInput, notAsExpected, broken, undecided, asExpected } = EXIT;

@@ -26,15 +26,6 @@ export function mergeObligations(into: MergedObligations, from: readonly Obligat
   }
 }
 
-/** Excuses what chance has left open in one run, if one of the `others` has met it. */
-export function excuseByOtherRuns(obligations: readonly Obligation[], others: MergedObligations): Obligation[] {
-  return obligations.map((one) =>
-    isBlocking(one) && one.cause === 'chance' && others[keyOf(one)]?.state === 'met'
-      ? { ...one, state: 'excused', why: `only another run shows that ${one.what}` }
-      : one,
-  );
-}
-
 const [TEXT, FLAG] = [{ type: 'string' }, { type: 'boolean' }];
 
 /** Validates an obligation that comes from a shard or a worker. */

@@ -18,7 +18,7 @@ test.each<[string, 'derived' | number, Obligation[], number[]]>([
 ])('%s', (_, group, runs, expected) => {
   const codes: number[] = [];
   const merger = createSeedMerger(
-    () => group,
+    () => ({ id: group, isFragment: group === 'derived' }),
     ({ code }) => codes.push(code),
   );
   for (const one of runs) {

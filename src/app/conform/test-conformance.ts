@@ -1,12 +1,15 @@
 import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
+import { obligate } from '../../../checkers/core/obligations/obligation.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
+import { authorOf } from '../../engine/run/scenario-author.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { withSeed } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { History } from '../../history/history.js';
+import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import type { SkippedSuite } from '../../report/ci/junit.js';
 import { type ConformanceRun, measureCoverage } from '../../report/conformance/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
@@ -15,9 +18,10 @@ import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../../report/terminal/layout.js';
 import { type AppContext, withSignal } from '../context.js';
-import { EXIT, worstExitCode } from '../exit-code.js';
+import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from '../explore/shrink-failures.js';
-import type { RunRequest } from '../options/run-request.js';
+import { asPathArgument } from '../options/command-line.js';
+import { formatOptions, type RunRequest } from '../options/run-request.js';
 import { executeRuns, type FinishedRun, type RunExecutor } from '../run/execute-runs.js';
 import { describeInterruptedRun } from '../run/interrupted-run.js';
 import { probeLanguageLinks, withNativeFallback, withReportedSimulator } from '../run/native-fallback.js';
@@ -33,8 +37,9 @@ import {
   searchAfterScenarios,
 } from './generated-search.js';
 import { type PlannedSuite, planSuite } from './plan-suite.js';
-import { createSeedMerger } from './seed-merger.js';
+import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { createSimulationGuard, type MachineCheck, type SimulationGuard } from './simulation-guard.js';
+import { reportOnSuite } from './suite-report.js';
 
 export interface ConformHooks extends ShrinkObserver {
   /** The layout of the conclusion. */
@@ -66,6 +71,8 @@ export interface ConformanceResults {
   interrupted: boolean;
   /** The generated search that followed the scenarios, if one was due. */
   search?: ConformanceSearch | undefined;
+  /** What keeps the suite from passing, if no run shows it. */
+  suiteReport?: Report | undefined;
 }
 
 export interface ConformanceOutcome extends ConformanceResults {
@@ -76,6 +83,8 @@ export interface ConformanceOutcome extends ConformanceResults {
   nextStep: string;
   code: number;
 }
+
+const STEPS_KNOWN = obligate('search', 'the steps of every operation are known', 'operations');
 
 /**
  * Runs a system's reference scenarios, easiest first, and applies the baseline. A simulation goes on with a short generated
@@ -130,7 +139,18 @@ export async function testConformance(
   const whyUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
   const isSelection = summary.notRun.some(({ reason }) => reason === 'first' || reason === 'only');
   const lacksSteps = request.baseline === undefined && !isSelection && code === EXIT.asExpected && whyUnknown !== '';
-  if (lacksSteps) code = EXIT.undecided;
+  const obligations = lacksSteps ? [STEPS_KNOWN.open(whyUnknown)] : [];
+  const again = [
+    'conform',
+    asPathArgument(nameOrPath),
+    ...formatOptions(request.flags, ['sim', 'config', 'seeds']),
+    ...formatOptions(request.flags),
+  ];
+  results.suiteReport = reportOnSuite(
+    { system: summary.system, obligations, search: searchFailure ? undefined : search?.report.outcome, interrupted },
+    { program: context.program, again },
+  );
+  if (results.suiteReport !== undefined) code = worstExitCode([code, exitCodeOf(results.suiteReport)]);
   const searchConclusion =
     formatSearchConclusion(search) ??
     (lacksSteps && !interrupted ? `Fix next: no scenario failed, but ${whyUnknown}` : undefined);
@@ -175,7 +195,13 @@ async function runSuite(
   const planned = selected.flatMap((run, i) =>
     planSeeds(run, run.derivedSeeds ?? plan.seeds).map((one) => ({ ...one, number: i + 1, seeds: run.derivedSeeds })),
   );
-  const groupOf = ({ index }: FinishedRun) => (planned[index].seeds === undefined ? planned[index].number : 'derived');
+  const groups = selected.map(
+    ({ scenario, derivedSeeds }, id): RunGroup =>
+      derivedSeeds === undefined
+        ? { id, isBorrowed: authorOf({ scenario: scenario.source, workloadRevision: WORKLOAD_REVISION }) !== 'user' }
+        : { id: 'derived', isFragment: true },
+  );
+  const groupOf = ({ index }: FinishedRun) => groups[planned[index].number - 1];
   let cannotStart = false;
   const remote = hooks.distribute?.(selected, plan.seeds);
   const jobs = remote?.execute ?? request.jobs ?? (plan.host === 'sim' ? availableParallelism() : 1);
@@ -213,7 +239,7 @@ async function runSuite(
     shouldStop(finished) {
       const isGivenUp = remote !== undefined && finished.worker === undefined;
       // All derived scenarios start in the same way, and each attempt may take a minute.
-      cannotStart ||= groupOf(finished) === 'derived' && !isGivenUp && hasNotStarted(finished.report);
+      cannotStart ||= groupOf(finished).id === 'derived' && !isGivenUp && hasNotStarted(finished.report);
       return (
         cannotStart ||
         finished.stop !== undefined ||

@@ -6,7 +6,7 @@ import { type ExplorationOutcome, evaluateExploration, SEEDS_RUN } from '../../e
 import type { ExplorationShard } from '../../engine/explore/seed-range.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { locateObligations } from '../../engine/scenario/source-lines.js';
-import { EXIT } from '../exit-code.js';
+import { EXIT, EXIT_BY_SEARCH_OUTCOME } from '../exit-code.js';
 import { describeEarlyStop } from './early-stop.js';
 
 const MAX_NAMED_REASONS = 5;
@@ -48,15 +48,8 @@ function listReasons(notRun: Exploration['notRun']): string {
   return [...reasons.slice(0, MAX_NAMED_REASONS), ...more].join('; ');
 }
 
-const EXIT_CODES: Record<ExplorationOutcome['kind'], number> = {
-  'as expected': EXIT.asExpected,
-  'not as expected': EXIT.notAsExpected,
-  undecided: EXIT.undecided,
-  broken: EXIT.broken,
-  // A CI matrix must not fail because a bug needs a seed of another shard.
-  deferred: EXIT.asExpected,
-};
-
 export function exitCodeOfExploration({ interrupted }: Exploration, { kind }: ExplorationOutcome): number {
-  return interrupted ? EXIT.interrupted : EXIT_CODES[kind];
+  if (interrupted) return EXIT.interrupted;
+  // A CI matrix must not fail because a bug needs a seed of another shard.
+  return kind === 'deferred' ? EXIT.asExpected : EXIT_BY_SEARCH_OUTCOME[kind];
 }

@@ -1,12 +1,13 @@
 import { dirname } from 'node:path';
 import { parseFindingId, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { isMostlyStarved } from '../../../checkers/core/obligations/many-runs.js';
 import { obligationToJson } from '../../../checkers/core/obligations/obligation.js';
 import type { Exploration } from '../../engine/explore/exploration.js';
 import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
-import { type ExplorationOutcome, isMostlyStarved } from '../../engine/explore/search-obligations.js';
+import type { ExplorationOutcome } from '../../engine/explore/search-obligations.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../engine/explore/seed-range.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
-import { listViolatedRules, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
+import { listViolatedRules, mergedRunsOf, type SeedFinding, type SeedTally } from '../../engine/explore/tally.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { isSimulatedByDefault } from '../../engine/run/host-traits.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
@@ -312,7 +313,8 @@ function findingsByRule(tally: SeedTally): [string, SeedFinding][] {
 
 /** Returns the reasons of undecided runs. Those of starved runs matter only if they keep a search from passing. */
 export function listUndecided(tally: SeedTally): [string, SeedFinding][] {
-  const isOnlyCause = isMostlyStarved(tally) && Object.keys({ ...tally.rules, ...tally.unmet }).length === 0;
+  const isOnlyCause =
+    isMostlyStarved(mergedRunsOf(tally)) && Object.keys({ ...tally.rules, ...tally.unmet }).length === 0;
   return [...sortByRunCount(tally.undecided), ...(isOnlyCause ? sortByRunCount(tally.starved) : [])];
 }
 

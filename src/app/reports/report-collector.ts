@@ -23,6 +23,8 @@ export interface ReportExtras {
   skipped?: readonly SkippedSuite[];
   /** The scenarios that the user has left out. They go into the JUnit and CSV files. */
   unselected?: readonly SkippedSuite[];
+  /** A result of the command that belongs to no run. It follows the runs in the JUnit, CSV and Markdown files. */
+  overall?: Report | undefined;
   html?: HtmlWriteOptions;
 }
 
@@ -45,8 +47,8 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
   const reports: Report[] = [];
   const codes: number[] = [];
   const failureTexts = new Map<Report, string>();
-  const toMarkdown = ({ markdown }: ReportExtras = {}): string =>
-    renderMarkdown(reports) + (markdown === undefined ? '' : `\n${markdown}`);
+  const toMarkdown = ({ markdown, overall }: ReportExtras = {}): string =>
+    renderMarkdown(reports.concat(overall ?? [])) + (markdown === undefined ? '' : `\n${markdown}`);
   return {
     reports,
     codes,
@@ -61,13 +63,14 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
     renderMarkdown: toMarkdown,
     write(extras = {}) {
       const { skipped = [], unselected = [] } = extras;
+      const all = reports.concat(extras.overall ?? []);
       if (files.junit !== undefined)
         writeOutputFile(
           '--junit',
           files.junit,
-          renderJunit(reports, [...skipped, ...unselected], (report) => failureTexts.get(report) ?? report.because),
+          renderJunit(all, [...skipped, ...unselected], (report) => failureTexts.get(report) ?? report.because),
         );
-      if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(reports, unselected));
+      if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(all, unselected));
       if (files.markdown !== undefined) writeOutputFile('--markdown', files.markdown, toMarkdown(extras));
       htmlWriter.write(extras.html);
     },

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
+import { obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { compareEvents, type ReplayResult } from '../../engine/explore/replay/replay.js';
 import { whyConfigUntrusted } from '../../engine/run/members/foreign-config.js';
@@ -15,11 +16,12 @@ import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
-import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
+import { EXIT, exitCodeOf } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
 import { parseSettings } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
 import { formatOptions } from '../options/run-request.js';
+import { withObligations } from '../reports/decide-again.js';
 import { splitCommand } from '../split-command.js';
 import { UsageError } from '../usage-error.js';
 import { hostChoiceFlags } from './host-choice.js';
@@ -51,6 +53,8 @@ export interface ProgramReplay {
   code: number;
 }
 
+const VIOLATION_GONE = obligate('search', 'the recorded violation is gone', 'replay');
+
 /**
  * Runs a history's scenario and seed again with the programs that the user named. The commands in the history are never
  * run, because a history may come from anyone. Throws UsageError if one of them has no replacement.
@@ -79,28 +83,31 @@ export async function replayWithPrograms(
     wasSimulated && hostChoice.kind === 'sim'
       ? compareEvents(recorded.history, recorded.bytes, readFileSync(path!))
       : undefined;
-  const report = { ...run.report, file: recorded.file };
   const before = listFindingIds(recorded.checks);
-  const isRecurring = listFindingIds(report.checks).some((rule) => before.includes(rule));
+  const isRecurring = listFindingIds(run.report.checks).some((rule) => before.includes(rule));
   const [was, is] = [recorded.history.header.native, history?.header.native];
   const hasDiverged = comparison?.difference !== undefined;
   // In real time, or with another schedule of the same program, a bug that does not show may just have been lucky.
   const mayBeLuck = comparison === undefined || (hasDiverged && isSameProgram(was, is));
   const isInconclusive = mayBeLuck && before.length > 0 && !isRecurring;
-  const code = worstExitCode([exitCodeOf(report), isInconclusive ? EXIT.undecided : EXIT.asExpected]);
+  const own = { ...run.report, file: recorded.file };
+  const doubt = VIOLATION_GONE.open(
+    `${before.join(', ')} did not occur, but the schedule differs from the recorded one`,
+  );
+  const report = isInconclusive && own.asExpected ? withObligations(own, [doubt, ...own.obligations!]) : own;
   const changes = comparison && history ? describeNativeChanges(recorded.history.header, history.header) : [];
   const conclusion = [
     ...describeSchedule(comparison),
     ...changes,
     ...(hasDiverged ? describeChangedVariables(was?.variables, is?.variables) : []),
-    ...describeViolations(before, report, comparison, mayBeLuck),
+    ...describeViolations(before, own, comparison, mayBeLuck),
   ];
   return {
     report,
     history,
     ...(comparison && { comparison }),
     conclusion,
-    code: run.interrupted ? EXIT.interrupted : code,
+    code: run.interrupted ? EXIT.interrupted : exitCodeOf(report),
   };
 }
 

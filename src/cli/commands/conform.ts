@@ -3,7 +3,7 @@ import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../app/conform/generated-search
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS } from '../../app/conform/plan-suite.js';
 import { testConformance } from '../../app/conform/test-conformance.js';
 import { distributeConformance } from '../../app/distributed/executors/run-on-workers.js';
-import { EXIT } from '../../app/exit-code.js';
+import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
 import { explorationToJson } from '../../app/explore/explore-report.js';
 import { shrunkFileToJson } from '../../app/explore/shrink-report.js';
 import { PROGRAM_OPTIONS } from '../../app/options/option-table.js';
@@ -128,14 +128,15 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     onSearchFailure: (report, history) => reports.add(report, history),
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
     onSummary(results, next) {
-      const { summary, skipped, unselected, plannedRuns, search } = results;
+      const { summary, skipped, unselected, plannedRuns, search, suiteReport } = results;
       lines.flush();
       print(`\n${formatConformanceResults(results, layout)}\n`);
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
       const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary), subject, next };
-      reports.write({ markdown: renderSummaryMarkdown(summary), skipped, unselected, html });
+      reports.write({ markdown: renderSummaryMarkdown(summary), skipped, unselected, html, overall: suiteReport });
       const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
-      if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, hasSearchFailed));
+      const rest = hasSearchFailed ? 'search failed' : suiteReport && 'undecided';
+      if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, rest));
     },
     onConclusion: (text) => print(`${text}\n`),
     ...createShrinkPrinter(request, print, console.program, layout),
@@ -145,6 +146,11 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     shrunk: shrunk.map((file) => shrunkFileToJson(file, request.flags, console.program)),
     ...(search && 'report' in search && { search: explorationToJson(search.report) }),
   };
-  reports.printJson({ conformance: summary, ...simulated });
+  reports.printJson({
+    outcome: outcomeOfExitCode(code),
+    asExpected: code === EXIT.asExpected,
+    conformance: summary,
+    ...simulated,
+  });
   return code;
 }

@@ -1,5 +1,4 @@
 import { Option } from 'commander';
-import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { excerptDifference } from '../../app/explore/early-stop.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
@@ -148,7 +147,11 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
     showFlags: systemFlags,
   };
   print(renderTerminalReport(report, history, layout));
-  reports.add(report, history, result.difference === undefined ? exitCodeOf(report) : EXIT.notAsExpected);
+  const difference = { where: 'replay', summary: 'the replay differs from the recorded run', events: [] };
+  reports.add(
+    result.difference === undefined ? report : { ...report, asExpected: false, unmet: [...report.unmet, difference] },
+    history,
+  );
   return reports.finish();
 }
 

@@ -71,7 +71,7 @@ export function openReports(flags: ReportFlags, console: CliConsole): CommandRep
     },
     write(extras) {
       collector.write(extras);
-      reportToGithub(collector.reports, () => collector.renderMarkdown(extras), console);
+      reportToGithub(collector.reports.concat(extras?.overall ?? []), () => collector.renderMarkdown(extras), console);
     },
     finish(extras) {
       reports.printJson(extras?.json);

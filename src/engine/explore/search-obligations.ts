@@ -1,9 +1,10 @@
 import type { ExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
-import { decide, type Obligation, obligate, sortObligations } from '../../../checkers/core/obligations/obligation.js';
+import { decideRuns } from '../../../checkers/core/obligations/many-runs.js';
+import { decide, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { findFaultKind } from '../../history/fault-kinds.js';
 import type { ScenarioExpectation } from '../scenario/scenario.js';
-import { listViolatedRules, type SeedTally } from './tally.js';
+import { listViolatedRules, mergedRunsOf, type SeedTally } from './tally.js';
 
 /** The overall outcome of an exploration. */
 export interface ExplorationOutcome {
@@ -30,9 +31,8 @@ export function evaluateExploration(
   { isPart = false, isGenerated = false, stop = undefined as Obligation | undefined } = {},
 ): ExplorationOutcome {
   const expected = 'fail' in expect ? expect : expect.verdict;
-  const ofRuns = sortObligations(Object.values(tally.obligations)).map((one) =>
-    expected === 'pass' ? one : { ...one, required: false },
-  );
+  const { decided, shared } = decideRuns(mergedRunsOf(tally), { countsThinPasses: isGenerated });
+  const ofRuns = shared.filter(({ kind }) => kind !== 'search');
   const lasting = [
     ...requireNoSurprise(expected, tally),
     ...(stop?.kind === 'completion' ? [stop] : []),
@@ -40,17 +40,15 @@ export function evaluateExploration(
     ...(stop?.kind === 'completion'
       ? []
       : [stop ?? (tally.runs === 0 ? SEEDS_RUN.open('no seed ran') : SEEDS_RUN.met())]),
-    ...requireVerdicts(expected, tally),
+    ...requireVerdicts(expected, tally, decided),
   ];
   // Further seeds could change these.
   const cumulative = [
     ...requireViolations(expected, tally),
     ...(expected === 'pass' && tally.knownRuns > 0 ? [requireOtherRuns(tally)] : []),
-    // A server that never answers is why its runs are starved.
-    ...ofRuns.filter(({ kind }) => kind === 'serving'),
-    ...(expected === 'pass' ? [requireExercise(tally, isGenerated)] : []),
-    ...ofRuns.filter(({ kind }) => kind !== 'serving'),
-    ...(expected === 'pass' ? requireFaultKinds(tally) : []),
+    ...(expected === 'pass'
+      ? [...shared, ...requireFaultKinds(tally)]
+      : ofRuns.map((one) => ({ ...one, required: false }))),
   ];
   const obligations = [...lasting, ...cumulative];
   const soFar = decide(lasting);
@@ -91,12 +89,11 @@ function requireNoSurprise(expected: ExpectedVerdict, tally: SeedTally): Obligat
 }
 
 /** Undecided seeds do not count against an expected failure. */
-function requireVerdicts(expected: ExpectedVerdict, tally: SeedTally): Obligation[] {
+function requireVerdicts(expected: ExpectedVerdict, tally: SeedTally, decided: Obligation): Obligation[] {
   if (typeof expected !== 'string' || Object.keys(tally.broken).length > 0) return [];
-  const obligation = ofSearch(`every run is ${expected === 'pass' ? 'decided' : 'undecided'}`);
-  if (expected === 'pass' && tally.unknown > 0)
-    return [obligation.open(`undecided on ${tally.unknown} of ${formatSeeds(tally)}`)];
-  if (expected === 'unknown' && tally.asExpected + tally.knownRuns < tally.runs)
+  if (expected === 'pass') return [decided];
+  const obligation = ofSearch('every run is undecided');
+  if (tally.asExpected + tally.knownRuns < tally.runs)
     return [obligation.violated('the scenario expects the verdict unknown, but some seeds were decided')];
   return [obligation.met()];
 }
@@ -115,23 +112,6 @@ function requireOtherRuns({ pass, runs, knownRuns }: SeedTally): Obligation {
   const obligation = ofSearch('a tenth of the runs pass despite the known failures', '--known');
   const why = `only ${pass} of ${runs} runs passed, because ${knownRuns} had a known failure, which may hide a new one. A tenth must pass. Fix that bug, or leave out the faults or operations that it needs`;
   return 10 * pass >= runs ? obligation.met() : obligation.open(why);
-}
-
-/** In a shorter search, most runs may be starved by chance, so only the undecided ones count. */
-const MIN_RUNS_FOR_SHARE = 10;
-
-export function isMostlyStarved({ starvedRuns, starved, pass, ...tally }: SeedTally): boolean {
-  const runs = tally.runs - tally.knownRuns;
-  if (runs < MIN_RUNS_FOR_SHARE) return Object.keys(starved).length > 0 && 2 * pass < runs;
-  return 2 * starvedRuns > runs;
-}
-
-function requireExercise(tally: SeedTally, isGenerated: boolean): Obligation {
-  const obligation = ofSearch('at least half of the runs exercise the system');
-  if (!isMostlyStarved(tally) || !(isGenerated || Object.keys(tally.starved).length > 0)) return obligation.met();
-  return obligation.open(
-    `${tally.starvedRuns} of ${tally.runs} runs exercised too little to show a bug. If a rule had nothing to examine, correct it, the workload or the patterns of members.prints. If few operations succeed, find out why, raise limits.timeout in a system file, or leave out kinds of fault with --without-faults`,
-  );
 }
 
 /** Nodes that send each other nothing are immune to faults on messages, so those need no effect. */

@@ -4,6 +4,7 @@ import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../
 import { quoteMemberError } from '../../../checkers/core/member-output.js';
 import type { RunVerdict } from '../../../checkers/core/obligations/conclude.js';
 import { listActionCalls } from '../../../checkers/core/obligations/faults.js';
+import { isAboutFaults, type MergedRuns, weighRun } from '../../../checkers/core/obligations/many-runs.js';
 import { type MergedObligations, mergeObligations } from '../../../checkers/core/obligations/merge.js';
 import {
   isBlocking,
@@ -145,20 +146,17 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
       ...(isConsequence && { isConsequence }),
     };
   }
-  const open = verdict.verdict === 'unknown' ? sortObligations(verdict.obligations.filter(isBlocking)) : [];
-  const own = open.filter(({ cause }) => cause !== 'chance');
-  const lacksExercise = own.length > 0 && own.every(({ cause }) => cause === 'starvation' || cause === 'timing');
-  tally.starvedRuns = Number(broken === undefined && (hasFewAnswers(run) || lacksExercise));
-  if (verdict.verdict === 'unknown' && broken === undefined && (own.length > 0 || open.length === 0)) {
-    const isExcused =
-      (isGenerated || (own.length > 0 && own.every((one) => one.cause === 'timing' || isOfIdleRule(one, run)))) &&
-      tally.starvedRuns > 0 &&
-      !own.some(isDefect);
-    tally.unknown = Number(!isExcused);
-    const key = own[0]?.group ?? own[0]?.why ?? verdict.because;
-    setFinding(isExcused ? tally.starved : tally.undecided, key, finding(verdict.because));
+  // The search compares the verdicts with the expected one by itself.
+  const obligations = verdict.obligations.filter(({ what }) => what !== EXPECTED_VERDICT);
+  const weighed = weighRun({ ...verdict, obligations, checks }, { isGenerated });
+  mergeObligations(tally.obligations, weighed.obligations);
+  tally.starvedRuns = Number(broken === undefined && weighed.isThin);
+  if (verdict.verdict === 'unknown' && broken === undefined && weighed.standing !== 'partial') {
+    const reason = sortObligations(obligations).find((one) => isBlocking(one) && one.cause !== 'chance');
+    tally.unknown = Number(weighed.standing !== 'starved');
+    const key = reason?.group ?? reason?.why ?? verdict.because;
+    setFinding(tally.unknown > 0 ? tally.undecided : tally.starved, key, finding(verdict.because));
   }
-  mergeObligations(tally.obligations, listSharedObligations(run, isGenerated, tally.unknown > 0));
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
   if (log !== undefined) {
@@ -193,14 +191,11 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
 
 export const isDeath = (id: string): boolean => ruleOfFinding(id) === 'protocol/died';
 
-/** This many answers exercise a system, even if it rejects more requests, as the followers of some designs always do. */
-const ENOUGH_ANSWERS = 20;
-
-function hasFewAnswers({ verdict: { exercise } }: TalliedRun): boolean {
-  return exercise?.starved === true && exercise.operations.tookEffect + exercise.operations.declined < ENOUGH_ANSWERS;
+/** Runs with a known failure are no evidence for or against anything. */
+export function mergedRunsOf({ runs, knownRuns, pass, unknown, obligations, ...tally }: SeedTally): MergedRuns {
+  const starved = Object.values(tally.starved).reduce((sum, finding) => sum + finding.runs, 0);
+  return { runs: runs - knownRuns, pass, starved, unknown, thin: tally.starvedRuns, obligations };
 }
-
-const isAboutFaults = ({ kind }: Pick<Obligation, 'kind'>) => kind === 'fault' || kind === 'fault-effect';
 
 /** A search counts by itself what became of generated faults and load. */
 function listSearchNotes({ verdict }: TalliedRun, isGenerated: boolean): Obligation[] {
@@ -208,26 +203,6 @@ function listSearchNotes({ verdict }: TalliedRun, isGenerated: boolean): Obligat
     isNote(one)
       ? !isGenerated || (!isAboutFaults(one) && one.kind !== 'load')
       : isBlocking(one) && !one.isQuiet && (one.cause === 'chance' || (one.kind === 'serving' && !isDefect(one))),
-  );
-}
-
-/** Returns the obligations of a run as they count for its search. What has made the run undecided stays open. */
-function listSharedObligations(run: TalliedRun, isGenerated: boolean, isUndecided: boolean): Obligation[] {
-  // Each generated scenario has faults of its own.
-  const isShared = (one: Obligation) => one.what !== EXPECTED_VERDICT && !(isGenerated && isAboutFaults(one));
-  return run.verdict.obligations.filter(isShared).map((one) => {
-    if (one.state !== 'open') return one;
-    if (isUndecided && one.required && one.cause !== 'chance') return { ...one, cause: 'defect' };
-    const isStarved = isGenerated && hasFewAnswers(run);
-    return { ...one, required: (one.required || one.isRequiredOnce === true) && !isStarved };
-  });
-}
-
-/** Whether it is open because a user's rule had nothing to examine. Other seeds may exercise it, also in a scenario that is not generated. */
-function isOfIdleRule({ kind }: Obligation, { checks }: TalliedRun): boolean {
-  return (
-    ['named-check', 'check', 'property', 'safety'].includes(kind) &&
-    checks.some(({ coverage }) => coverage.unjudged.some(({ code }) => code === 'idle-rule'))
   );
 }
 

@@ -9,18 +9,18 @@ const CHARACTER_WIDTH = 6.6;
 
 /**
  * Renders an SVG badge with the number of scenarios that passed. It is green only if all scenarios passed that the host
- * can run, apart from those of optional features that the node does not implement.
+ * can run, apart from those of optional features that the node does not implement. `rest` is what else keeps the suite from passing.
  */
-export function renderBadge(summary: ConformanceSummary, hasSearchFailed = false): string {
+export function renderBadge(summary: ConformanceSummary, rest?: 'search failed' | 'undecided'): string {
   const { system: name, notRun } = summary;
   const { started, passed } = summary.scenarios;
   const isRequired = (reason: SkipReason) => reason !== 'simulation-only' && reason !== 'unsupported-feature';
   const skipped = notRun.filter(
     ({ scenario, reason, runs }) => isRequired(reason) && runs === seedsOfScenario(summary, scenario),
   ).length;
-  const score = `${passed} of ${started}${skipped === 0 ? '' : `, ${skipped} not run`}${hasSearchFailed ? ', search failed' : ''}`;
-  const color =
-    passed < started || hasSearchFailed ? RED : skipped > 0 || summary.derived?.hasUnknownSteps ? GRAY : GREEN;
+  const score = `${passed} of ${started}${skipped === 0 ? '' : `, ${skipped} not run`}${rest === undefined ? '' : `, ${rest}`}`;
+  const isIncomplete = skipped > 0 || rest === 'undecided' || summary.derived?.hasUnknownSteps;
+  const color = passed < started || rest === 'search failed' ? RED : isIncomplete ? GRAY : GREEN;
   const [leftWidth, rightWidth] = [name, score].map((text) => Math.round(text.length * CHARACTER_WIDTH) + 12) as [
     number,
     number,

@@ -11,7 +11,7 @@ import type { ConformanceSummary } from '../../../report/conformance/summary.js'
 import { escapeTerminal } from '../../../report/escape.js';
 import { deriveReportOutcome } from '../../../report/outcome.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { EXIT, worstExitCode } from '../../exit-code.js';
+import { EXIT, exitCodeOf, worstExitCode } from '../../exit-code.js';
 import { writeOutputFile } from '../../reports/output-paths.js';
 import { type Baseline, DERIVED_FORMAT_LINE } from './parse-baseline.js';
 
@@ -68,9 +68,10 @@ export function compareWithBaseline(
   if (excused > 0) print(`The baseline excuses ${pluralize(excused, 'known failure')}.\n`);
   const codes = inconclusiveExitCodes(runs);
   if (codes.length > 0) print(`${pluralize(codes.length, 'run')} did not complete. A baseline never excuses that.\n`);
-  if (runs.some(isUnprepared)) {
+  const unprepared = runs.find(isUnprepared);
+  if (unprepared !== undefined) {
     print('A request of "given" failed. A baseline never excuses that.\n');
-    codes.push(EXIT.undecided);
+    codes.push(exitCodeOf(unprepared.report));
   }
   return worstExitCode([...codes, newGaps.length === 0 ? EXIT.asExpected : EXIT.notAsExpected]);
 }
@@ -94,7 +95,8 @@ export function createBaseline(
   if (interrupted) return refuse('the test was interrupted', EXIT.interrupted);
   const codes = inconclusiveExitCodes(runs);
   if (codes.length > 0) return refuse(`${pluralize(codes.length, 'run')} did not complete`, worstExitCode(codes));
-  if (runs.some(isUnprepared)) return refuse('a request of "given" failed', EXIT.undecided);
+  const unprepared = runs.find(isUnprepared);
+  if (unprepared !== undefined) return refuse('a request of "given" failed', exitCodeOf(unprepared.report));
   if (countSkipped('fail-fast') > 0)
     return refuse('--fail-fast skipped some runs. Run once without it', EXIT.notAsExpected);
   if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))

@@ -1,0 +1,41 @@
+import { decide, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
+import type { ExplorationOutcome } from '../../engine/explore/search-obligations.js';
+import type { Report } from '../../report/report.js';
+
+const SEARCH_PASSES = obligate('search', 'the generated search passes', '--sim');
+const SUITE_ENDS = obligate('completion', 'the suite runs to its end', 'conform');
+
+interface SuiteFacts {
+  system: string;
+  /** What the suite must meet beyond its runs. */
+  obligations: readonly Obligation[];
+  /** The generated search, unless a reported run shows its failure. */
+  search: ExplorationOutcome | undefined;
+  interrupted: boolean;
+}
+
+/** Reports what keeps a suite from passing but belongs to none of its runs, so that every format lists it like a run. */
+export function reportOnSuite(
+  { system, obligations: own, search, interrupted }: SuiteFacts,
+  command: Pick<Report, 'program' | 'again'>,
+): Report | undefined {
+  const obligations = interrupted
+    ? [SUITE_ENDS.open('the suite was interrupted')]
+    : [SUITE_ENDS.met(), ...(search === undefined ? [] : [requireSearch(search)]), ...own];
+  const { verdict, reason } = decide(obligations);
+  if (reason === undefined) return undefined;
+  const because = reason.why!;
+  return {
+    ...{ scenario: `the suite of ${system}`, system: '', nodes: [], seed: 0, where: '', ...command },
+    ...{ expected: 'pass', asExpected: false, verdict: 'unknown', because, obligations, checks: [], notExercised: [] },
+    unmet: verdict === 'fail' ? [{ where: reason.source, summary: because, events: [] }] : [],
+    ...(reason.kind === 'completion' && { broken: because }),
+  };
+}
+
+function requireSearch({ kind, because }: ExplorationOutcome): Obligation {
+  if (kind === 'as expected') return SEARCH_PASSES.met();
+  const why = `the generated search is ${kind} (${because})`;
+  if (kind === 'not as expected') return SEARCH_PASSES.violated(why);
+  return { ...SEARCH_PASSES.open(why), ...(kind === 'broken' && { kind: 'completion' }) };
+}

@@ -1,0 +1,10 @@
+import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
+import { decide, type Obligation } from '../../../checkers/core/obligations/obligation.js';
+import type { Report } from '../../report/report.js';
+
+/** Returns a report with other obligations, and the result that follows from them. */
+export function withObligations(report: Report, obligations: readonly Obligation[]): Report {
+  const concluded = concludeObligations(obligations, report.checks, report.notExercised);
+  const remarks = [...new Set([...concluded.remarks, ...(report.remarks ?? [])])];
+  return { ...report, ...concluded, remarks, asExpected: decide(obligations).verdict === 'pass' };
+}
