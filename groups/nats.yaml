@@ -2,6 +2,7 @@
 requires: {nats-server: "apt-get install nats-server, or brew install nats-server"}
 ports: [client]
 url: nats://{address.client}
+state: jetstream
 exports: {NATS_URL: "{url}"} # A client learns of the other servers from the first.
 files:
   nats.conf: |

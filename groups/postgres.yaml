@@ -8,6 +8,7 @@ path: [/usr/lib/postgresql/*/bin, /usr/pgsql-*/bin]
 nonRoot: true
 ports: [sql]
 url: postgresql://postgres:{password}@{address.sql}/postgres
+state: postgres
 exports: {DATABASE_URL: "{url}", PGSSLMODE: disable} # Go's lib/pq requires TLS by default.
 # These are for psql, here and under "replay --exec".
 env: {PGHOST: "{host}", PGPORT: "{port.sql}", PGUSER: postgres, PGPASSWORD: "{password}", PGDATABASE: postgres}

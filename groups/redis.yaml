@@ -2,6 +2,7 @@
 requires: {redis-server: "apt-get install redis-server, or brew install redis"}
 ports: [client]
 url: redis://{address.client}
+state: redis
 exports: {REDIS_URL: "{url}"}
 files:
   # With "appendfsync everysec", even the crash of the process loses writes if the disk is slow.

@@ -206,7 +206,9 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/runtime/members/requirements.ts',
   ],
   'playwright-core': ['bench'],
-  nats: ['src/app/distributed/queue', 'src/runtime/nats/client.ts'],
+  ioredis: ['src/runtime/members/stores'],
+  pg: ['src/runtime/members/stores/postgres.ts'],
+  nats: ['src/app/distributed/queue', 'src/runtime/members/stores/jetstream.ts', 'src/runtime/nats/client.ts'],
 };
 
 /** The only entries allowed at the top level of the repository. */

@@ -160,7 +160,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['system.messages.NAME system.events.NAME', 'setting', 'description'],
   [MEMBER_GROUPS, ['reported-events'], 'prints'],
   [MEMBER_GROUPS, 'setting', 'count ports command install env files terminal stopSignal stopTimeout'],
-  [MEMBER_GROUPS, 'setting', 'ready requires path nonRoot'],
+  [MEMBER_GROUPS, 'setting', 'ready requires path nonRoot state'],
   ['system.members.groups.NAME', 'setting', 'use schema url exports withoutFaults failover'],
   ['system.members.groups.NAME.failover', 'setting', 'demote restart promote'],
   [under(MEMBER_GROUPS, 'prints.NAME'), 'setting', 'pattern fields'],

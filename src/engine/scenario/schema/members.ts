@@ -98,6 +98,12 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
         'Folders to search for programs before those of PATH. They may be relative to the system file, and contain *.',
       examples: ['[/usr/lib/postgresql/*/bin]'],
     },
+    state: {
+      description:
+        'How the comparison saves, reads and restores the data: `postgres`, `redis` or `jetstream` at `url`, or a module with `dump` and `restore`.',
+      type: 'string',
+      examples: ['./state.mjs'],
+    },
     nonRoot: {
       description:
         'Whether the server refuses to run as root. Without namespaces, root then runs it under the account "nobody".',

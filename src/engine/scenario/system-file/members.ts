@@ -1,7 +1,8 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
 import type { SystemSpec } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
+import { isStoreKind, STORE_KINDS } from '../../../runtime/members/api/group-state.js';
 import { assignMemberPorts, requestMemberPorts } from '../../../runtime/members/api/member-ports.js';
 import { expandMemberTemplate, TemplateError } from '../../../runtime/members/api/member-template.js';
 import {
@@ -61,7 +62,7 @@ export function compileMembers(
       'a built-in bank, or a workload such as lin-kv',
     );
   const folder = resolve(dirname(source.file));
-  if (statSync(resolve(folder, adapter), { throwIfNoEntry: false })?.isFile() !== true)
+  if (!isFile(resolve(folder, adapter)))
     source.report({
       path: ['adapter'],
       message: `there is no file ${adapter}`,
@@ -89,7 +90,7 @@ export function compileMembers(
       ? setups.map((setup) => ({ clients: count, ...setup }))
       : setups,
     cluster: {
-      members: withTerminals(withExports(dated), resolve(folder, adapter)),
+      members: withTerminals(withExports(compileStates(source, dated, folder)), resolve(folder, adapter)),
       adapter: resolve(folder, adapter),
       folder,
     },
@@ -107,6 +108,34 @@ function withExports(members: MembersSection): MembersSection {
     return Object.keys(env).length > 0 ? { env } : {};
   });
 }
+
+/** Makes the path of each module absolute. */
+function compileStates(source: SystemFileSource, members: MembersSection, folder: string): MembersSection {
+  for (const {
+    group: { state, url },
+    path,
+  } of listMemberGroups(members)) {
+    if (state === undefined) continue;
+    if (isStoreKind(state) && url === undefined)
+      source.report({
+        path: [...path, 'state'],
+        message: `"state: ${state}" needs the URL of the server`,
+        expected: 'an entry of "groups" that has "url"',
+      });
+    else if (!isStoreKind(state) && !isFile(resolve(folder, state)))
+      source.report({
+        path: [...path, 'state'],
+        message: `"${state}" is neither a kind of store nor a file`,
+        expected: `one of ${STORE_KINDS.join(', ')}, or a path relative to the system file`,
+        ...suggestionField(state, STORE_KINDS),
+      });
+  }
+  return mapMemberGroups(members, ({ state }) =>
+    state === undefined || isStoreKind(state) ? {} : { state: resolve(folder, state) },
+  );
+}
+
+const isFile = (path: string) => existsSync(path) && statSync(path).isFile();
 
 /** Only the user can know whether another size works, because a quorum or a number of replicas may be fixed anywhere. */
 function listSizes(source: SystemFileSource, members: MembersSection): SearchSetup[] {

@@ -2,7 +2,7 @@ import { ERROR_CODES } from '../../../history/error-codes.js';
 import type { MisspelledExport } from '../../../history/member-output.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import type { Body } from '../../node-api/message.js';
-import type { AdapterCall, AdapterFeatures, AdapterReply, OperatorCall } from '../api/adapter-protocol.js';
+import type { AdapterCall, AdapterFeatures, AdapterReply, OperatorCall, StateCall } from '../api/adapter-protocol.js';
 import {
   type Adapter,
   type AdapterCluster,
@@ -18,7 +18,7 @@ import {
 /** Answers the calls that concern the whole cluster. Rejects with the adapter's own exception. */
 export async function callAdapterHook(
   adapter: Adapter,
-  call: AdapterCall,
+  call: Exclude<AdapterCall, StateCall>,
   options: { cluster: AdapterCluster; timeoutMs: number },
 ): Promise<AdapterReply> {
   const { cluster } = options;

@@ -7,8 +7,9 @@ import { assertOrThrow, locateFailedAssertion } from '../../../support/assertion
 import { getOrCreate } from '../../../support/collections.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
 import type { Message } from '../../node-api/message.js';
-import type { AdapterCall, AdapterNotice, AdapterReply } from '../api/adapter-protocol.js';
+import type { AdapterCall, AdapterNotice, AdapterReply, StateCall } from '../api/adapter-protocol.js';
 import type { ConsoleReply } from '../api/console-protocol.js';
+import type { GroupState } from '../api/group-state.js';
 import type { Cluster } from '../api/members.js';
 import {
   type Adapter,
@@ -20,6 +21,7 @@ import {
 } from './adapter.js';
 import { callAdapterHook } from './adapter-hooks.js';
 import { createPortNameWatch } from './port-names.js';
+import type { TrialState } from './trial-state.js';
 
 /**
  * Runs the user's adapter in a process of its own, so that a driver cannot harm the run. It serves the clients' messages
@@ -40,6 +42,7 @@ export interface AdapterSettings {
   noticesFile?: string;
   /** The adapter's event files, by their variables. */
   eventFiles: Record<string, string>;
+  states?: GroupState[];
   /** The members that have a terminal, if any do. */
   terminals?: string[];
   /** See ConsoleClientOptions. */
@@ -149,7 +152,32 @@ async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...re
   if (reply !== undefined) send({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
 }
 
+let trials: TrialState | undefined;
+
+async function loadForTrials(): Promise<Adapter> {
+  const { loadTrialState } = await import('./trial-state.js');
+  trials = await loadTrialState({
+    groups: settings.states ?? [],
+    cluster,
+    load: () => loadAdapter(settings.adapter),
+    importModule: importModuleFile,
+    closeConnections: () => Promise.all([...handlers.values()].map((handler) => handler.closeConnections())),
+  });
+  return trials.adapter;
+}
+
+const isStateCall = (call: AdapterCall): call is StateCall => call.hook.endsWith('-state');
+
+async function serveStateCall({ hook }: StateCall): Promise<AdapterReply> {
+  if (trials === undefined) return { error: 'the adapter was not loaded for trials' };
+  return trials.hooks[hook]().then(
+    (value) => ({ value }),
+    (error) => ({ error: describeAdapterError(error) }),
+  );
+}
+
 async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterReply> {
+  if (isStateCall(call)) return serveStateCall(call);
   const { hook } = call;
   try {
     // A function may reorder the lists that it is given.
@@ -168,7 +196,7 @@ let loading: Promise<Adapter> | undefined;
 
 async function serve(input: Message | ConsoleReply | (AdapterCall & { id: number })): Promise<void> {
   if ('consoleReply' in input) return consoles!.receive(input);
-  loading ??= loadAdapter(settings.adapter);
+  loading ??= 'hasTrials' in input && input.hasTrials ? loadForTrials() : loadAdapter(settings.adapter);
   if (!('hook' in input)) return serveRequest(await loading, input);
   const reply = await loading.then(
     (adapter) => serveCall(adapter, input),

@@ -139,13 +139,13 @@ export function createRequestHandler(
   adapter: Adapter,
   { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, notify, onError }: RequestHandlerOptions,
 ) {
-  const connections = new Map<string, Promise<unknown>>();
+  let connections = new Map<string, Promise<unknown>>();
   /** The member that each client last said it uses. */
   const asked = new Map<string, string>();
   const served = new Set<string>();
   const onMistake = (text: string) => notify({ adapter: 'mistake', text });
   const close = (opening: Promise<unknown>) =>
-    void opening.then(
+    opening.then(
       (connection) =>
         attempt(() => adapter.close?.(connection)).catch(
           (error) => isAdapterMistake(error) && onMistake(describeAdapterError(error)),
@@ -153,7 +153,15 @@ export function createRequestHandler(
       () => {},
     );
 
-  return async (client: string, request: { type: string } & Fields): Promise<Fields | undefined> => {
+  /** A connection that is in use is closed when its request ends. */
+  async function closeConnections(): Promise<void> {
+    const closing = Promise.all([...connections.values()].map(close));
+    connections = new Map();
+    await withDeadline(closing, performance.now() + timeoutMs, 'close').catch(() => {});
+  }
+
+  async function handle(client: string, request: { type: string } & Fields): Promise<Fields | undefined> {
+    const connectionsAtStart = connections;
     const deadline = performance.now() + timeoutMs;
     const { type } = request;
     // A request without effects cannot have an unknown outcome.
@@ -178,7 +186,7 @@ export function createRequestHandler(
       const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
       if (isRead && isUnknown) reply.code = ERROR_CODES.temporarilyUnavailable.code;
       if (reply.type !== 'error' && addIfAbsent(served, type)) notify({ adapter: 'served', type });
-      if (isUnknown || connections.has(client)) close(opening);
+      if (isUnknown || connections.has(client) || connections !== connectionsAtStart) close(opening);
       else connections.set(client, opening);
       return withRoute(reply);
     } catch (error) {
@@ -192,7 +200,9 @@ export function createRequestHandler(
       const { code } = mayHaveEffect ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
       return withRoute({ type: 'error', code, text, ...(leftMs < timeoutMs * LAST_SHARE && { [TIMED_OUT]: true }) });
     }
-  };
+  }
+
+  return Object.assign(handle, { closeConnections });
 }
 
 function nameMember(given: AdapterMember | string, { members, groups }: AdapterCluster): string {

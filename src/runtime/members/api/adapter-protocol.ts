@@ -4,14 +4,26 @@ import type { Body } from '../../node-api/message.js';
 /** The JSON lines between a run and a process of its adapter, other than the clients' messages. */
 
 export type AdapterCall =
-  /** Returns AdapterFeatures. */
-  | { hook: 'load' }
+  /** Returns AdapterFeatures. `hasTrials` prepares for StateCall. */
+  | { hook: 'load'; hasTrials?: boolean }
   | { hook: 'prepare' | 'recovered' }
   /** Returns a member's name, or nothing. */
   | { hook: 'leader'; shard?: string | undefined }
   /** Sends a read to every member. Fails if one refuses the connection, or if none answers. */
   | { hook: 'probe'; request: Body }
-  | OperatorCall;
+  | OperatorCall
+  | StateCall;
+
+/** These concern the groups that have `state`, and the adapter's variables. All but `read-state` close the clients' connections. */
+export type StateCall =
+  /** Returns `{omissions: string[]}`, with noun phrases for what cannot be compared. */
+  | { hook: 'save-state' }
+  /** Returns a StoreChange for each part that differs from the saved state. */
+  | { hook: 'read-state' }
+  /** After an error, the stores are in an unknown state until the members have been wiped. */
+  | { hook: 'restore-state' }
+  /** Follows a wipe of all members. Forgets the save, and gives the variables the values that they had after loading. */
+  | { hook: 'reset-state' };
 
 /** `name` is that of an action. */
 export interface OperatorCall {

@@ -27,6 +27,8 @@ export interface MemberGroupSection {
   path?: string[];
   /** Directly under `members`, it is also the default of every group. */
   nonRoot?: boolean;
+  /** How the members' data is saved, compared and restored. See group-state.ts. */
+  state?: string;
   /** The template of `Member.url`. */
   url?: string;
   /** Templates of environment variables for the other groups and the adapter. */

@@ -8,6 +8,7 @@ import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { openNoticesFile } from '../adapter/adapter-process.js';
+import { listGroupStates } from '../api/group-state.js';
 import { requestMemberPorts } from '../api/member-ports.js';
 import type { Cluster, MembersPlan } from '../api/members.js';
 import {
@@ -116,6 +117,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     replyFields,
     readOnly: options.readOnly,
     ownCodes: options.ownCodes,
+    states: listGroupStates(plan.members),
     noticesFile,
     eventFiles: adapterEvents.environment,
     ...(withTerminal.length > 0 && { terminals: withTerminal, consoleSocket }),

@@ -15,6 +15,7 @@ import { type NativeServer, resolveShim } from '../../hosts/sim/native/program.j
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
 import type { SimulatorOptions } from '../../hosts/sim/simulator.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
+import { listGroupStates } from '../api/group-state.js';
 import type { TemplateScope } from '../api/member-template.js';
 import type { MembersPlan } from '../api/members.js';
 import { listRequiredPrograms, MEMBER_EVENT_VARIABLES, type MemberGroupSection } from '../api/members.js';
@@ -125,7 +126,13 @@ export function createAdapterProgram(
     ...command,
     server: {
       ...listeners,
-      files: { [SETTINGS_FILE]: JSON.stringify({ ...settings, eventFiles: EVENT_FILES }) },
+      files: {
+        [SETTINGS_FILE]: JSON.stringify({
+          ...settings,
+          states: listGroupStates(plan.members),
+          eventFiles: EVENT_FILES,
+        }),
+      },
       outputs: Object.values(EVENT_FILES),
     },
   };

@@ -1,0 +1,171 @@
+/**
+ * Triggers log each row that a table gains (+1) or loses (-1), so the sum of the log is the difference from the saved state, and
+ * no call reads a large table. The log commits, rolls back and survives crashes together with the rows.
+ *
+ * A service's transactions only append to the log, and AFTER triggers lock no rows, so no new conflict arises, even under
+ * SERIALIZABLE. The objects are in information_schema, which ORMs and migration tools skip.
+ */
+
+const OWN = 'information_schema.touchstone';
+
+/** A row must have the same text in every session. */
+const FIXED_FORMATS = `SET search_path = pg_catalog SET TimeZone = 'UTC' SET DateStyle = 'ISO, MDY'
+  SET IntervalStyle = postgres SET extra_float_digits = 3 SET bytea_output = hex`;
+
+/** A table up to this size is restored as a whole, so that a query without ORDER BY finds its rows in the saved order. */
+const SMALL_TABLE_BYTES = 16_384;
+
+/** The SQLSTATE of the errors that these functions raise. */
+export const POSTGRES_REFUSAL = 'TS001';
+
+const TABLES = `
+CREATE TABLE IF NOT EXISTS ${OWN}_log (relation oid, sign int, place tid, literal text COLLATE "C", fields text COLLATE "C");
+CREATE TABLE IF NOT EXISTS ${OWN}_saved (relation oid, name text, width int, literals text[]);
+-- Otherwise a publication of all tables would forbid deletions.
+ALTER TABLE ${OWN}_log REPLICA IDENTITY FULL;
+ALTER TABLE ${OWN}_saved REPLICA IDENTITY FULL;
+
+CREATE OR REPLACE VIEW ${OWN}_relations AS
+  SELECT c.oid AS relation, relkind, relnatts AS width, concat(nullif(nspname, 'public') || '.', relname) AS name
+  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE c.oid >= 16384 AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema';
+
+CREATE OR REPLACE VIEW ${OWN}_changes AS
+  SELECT relation, literal, min(fields) AS fields, sum(sign)::int AS count FROM ${OWN}_log
+  GROUP BY 1, 2 HAVING sum(sign) <> 0 AND pg_relation_filenode(relation) IS NOT NULL;`;
+
+const LOGGING = `
+CREATE OR REPLACE FUNCTION ${OWN}_log_all(target regclass, sign int) RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
+BEGIN
+  EXECUTE format('INSERT INTO ${OWN}_log SELECT tableoid, $1, CASE WHEN $1 > 0 THEN ctid END, (t.*)::text, to_json(t.*)
+    FROM ONLY %s t', target) USING sign;
+END $$;
+
+CREATE OR REPLACE FUNCTION ${OWN}_log_change() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER ${FIXED_FORMATS} AS $$
+BEGIN
+  IF TG_OP = 'TRUNCATE' THEN PERFORM ${OWN}_log_all(TG_RELID, -1); END IF;
+  IF TG_OP IN ('UPDATE', 'DELETE') THEN INSERT INTO ${OWN}_log VALUES (TG_RELID, -1, NULL, OLD::text, to_json(OLD)); END IF;
+  IF TG_OP IN ('UPDATE', 'INSERT') THEN INSERT INTO ${OWN}_log VALUES (TG_RELID, 1, NEW.ctid, NEW::text, to_json(NEW)); END IF;
+  RETURN NULL;
+END $$;
+
+-- Adds the triggers to the tables that lack them. After the save, all rows of such a table are new.
+CREATE OR REPLACE FUNCTION ${OWN}_watch(is_saved boolean) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE target regclass; altered text;
+BEGIN
+  SELECT name INTO altered FROM ${OWN}_saved
+  WHERE relation NOT IN (SELECT tgrelid FROM pg_trigger WHERE tgname = 'touchstone_rows' AND tgenabled = 'A')
+    OR (relation, width) NOT IN (SELECT oid, relnatts::int FROM pg_class WHERE relkind = 'r');
+  IF FOUND THEN
+    RAISE 'the table % was dropped or altered. Change the schema only in "prepare" or "given"', altered
+      USING ERRCODE = '${POSTGRES_REFUSAL}';
+  END IF;
+  FOR target IN SELECT relation FROM ${OWN}_relations
+    WHERE relkind = 'r' AND relation NOT IN (SELECT tgrelid FROM pg_trigger WHERE tgname = 'touchstone_rows')
+  LOOP
+    EXECUTE format('
+      CREATE TRIGGER touchstone_rows AFTER INSERT OR UPDATE OR DELETE ON %1$s FOR EACH ROW EXECUTE FUNCTION ${OWN}_log_change();
+      CREATE TRIGGER touchstone_truncate BEFORE TRUNCATE ON %1$s EXECUTE FUNCTION ${OWN}_log_change();
+      ALTER TABLE %1$s ENABLE ALWAYS TRIGGER touchstone_rows, ENABLE ALWAYS TRIGGER touchstone_truncate', target);
+    IF is_saved THEN PERFORM ${OWN}_log_all(target, 1); END IF;
+  END LOOP;
+END $$;`;
+
+const SAVING = `
+CREATE OR REPLACE FUNCTION ${OWN}_save() RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
+DECLARE one record; literals text[];
+BEGIN
+  DELETE FROM ${OWN}_saved;
+  DELETE FROM ${OWN}_log;
+  PERFORM ${OWN}_watch(false);
+  FOR one IN SELECT * FROM ${OWN}_relations WHERE relkind = 'r' LOOP
+    literals := NULL;
+    IF pg_relation_size(one.relation) BETWEEN 1 AND ${SMALL_TABLE_BYTES} THEN
+      EXECUTE format('SELECT array_agg((t.*)::text) FROM ONLY %s t', one.relation::regclass) INTO literals;
+    END IF;
+    INSERT INTO ${OWN}_saved VALUES (one.relation, one.name, one.width, literals);
+  END LOOP;
+END $$;`;
+
+/** The restore is logged too. Once the rows written since the save are deleted, the log therefore lists what to insert. */
+const RESTORING = `
+CREATE OR REPLACE FUNCTION ${OWN}_restore_table(target regclass, places tid[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE missing text[]; columns text; disabling text; enabling text;
+BEGIN
+  -- session_replication_role turns off all other triggers, including those of foreign keys.
+  SELECT string_agg(format('DISABLE TRIGGER %I', tgname), ','),
+    string_agg(format('ENABLE %s TRIGGER %I', CASE tgenabled WHEN 'A' THEN 'ALWAYS' ELSE 'REPLICA' END, tgname), ',')
+  INTO disabling, enabling FROM pg_trigger
+  WHERE tgrelid = target AND tgenabled IN ('A', 'R') AND tgfoid <> '${OWN}_log_change'::regproc;
+  IF disabling IS NOT NULL THEN EXECUTE format('ALTER TABLE %s %s', target, disabling); END IF;
+
+  SELECT literals INTO missing FROM ${OWN}_saved WHERE relation = target;
+  IF missing IS NOT NULL THEN
+    EXECUTE format('DELETE FROM ONLY %s', target);
+  ELSE
+    EXECUTE format('DELETE FROM ONLY %s WHERE ctid = ANY ($1)', target) USING places;
+    SELECT array_agg(literal) INTO missing FROM ${OWN}_changes, generate_series(1, -count) WHERE relation = target;
+  END IF;
+  IF missing IS NOT NULL THEN
+    SELECT string_agg(quote_ident(attname), ',') INTO columns FROM pg_attribute
+    WHERE attrelid = target AND attnum > 0 AND NOT attisdropped AND attgenerated = '';
+    EXECUTE format('INSERT INTO %1$s (%2$s) OVERRIDING SYSTEM VALUE SELECT %2$s FROM unnest($1::%1$s[])', target, columns)
+      USING missing;
+  END IF;
+  IF enabling IS NOT NULL THEN EXECUTE format('ALTER TABLE %s %s', target, enabling); END IF;
+END $$;
+
+CREATE OR REPLACE FUNCTION ${OWN}_restore() RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
+DECLARE rewritten regclass;
+BEGIN
+  PERFORM ${OWN}_watch(true);
+  -- This waits for the transactions that have written, which would otherwise commit into the next trial.
+  LOCK ${OWN}_log IN EXCLUSIVE MODE;
+  PERFORM ${OWN}_restore_table(relation, array_agg(place)) FROM ${OWN}_log
+  WHERE pg_relation_filenode(relation) IS NOT NULL GROUP BY relation;
+  SELECT relation INTO rewritten FROM ${OWN}_changes;
+  IF FOUND THEN
+    RAISE 'the table % was rewritten. Use ALTER TABLE, CLUSTER and VACUUM FULL only in "prepare" or "given"', rewritten
+      USING ERRCODE = '${POSTGRES_REFUSAL}';
+  END IF;
+  IF pg_relation_size('${OWN}_log') > 500000 THEN TRUNCATE ${OWN}_log; ELSE DELETE FROM ${OWN}_log; END IF;
+END $$;`;
+
+/** Sequences that count upwards, and whose values only reach columns that hold 32 bits or more. */
+const MOVABLE_SEQUENCES = `
+WITH filled (sequence, relation, number) AS (
+  SELECT objid, refobjid, refobjsubid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype IN ('a', 'i')
+  UNION ALL
+  SELECT refobjid, adrelid, adnum FROM pg_depend JOIN pg_attrdef d ON d.oid = objid WHERE classid = 'pg_attrdef'::regclass
+), reached AS (
+  TABLE filled
+  UNION ALL
+  SELECT sequence, conrelid, conkey[array_position(confkey, number::int2)] FROM filled JOIN pg_constraint ON confrelid = relation
+)
+SELECT relation FROM ${OWN}_relations JOIN pg_sequence ON seqrelid = relation
+WHERE seqincrement > 0 AND seqmax >= 2e9 AND seqstart < 1e7 AND relation NOT IN (
+  SELECT sequence FROM reached JOIN pg_attribute ON (attrelid, attnum) = (relation, number)
+  WHERE atttypid NOT IN ('int4'::regtype, 'int8'::regtype)
+) ORDER BY name`;
+
+export const POSTGRES_SQL = {
+  databases: `SELECT datname AS name, datname = current_database() AS "isDefault" FROM pg_database
+    WHERE datallowconn AND NOT datistemplate ORDER BY 1`,
+  save: `${TABLES} ${LOGGING} ${SAVING} ${RESTORING} SELECT ${OWN}_save()`,
+  omissions: `SELECT CASE relkind WHEN 'm' THEN 'the materialized view ' ELSE 'the foreign table ' END || name AS phrase
+    FROM ${OWN}_relations WHERE relkind IN ('m', 'f')
+    UNION SELECT 'the large objects' FROM pg_largeobject_metadata ORDER BY 1`,
+  movableSequences: MOVABLE_SEQUENCES,
+  moveSequences: `SELECT setval(sequence, start) FROM unnest($1::oid[], $2::int[]) AS moves (sequence, start)
+    WHERE coalesce(pg_sequence_last_value(sequence), 0) < start`,
+  watch: `SELECT ${OWN}_watch(true)`,
+  changes: `SELECT
+      (SELECT name FROM ${OWN}_relations WHERE relation = root) AS name,
+      (SELECT array_agg(attname::text ORDER BY array_position(conkey, attnum))
+        FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
+        WHERE conrelid = root AND contype = 'p') AS "primaryKey",
+      json_agg(json_build_array(fields, count) ORDER BY literal) AS rows
+    FROM (SELECT *, coalesce(pg_partition_root(relation)::oid, relation) AS root FROM ${OWN}_changes LIMIT $1) changes
+    GROUP BY root ORDER BY 1`,
+  restore: `SELECT ${OWN}_restore()`,
+};

@@ -1,0 +1,55 @@
+import { isUtf8 } from 'node:buffer';
+import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
+
+/** The data of one group. A store connects when it needs to, and a call that has failed may be repeated. */
+export interface Store {
+  /** Returns noun phrases for what it cannot compare. */
+  save(): Promise<string[]>;
+  /** Returns the parts that differ from the saved state. */
+  read(): Promise<StoreChange[]>;
+  restore(): Promise<void>;
+  /** Keeps the saved state. It does not wait, because the server may be gone. */
+  disconnect(): void;
+}
+
+/** An error that a new connection would not fix. Its message includes the remedy. */
+export class StoreError extends Error {}
+
+/** Changes are recorded in the history, once for each trial. */
+export const MAX_CHANGED_ROWS = 10_000;
+/** For the stores whose saved state is a copy in this process. */
+export const MAX_SAVED_BYTES = 64e6;
+
+export function requireWithinLimit(count: number, limit: number, what: string): void {
+  if (count > limit) throw new StoreError(`it has more than ${limit} ${what}. Test with less data`);
+}
+
+/** Compares two multisets. Returns no change if they are equal. */
+export function diffStoredRows(
+  part: Pick<StoreChange, 'name' | 'kind'>,
+  saved: readonly StoredRow[],
+  current: readonly StoredRow[],
+): StoreChange[] {
+  const [added, removed] = [subtractRows(current, saved), subtractRows(saved, current)];
+  return added.length + removed.length === 0 ? [] : [{ ...part, added, removed }];
+}
+
+function subtractRows(rows: readonly StoredRow[], others: readonly StoredRow[]): StoredRow[] {
+  const counts = new Map<string, number>();
+  for (const key of others.map(identifyRow)) counts.set(key, (counts.get(key) ?? 0) + 1);
+  return rows.filter((row) => {
+    const key = identifyRow(row);
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count - 1);
+    return count <= 0;
+  });
+}
+
+function identifyRow(row: StoredRow): string {
+  return JSON.stringify(Object.entries(row).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Bytes that are not text look like PostgreSQL's `bytea`. */
+export function formatStoredBytes(bytes: Uint8Array): string {
+  return isUtf8(bytes) ? Buffer.from(bytes).toString() : `\\x${Buffer.from(bytes).toString('hex')}`;
+}
