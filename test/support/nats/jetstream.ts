@@ -147,7 +147,7 @@ export async function startJetStream(options: JetStreamOptions = {}): Promise<Je
  * Returns ports that can be bound now. They lie below the range that the system assigns by itself, so that no outgoing
  * connection takes the port of a server while it is stopped.
  */
-async function findFreePorts(count: number): Promise<number[]> {
+export async function findFreePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   while (ports.size < count) {
     const port = randomInt(10_000, 32_768);

@@ -1,5 +1,5 @@
 import { Console } from 'node:console';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
@@ -43,6 +43,8 @@ export interface AdapterSettings {
   /** The adapter's event files, by their variables. */
   eventFiles: Record<string, string>;
   states?: GroupState[];
+  /** It exists once the adapter has been loaded for trials. See TrialStateOptions. */
+  callsFile?: string;
   /** The members that have a terminal, if any do. */
   terminals?: string[];
   /** See ConsoleClientOptions. */
@@ -71,6 +73,7 @@ process.on('uncaughtException', (error) => {
 });
 
 const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
+const isNode = process.argv[2] !== 'cluster';
 Object.assign(process.env, settings.eventFiles);
 const portNames = createPortNameWatch();
 // Most adapters need no console, and loading one more module takes time in each simulated run.
@@ -110,7 +113,7 @@ function reportFailedAssertion(error: unknown, client?: string): void {
 }
 
 function notify(notice: AdapterNotice): void {
-  if (process.argv[2] === 'cluster') send(notice);
+  if (!isNode) send(notice);
   else appendFileSync(settings.noticesFile!, `${JSON.stringify(notice)}\n`);
 }
 
@@ -142,9 +145,11 @@ async function loadAdapter(path: string): Promise<Adapter> {
   );
 }
 
+let trials: TrialState | undefined;
 const handlers = new Map<string, ReturnType<typeof createRequestHandler>>();
 
 async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...request } }: Message): Promise<void> {
+  if (isNode && trials !== undefined) await trials.catchUp();
   const member = cluster.members.find(({ name }) => name === dest)!;
   const handle = getOrCreate(handlers, dest, () => createRequestHandler(adapter, { ...options, member }));
   const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
@@ -152,12 +157,11 @@ async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...re
   if (reply !== undefined) send({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
 }
 
-let trials: TrialState | undefined;
-
 async function loadForTrials(): Promise<Adapter> {
   const { loadTrialState } = await import('./trial-state.js');
   trials = await loadTrialState({
-    groups: settings.states ?? [],
+    groups: isNode ? [] : (settings.states ?? []),
+    callsFile: settings.callsFile,
     cluster,
     load: () => loadAdapter(settings.adapter),
     importModule: importModuleFile,
@@ -168,9 +172,9 @@ async function loadForTrials(): Promise<Adapter> {
 
 const isStateCall = (call: AdapterCall): call is StateCall => call.hook.endsWith('-state');
 
-async function serveStateCall({ hook }: StateCall): Promise<AdapterReply> {
+async function serveStateCall(call: StateCall): Promise<AdapterReply> {
   if (trials === undefined) return { error: 'the adapter was not loaded for trials' };
-  return trials.hooks[hook]().then(
+  return trials.serve(call).then(
     (value) => ({ value }),
     (error) => ({ error: describeAdapterError(error) }),
   );
@@ -192,11 +196,15 @@ async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterRe
   }
 }
 
+function hasTrials(firstInput: Message | AdapterCall): boolean {
+  return isNode ? existsSync(settings.callsFile ?? '') : 'hasTrials' in firstInput && firstInput.hasTrials === true;
+}
+
 let loading: Promise<Adapter> | undefined;
 
 async function serve(input: Message | ConsoleReply | (AdapterCall & { id: number })): Promise<void> {
   if ('consoleReply' in input) return consoles!.receive(input);
-  loading ??= 'hasTrials' in input && input.hasTrials ? loadForTrials() : loadAdapter(settings.adapter);
+  loading ??= hasTrials(input) ? loadForTrials() : loadAdapter(settings.adapter);
   if (!('hook' in input)) return serveRequest(await loading, input);
   const reply = await loading.then(
     (adapter) => serveCall(adapter, input),

@@ -1,3 +1,4 @@
+import { appendFileSync, readFileSync } from 'node:fs';
 import type { StateCall } from '../api/adapter-protocol.js';
 import type { GroupState } from '../api/group-state.js';
 import type { Cluster } from '../api/members.js';
@@ -9,20 +10,24 @@ import { saveVariables } from './saved-variables.js';
 /** What every trial starts from: the groups' stores, and the adapter's variables. Only a run with trials loads this file. */
 export interface TrialState {
   adapter: Adapter;
-  /** Each returns the value of its reply. */
-  hooks: Record<StateCall['hook'], () => Promise<unknown>>;
+  /** Returns the value of the reply. */
+  serve(call: StateCall): Promise<unknown>;
+  /** Repeats the calls that another process has served since the last time. */
+  catchUp(): Promise<void>;
 }
 
 export interface TrialStateOptions {
   groups: readonly GroupState[];
   cluster: Cluster;
+  /** In real time, each member's requests have a process of their own. It learns of the calls through this file. */
+  callsFile: string | undefined;
   load(): Promise<Adapter>;
   importModule(path: string): Promise<unknown>;
   closeConnections(): Promise<unknown>;
 }
 
 export async function loadTrialState(options: TrialStateOptions): Promise<TrialState> {
-  const { groups, cluster, load, importModule, closeConnections } = options;
+  const { groups, cluster, callsFile, load, importModule, closeConnections } = options;
   const modules = await captureModuleVariables(load);
   const resetVariables = saveVariables(modules);
   let stores = combineStores(groups, cluster, importModule);
@@ -33,7 +38,7 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
   }
 
   // Connections are closed first, because `close` may change variables or end a transaction.
-  const hooks: TrialState['hooks'] = {
+  const hooks: Record<StateCall['hook'], () => Promise<unknown>> = {
     async 'save-state'() {
       await closeConnections();
       const omissions = await stores.save();
@@ -58,5 +63,23 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
       resetVariables();
     },
   };
-  return { adapter: modules.exports, hooks };
+
+  const announce = (text: string) => callsFile && appendFileSync(callsFile, text);
+  let repeatedCount = 0;
+  let repeating: Promise<unknown> = Promise.resolve();
+  announce('');
+  return {
+    adapter: modules.exports,
+    async serve({ hook }) {
+      const value = await hooks[hook]();
+      announce(`${hook}\n`);
+      return value;
+    },
+    async catchUp() {
+      const missed = readFileSync(callsFile!, 'utf8').split('\n').slice(repeatedCount, -1) as StateCall['hook'][];
+      repeatedCount += missed.length;
+      for (const hook of missed) repeating = repeating.then(hooks[hook]);
+      await repeating;
+    },
+  };
 }

@@ -117,6 +117,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     replyFields,
     readOnly: options.readOnly,
     ownCodes: options.ownCodes,
+    callsFile: join(folder, 'state-calls'),
     states: listGroupStates(plan.members),
     noticesFile,
     eventFiles: adapterEvents.environment,

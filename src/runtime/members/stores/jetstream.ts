@@ -173,6 +173,7 @@ async function restoreStream(session: Session, change: StreamChange): Promise<St
   if (obstacle !== undefined) throw new StoreError(`the stream ${name} ${obstacle}. Only a new start restores it`);
   if (canPurge && added.length > 0) await session.streams.purge(name);
   else await Promise.all(added.map(({ seq }) => session.streams.deleteMessage(name, seq, false)));
+  await requireLastMessages(session, change);
   if (publishedCount > added.length || added.some(messageIdOf)) await forgetMessageIds(session, info);
   return saved;
 }
@@ -183,6 +184,22 @@ function findObstacle({ info, added, removed }: StreamChange, canPurge: boolean)
   if (added.some(({ header }) => header.has('Nats-Expected-Last-Sequence') || header.has('Nats-Expected-Last-Msg-Id')))
     return 'has a publisher that depends on its last sequence or ID';
   return undefined;
+}
+
+/** Once the last message of a subject is deleted, older servers such as 2.9 do not find the one before it. */
+async function requireLastMessages(
+  { streams }: Session,
+  { info, saved, added, messages }: StreamChange,
+): Promise<void> {
+  const { name } = info.config;
+  if (!messages.some(({ header }) => header.has('Nats-Expected-Last-Subject-Sequence'))) return;
+  for (const subject of listSubjects(added)) {
+    const last = await streams.getMessage(name, { last_by_subj: subject }).catch(() => undefined);
+    if (last?.seq !== findLast(saved, subject)?.seq)
+      throw new StoreError(
+        `the stream ${name} has lost track of a subject's last sequence. Only a new start restores it`,
+      );
+  }
 }
 
 /** The next trial may send the same IDs. A server keeps those of deleted messages until they leave the duplicate window. */

@@ -12,7 +12,7 @@ const OWN = 'information_schema.touchstone';
 const FIXED_FORMATS = `SET search_path = pg_catalog SET TimeZone = 'UTC' SET DateStyle = 'ISO, MDY'
   SET IntervalStyle = postgres SET extra_float_digits = 3 SET bytea_output = hex`;
 
-/** A table up to this size is restored as a whole, so that a query without ORDER BY finds its rows in the saved order. */
+/** A table up to this size is restored as a whole, so that a query without ORDER BY usually keeps its order. */
 const SMALL_TABLE_BYTES = 16_384;
 
 /** The SQLSTATE of the errors that these functions raise. */
@@ -21,12 +21,14 @@ export const POSTGRES_REFUSAL = 'TS001';
 const TABLES = `
 CREATE TABLE IF NOT EXISTS ${OWN}_log (relation oid, sign int, place tid, literal text COLLATE "C", fields text COLLATE "C");
 CREATE TABLE IF NOT EXISTS ${OWN}_saved (relation oid, name text, width int, literals text[]);
+-- A crash empties unlogged tables without firing triggers. This one shows whether that has happened.
+CREATE UNLOGGED TABLE IF NOT EXISTS ${OWN}_uncrashed AS SELECT;
 -- Otherwise a publication of all tables would forbid deletions.
 ALTER TABLE ${OWN}_log REPLICA IDENTITY FULL;
 ALTER TABLE ${OWN}_saved REPLICA IDENTITY FULL;
 
 CREATE OR REPLACE VIEW ${OWN}_relations AS
-  SELECT c.oid AS relation, relkind, relnatts AS width, concat(nullif(nspname, 'public') || '.', relname) AS name
+  SELECT c.oid AS relation, relkind, relpersistence, relnatts AS width, concat(nullif(nspname, 'public') || '.', relname) AS name
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
   WHERE c.oid >= 16384 AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema';
 
@@ -59,6 +61,11 @@ BEGIN
   IF FOUND THEN
     RAISE 'the table % was dropped or altered. Change the schema only in "prepare" or "given"', altered
       USING ERRCODE = '${POSTGRES_REFUSAL}';
+  END IF;
+  SELECT name INTO altered FROM ${OWN}_relations
+  WHERE is_saved AND relkind = 'r' AND relpersistence = 'u' AND NOT EXISTS (TABLE ${OWN}_uncrashed);
+  IF FOUND THEN
+    RAISE 'a crash has emptied the unlogged table %. Make it an ordinary table', altered USING ERRCODE = '${POSTGRES_REFUSAL}';
   END IF;
   FOR target IN SELECT relation FROM ${OWN}_relations
     WHERE relkind = 'r' AND relation NOT IN (SELECT tgrelid FROM pg_trigger WHERE tgname = 'touchstone_rows')
@@ -131,7 +138,7 @@ BEGIN
   IF pg_relation_size('${OWN}_log') > 500000 THEN TRUNCATE ${OWN}_log; ELSE DELETE FROM ${OWN}_log; END IF;
 END $$;`;
 
-/** Sequences that count upwards, and whose values only reach columns that hold 32 bits or more. */
+/** Sequences that count upwards, and whose values only reach columns that accept any integer of 32 bits. */
 const MOVABLE_SEQUENCES = `
 WITH filled (sequence, relation, number) AS (
   SELECT objid, refobjid, refobjsubid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype IN ('a', 'i')
@@ -146,6 +153,8 @@ SELECT relation FROM ${OWN}_relations JOIN pg_sequence ON seqrelid = relation
 WHERE seqincrement > 0 AND seqmax >= 2e9 AND seqstart < 1e7 AND relation NOT IN (
   SELECT sequence FROM reached JOIN pg_attribute ON (attrelid, attnum) = (relation, number)
   WHERE atttypid NOT IN ('int4'::regtype, 'int8'::regtype)
+    OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = relation AND contype = 'c' AND attnum = ANY (conkey))
+    OR EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = relation AND partstrat <> 'h' AND attnum = ANY (partattrs))
 ) ORDER BY name`;
 
 export const POSTGRES_SQL = {

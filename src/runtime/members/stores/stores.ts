@@ -5,12 +5,13 @@ import type { Cluster } from '../api/members.js';
 import { createJetStreamStore } from './jetstream.js';
 import { createModuleStore } from './module.js';
 import { createPostgresStore } from './postgres.js';
+import { createRedisStore } from './redis.js';
 import { MAX_CHANGED_ROWS, requireWithinLimit, type Store, StoreError } from './store.js';
 
 /** Each loads its client library when it first connects. */
 const STORES: Record<StoreKind, (url: string) => Store> = {
   postgres: createPostgresStore,
-  redis: () => ({ save: async () => ['the keys'], read: async () => [], async restore() {}, disconnect() {} }),
+  redis: createRedisStore,
   jetstream: createJetStreamStore,
 };
 

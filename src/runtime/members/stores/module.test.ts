@@ -1,0 +1,31 @@
+import { openGroupStore } from '../../../../test/support/run/store-servers.js';
+
+test('compares the rows that a module dumps as multisets', async () => {
+  let tables: object = { users: [{ id: 1, name: 'a' }] };
+  const store = openGroupStore('/state.mjs', '', { dump: () => tables, restore: (saved: object) => (tables = saved) });
+  await store.save();
+  tables = {
+    users: [
+      { name: 'a', id: 1 },
+      { id: 1, name: 'a' },
+    ],
+    log: [{ at: 1n }],
+  };
+  expect(await store.read()).toEqual([
+    { name: 'users', kind: 'table', added: [{ id: 1, name: 'a' }], removed: [] },
+    { name: 'log', kind: 'table', added: [{ at: '1' }], removed: [] },
+  ]);
+  await store.restore();
+  expect(tables).toEqual({ users: [{ id: 1, name: 'a' }] });
+});
+
+let counter = 0;
+test.each([
+  [{}, 'cannot save the state of the group db: in "dump": there is no such function'],
+  [{ dump: () => new Map() }, '"dump" must return lists of rows'],
+  [{ dump: () => ({ users: [1] }) }, '"dump" must return lists of rows'],
+  [{ dump: () => ({ users: [{ id: counter++ }] }), restore() {} }, 'users still differs after "restore"'],
+])('reports a faulty module (%#)', async (module, error) => {
+  const store = openGroupStore('/state.mjs', '', module);
+  await expect(store.save().then(store.restore)).rejects.toThrow(error);
+});

@@ -1,0 +1,152 @@
+import { createRequire } from 'node:module';
+import { probeProgram, testUnlessMissing } from '../../../../test/support/external-programs.js';
+import { openGroupStore, type StoreServer, startStoreServer } from '../../../../test/support/run/store-servers.js';
+import type { Store } from './store.js';
+
+const SEARCH = 'for bin in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; do PATH=$bin:$PATH; done';
+const testServer = testUnlessMissing(probeProgram('PostgreSQL', '.', 'sh', '-c', `${SEARCH}; initdb -V`));
+const { Client } = createRequire(import.meta.url)('pg');
+
+let server: StoreServer | undefined;
+let store: Store;
+const clients: { end(): Promise<void> }[] = [];
+const urlOf = (database: string) => `postgresql://postgres@127.0.0.1:${server!.port}/${database}?sslmode=disable`;
+
+async function connect(database = 'postgres') {
+  const client = new Client(urlOf(database)).on('error', () => {});
+  clients.push(client);
+  await client.connect();
+  return async (text: string) => [await client.query(text)].flat().at(-1).rows;
+}
+
+async function saveSchema(schema: string) {
+  server ??= await startStoreServer(
+    `${SEARCH}; initdb -D data -U postgres -A trust -E UTF8 -N && exec postgres -D data -F -k '' -h 127.0.0.1 -p $PORT`,
+  );
+  const sql = await connect();
+  await sql(`DROP SCHEMA IF EXISTS public, other CASCADE; CREATE SCHEMA public; CREATE SCHEMA other; ${schema}`);
+  store = openGroupStore('postgres', urlOf('postgres'));
+  await store.save();
+  return sql;
+}
+
+afterEach(async () => {
+  store?.disconnect();
+  await Promise.all(clients.splice(0).map((client) => client.end()));
+});
+afterAll(() => server?.stop());
+
+// A small table is restored as a whole, and a large one row by row.
+for (const size of [3, 1000])
+  testServer(`restores every kind of table and column, with ${size} rows`, async () => {
+    const sql = await saveSchema(`
+      CREATE TYPE mood AS ENUM ('good', 'bad');
+      CREATE TABLE "User" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, gone int, t int, twice int GENERATED ALWAYS AS (2 * t) STORED,
+        bytes bytea DEFAULT '\\x00ff', moods mood[] DEFAULT '{good,NULL}', big bigint DEFAULT 9007199254740993,
+        price numeric DEFAULT 1.50, doc json DEFAULT '{"a":  "\\u0000 1"}', nothing jsonb DEFAULT 'null', at timestamptz DEFAULT '2024-01-02Z');
+      ALTER TABLE "User" DROP gone;
+      CREATE TABLE other.likes (who int REFERENCES "User" ON DELETE CASCADE);
+      CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);
+      CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (5000);
+      CREATE TABLE high PARTITION OF parts DEFAULT;
+      INSERT INTO "User" (t) SELECT generate_series(1, ${size});
+      INSERT INTO other.likes SELECT id FROM "User", generate_series(1, 2);
+      INSERT INTO parts SELECT id FROM "User";
+      CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''fired''; END';
+      CREATE TRIGGER usual BEFORE INSERT ON "User" FOR EACH ROW EXECUTE FUNCTION refuse();
+      CREATE TRIGGER always BEFORE INSERT ON "User" FOR EACH ROW EXECUTE FUNCTION refuse();
+      ALTER TABLE "User" ENABLE ALWAYS TRIGGER always; SET TimeZone = 'Asia/Tokyo'; SET DateStyle = 'SQL, DMY'`);
+    const dump = () =>
+      sql(
+        `${['"User"', 'other.likes', 'parts'].map((name) => `SELECT x::text FROM ${name} x`).join(' UNION ALL ')} ORDER BY 1`,
+      );
+    const saved = await dump();
+    const update =
+      'DELETE FROM "User" WHERE id = 1; UPDATE "User" SET t = t WHERE id = 2; UPDATE parts SET id = 6000 WHERE id = 2';
+    await sql(update);
+    const user = {
+      id: 1,
+      t: 1,
+      twice: 2,
+      bytes: '\\x00ff',
+      moods: ['good', null],
+      big: '9007199254740993',
+      price: 1.5,
+    };
+    const rest = { doc: { a: '\0 1' }, nothing: null, at: '2024-01-02T00:00:00+00:00' };
+    expect(await store.read()).toEqual([
+      { name: 'User', kind: 'table', primaryKey: ['id'], added: [], removed: [{ ...user, ...rest }] },
+      { name: 'other.likes', kind: 'table', added: [], removed: [{ who: 1 }, { who: 1 }] },
+      { name: 'parts', kind: 'table', primaryKey: ['id'], added: [{ id: 6000 }], removed: [{ id: 2 }] },
+    ]);
+    for (const more of [
+      'INSERT INTO other.likes VALUES (2), (NULL)',
+      'TRUNCATE "User", parts CASCADE; INSERT INTO parts VALUES (3)',
+      update,
+    ]) {
+      await sql(more);
+      await store.restore();
+      expect([await dump(), await store.read()]).toEqual([saved, []]);
+    }
+    expect(await sql("SELECT tgenabled FROM pg_trigger WHERE tgname = 'always'")).toEqual([{ tgenabled: 'A' }]);
+  });
+
+testServer('keeps the order of a small table in every trial', async () => {
+  const sql = await saveSchema("CREATE TABLE t AS SELECT generate_series(1, 30) AS id, repeat('x', 80) AS text");
+  const saved = await sql('SELECT id FROM t');
+  for (let id = 1; id <= 20; id++) {
+    await sql(`UPDATE t SET text = 'y' WHERE id = ${id}`);
+    await store.restore();
+    expect(await sql('SELECT id FROM t')).toEqual(saved);
+  }
+});
+
+testServer('moves the sequences whose columns allow it, and never rewinds them', async () => {
+  const sql = await saveSchema(`CREATE SEQUENCE code;
+    CREATE TABLE t (a serial, b bigserial, c smallserial, d serial UNIQUE, e varchar(3) DEFAULT nextval('code'), f serial CHECK (f < 100));
+    CREATE TABLE u (d smallint REFERENCES t (d))`);
+  await sql('INSERT INTO t DEFAULT VALUES');
+  await store.restore();
+  await sql('INSERT INTO t DEFAULT VALUES');
+  expect((await store.read())[0]!.added).toEqual([{ a: 10_000_002, b: 20_000_002, c: 2, d: 2, e: '2', f: 2 }]);
+});
+
+testServer('empties a new table, and refuses a dropped one or too large a change', async () => {
+  const sql = await saveSchema('CREATE TABLE old (id int)');
+  await sql('CREATE TABLE new AS SELECT 1 AS id; CREATE TEMP TABLE own AS SELECT 1');
+  expect(await store.read()).toEqual([{ name: 'new', kind: 'table', added: [{ id: 1 }], removed: [] }]);
+  await sql('INSERT INTO new SELECT generate_series(1, 10001)');
+  await expect(store.read()).rejects.toThrow('more than 10000 changed rows');
+  await store.restore();
+  expect(await sql('TABLE new')).toEqual([]);
+  await sql('DROP TABLE old');
+  await expect(store.read()).rejects.toThrow('cannot read the state of the group db: the table old was dropped');
+});
+
+testServer('adds no conflict between serializable transactions of an ordinary user', async () => {
+  const first = await saveSchema(`CREATE TABLE a (id int); CREATE TABLE b (id int); CREATE ROLE app;
+    GRANT ALL ON SCHEMA public TO app; GRANT ALL ON a, b TO app`);
+  const second = await connect();
+  await first('BEGIN ISOLATION LEVEL SERIALIZABLE; SET ROLE app; INSERT INTO a SELECT count(*) FROM a');
+  await second('BEGIN ISOLATION LEVEL SERIALIZABLE; SET ROLE app; INSERT INTO b SELECT count(*) FROM b; COMMIT');
+  expect(await store.read()).toMatchObject([{ name: 'b' }]);
+  await expect(store.restore()).rejects.toThrow('an open transaction holds locks');
+  await first('COMMIT; BEGIN; TABLE a');
+  expect(await store.read()).toMatchObject([{ name: 'a' }, { name: 'b' }]);
+  await store.restore();
+  expect(await second('TABLE a')).toEqual([]);
+});
+
+testServer('covers other databases, names its omissions, and reconnects', async () => {
+  const sql = await saveSchema('CREATE MATERIALIZED VIEW totals AS SELECT 1');
+  await sql('CREATE DATABASE shop');
+  await expect(store.read()).rejects.toThrow('a database was created');
+  const shop = await connect('shop');
+  await shop('CREATE TABLE carts (id int)');
+  expect(await store.save()).toEqual(['the materialized view totals of the group db']);
+  await shop(`INSERT INTO carts VALUES (1);
+    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE client_port > 0 AND pid <> pg_backend_pid()`);
+  expect(await store.read()).toMatchObject([{ name: 'shop.carts' }]);
+  await store.restore();
+  expect(await shop('TABLE carts')).toEqual([]);
+});

@@ -1,0 +1,251 @@
+/**
+ * Keeps a copy of every key, and puts back those that differ with RESTORE, which includes a stream's consumer groups.
+ * A small server is read in full each time. A large one reports which keys were written, until that connection breaks.
+ * Keys and values are held as latin1 strings, which preserve any bytes.
+ */
+import type { Redis } from 'ioredis';
+import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
+import { diffStoredRows, formatStoredBytes, MAX_SAVED_BYTES, requireWithinLimit, type Store } from './store.js';
+
+const MAX_KEYS = 200_000;
+/** Up to this size of all keys, reading them is cheap, and spares a trial's traffic the server's reports. */
+const SMALL_BYTES = 10_000;
+const FETCH_BATCH = 5000;
+/** A restore renews the TTL of an untouched key once this share of it has passed. */
+const TTL_TOLERANCE = 0.1;
+
+interface KeyCopy {
+  database: number;
+  key: string;
+  type: string;
+  /** -1 if the key does not expire. */
+  ttlMs: number;
+  /** When it had that TTL, as a value of `performance.now()`. */
+  time: number;
+  dump: string;
+  /** The names and values of each row's fields. */
+  rows: string[][];
+  /** A stream's consumer groups. */
+  groups: string[];
+}
+
+/** At least one of the two exists. */
+interface KeyVersions {
+  saved?: KeyCopy | undefined;
+  current?: KeyCopy | undefined;
+}
+
+/** Takes a database and a list of keys, and returns their copies. One JSON string is much cheaper than nested replies. */
+const FETCH_SCRIPT = `
+redis.call('SELECT', ARGV[1])
+local copies = {}
+for _, key in ipairs(cjson.decode(ARGV[2])) do
+  local type, dump, rows, groups = redis.call('TYPE', key).ok, redis.call('DUMP', key), {}, {}
+  local function addEach(values) for i, value in ipairs(values) do rows[i] = {'value', value} end end
+  if type == 'string' then addEach({redis.call('GET', key)})
+  elseif type == 'list' then addEach(redis.call('LRANGE', key, 0, -1))
+  elseif type == 'set' then addEach(redis.call('SMEMBERS', key))
+  elseif type == 'hash' then rows[1] = redis.call('HGETALL', key)
+  elseif type == 'zset' then
+    local flat = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES')
+    for i = 2, #flat, 2 do rows[i / 2] = {'value', flat[i - 1], 'score', flat[i]} end
+  elseif type == 'stream' then
+    for i, entry in ipairs(redis.call('XRANGE', key, '-', '+')) do rows[i] = entry[2] end
+    for i, group in ipairs(redis.call('XINFO', 'GROUPS', key)) do groups[i] = group[2] end
+  else addEach({dump}) end
+  if dump then table.insert(copies, {key, type, redis.call('PTTL', key), dump, rows, groups}) end
+end
+return cjson.encode(copies)`;
+
+const KEYS_SCRIPT = `redis.call('SELECT', ARGV[1]) return cjson.encode(redis.call('KEYS', '*'))`;
+
+export function createRedisStore(url: string): Store {
+  let client: Redis | undefined;
+  let tracker: Redis | undefined;
+  let isLarge = false;
+  let saved = new Map<string, KeyCopy>();
+  let savedDatabases: number[] = [];
+  /** The saved keys that can change without a report: those that expire, and streams with their groups. */
+  let unreported: KeyCopy[] = [];
+  /** The keys that may differ from the saved state, in any database. Undefined means all. */
+  let written: Set<string> | undefined;
+
+  /** Begins a new set of written keys. */
+  async function track(): Promise<void> {
+    if (!isLarge) return;
+    written = new Set();
+    tracker ??= await trackWrites(url, (keys) => {
+      if (keys === null) written = undefined;
+      else for (const key of keys) written?.add(key.toString('latin1'));
+    });
+  }
+
+  async function listSuspectKeys(): Promise<string[] | undefined> {
+    // The reply follows all earlier reports.
+    await tracker?.ping();
+    const now = performance.now();
+    const others = unreported.filter((copy) => copy.type === 'stream' || hasAged(copy, TTL_TOLERANCE, now));
+    return written && [...new Set([...written, ...others.map(({ key }) => key)])];
+  }
+
+  async function fetchVersions(keys: string[] | undefined): Promise<KeyVersions[]> {
+    client ??= await connect(url);
+    const current = await fetchKeys(client, keys);
+    const savedIds = keys?.flatMap((key) => savedDatabases.map((database) => identifyKey({ database, key })));
+    return [...new Set([...(savedIds?.filter((id) => saved.has(id)) ?? saved.keys()), ...current.keys()])]
+      .sort()
+      .map((id) => ({ saved: saved.get(id), current: current.get(id) }));
+  }
+
+  return {
+    async save() {
+      client ??= await connect(url);
+      // Tracking must begin before the copy, whose size then shows whether it is needed.
+      isLarge = true;
+      await track();
+      saved = await fetchKeys(client, undefined);
+      const copies = [...saved.values()];
+      savedDatabases = [...new Set(copies.map(({ database }) => database))];
+      unreported = copies.filter(({ type, ttlMs }) => type === 'stream' || ttlMs >= 0);
+      isLarge = copies.reduce((sum, { key, dump }) => sum + key.length + dump.length, 0) > SMALL_BYTES;
+      if (!isLarge) stopTracking();
+      return [];
+    },
+    read: async () => (await fetchVersions(await listSuspectKeys())).flatMap(diffKey),
+    async restore() {
+      const keys = await listSuspectKeys();
+      await track();
+      const versions = (await fetchVersions(keys)).filter(needsRestore);
+      await restoreKeys(client!, versions);
+    },
+    disconnect() {
+      client?.disconnect();
+      client = undefined;
+      stopTracking();
+    },
+  };
+
+  function stopTracking(): void {
+    tracker?.disconnect();
+    tracker = undefined;
+    written = undefined;
+  }
+}
+
+async function connect(url: string): Promise<Redis> {
+  const { Redis } = await import('ioredis');
+  const client = new Redis(url, { protocol: 2, lazyConnect: true, retryStrategy: null, disconnectTimeout: 0 });
+  let cause: unknown;
+  client.on('error', (error) => (cause = error));
+  // The rejection says only that the connection is closed.
+  await client.connect().catch((error) => Promise.reject(cause ?? error));
+  return client;
+}
+
+/** `onWritten` gets null after FLUSHDB and FLUSHALL. */
+async function trackWrites(url: string, onWritten: (keys: Buffer[] | null) => void): Promise<Redis> {
+  const tracker = await connect(url);
+  tracker.on('messageBuffer', (_channel, keys: unknown) => onWritten(keys as Buffer[] | null));
+  await tracker.call('CLIENT', 'TRACKING', 'ON', 'BCAST', 'REDIRECT', await tracker.client('ID'));
+  await tracker.subscribe('__redis__:invalidate');
+  return tracker;
+}
+
+const identifyKey = ({ database, key }: Pick<KeyCopy, 'database' | 'key'>) => `${database} ${key}`;
+const toBytes = (text: string) => Buffer.from(text, 'latin1');
+const toText = (bytes: string) => formatStoredBytes(toBytes(bytes));
+
+/** Returns the given keys, or else all, from every database. */
+async function fetchKeys(client: Redis, keys: string[] | undefined): Promise<Map<string, KeyCopy>> {
+  const info = (await Promise.all([client.info('keyspace'), client.info('memory')])).join();
+  const databases = [...info.matchAll(/^db(\d+):keys=(\d+)/gm)];
+  const keyCount = databases.reduce((sum, [, , count]) => sum + Number(count), 0);
+  requireWithinLimit(keyCount, MAX_KEYS, 'keys');
+  requireWithinLimit(Number(/^used_memory:(\d+)/m.exec(info)?.[1]), MAX_SAVED_BYTES, 'bytes');
+  const copies = new Map<string, KeyCopy>();
+  for (const database of databases.map(([, number]) => Number(number))) {
+    const wanted = keys ?? (await evaluate<string>(client, KEYS_SCRIPT, database));
+    for (let i = 0; i < wanted.length; i += FETCH_BATCH)
+      for (const copy of await fetchBatch(client, database, wanted.slice(i, i + FETCH_BATCH)))
+        copies.set(identifyKey(copy), copy);
+  }
+  return copies;
+}
+
+async function fetchBatch(client: Redis, database: number, keys: string[]): Promise<KeyCopy[]> {
+  type Reply = [key: string, type: string, ttlMs: number, dump: string, rows: string[][], groups: string[]];
+  const time = performance.now();
+  const replies = await evaluate<Reply>(client, FETCH_SCRIPT, database, toBytes(JSON.stringify(keys)));
+  return replies.map(([key, type, ttlMs, dump, rows, groups]) => ({
+    database,
+    key,
+    type,
+    ttlMs,
+    time,
+    dump,
+    rows: toList(rows),
+    groups: toList(groups),
+  }));
+}
+
+async function evaluate<Item>(client: Redis, script: string, ...args: (number | Buffer)[]): Promise<Item[]> {
+  const reply = (await client.callBuffer('EVAL', script, 0, ...args)) as Buffer;
+  return toList(JSON.parse(reply.toString('latin1')));
+}
+
+/** Lua encodes an empty list as {}. */
+const toList = <Item>(list: Item[]): Item[] => (Array.isArray(list) ? list : []);
+
+/** Returns whether this share of the TTL has passed. Redis counts whole milliseconds. */
+function hasAged({ ttlMs, time }: KeyCopy, share: number, now = performance.now()): boolean {
+  return ttlMs >= 0 && now - time + 1 >= ttlMs * share;
+}
+
+function isUnchanged({ saved, current }: KeyVersions): boolean {
+  return saved?.dump === current?.dump && saved!.ttlMs < 0 === current!.ttlMs < 0;
+}
+
+function diffKey(versions: KeyVersions): StoreChange[] {
+  const { saved, current } = versions;
+  if (isUnchanged(versions) || (current === undefined && hasAged(saved!, 1))) return [];
+  const { key, type } = (current ?? saved)!;
+  return diffStoredRows(
+    { name: toText(key), kind: type === 'stream' ? 'stream' : 'key' },
+    toRows(saved),
+    toRows(current),
+  );
+}
+
+function toRows(copy: KeyCopy | undefined): StoredRow[] {
+  return (copy?.rows ?? []).map((flat) => {
+    const fields = flat.flatMap((name, i) => (i % 2 === 0 ? [[toText(name), toText(flat[i + 1]!)]] : []));
+    return { ...(copy!.ttlMs >= 0 && { expires: true }), ...Object.fromEntries(fields) };
+  });
+}
+
+function needsRestore(versions: KeyVersions): boolean {
+  const { saved, current } = versions;
+  if (!isUnchanged(versions)) return true;
+  return (
+    hasAged(saved!, TTL_TOLERANCE) || Math.abs(current!.ttlMs - saved!.ttlMs) > Math.abs(saved!.ttlMs) * TTL_TOLERANCE
+  );
+}
+
+/** In one transaction, a blocked reader never sees its stream or its group missing. */
+async function restoreKeys(client: Redis, versions: KeyVersions[]): Promise<void> {
+  if (versions.length === 0) return;
+  const transaction = client.multi();
+  const time = performance.now();
+  for (const { saved, current } of versions) {
+    const { database, key } = (saved ?? current)!;
+    transaction.select(database);
+    if (saved === undefined) transaction.del(toBytes(key));
+    // A TTL of 0 means none.
+    else transaction.restore(toBytes(key), saved.ttlMs + 1, toBytes(saved.dump), 'REPLACE');
+    // A worker that has created its group since the save would not do so again.
+    for (const group of current?.groups ?? [])
+      if (!saved?.groups.includes(group)) transaction.xgroup('CREATE', toBytes(key), toBytes(group), '$', 'MKSTREAM');
+  }
+  for (const [error] of (await transaction.exec()) ?? []) if (error) throw error;
+  for (const { saved } of versions) if (saved !== undefined) saved.time = time;
+}
