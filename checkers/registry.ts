@@ -1,5 +1,6 @@
 import { atomicCommit } from './atomic-commit/checker.js';
 import { causalDelivery, causalOrder } from './causal-delivery/checker.js';
+import { compare } from './compare/checker.js';
 import { consensus } from './consensus/checker.js';
 import type { Checker } from './core/checker.js';
 import { counter } from './counter/checker.js';
@@ -60,6 +61,7 @@ export const CHECKERS: Readonly<Record<string, Checker>> = {
   'lock-safety': lockSafety,
   durability,
   resharding,
+  compare,
   invariants,
   protocol,
   progress,
@@ -69,11 +71,11 @@ export const CHECKERS: Readonly<Record<string, Checker>> = {
 export const CHECKER_ALIASES: ReadonlyMap<string, string> = new Map([[causalOrder.name, causalDelivery.name]]);
 
 /**
- * Whether a user's checker must not have this name. `invariants` and the aliases are free, because users gave those names to
+ * Whether a user's checker must not have this name. `invariants`, `compare` and the aliases are free, because users gave those names to
  * their own checkers before they were built in. Such a checker replaces the built-in one.
  */
 export function isReservedCheckerName(name: string): boolean {
-  return Object.hasOwn(CHECKERS, name) && name !== invariants.name && !CHECKER_ALIASES.has(name);
+  return Object.hasOwn(CHECKERS, name) && ![invariants.name, compare.name].includes(name) && !CHECKER_ALIASES.has(name);
 }
 
 /** These run for every system. They show that nodes respond, but not that the responses are right. */

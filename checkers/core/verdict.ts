@@ -86,6 +86,20 @@ export interface CoverageFacts {
   finalTotal?: { held: number; inFlight: number; initial: number };
   /** What the verdict assumes, although the history does not prove it. Each is also a warning. */
   assumptions?: string[];
+  comparison?: ComparisonFacts;
+}
+
+/** What `compare` has left out or let pass. */
+export interface ComparisonFacts {
+  /** The entries of `ignore` and `allow` that have matched something. */
+  usedWaivers: string[];
+  /** The tables and columns that change without any update. */
+  bookkeeping: string[];
+  /** The columns whose generated values are masked. */
+  varying: string[];
+  omissions: string[];
+  /** The operations and pairs that each key of COMPARISON_NOTES applies to. */
+  notes: Record<string, string[]>;
 }
 
 export interface Coverage extends CoverageFacts {

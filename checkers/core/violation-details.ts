@@ -1,5 +1,7 @@
+import type { TrialTest } from '../../src/history/trials.js';
+
 /** The structure of a violation, for reports that draw it. Its size is bounded, whatever the size of the history. */
-export type ViolationDetails = CycleDetails | OrderDetails;
+export type ViolationDetails = CycleDetails | OrderDetails | ComparisonDetails;
 
 export interface CycleDetails {
   kind: 'cycle';
@@ -39,4 +41,35 @@ export interface OrderedOperation {
   state?: string;
   /** Set for the first operation that fits in no order. */
   isStuck?: boolean;
+}
+
+/** A trial beside the serial runs that it may equal. Secrets are masked. */
+export interface ComparisonDetails {
+  kind: 'comparison';
+  test: TrialTest;
+  trial: ComparedRun;
+  /** The one that differs least comes first. */
+  serial: (ComparedRun & { differences: StateDifference[]; omittedDifferences: number })[];
+  /** The tables and columns in which that one differs, as `compare.ignore` names them. */
+  paths: string[];
+  /** The line of the system file that accepts the finding. */
+  waiver: string;
+}
+
+export interface ComparedRun {
+  title: string;
+  /** `reply` is a predicate. `events` are the invocation and the completion. */
+  requests: { name: string; arguments: string; reply: string; events: [number, number] }[];
+  /** Its first event, and the one with its settled state. */
+  events: [number, number];
+}
+
+/** A cell with two values, or without `column` a row that only one of the two runs has. */
+export interface StateDifference {
+  table: string;
+  column?: string;
+  /** The key of the cell's row. */
+  row?: string;
+  observed?: string;
+  expected?: string;
 }

@@ -43,6 +43,8 @@ export const EVENT_KINDS = {
     'given',
     'reference',
     'unresolved',
+    'trial',
+    'trials',
     'warmed-up',
     'episode',
     'skipped',

@@ -1,5 +1,6 @@
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
 import type { SnapshotSpec } from './snapshot-spec.js';
+import type { CompareSettings } from './trials.js';
 
 /** The format of a history without `groups`. */
 export const HISTORY_FORMAT = 1;
@@ -162,6 +163,7 @@ export interface SystemSpec {
   errorClasses?: Record<string, Record<string, 'refused' | 'redirect' | 'unknown'>>;
   /** For a system file: whether an operation changes nothing that a check reads. For those not listed, the name decides. */
   readOnly?: Record<string, boolean>;
+  compare?: CompareSettings | false;
   /** For a system file: the requests of `setup`, unless that is a function. */
   setup?: { operation: string; arguments: Record<string, unknown> }[];
   /**

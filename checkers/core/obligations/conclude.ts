@@ -1,5 +1,7 @@
 import type { History } from '../../../src/history/history.js';
 import { splitMessageLines } from '../../../src/support/plain-text.js';
+import { listTrialObligations } from '../../compare/obligations.js';
+import { hasTrials } from '../../compare/trial-results.js';
 import { measureExercise, type RunExercise } from '../exercise/exercise.js';
 import { endSentence } from '../findings.js';
 import { quotePrintedException, quoteRepeatedError } from '../member-output.js';
@@ -54,16 +56,19 @@ export function concludeRun(
   const checks = verdicts.map((verdict, i) => ({ ...verdict, request: requests[i], by: findChecker(requests[i]) }));
   const exercise = measureExercise(history, planned);
   const facts: RunFacts = { history, exercise, checks, promises, blackBox, isSelection, author };
-  const listed = [
-    ...listEvidenceObligations(facts),
-    ...listOperationObligations(facts),
-    ...listFaultObligations(facts),
-    ...listRecoveryObligations(facts),
-    ...listServingObligations(facts),
-    ...listReplyObligations(facts),
-    ...listPropertyObligations(facts),
-    ...listCheckObligations(facts),
-  ];
+  // Trials roll the state back and provoke refusals, so what holds for a workload does not hold for them.
+  const listed = hasTrials(history)
+    ? [...listTrialObligations(history), ...listCheckObligations(facts)]
+    : [
+        ...listEvidenceObligations(facts),
+        ...listOperationObligations(facts),
+        ...listFaultObligations(facts),
+        ...listRecoveryObligations(facts),
+        ...listServingObligations(facts),
+        ...listReplyObligations(facts),
+        ...listPropertyObligations(facts),
+        ...listCheckObligations(facts),
+      ];
   const notExercised = checks.flatMap(({ checker, request, reason }) =>
     !request.named && reason === 'vacuous' ? checker : [],
   );

@@ -122,7 +122,10 @@ export async function testConformance(
   const { selected, baseline } = suite;
   const { runs, summary } = results;
   let [code, conclusion] = [worstExitCode(codes), ''];
-  const canSearch = summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
+  // Without rules, nothing could check a generated scenario.
+  const hasRules = suite.plan.derived?.comparison !== 'alone';
+  const canSearch =
+    hasRules && summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
   // A baseline has no line for a known bug that a search finds again, and the other options ask to spare this machine.
   const wantsSearch = [request.baseline, request.first, request.only?.[0], hooks.distribute].every(
     (one) => one === undefined,
@@ -287,7 +290,7 @@ function chooseFailureToShrink(
       .map(({ checker, violation }) => findingIdOf(checker, violation))
       .filter((id) => baseline === undefined || isNewGap(formatGap(report, id), baseline));
     const rule = chooseRuleToShrink(scenario, unexcused);
-    if (rule === undefined) continue;
+    if (rule === undefined || scenario.trials !== undefined) continue;
     const alike = failures.filter((run) => run.number === number && listFindingIds(run.report.checks).includes(rule));
     const seeded = alike
       .slice(0, MAX_SHRINK_ATTEMPTS)

@@ -22,6 +22,7 @@ import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
+import { confirmFinding } from './confirm-finding.js';
 import { type ConfirmedRun, confirmRun, hasFailedRun, type RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
 import { describeNativeFallback, ensureNativeFallback } from './native-fallback.js';
@@ -90,7 +91,11 @@ export async function runAndReport(
       reportSlowStartups(context);
       const confirm = async (result: RunResult, given: ScenarioRunOptions, policy: RepetitionPolicy) =>
         hooks.isConfirmed ? { result, isConfirmed: true } : confirmRun(result, given, policy, context);
-      let { result, isConfirmed } = await confirm(first.result, first.options, hooks);
+      const alone = await confirmFinding(first.result, { ...first.options, snapshots: undefined }, request.out);
+      let { result, isConfirmed } = alone
+        ? { result: alone, isConfirmed: true }
+        : await confirm(first.result, first.options, hooks);
+      if (alone) again = rerunArguments({ scenario: alone.scenario, hostChoice }, request);
       if (scenario.kept !== undefined && !hasFailedRun(result)) {
         const { runNearbySchedules } = await import('./run-nearby.js');
         // The runs of a command share the cores.

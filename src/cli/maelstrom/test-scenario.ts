@@ -1,9 +1,10 @@
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
-import { formatScenarioDuration, type ScenarioFields } from '../../engine/explore/shrink/candidate.js';
+import type { ScenarioFields } from '../../engine/explore/shrink/candidate.js';
 import { MAX_SCENARIO_CLIENTS } from '../../engine/scenario/schema/workload.js';
 import { FAULTS } from '../../runtime/faults/registry.js';
+import { formatScenarioDuration } from '../../runtime/node-api/duration.js';
 import { CONSISTENCY_MODELS } from '../../systems/maelstrom/consistency-models.js';
 import { parseNodeFlags } from './node-flags.js';
 import type { MaelstromFlags } from './test-flags.js';

@@ -81,6 +81,8 @@ export function scenarioClients(scenario: Scenario): string[] {
     if ('together' in step) for (const { client } of step.together) names.add(client);
     else if ('client' in step) names.add(step.client);
   }
+  const { races = [], breaks = [], reads = [] } = scenario.trials ?? {};
+  for (const { client } of [...races.flat(), ...breaks, ...reads]) names.add(client);
   return [...names];
 }
 

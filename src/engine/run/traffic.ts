@@ -18,7 +18,7 @@ export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefi
 export function needsDecodedTraffic(scenario: Scenario): boolean {
   if (!hasSimulatedNetwork(scenario)) return false;
   if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
-  return scenario.live !== undefined || listWirePatterns(scenario).length > 0;
+  return (scenario.live ?? scenario.trials) !== undefined || listWirePatterns(scenario).length > 0;
 }
 
 /** A cluster without further groups has neither workers nor a broker, so it is spared the decoding. */

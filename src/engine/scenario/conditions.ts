@@ -1,5 +1,7 @@
-import { conditionsOfFault } from '../../history/fault-kinds.js';
+import { conditionsOfFault, FAULT_KINDS, type FaultKind } from '../../history/fault-kinds.js';
 import type { Conditions, FaultModel } from '../../history/header.js';
+import { nameGroupMembers } from '../../runtime/members/api/members.js';
+import type { System } from '../../systems/api/system.js';
 import type { Scenario } from './scenario.js';
 
 /** Returns the faults that the system must tolerate in this scenario. */
@@ -28,4 +30,12 @@ export function conditionsOf({ network, faults, live }: Pick<Scenario, 'network'
 export function udpGuaranteesOf(scenario: Scenario) {
   const [tolerated, caused] = [faultModelOf(scenario), conditionsOf(scenario)];
   return { isLossless: !tolerated.loss && !caused.loss, isOrdered: !tolerated.reordering && !caused.reordering };
+}
+
+/** Returns the members whose group lists a kind of fault, or one that it cannot occur without, under `withoutFaults`. */
+export function listSparedMembers({ cluster }: Pick<System, 'cluster'>, kind: FaultKind): string[] {
+  const kinds = [kind, ...(FAULT_KINDS[kind].search?.prerequisites ?? [])];
+  return Object.entries(cluster?.members.groups ?? {}).flatMap(([name, group]) =>
+    kinds.some((one) => group.withoutFaults?.includes(one)) ? nameGroupMembers(name, group) : [],
+  );
 }

@@ -1,4 +1,5 @@
 import { traitsOf } from '../../history/traits.js';
+import type { TrialTest } from '../../history/trials.js';
 import { type Transport, usesStdio } from '../../runtime/node-api/transport.js';
 import { redactUrls } from '../../support/redact.js';
 import type { Scenario } from './scenario.js';
@@ -57,6 +58,20 @@ export function withoutStalls(scenario: Scenario): Scenario {
 /** Returns a copy of the scenario for another simulator. */
 export function withSimulator(scenario: Scenario, simulator: SimulatorChoice): Scenario {
   return { ...scenario, simulator, source: { ...documentOf(scenario), simulator } };
+}
+
+/** Returns a copy of the scenario with only the requests of one trial, which runs first. */
+export function withOnlyTrial(
+  { lines: _lines, ...scenario }: Scenario,
+  { list, index, name: first }: TrialTest,
+): Scenario {
+  const trials = scenario.trials!;
+  const { races, breaks, ...settings } = documentOf(scenario).trials as Record<string, unknown[]>;
+  return {
+    ...scenario,
+    trials: { ...trials, races: [], breaks: [], [list]: [trials[list][index]], first },
+    source: { ...documentOf(scenario), trials: { [list]: [{ races, breaks }[list][index]], first, ...settings } },
+  };
 }
 
 function documentOf(scenario: Scenario): Record<string, unknown> {

@@ -38,6 +38,8 @@ export interface Scenario {
   /** Exactly one of `workload`, `steps` and `program` is set. */
   workload?: ScenarioWorkload;
   steps?: ScenarioStep[];
+  /** If it is set, so is `steps`, which prepare the state that each trial starts from. */
+  trials?: ScenarioTrials;
   /** Set if the command of the only node is a whole program. With `isGenerated`, each seed of a search generates the input. */
   program?: Omit<WholeProgram, 'command'> & {
     settings: InputSettings;
@@ -77,6 +79,16 @@ export interface Scenario {
   kept?: { rule: string; nearby: number; idle?: number[] } | undefined;
   /** The document as parsed, for the history's header. */
   source: unknown;
+}
+
+/** The requests that the checker `compare` examines. See the schema for each key. */
+export interface ScenarioTrials {
+  races: OperationStep[][];
+  breaks: OperationStep[];
+  reads: OperationStep[];
+  wait?: number;
+  first?: string;
+  maxSteps?: number;
 }
 
 export interface PlannedNode {

@@ -43,6 +43,8 @@ export interface WireMessage {
   /** The exchange that it begins or answers. */
   exchange: TrafficExchange;
   isReply: boolean;
+  /** Whether its sender has opened the connection. */
+  isFromClient?: boolean;
   /** Set once for each publication and delivery of NATS. It is not masked. */
   nats?: NatsWireMessage | undefined;
   /** Set for each reply of Redis. It is not masked either. */
@@ -139,7 +141,8 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
       isReported[part] = true;
       const [sender, receiver] = part === 0 ? [side, other] : [other, side];
       const [from, to, offset] = [sender.machine, receiver.machine, offsetOf(sender)];
-      options.onMessage?.({ from, to, connection, offset, exchange, isReply: part === 1, nats, redis });
+      const isFromClient = sender === client;
+      options.onMessage?.({ from, to, connection, offset, exchange, isReply: part === 1, isFromClient, nats, redis });
     }
 
     /** Records the request (0) or the reply (1), and calls `onArrival` unless it has been replaced by then. */

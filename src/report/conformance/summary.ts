@@ -40,6 +40,8 @@ export interface ConformancePlan {
     steps?: number;
     hasUnknownSteps?: boolean | undefined;
     whyUnknown?: string | undefined;
+    /** `alone` if the comparison is the only safety check. */
+    comparison?: string;
     omissions: string[];
   };
 }

@@ -66,6 +66,8 @@ const RUN_LABELS = new Map([
   ['pending', 'the members have unfinished work'],
   ['given', 'the requests of "given" end'],
   ['reference', 'a request uses an earlier result,'],
+  ['trial', 'the state is read after a trial,'],
+  ['trials', 'the trials end,'],
   ['unresolved', 'a request lacks an earlier result,'],
   ['episode', 'an episode of faults begins,'],
   ['calm', 'the calm phase begins'],

@@ -40,6 +40,8 @@ export function createMsgIdCounter(first: number): () => number {
 }
 
 export interface OperationRequest {
+  /** The value of the generator `tx`. By default each request has its own. */
+  tx?: string;
   /** The node to contact. */
   at: string;
   /** The operation's name in its system. */
@@ -115,7 +117,13 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     }
     const { at, name, operation, arguments: args, contacts } = request;
     const op = ++operations;
-    const context: ClientContext = { at, tx: `${client}-${op}`, memory, placement: ports.placement, contacts };
+    const context: ClientContext = {
+      at,
+      tx: request.tx ?? `${client}-${op}`,
+      memory,
+      placement: ports.placement,
+      contacts,
+    };
     const coroutine = startCoroutine(operation, args, context);
     const first = coroutine.next();
     const tx = first.done ? undefined : firstTransactionId(first.value);

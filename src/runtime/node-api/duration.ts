@@ -86,3 +86,14 @@ function parseConstant(value: unknown): DurationDistribution | undefined {
   const ns = parseDuration(value);
   return ns === undefined ? undefined : { constant: ns };
 }
+
+/** Formats nanoseconds as a duration in scenario syntax. */
+export function formatScenarioDuration(ns: number): string {
+  const [whole, fraction] = [
+    Math.floor(ns / 1e6),
+    String(ns % 1e6)
+      .padStart(6, '0')
+      .replace(/0+$/, ''),
+  ];
+  return fraction === '' ? `${whole}ms` : `${whole}.${fraction}ms`;
+}

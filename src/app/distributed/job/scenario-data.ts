@@ -17,6 +17,7 @@ const FIELD_ORIGINS = {
   given: 'job',
   workload: 'job',
   steps: 'job',
+  trials: 'job',
   features: 'job',
   finally: 'job',
   network: 'job',
@@ -61,6 +62,7 @@ export function scenarioDataOf(scenario: Scenario): ScenarioData {
 /** The keys that a job's scenario may have. A key that is added to the language is refused until it is listed here. */
 const DOCUMENT_KEYS = new Set([
   ...['scenario', 'system', 'seed', 'host', 'nodes', 'config', 'consistency', 'workload', 'steps', 'finally', 'kept'],
+  'trials',
   ...['network', 'faults', 'tolerates', 'stalls', 'checks', 'expect', 'targets', 'recorded', 'limits', 'revision'],
   'simulator',
   'generated',
@@ -72,9 +74,15 @@ export function findRefusedKey(document: object): string | undefined {
 }
 
 /** Returns the parts of a scenario that results refer to by their position in its file. */
-export function locatedPartsOf({ steps = [], finally: states = [], targets = [] }: ScenarioData): { where: string }[] {
+export function locatedPartsOf({
+  steps = [],
+  finally: states = [],
+  targets = [],
+  trials,
+}: ScenarioData): { where: string }[] {
   const leaves = steps.flatMap((step): object[] => ('together' in step ? step.together : [step]));
-  return [...leaves, ...states, ...targets].filter((part): part is { where: string } => 'where' in part);
+  const requests = trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads] : [];
+  return [...leaves, ...requests, ...states, ...targets].filter((part): part is { where: string } => 'where' in part);
 }
 
 /** Returns a digest of what a scenario does, whatever its seed is and wherever its files and programs are. */

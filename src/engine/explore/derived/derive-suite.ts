@@ -7,14 +7,17 @@ import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Recording } from '../../run/simulate.js';
+import { chooseSteps, DEFAULT_MAX_PAIRS } from '../../run/steps/choose-steps.js';
+import type { StepBreak } from '../../run/steps/step-breaks.js';
+import { listSparedMembers } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { toDuration } from '../generate/draws.js';
-import { listSparedMembers, selectFaultKinds } from '../generate/fault-model.js';
+import { selectFaultKinds } from '../generate/fault-model.js';
 import { chooseRequirements, LEASE_MS } from '../generate/generate.js';
 import { hasFinalRead, restrictSerialOperations, thinkTimeFor } from '../generate/load.js';
 import type { SystemProfile } from '../generate/profile.js';
 import { deriveScenario } from '../generate/setups.js';
-import { chooseSteps, DEFAULT_MAX_PAIRS } from './choose-steps.js';
+import { type ComparisonUse, chooseComparisonUse, scriptComparison } from './comparison.js';
 import { listGroupFaults } from './group-faults.js';
 import {
   type OperationScript,
@@ -24,7 +27,6 @@ import {
   scriptEachPair,
 } from './operation-scripts.js';
 import { holdEachRace } from './pair-holds.js';
-import type { StepBreak } from './step-breaks.js';
 import { type TracedSteps, type TraceProblem, traceSteps } from './trace-steps.js';
 
 /** The conformance suite of a system with members. It depends only on the system file and on runs with a fixed seed. */
@@ -39,6 +41,7 @@ export interface DerivedSuite {
   hasUnknownSteps?: boolean | undefined;
   /** Why they are, and the remedy. */
   whyUnknown?: string | undefined;
+  comparison?: ComparisonUse;
 }
 
 export interface DerivedScenario {
@@ -63,6 +66,9 @@ export interface SuiteInputs {
 /** Simulates a scenario's steps and captures their traffic. Returns undefined if the run did not get that far. */
 export type ScriptTracer = (scenario: Scenario) => Promise<Recording | undefined>;
 
+const NEEDS_RULES = 'Outages of groups, and more than two requests at once: that needs rules under "checks".';
+const COMPARISON_HINT = 'Whether races and faults leave the state of a serial run: that needs "compare: true".';
+
 const FAULT_LOAD_OPERATIONS = 30;
 const FORMER_MAX_PAIRS = 20;
 const FORMER_MAX_STEPS = 40;
@@ -77,13 +83,29 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const serial = [...scriptEachAlone(prepared), ...scriptAllInTurn(scriptInputs)];
   const pairs = scriptEachPair(prepared);
   const chosenPairs = pairs.slice(0, maxPairs);
+  const comparison = chooseComparisonUse(pilot);
+  const isCompared = comparison === 'alone' || comparison === 'added';
+  const compared =
+    isCompared && broken?.traced ? scriptComparison(prepared, chosenPairs, broken.traced, inputs.maxSteps) : undefined;
+  const trials = (compared?.scripts ?? []).map(({ title, fields }) => ({
+    ...createScenario(inputs, title, title, fields, broken!.leaseMs),
+    mayBeNew: true,
+  }));
+  const whyUnknown = broken?.whyUnknown ?? (isCompared && !broken ? 'the comparison needs --sim.' : undefined);
+  const common = { comparison, whyUnknown, hasUnknownSteps: whyUnknown !== undefined };
+  const omissions = [
+    ...describeOmittedPairs(pairs, maxPairs),
+    ...(broken?.omissions ?? ['A crash and a lost reply at each step of an operation: that needs --sim.']),
+    ...(compared?.omissions ?? []),
+  ];
+  if (comparison === 'alone' && trials.length > 0)
+    return { ...common, scenarios: trials, omissions: [...omissions, NEEDS_RULES] };
   const races = [...chosenPairs, ...chosenPairs.flatMap(({ variants }) => variants)];
   const holds = broken?.traced && (await holdEachRace(races, broken.traced, inputs.maxSteps));
   const operations = Math.min(60, profile.shape.contentionOperations ?? Infinity);
   return {
     ...(broken?.steps !== undefined && { steps: broken.steps }),
-    hasUnknownSteps: broken?.whyUnknown !== undefined,
-    whyUnknown: broken?.whyUnknown,
+    ...common,
     scenarios: [
       ...[...serial, ...races].map(({ name, title, steps, mayBeNew }, i) => ({
         ...createScenario(inputs, name, title, { steps }),
@@ -99,12 +121,9 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
         mayBeNew: true,
       })),
       ...faultEachGroup(inputs, broken?.lagMs ?? 0, broken?.leaseMs ?? 0),
+      ...trials,
     ],
-    omissions: [
-      ...describeOmittedPairs(pairs, maxPairs),
-      ...(broken?.omissions ?? ['A crash and a lost reply at each step of an operation: that needs --sim.']),
-      ...(holds?.omissions ?? []),
-    ],
+    omissions: [...omissions, ...(holds?.omissions ?? []), ...(comparison === 'possible' ? [COMPARISON_HINT] : [])],
   };
 }
 

@@ -37,6 +37,15 @@ export interface RaceScript extends OperationScript {
 export interface PairScript extends RaceScript {
   /** The same pair with arguments that differ, or in another state. */
   variants: RaceScript[];
+  /** Returns the requests of all those for the comparison. Its trials are cheap, so it gets further arguments. */
+  listMeetings(): Meeting[];
+}
+
+/** One request or two for trials, the steps before them, and a read that shows what is bookkeeping. */
+export interface Meeting {
+  preparing: object[];
+  together: object[];
+  reads: object[];
 }
 
 /** How a script reaches the state in which an update does its work. */
@@ -147,7 +156,8 @@ export function scriptEachPair(inputs: ScriptInputs): PairScript[] {
     // `cancel` must also meet the `book` that it cancels.
     const own = usual.after.findIndex((name) => pair.includes(name));
     const early = { ...usual, after: usual.after.slice(0, own) };
-    const variant = (suffix: string, preparation: Preparation, changed?: string): RaceScript => {
+    const variant = (suffix: string, preparation: Preparation, changed?: string) => ({ suffix, preparation, changed });
+    const toScript = ({ suffix, preparation, changed }: ReturnType<typeof variant>): RaceScript => {
       const script = scriptPair(inputs, pair, preparation, changed);
       return { ...script, name: `${script.name} ${suffix}`, title: `${script.title}, ${suffix}`, mayBeNew: true };
     };
@@ -158,8 +168,39 @@ export function scriptEachPair(inputs: ScriptInputs): PairScript[] {
       ...(fuller.after.length > usual.after.length ? [variant(`after ${fuller.after.join(', ')}`, fuller)] : []),
       ...[...changes].map(([argument, purpose]) => variant(`with another ${argument}`, fuller, purpose)),
     ];
-    return { ...scriptPair(inputs, pair, usual), mayBeNew: pair.some((name) => needed?.has(name)), variants };
+    const [first, second] = chooseMembers(inputs);
+    const listMeetings = () => [
+      scriptMeeting(inputs, pair, [first, second], usual),
+      scriptMeeting(inputs, pair, [first, first], usual),
+      ...variants.map(({ preparation, changed }) => scriptMeeting(inputs, pair, [first, second], preparation, changed)),
+      ...(usual.after.length === 0 ? [scriptMeeting(inputs, pair, [first, second], { ...usual, choice: 0 })] : []),
+    ];
+    const mayBeNew = pair.some((name) => needed?.has(name));
+    return { ...scriptPair(inputs, pair, usual), mayBeNew, variants: variants.map(toScript), listMeetings };
   });
+}
+
+/** Returns one request of an update for each state in which it does other work. */
+export function scriptSingleRequests(inputs: ScriptInputs, name: string): Meeting[] {
+  const { needed, further } = inputs.preparations ?? {};
+  const preparations = [needed?.get(name) ?? { after: [] }, further?.get(name) ?? []].flat();
+  return preparations.map((preparation) => scriptMeeting(inputs, [name], chooseMembers(inputs), preparation));
+}
+
+function scriptMeeting(
+  inputs: ScriptInputs,
+  names: string[],
+  at: string[],
+  { after, choice }: Preparation,
+  changed?: string,
+): Meeting {
+  const { request, prepare } = createStepWriter(inputs, choice);
+  const preparing = prepare(names, after);
+  const together = names.map((name, i) => request(name, at[i], `c${i + 1}`, i === 1 ? changed : undefined));
+  const read = listScriptedOperations(inputs).reads.find(
+    (name) => !inputs.pilot.definition.operations[name].references,
+  );
+  return { preparing, together, reads: read === undefined ? [] : [request(read, at[0])] };
 }
 
 /** The two meet at two members, and then at one. The second gets another number for the draw with the purpose `changed`. */

@@ -1,20 +1,16 @@
-import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { DEFAULT_MAX_STEPS } from '../../run/steps/choose-steps.js';
+import { type LoneRequest, planHolds } from '../../run/steps/conflicts.js';
+import { aimAtRequest, type BreakableTrace } from '../../run/steps/step-breaks.js';
+import { formatStepLabel, type WireStep } from '../../run/steps/wire-steps.js';
 import { toDuration } from '../generate/draws.js';
 import type { FaultEntry } from '../generate/ingredient.js';
-import { formatScenarioDuration } from '../shrink/candidate.js';
-import { DEFAULT_MAX_STEPS } from './choose-steps.js';
 import type { RaceScript } from './operation-scripts.js';
-import { aimAtRequest, type BreakableTrace } from './step-breaks.js';
 import type { TracedSteps } from './trace-steps.js';
-import { formatStepLabel, mayWrite, type WireStep } from './wire-steps.js';
 
-/**
- * Two requests that are sent at once interleave in only one way. A hold stops the first before one of its statements, and lets
- * all of the second run there. Only the statements that conflict with the second matter, and holding the first of those would
- * give a serial order.
- */
+/** Writes a scenario for each hold of a race. See conflicts.ts. */
 
 export interface HeldRace {
   name: string;
@@ -83,13 +79,6 @@ function scriptHold(race: RaceScript, held: number, { step, after, fault, limit 
   };
 }
 
-/** What one request does when it runs alone. */
-interface LoneRequest {
-  steps: readonly WireStep[];
-  latencyMs: number;
-  trace: BreakableTrace;
-}
-
 interface HoldPoint {
   step: WireStep;
   /** How long after the first request the second is sent. */
@@ -99,34 +88,16 @@ interface HoldPoint {
   fault: FaultEntry;
 }
 
-/** A request counts as blocked once it has taken twice as long as alone, and this much more to open connections. */
-const BLOCKED_MARGIN_MS = 100;
-
-export function findHoldPoints(held: LoneRequest, other: LoneRequest): HoldPoint[] {
-  const lastLagMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
-  const limit = toDuration(2 * Math.ceil(Math.max(other.latencyMs, lastLagMs)) + BLOCKED_MARGIN_MS);
-  // A hold would end with the other operation, before that has done its background work.
-  const kind = lastLagMs > other.latencyMs ? 'delay' : 'hold';
-  return listConflicts(held, other)
-    .slice(1)
-    .map((step) => {
-      const { from, to, message, start } = step.exchange;
-      const since = formatScenarioDuration(start - held.trace.start);
-      const fault =
-        message === undefined
-          ? { when: { packet: 'data', from, to, since, nth: 1 }, delay: limit }
-          : { when: aimAtRequest(step.exchange, held.trace), [kind]: limit };
-      return { step, after: toDuration(Math.ceil(step.lagMs) + 1), limit, fault };
-    });
-}
-
-function listConflicts(request: LoneRequest, other: LoneRequest): WireStep[] {
-  const others = other.steps.flatMap(({ accesses }) => accesses);
-  return request.steps.filter(({ accesses }) => accesses.some((a) => others.some((b) => areInConflict(a, b))));
-}
-
-/** A request that names no table or key, such as the call of a procedure, may touch any. */
-function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
-  if (a.protocol !== b.protocol || !(mayWrite(a) || mayWrite(b))) return false;
-  return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
+export function findHoldPoints(held: LoneRequest & { trace: BreakableTrace }, other: LoneRequest): HoldPoint[] {
+  const { steps, limitMs, fault: kind } = planHolds(held, other);
+  const limit = toDuration(limitMs);
+  return steps.map((step) => {
+    const { from, to, message, start } = step.exchange;
+    const since = formatScenarioDuration(start - held.trace.start);
+    const fault =
+      message === undefined
+        ? { when: { packet: 'data', from, to, since, nth: 1 }, delay: limit }
+        : { when: aimAtRequest(step.exchange, held.trace), [kind]: limit };
+    return { step, after: toDuration(Math.ceil(step.lagMs) + 1), limit, fault };
+  });
 }

@@ -1,6 +1,7 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
+import type { WireStep } from '../../run/steps/wire-steps.js';
 import {
   isOwnOperation,
   listScriptedOperations,
@@ -11,7 +12,6 @@ import {
   scriptBetweenReads,
 } from './operation-scripts.js';
 import { REQUEST_EFFECTS, type TracedRequest } from './request-effects.js';
-import type { WireStep } from './wire-steps.js';
 
 /**
  * Finds a state in which each update does its work. One that is refused or writes nothing when alone is tried after the others,

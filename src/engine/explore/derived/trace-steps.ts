@@ -5,6 +5,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { Recording } from '../../run/simulate.js';
+import { findWireSteps, type WireStep, type WireTrace } from '../../run/steps/wire-steps.js';
 import { toDuration } from '../generate/draws.js';
 import { listConnections } from '../generate/member-pilot.js';
 import { workloadStartTime } from '../shrink/timeline.js';
@@ -19,7 +20,6 @@ import {
 } from './operation-scripts.js';
 import { type FoundPreparations, findPreparations, type ScriptTrace } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
-import { findWireSteps, type WireStep, type WireTrace } from './wire-steps.js';
 
 /** Runs each operation without faults. A request is taken to cause what happens until the next, so its script must wait for that. */
 

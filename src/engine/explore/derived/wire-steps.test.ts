@@ -4,9 +4,9 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { matchesExchange } from '../../../history/traffic/message-pattern.js';
 import { parseSql } from '../../../history/traffic/sql.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
-import { chooseSteps } from './choose-steps.js';
+import { chooseSteps } from '../../run/steps/choose-steps.js';
+import { findWireSteps, type WireStep } from '../../run/steps/wire-steps.js';
 import { findHoldPoints } from './pair-holds.js';
-import { findWireSteps, type WireStep } from './wire-steps.js';
 
 type Sent = Partial<TrafficExchange> & { start: number };
 const MS = 1e6;

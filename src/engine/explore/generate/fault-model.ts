@@ -3,8 +3,8 @@ import { FAULT_KINDS, type FaultKind, listFaultKinds, listGeneratedKinds } from 
 import type { FaultModel } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import { ALL_NODES, BUSIEST, parseAllBut } from '../../../runtime/faults/dynamic-targets.js';
-import { nameGroupMembers } from '../../../runtime/members/api/members.js';
 import type { SearchSetup, System } from '../../../systems/api/system.js';
+import { listSparedMembers } from '../../scenario/conditions.js';
 import { type FaultContext, type FaultEntry, type FaultPermissions, isNonEmpty, usesDisk } from './ingredient.js';
 import type { SystemProfile } from './profile.js';
 
@@ -64,14 +64,6 @@ export function permissionsOf(system: System, setup: SearchSetup, inputs: ModelI
       noticesClientCrashes && Object.values(system.operations).some((operation) => 'program' in operation),
     retries: inputs.faults?.duplicate === false ? [] : (setup.idempotent ?? []),
   };
-}
-
-/** Returns the members whose group lists a kind of fault, or one that it cannot occur without, under `withoutFaults`. */
-export function listSparedMembers({ cluster }: Pick<System, 'cluster'>, kind: FaultKind): string[] {
-  const kinds = [kind, ...(FAULT_KINDS[kind].search?.prerequisites ?? [])];
-  return Object.entries(cluster?.members.groups ?? {}).flatMap(([name, group]) =>
-    kinds.some((one) => group.withoutFaults?.includes(one)) ? nameGroupMembers(name, group) : [],
-  );
 }
 
 /** Returns what remains of a fault without the members that it must spare. In place of a power loss, those crash. */

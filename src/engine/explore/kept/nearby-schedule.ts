@@ -1,7 +1,7 @@
-import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../runtime/node-api/random.js';
 import { LONG_OUTAGE_MS } from '../generate/incidents.js';
-import { formatScenarioDuration, type ScenarioFields } from '../shrink/candidate.js';
+import type { ScenarioFields } from '../shrink/candidate.js';
 
 /** By how much a schedule may stretch or compress times, as the logarithm of the factor. */
 const SPREADS = [0.05, 0.15, 0.15, 0.4, 0.7];

@@ -1,5 +1,6 @@
 import { WORKLOAD_REVISION } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
+import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { redactUrls } from '../../../support/redact.js';
 import type { System } from '../../../systems/api/system.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
@@ -124,17 +125,6 @@ export function candidateToScenario(base: CandidateBase, candidate: ShrinkCandid
 /** Returns the number of operations, faults and nodes. */
 export function countParts({ operations, faults, nodes }: ShrinkCandidate): number {
   return operations.length + faults.length + nodes.length;
-}
-
-/** Formats nanoseconds as a duration in scenario syntax. */
-export function formatScenarioDuration(ns: number): string {
-  const [whole, fraction] = [
-    Math.floor(ns / 1e6),
-    String(ns % 1e6)
-      .padStart(6, '0')
-      .replace(/0+$/, ''),
-  ];
-  return fraction === '' ? `${whole}ms` : `${whole}.${fraction}ms`;
 }
 
 function stepOf(planned: PlannedOperation, inSequence: boolean, migrates: boolean): ScenarioFields {

@@ -1,8 +1,8 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import type { History } from '../../../history/history.js';
 import type { Episode } from '../../../runtime/faults/fault.js';
-import { parseDuration } from '../../../runtime/node-api/duration.js';
-import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
+import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
+import type { ScenarioFields } from './candidate.js';
 import { workloadStartTime } from './timeline.js';
 
 /** Returns the episodes that began. `start` is in ns from the start of the workload. */

@@ -1,5 +1,10 @@
-import { parseDistribution, parseDuration, sampleDuration } from '../../../runtime/node-api/duration.js';
-import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
+import {
+  formatScenarioDuration,
+  parseDistribution,
+  parseDuration,
+  sampleDuration,
+} from '../../../runtime/node-api/duration.js';
+import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 import { freezeMessageOutcomes } from './freeze.js';
 import { minimizeFaults } from './minimize.js';

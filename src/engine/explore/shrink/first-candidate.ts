@@ -1,6 +1,7 @@
+import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { patienceOf } from '../../run/patience.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
+import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
 import { type CandidateTester, type FailingRun, MANY_SEEDS } from './candidate-tester.js';
 import { classifyOperations } from './classify-operations.js';
 import { withActualTimes } from './episodes.js';

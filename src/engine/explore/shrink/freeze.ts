@@ -4,9 +4,9 @@ import { harnessOf } from '../../../history/event.js';
 import { isFaultGenerator } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
-import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
-import { formatScenarioDuration, type PlannedOperation, type ScenarioFields } from './candidate.js';
+import type { PlannedOperation, ScenarioFields } from './candidate.js';
 import { readOperationLinks } from './sources.js';
 import { type ActiveFault, readFaultPeriods, workloadStartTime } from './timeline.js';
 

@@ -3,8 +3,8 @@ import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { streamOfActivation } from '../../../runtime/faults/fault.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
-import { parseDuration } from '../../../runtime/node-api/duration.js';
-import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
+import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
+import type { ScenarioFields } from './candidate.js';
 import { readFaultPeriods, type TimedFault, workloadStartTime } from './timeline.js';
 
 /** The options of a fault that name its targets. */

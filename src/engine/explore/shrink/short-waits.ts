@@ -1,7 +1,8 @@
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
+import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasUserPrograms } from '../user-programs.js';
-import { formatScenarioDuration, type ScenarioFields } from './candidate.js';
+import type { ScenarioFields } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
 
 /** Every failing run of a system that never settles or converges waits as long as it may, which would use up the budget. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { inTempDir } from '../../../../test/campaigns/temp-dir.js';
+import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
@@ -10,13 +11,7 @@ import { withSeed } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { NodeRun, Scenario } from '../../scenario/scenario.js';
 import { hashDeliveryOrder } from '../coverage.js';
-import {
-  candidateToDocument,
-  candidateToScenario,
-  formatScenarioDuration,
-  type ScenarioFields,
-  type ShrinkCandidate,
-} from './candidate.js';
+import { candidateToDocument, candidateToScenario, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import { extractOperations, freezeMessageOutcomes, freezeRandomFaults } from './freeze.js';
 import { formatShrunkScenario, shrinkToFile } from './scenario-file.js';
 import { shrink } from './shrink.js';

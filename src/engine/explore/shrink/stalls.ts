@@ -1,9 +1,10 @@
 import type { History } from '../../../history/history.js';
 import { readStallEvents, type StallEvent } from '../../../history/stall-events.js';
+import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { ddminAsync } from '../../../support/ddmin.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasStallableNodes } from '../user-programs.js';
-import { formatScenarioDuration, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
+import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 
 /** A longer list explains a failure less well than random stalls do. */

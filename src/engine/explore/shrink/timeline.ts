@@ -3,14 +3,9 @@ import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK, listClientTurns } from '../../../../checkers/analysis/operations.js';
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import type { History } from '../../../history/history.js';
-import { parseDuration } from '../../../runtime/node-api/duration.js';
+import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
-import {
-  formatScenarioDuration,
-  type PlannedOperation,
-  type ScenarioFields,
-  type ShrinkCandidate,
-} from './candidate.js';
+import type { PlannedOperation, ScenarioFields, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
 import { withSources } from './sources.js';
 

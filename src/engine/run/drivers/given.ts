@@ -69,7 +69,7 @@ export function runGiven(
   }
 
   function awaitEffects(): void {
-    const awaitWork = () => (settling ? settling.waitBetweenRequests(done) : done());
+    const awaitWork = () => (settling ? settling.waitBetweenRequests(() => done()) : done());
     // Nodes whose heartbeats are recorded never settle.
     if (traitsOf(definition.spec).recordsTestedProcesses) schedule(now() + limits.quiet, () => done());
     else schedule(now() + (context.isRealTime ? 0 : BACKGROUND_WAIT), () => context.awaitSettled(awaitWork));

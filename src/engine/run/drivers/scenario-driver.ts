@@ -42,7 +42,9 @@ export function createScenarioDriver(scenario: Pick<Scenario, 'workload' | 'step
 export function countPlannedOperations({
   workload,
   steps = [],
-}: Pick<Scenario, 'workload' | 'steps'>): number | undefined {
+  trials,
+}: Pick<Scenario, 'workload' | 'steps' | 'trials'>): number | undefined {
+  if (trials !== undefined) return undefined;
   if (workload !== undefined) return isTimedWorkload(workload) ? undefined : workload.operations;
   return steps.reduce((sum, step) => sum + ('together' in step ? step.together.length : 'client' in step ? 1 : 0), 0);
 }

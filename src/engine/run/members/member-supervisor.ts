@@ -12,7 +12,7 @@ import type { RunClients } from '../runner/clients.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { tracksBackgroundWork } from '../traffic.js';
-import { createAdapterCalls } from './adapter-calls.js';
+import { type AdapterCalls, createAdapterCalls } from './adapter-calls.js';
 import { captureMessage } from './captured-messages.js';
 import { createEventOrder } from './event-order.js';
 import { createEventTiming, type EventTiming } from './event-timing.js';
@@ -26,6 +26,7 @@ import { createSettling, type Settling } from './settling/settling.js';
 import { createWorkTracker } from './settling/work-tracker.js';
 import { createStartWatch } from './start-watch.js';
 import { aimsAtLeader, findUndeclaredOperation, listStartStages } from './startup-plan.js';
+import { createWireWatch, type WireWatch } from './wire-watch.js';
 
 /**
  * Manages the servers of a cluster on any host. It uses only the host's clock, so a simulation of it is deterministic.
@@ -35,7 +36,13 @@ import { aimsAtLeader, findUndeclaredOperation, listStartStages } from './startu
 export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has' | 'apply'> {
   /** Calls `then` once the members serve requests, or else aborts the run. */
   startAll(then: () => void): void;
+  /** Kills all members, and starts them and the adapter as if for the first time. */
+  restartAll(then: () => void): void;
+  callAdapter: AdapterCalls['call'];
+  wire: WireWatch;
   hasStarted(): boolean;
+  /** Returns whether a member has exited on its own. */
+  hasExit(): boolean;
   listRunning(): string[];
   /** Without decoded traffic, it sees no work. */
   settling: Settling;
@@ -104,13 +111,14 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
     : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
   const isRealTime = run.host.kind !== 'sim';
-  const starts = createStartWatch(plan, host, now, isRealTime);
+  let starts = createStartWatch(plan, host, now, isRealTime);
+  const wire = createWireWatch();
   const tracksWork = tracksBackgroundWork(run.scenario);
   const work = createWorkTracker(now);
   const { quiet, settle, patience = settle } = run.scenario.limits;
   const isRestarting = () => starts.listResubscribing().some(states.isRunning);
   const readiness = createMemberReadiness(run, host, {
-    starts,
+    haveAllStarted: (...args) => starts.haveAllStarted(...args),
     states,
     leaders,
     call: adapter.call,
@@ -218,6 +226,22 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     awaitService(needsLeader, then);
   }
 
+  function restartAll(then: () => void): void {
+    const all = listStartStages(plan).flat();
+    for (const node of all) states.apply({ do: 'kill', node });
+    let installing = all.length;
+    for (const node of all) host.reinstall(node, { isJoining: false, timeout }, () => --installing === 0 && start());
+    function start(): void {
+      starts = createStartWatch(plan, host, now, isRealTime);
+      Object.assign(work, createWorkTracker(now));
+      adapter.call({ hook: 'reset-state' }, timeout, ({ error }) => {
+        if (error !== undefined) return run.abort(error);
+        for (const node of all) states.apply({ do: 'start', node });
+        awaitService(false, then);
+      });
+    }
+  }
+
   function awaitService(needsLeader: boolean, then: () => void): void {
     readiness.waitForStart(needsLeader, (problem, member) => {
       // The wait for the recovery from a fault during the first start has the verdict.
@@ -277,6 +301,10 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     has: states.has,
     apply: states.apply,
     begin: faults.begin,
+    restartAll,
+    callAdapter: adapter.call,
+    wire,
+    hasExit: () => hasExit,
     settling: createSettling(work, { now, after, isRestarting, quiet, patience }),
     hasStarted: () => hasStarted,
     listRunning: () => listStartStages(plan).flat().filter(states.isRunning),
@@ -286,6 +314,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     observeMessage(message, hasArrived) {
       if (tracksWork) work.observe(message, hasArrived);
       if (tracksWork && !hasArrived) starts.observe(message);
+      if (run.scenario.trials && !hasArrived) wire.observe(message);
       const captured = captureMessage(run.header.spec.delivery ?? {}, message, hasArrived);
       if (captured !== undefined) host.addCapturedEvent?.(captured.member, JSON.stringify(captured.event));
     },
@@ -299,9 +328,12 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
           if (isWatching) for (const leader of leaders) leader.report();
         },
         diskFailed: (error) => run.record({ v: 'run', k: 'member-disk-error', body: JSON.stringify(error) }),
-        lostReply: (reply) => run.record({ v: 'run', k: 'lost-reply', body: JSON.stringify(reply) }),
+        lostReply(reply) {
+          wire.noteLostReply();
+          run.record({ v: 'run', k: 'lost-reply', body: JSON.stringify(reply) });
+        },
         isAdapterCalled: adapter.isWaiting,
-        connectionClosed: work.close,
+        connectionClosed: (connection) => work.close(connection),
         wentDown(loss) {
           work.forget(loss.member);
           starts.wentDown(loss.member);
@@ -309,14 +341,18 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
         },
       });
       if (host.pollAdapters !== undefined) keepPolling();
-      adapter.call({ hook: 'load' }, ADAPTER_LOAD_TIMEOUT, ({ value, error }) => {
-        if (error !== undefined) return run.abort(error);
-        hooks = value as AdapterFeatures;
-        const undeclared = findUndeclaredOperation(run.scenario.faults, hooks);
-        if (undeclared !== undefined) return run.abort(undeclared);
-        host.install(timeout);
-        whenApplied(() => startServers(aimsAtLeader(run), then));
-      });
+      adapter.call(
+        { hook: 'load', ...(run.scenario.trials && { hasTrials: true }) },
+        ADAPTER_LOAD_TIMEOUT,
+        ({ value, error }) => {
+          if (error !== undefined) return run.abort(error);
+          hooks = value as AdapterFeatures;
+          const undeclared = findUndeclaredOperation(run.scenario.faults, hooks);
+          if (undeclared !== undefined) return run.abort(undeclared);
+          host.install(timeout);
+          whenApplied(() => startServers(aimsAtLeader(run), then));
+        },
+      );
     },
     watchLeaders() {
       isWatching = true;

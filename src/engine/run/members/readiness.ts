@@ -27,9 +27,8 @@ export interface MemberReadiness {
 /** `problem` says what did not happen in time, and `member` to whom, if that is known. */
 type OnWaited = (problem?: string, member?: string) => void;
 
-export interface MemberReadinessPorts extends Pick<LeaderWatchPorts, 'call'> {
+export interface MemberReadinessPorts extends Pick<LeaderWatchPorts, 'call'>, Pick<StartWatch, 'haveAllStarted'> {
   states: MemberStates;
-  starts: StartWatch;
   leaders: readonly LeaderWatch[];
   /** Returns which of these functions the adapter has. */
   hooks(): { leader: boolean; recovered: boolean };
@@ -135,7 +134,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
   const haveFinishedStarting: Condition = (remaining, then) => {
     if (remaining <= 0 || !revisionOf(run.scenario).awaitedStarts) return then({});
     const areNodesServing = hooks().recovered || probeRequest !== undefined;
-    then(ports.starts.haveAllStarted(timeout - remaining, areNodesServing) ? {} : { observed: 'It is starting' });
+    then(ports.haveAllStarted(timeout - remaining, areNodesServing) ? {} : { observed: 'It is starting' });
   };
 
   const areAllReplaced: Condition = (_remaining, then) => then(ports.findUnfinished() ?? {});

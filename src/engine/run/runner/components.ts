@@ -68,7 +68,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     members,
     otherMembers: header.spec.members?.others,
     awaitsStart: scenario.given !== undefined,
-    mayAddFaults: scenario.live !== undefined,
+    mayAddFaults: (scenario.live ?? scenario.trials) !== undefined,
     background: run.system.spec.background,
     ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),
     roles: rolesOf(header),

@@ -1,63 +1,20 @@
-import { isDeepStrictEqual } from 'node:util';
 import { interpretError } from '../../../../checkers/analysis/refusals.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../../history/event.js';
-import type { Recorder } from '../../../history/recorder.js';
 import { revisionOf } from '../../../history/revisions.js';
-import { traitsOf } from '../../../history/traits.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
-import type { FinalRead } from '../../../systems/api/system.js';
-import type { ClientDriver, DriverContext } from '../drivers/driver.js';
+import type { DriverContext } from '../drivers/driver.js';
 import { runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { superviseProgram } from '../program/supervise-program.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
+import { runTrials } from '../trials/run-trials.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
-import { createRoundReader } from './agreed-reads.js';
-import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
+import { type ActiveRun, awaitRunSettled, type PhaseHandler, recordSettled } from './active-run.js';
+import { isNodeUnresponsive } from './components.js';
 import type { RunComponents } from './dispatch.js';
-import {
-  type Confirmation,
-  type DumpedState,
-  type FinalReadPlan,
-  type NodeLiveness,
-  runFinalReads,
-} from './final-reads.js';
-import type { InvariantWatch } from './invariant-watch.js';
+import { finalReadPhase } from './final-read-phase.js';
 import type { RunPhase } from './phase.js';
-import { readInRounds } from './read-in-rounds.js';
-import type { RunContext } from './run-context.js';
-import { awaitSettled } from './settle.js';
-import { suggestsUnfinishedWork } from './unfinished-work.js';
-
-/** Everything that the phases of one run work with. */
-export interface ActiveRun {
-  readonly run: RunContext;
-  readonly components: RunComponents;
-  readonly driver: ClientDriver;
-  readonly recorder: Recorder;
-  readonly invariants: InvariantWatch;
-  /** Whether the driver has called `done`. */
-  isDriverDone: boolean;
-  /** Whether the system settled. It is written to the history's seal. */
-  isSettled: boolean;
-  /** Whether the system was still active when the settle timeout expired. */
-  hasTimedOut: boolean;
-  onFinish(): void;
-}
-
-/** The behavior of one phase. A phase ends when it, or anything else, calls `run.advanceTo`. */
-export interface PhaseHandler {
-  enter(active: ActiveRun): void;
-  /** Called after the next phase has become current, and before that phase's `enter`. */
-  leave?(active: ActiveRun): void;
-  /** Called when all running nodes and client processes have replied to `init`. */
-  onAllReady?(active: ActiveRun): void;
-  /** Called when no process is left. */
-  onAllExited?(active: ActiveRun): void;
-  /** Returns whether the phase is waiting for this node or client process, for progress reports. */
-  isWaitingFor(components: RunComponents, id: string): boolean;
-}
 
 /** Starts the members of a cluster, then all nodes and client processes, and waits until they have replied to `init`. */
 const starting: PhaseHandler = {
@@ -97,7 +54,18 @@ function startDriver(active: ActiveRun, context: DriverContext): void {
   if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
   active.driver.start(context, () => {
     active.isDriverDone = true;
-    awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
+    if (active.run.scenario.trials) startTrials(active, context);
+    else awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
+  });
+}
+
+/** Each trial settles and reads the state by itself. */
+function startTrials(active: ActiveRun, context: DriverContext): void {
+  const { run, components } = active;
+  const givenSession = components.clients.sessions.get(GIVEN_CLIENT);
+  runTrials({ run, context, members: components.members!, givenSession }, () => {
+    recordSettled(active, true);
+    run.advanceTo('stopping');
   });
 }
 
@@ -182,101 +150,6 @@ function settle(active: ActiveRun, lastArrival = findLastArrival(active)): void 
   });
 }
 
-function recordSettled(active: ActiveRun, inTime: boolean): void {
-  const { run, components } = active;
-  // While a node is unresponsive, it is unknown whether the system has settled, so neither event is recorded.
-  active.isSettled = inTime && !run.header.nodes.some((node) => isNodeUnresponsive(components, node));
-  if (active.isSettled) run.record({ v: 'run', k: 'settled' });
-  else if (!inTime) run.record({ v: 'run', k: 'unsettled' });
-  active.hasTimedOut = !inTime;
-}
-
-/** Reads the final balances from every node, and queries the transactions whose outcome is unknown. */
-const finalReads: PhaseHandler = {
-  enter(active) {
-    const { run } = active;
-    const { finalRead, spec } = run.system;
-    if (finalRead !== undefined) return readOpenSystem(active, finalRead);
-    if (!traitsOf(spec).hasStandardFinalRead) return endFinalReads(active);
-    // Built-in nodes in the simulator never stall, and the default `quiet` covers their timers.
-    let mayRepeat = run.host.kind !== 'sim' || run.scenario.nodes.some((node) => 'command' in node.run);
-    if (mayRepeat) run.scheduleTimeout(run.host.now() + run.scenario.limits.settle, () => (mayRepeat = false));
-    readFinalState(active, () => mayRepeat);
-  },
-  isWaitingFor: ({ clients }, id) => id === clients.harnessTarget(),
-};
-
-/** A new pending message restarts the reads only once, because each read may publish one. */
-function readOpenSystem(active: ActiveRun, finalRead: FinalRead, mayRestart = active.isSettled): void {
-  const { run, components } = active;
-  const settling = components.members?.settling;
-  readInRounds(run, components, createRoundReader(run, components, finalRead, active.isSettled), () => {
-    if (!mayRestart || !settling?.hasNewMessage()) return endFinalReads(active);
-    settling.wait(() => {
-      recordSettled(active, true);
-      readOpenSystem(active, finalRead, false);
-    });
-  });
-}
-
-function endFinalReads(active: ActiveRun): void {
-  const unfinished = active.components.members?.settling.findUnfinished();
-  if (unfinished !== undefined) active.run.record({ v: 'run', k: 'pending', body: JSON.stringify(unfinished) });
-  if (unfinished?.isPremature) active.isSettled = false;
-  active.run.advanceTo('stopping');
-}
-
-/** The pause before the final reads are repeated, in multiples of `limits.quiet`. */
-const PAUSE_BEFORE_REREAD = 4;
-
-/**
- * Silence does not prove that nodes have finished: their timers may be longer than `limits.quiet`. So if they seem
- * to have work left, this gives them more time and reads again, until two successive reads agree.
- */
-function readFinalState(active: ActiveRun, mayRepeat: () => boolean, previous?: DumpedState): void {
-  const { run, components, isSettled, hasTimedOut } = active;
-  const { clients, detector, relay } = components;
-  const liveness: NodeLiveness = {
-    isSuspected: (node) => detector?.isSuspected(node) === true,
-    isUndisturbed: (node) => isNodeUndisturbed(components, node),
-  };
-  const activityBefore = relay.activityCount();
-  let premature: DumpedState | undefined;
-  const plan: FinalReadPlan = {
-    nodes: run.header.nodes,
-    accounts: run.header.accounts,
-    // In an active system, an outcome could change between the dumps and the query.
-    unresolved: hasTimedOut ? [] : clients.unresolved,
-    confirmation: isSettled ? undefined : planConfirmation(run, clients.acknowledged),
-    isPremature(dumped) {
-      if (!isSettled || !mayRepeat() || isDeepStrictEqual(dumped, previous)) return false;
-      if (relay.activityCount() > activityBefore || suggestsUnfinishedWork(dumped, clients, run.placement.latest))
-        premature = dumped;
-      return premature !== undefined;
-    },
-  };
-  runFinalReads(clients.harness, plan, liveness, () => {
-    if (premature === undefined) return run.advanceTo('stopping');
-    const { quiet, settle } = run.scenario.limits;
-    active.isSettled = false;
-    run.scheduleTimeout(run.host.now() + Math.min(PAUSE_BEFORE_REREAD * quiet, settle), () =>
-      awaitRunSettled(active, (inTime) => {
-        if (run.phase() !== 'final reads') return;
-        recordSettled(active, inTime);
-        readFinalState(active, mayRepeat, premature);
-      }),
-    );
-  });
-}
-
-function planConfirmation(run: RunContext, acknowledged: Confirmation['acknowledged']): Confirmation | undefined {
-  const name = run.system.spec.recency?.latest?.[0];
-  if (name === undefined) return undefined;
-  const read = { name, operation: run.system.operations[name]! };
-  const { holders } = run.placement.latest;
-  return { acknowledged, read, holders, now: run.host.now, budget: run.scenario.limits.timeout };
-}
-
 /** How long to wait for processes to exit, in ns. It exceeds the time after which a host kills them. */
 const STOP_TIMEOUT = 10e9;
 
@@ -312,14 +185,10 @@ export const PHASE_HANDLERS: Readonly<Record<RunPhase, PhaseHandler>> = {
   starting,
   working,
   settling,
-  'final reads': finalReads,
+  'final reads': finalReadPhase,
   stopping,
   finished,
 };
-
-function awaitRunSettled({ run, components }: ActiveRun, done: (settled: boolean) => void): void {
-  awaitSettled(run.host, components.relay, run.scenario.limits, () => isAnyParticipantBusy(components), done);
-}
 
 function createRunResharder({ run, components: { clients } }: ActiveRun): Resharder {
   return createResharder({

@@ -8,12 +8,13 @@ import type { System } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { ClientDriver } from '../drivers/driver.js';
 import { createTimeoutScheduler } from '../timeouts.js';
+import type { ActiveRun } from './active-run.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
 import { createInvariantWatch } from './invariant-watch.js';
 import { createMemberRoleFollower } from './member-roles.js';
 import { isPhaseBefore, type RunPhase } from './phase.js';
-import { type ActiveRun, PHASE_HANDLERS } from './phase-handlers.js';
+import { PHASE_HANDLERS } from './phase-handlers.js';
 import type { RunProgress } from './progress.js';
 import type { RunContext } from './run-context.js';
 

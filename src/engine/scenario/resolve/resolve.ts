@@ -75,7 +75,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   if (system !== undefined) validateGiven(document.report, given, system.operations);
   if (given.length > 0 && 'program' in value)
     document.report({ path: ['given'], key: true, message: 'a whole program gets no requests' });
-  const steps = resolveSteps(document, {
+  const stepsAndTrials = resolveSteps(document, {
     earlier: new Set(given.flatMap(({ operation }, i) => [operation, `${GIVEN_CLIENT}-${i + 1}`])),
     known: names,
     roles,
@@ -140,7 +140,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     config: config ?? {},
     ...(given.length > 0 && { given }),
     ...(workload && { workload }),
-    ...(steps && { steps }),
+    ...stepsAndTrials,
     ...(program && { program }),
     ...(features.length > 0 && { features }),
     ...(finalStates && { finally: finalStates }),
@@ -226,7 +226,10 @@ function requireWorkloadOrSteps(document: ScenarioDocument): void {
       expected: 'one of the two',
     });
   }
-  if (!['workload', 'steps', 'program'].some((key) => key in document.value) && !hasMisspelledSection(document)) {
+  if (
+    !['workload', 'steps', 'program', 'trials'].some((key) => key in document.value) &&
+    !hasMisspelledSection(document)
+  ) {
     document.report({
       path: [],
       message: 'the scenario has neither a workload nor steps',

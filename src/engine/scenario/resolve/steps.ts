@@ -7,7 +7,7 @@ import { accountsInArguments } from '../../../runtime/clients/operation.js';
 import { joinWithOr } from '../../../support/format-text.js';
 import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
-import type { AllowedOutcome, OperationStep, ScenarioStep, ValueRule } from '../scenario.js';
+import type { AllowedOutcome, OperationStep, Scenario, ScenarioStep, ValueRule } from '../scenario.js';
 import { STEP_OUTCOMES } from '../schema/steps.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
 import type { FieldPath } from '../validate/field-error.js';
@@ -17,6 +17,7 @@ import { isFaultStep } from './faults.js';
 import { possibleResults } from './possible-results.js';
 import { resolveReferences } from './references.js';
 import { checkMigration, rejectAdminName, resolveReshardingStep } from './resharding.js';
+import { resolveTrials } from './trials.js';
 import { resolveUntilStep, type UntilContext } from './until.js';
 import { resolveValueRule } from './value-rules.js';
 
@@ -47,17 +48,24 @@ interface StepContext extends UntilContext {
   faults: Map<number | string, number>;
 }
 
-/** Resolves the steps that passed schema validation. Returns undefined if the scenario has no steps. */
+/** Resolves the steps and trials that passed schema validation. */
 export function resolveSteps(
   document: ScenarioDocument,
   about: Omit<StepContext, 'document' | 'names' | 'faults' | 'aliases'>,
-): ScenarioStep[] | undefined {
-  const raw = document.value.steps;
-  if (!Array.isArray(raw)) return undefined;
+): Pick<Scenario, 'steps' | 'trials'> {
+  const hasTrials = 'trials' in document.value && document.isValid(['trials']);
+  const raw = document.value.steps ?? (hasTrials ? [] : undefined);
+  if (!Array.isArray(raw)) return {};
   const context: StepContext = { ...about, document, names: new Set(), faults: new Map(), aliases: new Map() };
   const listed = Array.isArray(document.value.faults) ? document.value.faults.length : 0;
   for (const [i, step] of raw.entries()) if (isFaultStep(step)) context.faults.set(i, listed + context.faults.size + 1);
-  return raw.flatMap((step, i) => (document.isValid(['steps', i]) ? [resolveStep(context, step, ['steps', i])] : []));
+  const steps = raw.flatMap((step, i) =>
+    document.isValid(['steps', i]) ? [resolveStep(context, step, ['steps', i])] : [],
+  );
+  // Each trial is rolled back, so none can refer to the result of another.
+  const resolveRequest = (step: RawMap, path: FieldPath) =>
+    resolveOperation({ ...context, earlier: new Set(context.earlier) }, step, path);
+  return { steps, ...(hasTrials && { trials: resolveTrials(document, about.system, resolveRequest) }) };
 }
 
 function resolveStep(context: StepContext, step: RawMap, path: FieldPath): ScenarioStep {

@@ -1,5 +1,6 @@
 import { BANK_LEVEL_NAMES } from '../../../history/bank-consistency.js';
 import { WORKLOAD_REVISION } from '../../../history/revisions.js';
+import { traitsOf } from '../../../history/traits.js';
 import type { CompleteRegistries } from '../registries.js';
 import { SIMULATOR_CHOICES } from '../simulator-choice.js';
 import { checksSchema, expectationSchema } from './checks.js';
@@ -10,7 +11,7 @@ import { nodesSchema } from './nodes.js';
 import { OUTSIDE_SCHEMA } from './outside.js';
 import { PROGRAM_SCHEMA } from './program.js';
 import { STALLS_SCHEMA } from './stalls.js';
-import { FINALLY_SCHEMA, REQUEST_LIST_SCHEMA, stepsSchema } from './steps.js';
+import { FINALLY_SCHEMA, REQUEST_LIST_SCHEMA, stepsSchema, trialsSchema } from './steps.js';
 import { TARGETS_SCHEMA } from './targets.js';
 import { toleratesSchema } from './tolerates.js';
 import { workloadSchema } from './workload.js';
@@ -113,6 +114,7 @@ function topLevelSchema(
         'The requests that run once, in order, before the workload or the steps and before any fault, each as OPERATION or {OPERATION: ARGUMENTS}.',
       ...REQUEST_LIST_SCHEMA,
     },
+    trials: trialsSchema(undefined),
     ...sections,
     consistency: {
       title: 'consistency level',
@@ -195,5 +197,6 @@ function sections(registries: CompleteRegistries, name: string | undefined): Sec
     config: (system?.configSchema as GrammarSchema) ?? { type: 'object' },
     workload: workloadSchema(system && Object.keys(system.operations)),
     steps: stepsSchema(system),
+    ...(traitsOf(system?.spec).repliesOnConnections && { trials: trialsSchema(system) }),
   };
 }

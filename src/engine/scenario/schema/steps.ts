@@ -145,6 +145,33 @@ export function stepsSchema(system: System<any> | undefined): GrammarSchema {
   return { ...listSchema(items), examples: ['[{client: c1, at: n1, do: OPERATION}]'] };
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+export function trialsSchema(system: System<any> | undefined): GrammarSchema {
+  const { client, at, do: action } = operationStep(system).properties as Record<string, GrammarSchema>;
+  const request = recordSchema({ client, at, do: action }, ['client', 'at', 'do']);
+  return recordSchema(
+    {
+      races: {
+        ...listSchema({ ...listSchema(request), minItems: 2, maxItems: 2 }),
+        description: 'Pairs of requests. Each is sent at once, and with one request held at each conflicting step.',
+      },
+      breaks: { ...listSchema(request), description: 'Requests that get a crash and a lost reply at each step.' },
+      reads: { ...listSchema(request), description: 'Reads. What they change is bookkeeping, and is not compared.' },
+      wait: {
+        ...schemaRef('duration'),
+        description: 'How long a request may cause work that no traffic announces. Default: the patience, at most 35s.',
+      },
+      first: {
+        type: 'string',
+        description: 'The name of the trial to run first. The run then ends at its first finding.',
+      },
+      maxSteps: { type: 'integer', minimum: 0, description: 'The most steps of one request that get trials.' },
+    },
+    [],
+    'Requests that the checker compare tries many times, each time from the state after given and steps.',
+  );
+}
+
 const state: GrammarSchema = recordSchema(
   {
     balances: {

@@ -58,6 +58,12 @@ export function compileChecks(
 
   function findBuiltIn({ name, options }: { name: string; options: Options }, path: FieldPath): Checker | undefined {
     if (!requireKnownName(source, 'checker', name, Object.keys(CHECKERS), path)) return undefined;
+    if (name === 'compare')
+      source.report({
+        path,
+        message: 'compare has scenarios of its own',
+        expected: '"compare: true" at the top level',
+      });
     if (Object.keys(options).length > 0) checkOptions[name] = { ...checkOptions[name], ...options };
     const unmet = findUnmetRequirement(name, checkOptions[name] ?? {}, system);
     if (unmet !== undefined) source.report({ path, message: `${name} cannot check this system`, expected: unmet });

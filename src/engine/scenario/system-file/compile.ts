@@ -8,6 +8,7 @@ import type { System } from '../../../systems/api/system.js';
 import { resolveDuration } from '../resolve/durations.js';
 import { listSetupRequests, validateGiven } from '../resolve/references.js';
 import { compileChecks } from './checks.js';
+import { compileCompare } from './compare.js';
 import { compileConfiguration, compileVariedSettings } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
@@ -73,7 +74,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...compileVariedSettings(source, document, { ...base, ...configuration, ...cluster }),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
-    spec: { ...spec, ...checks },
+    spec: { ...spec, ...checks, ...compileCompare(source, document, operationNames) },
     operations,
     defaultMix,
     checkers,

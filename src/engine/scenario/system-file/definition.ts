@@ -1,6 +1,7 @@
 import type { CustomChecker } from '../../../../checkers/core/custom-checker.js';
 import type { AnyRules } from '../../../../checkers/core/rules/types.js';
 import type { FaultModel, SystemSpec } from '../../../history/header.js';
+import type { CompareSettings } from '../../../history/trials.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
@@ -38,6 +39,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   finalRead?: string | string[];
   setup?: RequestList | System['setup'];
   given?: RequestList;
+  compare?: boolean | CompareSettings;
   messages?: 'open' | Record<string, MessageDefinition | null>;
   events?: string[] | Record<string, { description?: string; fields?: object } | null>;
   tolerates?: Partial<FaultModel>;

@@ -2,11 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findMissingServer } from '../../../runtime/members/requirements.js';
-import { listSparedMembers, spareMembers } from '../../explore/generate/fault-model.js';
+import { spareMembers } from '../../explore/generate/fault-model.js';
 import { generateScenario } from '../../explore/generate/generate.js';
 import { assumeMemberProfile } from '../../explore/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../explore/generate/setups.js';
 import { openSystemFile } from '../../run/open-system.js';
+import { listSparedMembers } from '../conditions.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'group-files-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));

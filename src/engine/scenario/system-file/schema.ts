@@ -9,6 +9,7 @@ import { limitsSchema } from '../schema/network.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
 import { REQUEST_LIST_SCHEMA } from '../schema/steps.js';
 import { toleratesSchema } from '../schema/tolerates.js';
+import { COMPARE_SCHEMA } from './compare.js';
 import { SPEC_SECTIONS } from './definition.js';
 import { generatorSchema } from './generator-schema.js';
 
@@ -200,6 +201,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
         'The requests that run once, in order and without faults, before each derived or generated scenario, each as OPERATION or {OPERATION: ARGUMENTS}.',
       ...REQUEST_LIST_SCHEMA,
     },
+    compare: COMPARE_SCHEMA,
     finalRead: {
       description:
         'The operations that read the state of every node at the end, until all nodes agree and all "eventually" rules hold. They get no generated arguments. A single operation whose only argument is "key" reads each key that the clients used.',

@@ -13,7 +13,7 @@ export interface Settling {
   /** Calls `then` at once if the members have settled. */
   wait(then: () => void): void;
   /** Waits in the same way for the work so far, when more requests will follow. */
-  waitBetweenRequests(then: () => void): void;
+  waitBetweenRequests(then: (unfinished: PendingWorkReport | undefined) => void): void;
   /** Returns whether a message has become pending since the wait, as when a poller found it during the final reads. */
   hasNewMessage(): boolean;
   /** Returns what has outlasted the wait. */
@@ -74,23 +74,26 @@ export function createSettling(tracker: WorkTracker, ports: SettlingPorts): Sett
     check();
   }
 
+  function findUnfinished(): PendingWorkReport | undefined {
+    // The final reads may cause work themselves.
+    const all = waitedUntil === undefined ? [] : tracker.list().filter((work) => !isNew(work) && !isPeriodic(work));
+    const first = all.find(isPremature) ?? all[0];
+    return first && { what: first.what, due: first.due, isPremature: isPremature(first), others: all.length - 1 };
+  }
+
   return {
     begin,
     wait,
     waitBetweenRequests(then) {
       begin();
       wait(() => {
+        const unfinished = findUnfinished();
         waitedUntil = undefined;
         tracker.resume();
-        then();
+        then(unfinished);
       });
     },
     hasNewMessage: () => tracker.list().some((work) => work.isMessage && isNew(work)),
-    findUnfinished() {
-      // The final reads may cause work themselves.
-      const all = waitedUntil === undefined ? [] : tracker.list().filter((work) => !isNew(work) && !isPeriodic(work));
-      const first = all.find(isPremature) ?? all[0];
-      return first && { what: first.what, due: first.due, isPremature: isPremature(first), others: all.length - 1 };
-    },
+    findUnfinished,
   };
 }

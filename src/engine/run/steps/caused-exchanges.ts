@@ -41,7 +41,7 @@ export function findCausedExchanges(
   idle: TracedTraffic,
   sideOf: (machine: string) => string,
 ): CausedExchange[] {
-  const signatureOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineOf(one)}`;
+  const signatureOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineExchange(one)}`;
   const routine = new Set(idle.exchanges.map(signatureOf));
   const idleWaits = new Set(idle.exchanges.filter(waitsInVain).map(signatureOf));
   const rhythms = new Map([...groupByKey(idle.exchanges, seriesOf)].map(([key, all]) => [key, learnRhythm(all, idle)]));
@@ -154,7 +154,7 @@ function seriesOf({ from, to, message = '' }: TrafficExchange): string {
 }
 
 /** A poll that finds work has another reply than an idle one. Of an unknown protocol, only the sizes are known. */
-function outlineOf({ message, request, reply }: TrafficExchange): string {
+export function outlineExchange({ message, request, reply }: TrafficExchange): string {
   return message === undefined ? `${request} ${reply}` : `${message} ${reply?.replace(/[1-9]\d*/g, '1')}`;
 }
 

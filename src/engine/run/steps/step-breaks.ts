@@ -2,8 +2,7 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { matchesExchange } from '../../../history/traffic/message-pattern.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
-import type { FaultEntry } from '../generate/ingredient.js';
-import { formatScenarioDuration } from '../shrink/candidate.js';
+import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import type { CausedExchange, TracedTraffic } from './caused-exchanges.js';
 
 /**
@@ -21,9 +20,11 @@ export interface StepBreak {
   kind: 'crash' | 'restart' | 'lose-reply';
   /** The member that stops, or whose reply is lost. */
   member: string;
+  /** What sets it off: a request that leaves, a message that arrives, or a reply that leaves. */
+  moment: 'request' | 'delivery' | 'reply';
   title: string;
   /** Reads the whole trace, so it is left until the step has been chosen. */
-  aim(): FaultEntry;
+  aim(): Readonly<Record<string, unknown>>;
 }
 
 type TitledExchange = CausedExchange & { title: string };
@@ -59,7 +60,7 @@ function stopCaller(
   const isDelivery = isSentByServer(exchange, trace);
   const member = isDelivery ? to : from;
   const next = findNext(member);
-  const moment = `${isDelivery ? 'at' : 'after'} ${title}${wasWoken ? ' returns' : ''}${next ? ` and before ${next}` : ''}`;
+  const place = `${isDelivery ? 'at' : 'after'} ${title}${wasWoken ? ' returns' : ''}${next ? ` and before ${next}` : ''}`;
   const findTiming = () => {
     if (message === undefined || wasWoken) return { at: formatScenarioDuration(time + 1 - trace.start) };
     return { when: { ...aimAtRequest(exchange, trace), arrived: true } };
@@ -67,7 +68,8 @@ function stopCaller(
   return (role === 'read' ? (['crash'] as const) : (['crash', 'restart'] as const)).map((kind) => ({
     kind,
     member,
-    title: `${kind} of ${member} ${moment}`,
+    title: `${kind} of ${member} ${place}`,
+    moment: wasWoken ? 'reply' : isDelivery ? 'delivery' : 'request',
     aim: () => ({ ...findTiming(), for: DOWNTIME, [kind]: member }),
   }));
 }
@@ -76,7 +78,7 @@ function crashAfterReply({ exchange, title }: TitledExchange, trace: BreakableTr
   const { to: member, replied } = exchange;
   if (replied === undefined) return [];
   const aim = () => ({ at: formatScenarioDuration(replied + 1 - trace.start), for: DOWNTIME, crash: member });
-  return [{ kind: 'crash', member, title: `crash of ${member} after its reply to ${title}`, aim }];
+  return [{ kind: 'crash', member, moment: 'reply', title: `crash of ${member} after its reply to ${title}`, aim }];
 }
 
 function loseReply({ exchange, title }: TitledExchange, trace: BreakableTrace): StepBreak[] {
@@ -94,7 +96,7 @@ function loseReply({ exchange, title }: TitledExchange, trace: BreakableTrace): 
     to: from === ADAPTER_NAME ? ALL_CLIENTS : from,
     ...(message === undefined ? { nth: 1 } : { only: { message }, nth: countReplies() }),
   });
-  return [{ kind: 'lose-reply', member, title: `lost reply of ${member} to ${title}`, aim }];
+  return [{ kind: 'lose-reply', member, moment: 'request', title: `lost reply of ${member} to ${title}`, aim }];
 }
 
 /** Returns the `when` that matches only this exchange, which has a `message`. */

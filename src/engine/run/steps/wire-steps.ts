@@ -22,7 +22,7 @@ export interface WireTrace extends BreakableTrace {
  */
 export const STEP_EFFECTS = ['lasting', 'pending', 'none', 'repeated'] as const;
 
-export interface WireStep {
+export interface WireStep extends Pick<CausedExchange, 'wasWoken'> {
   /** The same for this step of this operation at any member of a group, and in any trace. */
   id: string;
   /** Names it in files and baselines. Steps on different paths of an operation may share it. */
@@ -123,6 +123,7 @@ export function findWireSteps(
       return {
         ...{ id, name: count > 1 ? `${name} ${count}` : name, operation, route: `${caller} ${server}`, label, ordinal },
         exchange,
+        wasWoken: step.wasWoken,
         accesses: !isCall || step.wasWoken ? [] : exchange.role === 'transaction' ? writes : [exchange],
         effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
         isRead: exchange.role === 'read',

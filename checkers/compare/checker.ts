@@ -1,0 +1,82 @@
+import { findWaiver } from '../../src/history/trials.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { type Checker, safetyRules } from '../core/checker.js';
+import { createFindings, uncheckedFindings } from '../core/findings.js';
+import type { ComparisonFacts } from '../core/verdict.js';
+import { isFailingAnomaly, listDifferingTables } from './compare-trial.js';
+import { explainFinding } from './explain-finding.js';
+import { isAcknowledged } from './serial-runs.js';
+import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResultsOf } from './trial-results.js';
+
+export const compare: Checker = {
+  name: 'compare',
+  says: 'after concurrent requests or a fault, a service has the state that the same requests give one at a time',
+  rules: safetyRules({
+    'no-serial-order': 'two concurrent requests leave the state of a serial run with those that were acknowledged',
+    'not-atomic': 'a request that meets a fault takes effect once, or not at all if it was not acknowledged',
+    'both-succeeded': 'two concurrent requests do not both get what a serial run gives to only one',
+    replies: 'with compare.strict, two concurrent requests get the replies of a serial run',
+    'error-under-conflict': 'with compare.strict, no request ends with a server error because of a concurrent one',
+  }),
+  needs: { trials: 'a trial that reached its step' },
+  check(history) {
+    if (!hasTrials(history))
+      return uncheckedFindings(compare, 'vacuous', 'the scenario has no "trials", which "conform --sim" derives');
+    const results = trialResultsOf(history);
+    const { serial, tests, omissions, problem } = results;
+    const settings = history.header.spec.compare || {};
+    const findings = createFindings(history);
+    const isFailing = ({ anomaly }: TrialResult) => isFailingAnomaly(anomaly, settings.strict);
+    const allowed: string[] = [];
+    for (const [subject, own] of groupByKey(tests.filter(isFailing), (one) => one.subject)) {
+      const waiver = findWaiver(settings, subject);
+      if (waiver !== undefined) {
+        allowed.push(waiver);
+        continue;
+      }
+      // A log of attempts differs in many trials, and a real bug adds its own tables to that.
+      const widthOf = ({ looks }: TrialResult) => listDifferingTables(looks, serial).length;
+      const widest = own.reduce((best, one) => (widthOf(one) > widthOf(best) ? one : best));
+      const { diagnosis, details } = explainFinding(widest, results, history);
+      findings.lazyViolation(
+        { rule: widest.anomaly!, name: subject },
+        () => diagnosis,
+        () => details,
+      );
+    }
+    if (problem !== undefined) findings.unjudged(Object.keys(compare.rules), 'vacuous', problem);
+    const notes = listNotes({ ...results, tests: tests.filter((one) => !isFailing(one)) });
+    for (const [kind, subjects] of Object.entries(notes))
+      findings.qualify(`${COMPARISON_NOTES[kind]}: ${subjects.join(', ')}`);
+    for (const key of ['ignore', 'allow'] as const)
+      if (settings[key]?.length) findings.qualify(`the system file has the waiver ${formatWaiver(key, settings[key])}`);
+    const done = findings.done({
+      trials: tests.filter((one) => one.problem === undefined).length,
+      serialRuns: [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length,
+    });
+    const { bookkeeping, varying } = serial;
+    const comparison = { usedWaivers: [...serial.listIgnored(), ...allowed], bookkeeping, varying, omissions, notes };
+    return { ...done, facts: { ...done.facts, comparison } };
+  },
+};
+
+/** What is worth knowing but does not fail, the most important first. */
+export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
+  'error-under-conflict': 'a request ended with a server error because of a concurrent one (compare.strict fails that)',
+  replies: 'the state was right, but no serial order gives the replies (compare.strict fails that)',
+  'needs-retry': 'a fault left a request half done, and only sending it again completed it',
+  'refusal-writes': 'a refused request changed the state',
+  'refused-under-conflict': 'a request was refused because of a concurrent one',
+};
+
+function listNotes({ tests, rows, serial }: TrialResults): ComparisonFacts['notes'] {
+  const notes: Record<string, string[]> = {};
+  const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
+  for (const { anomaly, subject } of tests) if (anomaly !== undefined) add(anomaly, subject);
+  for (const run of rows.keys()) {
+    const [request, other] = run.test ? [] : run.requests;
+    if (request && !other && !isAcknowledged(request) && serial.stateOf(run).size > 0)
+      add('refusal-writes', request.operation);
+  }
+  return notes;
+}

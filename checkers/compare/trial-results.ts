@@ -1,0 +1,91 @@
+import type { History } from '../../src/history/history.js';
+import { canonicalJson } from '../../src/history/json/exact-json.js';
+import { clipWireText } from '../../src/history/traffic/masking.js';
+import { nameTrialSubject, type TrialEvent, type TrialRequest, type TrialsEvent } from '../../src/history/trials.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { joinWithAnd } from '../../src/support/format-text.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { oncePerHistory } from '../analysis/once-per-history.js';
+import { type Anomaly, findAnomaly, isFailingAnomaly, listAllowedOrders } from './compare-trial.js';
+import { type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-runs.js';
+
+/** Reads the trials of a history, and decides which of them prove something. */
+
+export interface TrialResult {
+  /** See `nameTrialSubject`. */
+  subject: string;
+  looks: TrialEvent[];
+  anomaly?: Anomaly | undefined;
+  /** Why it proves nothing. */
+  problem?: string | undefined;
+}
+
+export interface TrialResults {
+  /** The events of the last series, each with its index. */
+  rows: ReadonlyMap<TrialEvent, number>;
+  serial: SerialRuns;
+  tests: TrialResult[];
+  omissions: string[];
+  /** Why the trials are incomplete. */
+  problem: string | undefined;
+}
+
+export function hasTrials({ header }: History): boolean {
+  return Object(header.scenario).trials !== undefined;
+}
+
+export const trialResultsOf = oncePerHistory((history): TrialResults => {
+  const read = <Body>(kind: string) =>
+    Array.from(rowsOfKind(history, 'run', kind), (row) => [history.body(row) as Body, row] as const);
+  const all = read<TrialEvent>('trial');
+  const rows = new Map(all.filter(([{ series }]) => series === all.at(-1)![0].series));
+  const events = [...rows.keys()];
+  const serial = studySerialRuns(events, history.header);
+  const ending = read<TrialsEvent>('trials')[0]?.[0] ?? { omissions: [], problem: 'the trials did not finish' };
+  const unsteady = serial.unsteady && explainUnsteadiness(serial.unsteady);
+  const { strict } = history.header.spec.compare || {};
+  const lastSerial = events.findLast(({ test }) => test === undefined)?.number ?? 0;
+
+  function review(looks: TrialEvent[]): Pick<TrialResult, 'anomaly' | 'problem'> {
+    const { requests, number, problem = unsteady } = looks.findLast(({ stage }) => stage !== 'resent')!;
+    if (problem !== undefined) return { problem };
+    // The requests to a dead service would match the run without requests.
+    if (number > lastSerial) return { problem: 'no serial run followed it, so the service may have stopped working' };
+    const anomaly = findAnomaly(looks, serial);
+    const isPatient = [looks, ...listAllowedOrders(requests).map(serial.find)].every((runs) =>
+      runs.some(({ stage }) => stage === 'late'),
+    );
+    return isPatient || !isFailingAnomaly(anomaly, strict)
+      ? { anomaly }
+      : { problem: 'it differed from the serial runs, but the run did not wait for it to recover' };
+  }
+
+  const tests = [...groupByKey(events, ({ number }) => number).values()].flatMap((looks) => {
+    const [{ test, requests }] = looks;
+    return test
+      ? { subject: nameTrialSubject(requests.map(({ operation }) => operation)), looks, ...review(looks) }
+      : [];
+  });
+  return { rows, serial, tests, omissions: ending.omissions, problem: ending.problem ?? unsteady };
+});
+
+function explainUnsteadiness({ paths, requests }: Unsteadiness): string {
+  if (requests === undefined)
+    return `the same requests left different data in ${joinWithAnd(paths)}, even with fresh members. If that is intended, add: ${formatWaiver('ignore', paths)}`;
+  const [first, second] = requests.map(describeTrialReply);
+  return `the same "${requests[0].operation}" once ${first} and once ${second}, even with fresh members. The comparison needs requests that repeat`;
+}
+
+const MAX_REPLY_LENGTH = 100;
+
+/** Returns a predicate, such as `returned {"status":409}`. */
+export function describeTrialReply({ reply }: TrialRequest): string {
+  const text = clipWireText(typeof reply === 'string' ? reply : canonicalJson(reply), MAX_REPLY_LENGTH);
+  return typeof reply === 'string' ? `ended with "${text}"` : `returned ${text}`;
+}
+
+/** Returns a line for the system file. */
+export function formatWaiver(key: 'ignore' | 'allow', entries: readonly string[]): string {
+  const quoted = entries.map((entry) => (/^[a-z_][\w.+ -]*$/i.test(entry) ? entry : JSON.stringify(entry)));
+  return `compare: {${key}: [${quoted.join(', ')}]}`;
+}

@@ -1,0 +1,45 @@
+import { basename, dirname, join, resolve } from 'node:path';
+import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
+import { obligate } from '../../../checkers/core/obligations/obligation.js';
+import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
+import type { ComparisonDetails } from '../../../checkers/core/violation-details.js';
+import type { RunResult } from '../../engine/run/result.js';
+import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
+import { withOnlyTrial } from '../../engine/scenario/overrides.js';
+import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
+import { formatScenarioFor } from '../scenario-files.js';
+
+/**
+ * A trial that shares its members with others only screens, because restoring the stores spares the members' memory. So a
+ * finding gets a scenario that begins with that trial, and the run of that scenario takes the place of the first.
+ */
+
+type ComparisonFinding = Violation & { details: ComparisonDetails };
+
+export function findComparisonFinding(checks: readonly Verdict[]): ComparisonFinding | undefined {
+  const all = checks.flatMap(({ violations }) => violations);
+  return all.find((one): one is ComparisonFinding => one.details?.kind === 'comparison');
+}
+
+const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
+
+/** Returns undefined if there is nothing to confirm. The new scenario keeps the name of the file, by which baselines know it. */
+export async function confirmFinding(
+  screened: RunResult,
+  options: ScenarioRunOptions,
+  out: string,
+): Promise<RunResult | undefined> {
+  const finding = findComparisonFinding(screened.checks);
+  const { file, trials } = screened.scenario;
+  if (finding === undefined || trials?.first !== undefined || options.signal?.aborted) return undefined;
+  const folder = join(out, basename(dirname(resolve(file))), 'findings');
+  const scenario = { ...withOnlyTrial(screened.scenario, finding.details.test), file: join(folder, basename(file)) };
+  createOutputDirectory(folder);
+  writeOutputFile('--out', scenario.file, formatScenarioFor(scenario, folder));
+  options.onProgress?.('confirming a finding in a run of its own');
+  const result = await runScenario(scenario, options);
+  if (result.verdict.verdict === 'fail' || result.broken !== undefined) return result;
+  const why = `the trial "${finding.name}: ${finding.details.test.name}" differed from the serial runs after other trials, but not in a run of its own. Try more --seeds, or see ${screened.history}`;
+  const obligations = [FINDING_REPEATS.open(why, { cause: 'defect' }), ...result.verdict.obligations];
+  return { ...result, asExpected: false, verdict: { ...result.verdict, ...concludeObligations(obligations) } };
+}

@@ -1,0 +1,45 @@
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { mayWrite, type WireStep } from './wire-steps.js';
+
+/**
+ * Two requests that are sent at once interleave in only one way. A hold stops the first before one of its statements, and lets
+ * all of the second run there. Only the statements that conflict with the second matter, and holding the first of those would
+ * give a serial order.
+ */
+
+/** What one request does when it runs alone. */
+export interface LoneRequest {
+  steps: readonly WireStep[];
+  latencyMs: number;
+}
+
+export interface HoldPlan {
+  steps: WireStep[];
+  /** The longest time for which the first is held. */
+  limitMs: number;
+  fault: 'hold' | 'delay';
+}
+
+/** A request counts as blocked once it has taken twice as long as alone, and this much more to open connections. */
+const BLOCKED_MARGIN_MS = 100;
+
+export function planHolds(held: LoneRequest, other: LoneRequest): HoldPlan {
+  const lastLagMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
+  return {
+    steps: listConflicts(held, other).slice(1),
+    limitMs: 2 * Math.ceil(Math.max(other.latencyMs, lastLagMs)) + BLOCKED_MARGIN_MS,
+    // A hold would end with the other operation, before that has done its background work.
+    fault: lastLagMs > other.latencyMs ? 'delay' : 'hold',
+  };
+}
+
+function listConflicts(request: LoneRequest, other: LoneRequest): WireStep[] {
+  const others = other.steps.flatMap(({ accesses }) => accesses);
+  return request.steps.filter(({ accesses }) => accesses.some((a) => others.some((b) => areInConflict(a, b))));
+}
+
+/** A request that names no table or key, such as the call of a procedure, may touch any. */
+export function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
+  if (a.protocol !== b.protocol || !(mayWrite(a) || mayWrite(b))) return false;
+  return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
+}

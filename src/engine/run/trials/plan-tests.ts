@@ -1,0 +1,116 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
+import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
+import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
+import type { OperationStep, Scenario } from '../../scenario/scenario.js';
+import { chooseSteps } from '../steps/choose-steps.js';
+import { type LoneRequest, planHolds } from '../steps/conflicts.js';
+import type { StepBreak } from '../steps/step-breaks.js';
+import { findWireSteps, formatStepLabel, type WireStep, type WireTrace } from '../steps/wire-steps.js';
+import { type AimContext, type AimedFault, createStepMatcher } from './aim.js';
+
+/** Derives the tests of some requests from the traffic of their serial runs, so that a scenario outlasts a change of the code. */
+
+/** One way to run a test. */
+export interface TrialPlan {
+  /** A second request is sent when the fault hits, or else `offset` ns after the first. */
+  requests: OperationStep[];
+  offset?: number;
+  fault?: AimedFault;
+}
+
+export interface PlannedTest {
+  name: string;
+  plans: TrialPlan[];
+}
+
+export type StudiedRequest = LoneRequest & AimContext & { request: OperationStep };
+
+export interface LoneTrace extends WireTrace {
+  latencyMs: number;
+}
+
+/** A step must be in each of the request's traces. Any other is a poll that fell there by chance, or fills a cache. */
+export function studyRequest(
+  request: OperationStep,
+  traces: readonly LoneTrace[],
+  idle: WireTrace,
+  { members }: Scenario,
+): StudiedRequest {
+  const groups = Object.entries(nameMembersByGroup(members!.members));
+  const groupOf = (member: string) => groups.find(([, all]) => all.includes(member))?.[0];
+  const found = traces.map((trace) => findWireSteps(trace, idle, groupOf));
+  const names = found.map((steps) => new Set(steps.map(({ name }) => name)));
+  const fewest = found.reduce((best, one) => (one.length <= best.length ? one : best));
+  return {
+    request,
+    steps: fewest.filter(({ name, exchange }) => exchange.message && names.every((all) => all.has(name))),
+    latencyMs: traces.at(-1)!.latencyMs,
+    idle: idle.exchanges,
+    sideOf: (machine) => (machine === ADAPTER_NAME ? machine : (groupOf(machine) ?? '')),
+  };
+}
+
+const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
+
+export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenario, omit: (text: string) => void) {
+  const [slow, fast] = a.latencyMs >= b.latencyMs ? [a, b] : [b, a];
+  const [requests, lead] = [[slow.request, fast.request], (slow.latencyMs - fast.latencyMs) * 1e6];
+  // Each attempt gets other delays from the network. The last two meet in the middle and at the end.
+  const plans = [
+    ...[requests, requests.toReversed(), requests].map((order) => ({ requests: order })),
+    ...[lead / 2, lead].map((offset) => ({ requests, offset: Math.round(offset) })),
+  ];
+  const orders =
+    a.request.operation === b.request.operation
+      ? [[a, b]]
+      : [
+          [a, b],
+          [b, a],
+        ];
+  const holds = orders.flatMap(([held, other]) => {
+    const { steps, limitMs, fault: kind } = planHolds(held, other);
+    return limitSteps(steps, scenario, omit).map((step): PlannedTest => {
+      const fault = { kind, limit: limitMs * 1e6, matches: createStepMatcher(step, false, held) };
+      const name = `${step.operation} held at ${labelOf(step)}`;
+      return { name, plans: [{ requests: [held.request, other.request], fault }] };
+    });
+  });
+  return [{ name: 'at once', plans }, ...holds];
+}
+
+/** Crashes come first, because a member that exits at a lost reply ends the run. */
+export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
+  const { crashes, loss } = faultModelOf(scenario);
+  const steps = limitSteps(studied.steps, scenario, omit);
+  const plan = (kind: 'crash' | 'lose-reply', step: WireStep): PlannedTest[] =>
+    step.breaks
+      .filter((one) => one.kind === kind && !listSparedMembers(scenario.definition, kind).includes(one.member))
+      .map(({ member, moment }) => {
+        const victim = member === step.exchange.from ? 'from' : 'to';
+        const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
+        const name = `${kind === 'crash' ? CRASH_NAMES[moment] : 'lost reply to'} ${labelOf(step)}`;
+        return { name, plans: [{ requests: [studied.request], fault }] };
+      });
+  return [
+    ...steps.flatMap((step) => (crashes && isCrashPoint(step) ? plan('crash', step) : [])),
+    ...steps.flatMap((step) => (loss ? plan('lose-reply', step) : [])),
+  ];
+}
+
+const CRASH_NAMES: Record<StepBreak['moment'], string> = {
+  request: 'crash after',
+  delivery: 'crash at',
+  reply: 'crash at the reply to',
+};
+
+/** A crash after a read or within a transaction leaves what one after the last lasting write leaves. A function may write, though. */
+function isCrashPoint({ effect, breaks, exchange: { role, resources } }: WireStep): boolean {
+  const isCall = role === 'read' && resources === undefined;
+  return effect === 'lasting' || effect === 'repeated' || isCall || breaks.some(({ moment }) => moment !== 'request');
+}
+
+function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {
+  const { chosen, omissions } = chooseSteps(steps, trials!.maxSteps);
+  for (const sentence of omissions) omit(sentence.slice(0, -1));
+  return chosen;
+}

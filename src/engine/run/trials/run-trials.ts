@@ -1,0 +1,62 @@
+import type { TrialsEvent } from '../../../history/trials.js';
+import { hasSavedStore, TrialError, type TrialPorts } from './service-state.js';
+import { runTask, type TrialTask } from './task.js';
+import { createTrialRunner, type TrialMode } from './trial-runner.js';
+import { runSeries, UnsteadyError } from './trial-series.js';
+
+/**
+ * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Restoring the stores is fastest. If two
+ * runs then differ, the wait may have been too short, or a member may remember earlier trials. So the trials begin again with a
+ * long wait, and then with fresh members for each.
+ */
+
+/** Many locks and retries last 30 s by default. In ns. */
+const LONG_WAIT = 35e9;
+
+export function runTrials(ports: TrialPorts, done: () => void): void {
+  const { run } = ports;
+  const { scenario, host } = run;
+  const { settle, patience = settle } = scenario.limits;
+  const { wait = Math.min(patience, LONG_WAIT) } = scenario.trials!;
+  const longWait = Math.max(wait, Math.min(patience, LONG_WAIT));
+  const modes: TrialMode[] = hasSavedStore(scenario)
+    ? [
+        { restarts: false, wait },
+        { restarts: false, wait: longWait },
+        { restarts: true, wait },
+      ]
+    : [
+        { restarts: true, wait },
+        { restarts: true, wait: longWait },
+      ];
+  let [mode] = modes;
+  const runner = createTrialRunner(ports, () => mode);
+
+  function* tryModes(): TrialTask<string | undefined> {
+    let mayWaitHelp = longWait > wait;
+    for (const [i, next] of modes.entries()) {
+      if (i === 1 && !mayWaitHelp) continue;
+      mode = next;
+      try {
+        const hasEffect = yield* runSeries(run, runner, { ...mode, series: i + 1, patience, longWait });
+        // The final read may show data that is in none of the stores.
+        if (hasEffect || run.system.finalRead === undefined) break;
+        mayWaitHelp = false;
+      } catch (error) {
+        if (error instanceof TrialError) return error.message;
+        if (!(error instanceof UnsteadyError)) throw error;
+        mayWaitHelp &&= error.unsteadiness.requests === undefined;
+      }
+    }
+    return undefined;
+  }
+
+  function* runAll(): TrialTask {
+    const problem = yield* tryModes();
+    const ending: TrialsEvent = { omissions: [...runner.state.omissions], problem };
+    run.record({ v: 'run', k: 'trials', body: JSON.stringify(ending) });
+    done();
+  }
+
+  runTask(runAll(), (action) => host.schedule(host.now(), () => run.phase() === 'working' && action()));
+}

@@ -1,0 +1,165 @@
+import { classifyReply } from '../../../../checkers/analysis/classify-reply.js';
+import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
+import type { SystemSpec } from '../../../history/header.js';
+import { unwrapResult } from '../../../history/references.js';
+import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
+import type { TrialRequest } from '../../../history/trials.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import { listMemberGroups, memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import { getOrCreate } from '../../../support/collections.js';
+import type { OperationStep, Scenario } from '../../scenario/scenario.js';
+import { isPlainMap } from '../../scenario/system-file/source.js';
+import type { DriverContext } from '../drivers/driver.js';
+import { runGiven } from '../drivers/given.js';
+import { createScenarioDriver } from '../drivers/scenario-driver.js';
+import type { MemberSupervisor } from '../members/member-supervisor.js';
+import type { RunContext } from '../runner/run-context.js';
+import { awaitCallback, type TrialTask } from './task.js';
+
+/** What trials need of a run, on any host. */
+export interface TrialPorts {
+  run: RunContext;
+  context: DriverContext;
+  members: MemberSupervisor;
+  /** Absent if the scenario has no `given`. */
+  givenSession: ClientSession | undefined;
+}
+
+/** The trials cannot go on. The message is for the user. */
+export class TrialError extends Error {}
+
+/** The state that trials start from, and their differences from it. */
+export interface ServiceState {
+  /** With `restarts`, all members start anew with empty disks, and the final read is part of the state. */
+  reset(restarts: boolean): TrialTask;
+  read(): TrialTask<StoreChange[]>;
+  /** References are filled in from the state that the trial started from, because later results are rolled back. */
+  requestOf(step: OperationStep): OperationRequest;
+  omissions: Set<string>;
+}
+
+export function hasSavedStore({ members }: Pick<Scenario, 'members'>): boolean {
+  return listMemberGroups(members!.members).some(({ group }) => group.state !== undefined);
+}
+
+/** `settle` waits for the work that the preparation has caused. */
+export function createServiceState(
+  { run, context, members, givenSession }: TrialPorts,
+  settle: () => TrialTask<unknown>,
+): ServiceState {
+  const { scenario, system } = run;
+  const { races, breaks, reads } = scenario.trials!;
+  const steps = [...races.flat(), ...breaks, ...reads];
+  const omissions = new Set<string>();
+  let requests: Map<OperationStep, OperationRequest> | undefined;
+  let finalReads: OperationRequest[] = [];
+  let initialRows = new Map<string, StoredRow[]>();
+
+  function* call(hook: 'save-state' | 'read-state' | 'restore-state'): TrialTask<unknown> {
+    const timeout = memberTimeoutOf(scenario.members!.members);
+    const { value, error } = yield* awaitCallback<{ value?: unknown; error?: string }>((then) =>
+      members.callAdapter({ hook }, timeout, then),
+    );
+    if (error !== undefined) throw new TrialError(error);
+    return value;
+  }
+
+  function* startAnew(): TrialTask {
+    yield* awaitCallback(members.restartAll);
+    const failure = yield* awaitCallback<string | undefined>((then) =>
+      givenSession ? runGiven(scenario, givenSession, context, members.settling, then) : then(undefined),
+    );
+    if (failure !== undefined) throw new TrialError(failure);
+    yield* awaitCallback((then) => createScenarioDriver(scenario).start(context, then));
+  }
+
+  function fill(name: string, at: string, args: StoredRow = {}, references: readonly string[] = []): OperationRequest {
+    const request = context.results!.fill(
+      { at, name, operation: system.operations[name], arguments: args },
+      references,
+    );
+    if ('why' in request) throw new TrialError(request.why);
+    return request;
+  }
+
+  /** A read whose only argument is `key` gets the keys of the trials' requests. */
+  function planFinalReads(): OperationRequest[] {
+    const { operations = [], requestsFor } = system.finalRead ?? {};
+    const keys = new Set([...requests!.values()].flatMap(({ arguments: { key } }) => key ?? []));
+    return operations.flatMap((name) => {
+      const { constants, references } = system.operations[name];
+      const all = requestsFor === undefined ? [constants] : [...keys].map((key) => ({ key }));
+      return all.map((args) => fill(name, context.nodes[0], args, references));
+    });
+  }
+
+  function* readFinalRows(): TrialTask<Map<string, StoredRow[]>> {
+    const tables = new Map<string, StoredRow[]>();
+    for (const request of finalReads) {
+      const completion = yield* awaitCallback<OperationCompletion | undefined>((then) =>
+        context.clients.get(steps[0].client)!.perform(request, then),
+      );
+      const read = toTrialRequest(0, request.name, completion!, system.spec);
+      if (read.outcome !== 'acknowledged' && read.outcome !== 'not-found')
+        throw new TrialError(`the final read "${request.name}" ${describeTrialReply(read)}`);
+      const { key } = request.arguments;
+      addAsRows(tables, request.name, key === undefined ? read.reply : { key, result: read.reply });
+    }
+    return tables;
+  }
+
+  return {
+    omissions,
+    requestOf: (step) => requests!.get(step)!,
+    *reset(restarts) {
+      if (requests !== undefined) {
+        if (!restarts) return void (yield* call('restore-state'));
+        yield* startAnew();
+      }
+      yield* settle();
+      requests = new Map(steps.map((one) => [one, fill(one.operation, one.at, one.arguments, one.references)]));
+      finalReads = restarts ? planFinalReads() : [];
+      initialRows = yield* readFinalRows();
+      for (const text of ((yield* call('save-state')) as { omissions: string[] }).omissions) omissions.add(text);
+    },
+    *read() {
+      const stored = (yield* call('read-state')) as StoreChange[];
+      const rows = yield* readFinalRows();
+      const names = [...new Set([...initialRows.keys(), ...rows.keys()])];
+      const toChange = (name: string) => ({ name, added: rows.get(name) ?? [], removed: initialRows.get(name) ?? [] });
+      return [...stored, ...names.map((name) => ({ kind: 'table' as const, ...toChange(name) }))];
+    },
+  };
+}
+
+/** Each list in a result becomes a table, so that its order does not count. What remains is one row. */
+function addAsRows(tables: Map<string, StoredRow[]>, name: string, result: unknown): void {
+  const add = (table: string, value: unknown) =>
+    getOrCreate(tables, table, () => []).push(isPlainMap(value) ? value : { value });
+  function withoutLists(value: unknown, path: string): unknown {
+    if (isPlainMap(value))
+      return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, withoutLists(one, `${path}.${key}`)]));
+    if (!Array.isArray(value)) return value;
+    for (const item of value) add(path, item);
+    return null;
+  }
+  add(name, withoutLists(result, name));
+}
+
+export function toTrialRequest(
+  id: number,
+  operation: string,
+  { kind, result, errorCode, why = 'no reply', timedOut, invoke, row }: OperationCompletion,
+  spec: SystemSpec,
+): TrialRequest {
+  const found = classifyReply(spec, operation, kind === 'ok' ? result : { type: 'error', code: errorCode, text: why });
+  const outcomes = {
+    acknowledged: 'acknowledged',
+    redirected: 'refused',
+    refused: found.cause === 'data' ? 'not-found' : 'refused',
+    unknown: timedOut || found.cause === 'timeout' ? 'timeout' : 'error',
+  } as const;
+  const value = unwrapResult(result);
+  const reply = kind !== 'ok' ? why : typeof value === 'string' ? { value } : value;
+  return { id, operation, outcome: outcomes[found.class], reply, events: [invoke, row] };
+}

@@ -1,0 +1,145 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
+import { canonicalJson } from '../../../history/json/exact-json.js';
+import type { PendingWorkReport } from '../../../history/pending-work.js';
+import type { WireMessage } from '../../../history/traffic/conversation.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import type { TrialEvent, TrialRequest } from '../../../history/trials.js';
+import { getOrCreate } from '../../../support/collections.js';
+import type { OperationStep } from '../../scenario/scenario.js';
+import { type AimedFault, planFaultAt } from './aim.js';
+import type { LoneTrace, TrialPlan } from './plan-tests.js';
+import { createServiceState, TrialError, type TrialPorts, toTrialRequest } from './service-state.js';
+import { awaitCallback, type TrialTask } from './task.js';
+
+/** Performs single trials: resets the state, sends the requests, injects the fault, and waits until the members have settled. */
+
+export interface TrialMode {
+  /** See `ServiceState.reset`. */
+  restarts: boolean;
+  /** For how many ns a request may cause work that no traffic announces. */
+  wait: number;
+}
+
+export type PerformedTrial = Pick<TrialEvent, 'number' | 'since' | 'requests' | 'problem'>;
+export type TrialRunner = ReturnType<typeof createTrialRunner>;
+
+/** A member that watches a store reacts to its restoration. */
+const PAUSE_AFTER_RESET = 20e6;
+/** Idle traffic from before a trial shows when the next poll is due. */
+const MAX_EARLIER_EXCHANGES = 500;
+
+export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
+  const { run, context, members } = ports;
+  const { now } = context;
+  const state = createServiceState(ports, settle);
+  const ids = new Map<string, number>();
+  let [trialCount, faultCount] = [0, run.scenario.faults.length];
+  let [earlier, sent]: TrafficExchange[][] = [[], []];
+  let onMessage: ((message: WireMessage) => void) | undefined;
+  members.wire.watch((message) => {
+    if (!message.isReply) sent.push(message.exchange);
+    onMessage?.(message);
+  });
+
+  const idOf = ({ operation, arguments: args }: OperationStep) =>
+    getOrCreate(ids, canonicalJson([operation, args]), () => ids.size + 1);
+  const sleep = (ns: number) => awaitCallback((then) => context.schedule(now() + ns, then));
+
+  /** Returns why the state may still change. */
+  function* settle(wait = modeOf().wait): TrialTask<string | undefined> {
+    yield* sleep(wait);
+    const left = yield* awaitCallback<PendingWorkReport | undefined>(members.settling.waitBetweenRequests);
+    if (members.hasExit()) throw new TrialError('a member has exited, so the remaining trials did not run');
+    return left?.isPremature ? `${left.what}. Raise limits.patience` : undefined;
+  }
+
+  /** Sends a request now, and returns a task that waits for its end. */
+  function send(step: OperationStep): TrialTask<TrialRequest> {
+    let ended: TrialRequest | undefined;
+    let onEnd: ((request: TrialRequest) => void) | undefined;
+    // A request that is sent again keeps its key. So long a number is masked like a generated ID.
+    const tx = `${step.client}-${1e7 + trialCount}`;
+    context.clients.get(step.client)!.perform({ ...state.requestOf(step), tx }, (completion) => {
+      ended = toTrialRequest(idOf(step), step.operation, completion!, run.system.spec);
+      onEnd?.(ended);
+    });
+    return awaitCallback((then) => (ended ? then(ended) : (onEnd = then)));
+  }
+
+  function* begin(): TrialTask<Pick<TrialEvent, 'number' | 'since'>> {
+    yield* state.reset(modeOf().restarts);
+    yield* sleep(PAUSE_AFTER_RESET);
+    const all = [...earlier, ...sent].filter(({ from }) => from !== ADAPTER_NAME);
+    earlier = all.filter(({ outcome }, i) => outcome === 'unanswered' || i >= all.length - MAX_EARLIER_EXCHANGES);
+    sent = [];
+    return { number: ++trialCount, since: context.eventCount() };
+  }
+
+  /** Without requests, it watches the idle members for `idleTime` ns. */
+  function* runSerially(
+    order: readonly OperationStep[],
+    idleTime = 0,
+  ): TrialTask<PerformedTrial & { trace: LoneTrace }> {
+    const trial = yield* begin();
+    const start = now();
+    const requests: TrialRequest[] = [];
+    let [latencyMs, problem] = [0, order.length === 0 ? yield* settle(idleTime) : undefined];
+    for (const step of order) {
+      requests.push(yield* send(step));
+      latencyMs = (now() - start) / 1e6;
+      problem = yield* settle();
+    }
+    if (problem !== undefined) throw new TrialError(`a serial run did not settle: ${problem}`);
+    const windows = order.slice(0, 1).map(({ operation }) => ({ operation, from: start, to: Infinity }));
+    const before = order.length > 0 ? earlier : earlier.filter(({ outcome }) => outcome === 'unanswered');
+    // The decoders go on changing an exchange, as when a later trial wakes a blocking read.
+    const exchanges = [...before, ...sent].map((one) => ({ ...one }));
+    const trace = { start, end: now(), windows, exchanges, connections: members.wire.listConnections(), latencyMs };
+    return { ...trial, requests, trace };
+  }
+
+  function* runAtOnce({ requests: [a, b], offset = 0 }: TrialPlan): TrialTask<PerformedTrial> {
+    const trial = yield* begin();
+    const first = send(a);
+    yield* sleep(offset);
+    const second = send(b);
+    return { ...trial, requests: [yield* first, yield* second], problem: yield* settle() };
+  }
+
+  function* runWithFault([a, b]: readonly OperationStep[], fault: AimedFault): TrialTask<PerformedTrial> {
+    const trial = yield* begin();
+    const [number, lostBefore] = [++faultCount, members.wire.countLostReplies()];
+    let second: TrialTask<TrialRequest> | undefined;
+    onMessage = (message) => {
+      if (!fault.matches(message, sent)) return;
+      onMessage = undefined;
+      context.addFault({ number, ...planFaultAt(fault, message) });
+      const start = () => context.toggleFault('begin', number);
+      // The reply must leave before its sender crashes.
+      if (message.isReply && fault.kind === 'crash') context.schedule(now() + 1, start);
+      else start();
+      if (b !== undefined) context.schedule(now(), () => (second = send(b)));
+    };
+    const requests = [yield* send(a)];
+    const hasHit = () =>
+      fault.kind === 'lose-reply' ? members.wire.countLostReplies() > lostBefore : run.firedFaults.has(number);
+    if (!hasHit()) yield* settle();
+    onMessage = undefined;
+    yield* sleep(fault.kind === 'delay' ? fault.limit! : 1);
+    const isReached = hasHit();
+    if (b !== undefined) requests.push(yield* second ?? send(b));
+    context.toggleFault('end', number);
+    yield* awaitCallback(context.awaitFaults);
+    const problem = yield* settle();
+    return { ...trial, requests, problem: isReached ? problem : 'its step was not reached' };
+  }
+
+  return {
+    state,
+    idOf,
+    settle,
+    send,
+    runSerially,
+    runPlan: (plan: TrialPlan) => (plan.fault ? runWithFault(plan.requests, plan.fault) : runAtOnce(plan)),
+  };
+}

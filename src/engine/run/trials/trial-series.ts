@@ -1,0 +1,179 @@
+import {
+  findAnomaly,
+  isFailingAnomaly,
+  listAllowedOrders,
+  listDifferingTables,
+} from '../../../../checkers/compare/compare-trial.js';
+import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
+import { subtractStates } from '../../../../checkers/compare/states.js';
+import { findWaiver, nameTrialSubject, type TrialEvent, type TrialTest } from '../../../history/trials.js';
+import { getOrCreate } from '../../../support/collections.js';
+import type { OperationStep } from '../../scenario/scenario.js';
+import type { RunContext } from '../runner/run-context.js';
+import { type LoneTrace, type PlannedTest, planBreaks, planRace, studyRequest, type TrialPlan } from './plan-tests.js';
+import type { TrialTask } from './task.js';
+import type { PerformedTrial, TrialMode, TrialRunner } from './trial-runner.js';
+
+/**
+ * One pass over a scenario's trials: the serial runs, the tests, and serial runs again, which show that the service still works.
+ * It applies the checker's own rule as it goes, but only to decide what to run next. A trial that differs is watched for all of
+ * the patience, and its serial runs are repeated with a long wait, so that neither impatience nor chance accuses the service.
+ */
+
+export class UnsteadyError extends Error {
+  constructor(readonly unsteadiness: Unsteadiness) {
+    super('the serial runs do not repeat');
+  }
+}
+
+export interface SeriesOptions extends TrialMode {
+  series: number;
+  /** In ns. */
+  patience: number;
+  longWait: number;
+}
+
+/** Long enough to see a poll a few times, in ns. */
+const MIN_IDLE_TIME = 3e9;
+/** A poll may get in the way of an aim. */
+const ATTEMPTS = 3;
+
+/** Returns whether any request has changed the state. Throws UnsteadyError or TrialError. */
+export function* runSeries(run: RunContext, runner: TrialRunner, options: SeriesOptions): TrialTask<boolean> {
+  const { races, breaks, reads, first } = run.scenario.trials!;
+  const settings = run.header.spec.compare || {};
+  const log = createSeriesLog(run, runner, options);
+  /** The tables in which the findings of each subject differ. */
+  const found = new Map<string, Set<string>>();
+  const subjectOf = (steps: readonly OperationStep[]) => nameTrialSubject(steps.map(({ operation }) => operation));
+  const isFailing = (looks: TrialEvent[]) => isFailingAnomaly(findAnomaly(looks, log.serial()), settings.strict);
+  const isOver = (subject: string) =>
+    found.has(subject) && (first !== undefined || findWaiver(settings, subject) !== undefined);
+
+  function* investigate(trial: PerformedTrial, looks: TrialEvent[], steps: readonly OperationStep[]): TrialTask {
+    const [{ test }] = looks;
+    const limit = steps.length > 1 ? options.longWait : options.patience;
+    let [waited, changedAfter] = [0, 0];
+    while (waited < limit && isFailing(looks)) {
+      const wait = Math.min(Math.max(1e9, waited), limit - waited);
+      waited += wait;
+      looks.push(yield* log.look({ ...trial, problem: yield* runner.settle(wait) }, 'late', test));
+      if (log.haveOtherStates(looks.at(-1)!, looks.at(-2)!)) changedAfter = waited;
+    }
+    if (isFailing(looks) && steps.length === 1 && !isAcknowledged(trial.requests[0])) {
+      yield* runner.send(steps[0]);
+      yield* runner.settle();
+      looks.push(yield* log.look(trial, 'resent', test));
+    }
+    if (isFailing(looks)) yield* warmUp(steps);
+    for (const order of listAllowedOrders(trial.requests)) {
+      const own = order.map((request) => steps[trial.requests.indexOf(request)]);
+      if (isFailing(looks)) yield* log.runPatiently(own, Math.max(options.longWait, changedAfter));
+    }
+  }
+
+  /** The first request after a fault may meet a dead connection or a cold cache, so nothing is learned from it. */
+  function* warmUp(steps: readonly OperationStep[]): TrialTask {
+    for (let attempt = 0; attempt < ATTEMPTS && steps.length === 1 && !options.restarts; attempt++)
+      if ((yield* runner.runSerially(steps)).requests.every(isAcknowledged)) return;
+  }
+
+  /** Returns whether the trial has reached its step. */
+  function* runTrial(test: TrialTest, plan: TrialPlan): TrialTask<boolean> {
+    const trial = yield* runner.runPlan(plan);
+    const looks = [yield* log.look(trial, 'settled', test)];
+    const subject = subjectOf(plan.requests);
+    const listTables = () => listDifferingTables(looks, log.serial());
+    const isKnown = () => found.has(subject) && listTables().every((table) => found.get(subject)!.has(table));
+    if (trial.problem === undefined && isFailing(looks) && !isKnown()) {
+      yield* investigate(trial, looks, plan.requests);
+      if (isFailing(looks)) found.set(subject, new Set([...(found.get(subject) ?? []), ...listTables()]));
+    }
+    yield* warmUp(plan.requests);
+    return trial.problem === undefined;
+  }
+
+  function* runTests(place: Omit<TrialTest, 'name'>, tests: readonly PlannedTest[]): TrialTask {
+    const kept = tests.flatMap((test) => (test.name === first ? Array<PlannedTest>(ATTEMPTS).fill(test) : []));
+    for (const { name, plans } of [...kept, ...tests.filter((test) => test.name !== first)])
+      for (const plan of plans)
+        for (let attempt = 0; attempt < ATTEMPTS && !isOver(subjectOf(plan.requests)); attempt++) {
+          if (yield* runTrial({ ...place, name }, plan)) break;
+          yield* log.runOnce(plan.requests.slice(0, 1));
+        }
+  }
+
+  const updates = [...races.flat(), ...breaks];
+  // The requests take turns, so that what one leaves in a member's memory shows in another's second run.
+  for (const count of [1, 2])
+    for (const order of [[], ...[...reads, ...updates].map((step) => [step])]) yield* log.ensure(order, count);
+  const study = (step: OperationStep) => studyRequest(step, log.tracesOf([step]), log.tracesOf([])[0], run.scenario);
+  const omit = (text: string) => void runner.state.omissions.add(text);
+  const hasEffect = (step: OperationStep) => log.find([step]).some(log.serial().hasHiddenEffect);
+  for (const [index, pair] of races.entries()) {
+    if (!pair.some(hasEffect) || isOver(subjectOf(pair))) continue;
+    for (const order of [pair, pair.toReversed()]) yield* log.ensure(order, 1);
+    yield* runTests({ list: 'races', index }, planRace(study(pair[0]), study(pair[1]), run.scenario, omit));
+  }
+  for (const [index, step] of breaks.entries())
+    if (hasEffect(step)) yield* runTests({ list: 'breaks', index }, planBreaks(study(step), run.scenario, omit));
+  const byOperation = new Map(updates.filter(hasEffect).map((step) => [step.operation, step]));
+  for (const step of byOperation.values()) yield* log.runOnce([step]);
+  return byOperation.size > 0;
+}
+
+/** Records the trials of a series, and performs its serial runs. */
+function createSeriesLog(run: RunContext, runner: TrialRunner, { series, wait }: SeriesOptions) {
+  const serialEvents: TrialEvent[] = [];
+  const traces = new Map<string, LoneTrace[]>();
+  /** For how many ns each order has been watched. */
+  const watched = new Map<string, number>();
+  let serial = studySerialRuns([], run.header);
+  const keyOf = (order: readonly OperationStep[]) => order.map(runner.idOf).join();
+  const tracesOf = (order: readonly OperationStep[]) => getOrCreate(traces, keyOf(order), () => []);
+  const haveOtherStates = (a: TrialEvent, b: TrialEvent) =>
+    subtractStates(serial.stateOf(a), serial.stateOf(b)).length > 0;
+
+  function* look(trial: PerformedTrial, stage: TrialEvent['stage'], test?: TrialTest): TrialTask<TrialEvent> {
+    const event = { ...trial, series, test, stage, changes: yield* runner.state.read() };
+    run.record({ v: 'run', k: 'trial', body: JSON.stringify(event) });
+    if (test === undefined) {
+      serialEvents.push(event);
+      serial = studySerialRuns(serialEvents, run.header);
+    }
+    return event;
+  }
+
+  /** Returns whether the state has changed during the further wait. */
+  function* runOnce(order: readonly OperationStep[], furtherWait?: number): TrialTask<boolean> {
+    const { trace, ...trial } = yield* runner.runSerially(order, Math.max(MIN_IDLE_TIME, 2 * wait));
+    const count = tracesOf(order).push(trace);
+    const settled = yield* look(trial, 'settled');
+    if (furtherWait !== undefined) yield* runner.settle(furtherWait);
+    const late = furtherWait === undefined ? settled : yield* look(trial, 'late');
+    // It takes three runs to tell a short random value from a count.
+    if (serial.unsteady && count === 2) yield* runOnce(order);
+    if (serial.unsteady) throw new UnsteadyError(serial.unsteady);
+    return haveOtherStates(settled, late);
+  }
+
+  return {
+    look,
+    runOnce,
+    tracesOf,
+    haveOtherStates,
+    serial: () => serial,
+    find: (order: readonly OperationStep[]) => serial.find(order.map((step) => ({ id: runner.idOf(step) }))),
+    *ensure(order: readonly OperationStep[], count: number): TrialTask {
+      const isQuietIdle = order.length === 0 && serial.find([])[0]?.changes.length === 0;
+      if (tracesOf(order).length < count && !isQuietIdle) yield* runOnce(order);
+    },
+    /** If something changes late, it takes a second run to learn what varies in it, and an idle one to see whether it is bookkeeping. */
+    *runPatiently(order: readonly OperationStep[], furtherWait: number): TrialTask {
+      const isWatched = (watched.get(keyOf(order)) ?? 0) >= furtherWait;
+      if (!isWatched) watched.set(keyOf(order), furtherWait);
+      if (yield* runOnce(order, isWatched ? undefined : furtherWait))
+        for (const again of [order, []]) yield* runOnce(again, furtherWait);
+    },
+  };
+}

@@ -1,0 +1,39 @@
+import { traitsOf } from '../../../history/traits.js';
+import type { System } from '../../../systems/api/system.js';
+import type { ScenarioDocument } from '../document.js';
+import type { OperationStep, ScenarioTrials } from '../scenario.js';
+import type { FieldPath } from '../validate/field-error.js';
+import { resolveDuration } from './durations.js';
+import { isFaultStep } from './faults.js';
+
+type RawMap = Record<string, unknown>;
+type RawTrials = { races?: RawMap[][]; breaks?: RawMap[]; reads?: RawMap[]; wait?: string };
+
+export function resolveTrials(
+  document: ScenarioDocument,
+  system: Pick<System, 'spec'> | undefined,
+  resolveRequest: (step: RawMap, path: FieldPath) => OperationStep,
+): ScenarioTrials {
+  const { value } = document;
+  const { races = [], breaks = [], reads = [], wait, ...settings } = value.trials as RawTrials;
+  const reject = (path: FieldPath, message: string, expected: string) => document.report({ path, message, expected });
+  if (system !== undefined && !traitsOf(system.spec).repliesOnConnections)
+    reject(['trials'], 'trials need a service', 'a system file with "members"');
+  if (value.host !== 'sim') reject(['trials'], 'trials run only in the simulator', 'host: sim');
+  if (races.length + breaks.length === 0) reject(['trials'], 'there is nothing to try', '"races" or "breaks"');
+  for (const key of ['workload', 'program', 'faults', 'checks', 'finally', 'kept'].filter((one) => one in value))
+    reject([key], `a scenario with trials cannot have "${key}"`, 'two scenarios');
+  if (Array.isArray(value.steps) && value.steps.some(isFaultStep))
+    reject(['steps'], 'trials inject their own faults', 'steps without faults');
+  for (const [i, [a, b]] of races.entries())
+    if (a.client === b.client) reject(['trials', 'races', i, 1], 'a client sends one request at a time', 'two clients');
+  const resolveAll = (steps: RawMap[], ...path: FieldPath) =>
+    steps.map((step, i) => resolveRequest(step, ['trials', ...path, i]));
+  return {
+    ...settings,
+    races: races.map((pair, i) => resolveAll(pair, 'races', i)),
+    breaks: resolveAll(breaks, 'breaks'),
+    reads: resolveAll(reads, 'reads'),
+    ...(wait !== undefined && { wait: resolveDuration(document, ['trials', 'wait'], wait) }),
+  };
+}

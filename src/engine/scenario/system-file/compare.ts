@@ -1,0 +1,53 @@
+import type { SystemSpec } from '../../../history/header.js';
+import { FAULT_PARTNER, listWaiverParts } from '../../../history/trials.js';
+import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
+import type { SystemDocument } from './definition.js';
+import type { SystemFileSource } from './source.js';
+
+const names = (description: string): GrammarSchema => ({ description, type: 'array', items: { type: 'string' } });
+
+export const COMPARE_SCHEMA: GrammarSchema = {
+  description:
+    'Whether conform compares the service with its own serial runs. By default it does if the file has no other safety check.',
+  anyOf: [
+    { type: 'boolean' },
+    recordSchema(
+      {
+        ignore: names('The tables, columns, keys and streams that are not compared. `*` stands for any text.'),
+        allow: names('The findings that are accepted, each as OPERATION + OPERATION or OPERATION + fault.'),
+        strict: {
+          description: 'Also fails replies that no serial order gives, and server errors under conflict.',
+          type: 'boolean',
+          default: false,
+        },
+      },
+      [],
+    ),
+  ],
+};
+
+/** A waiver for an operation that no longer exists is left to the report, like any other that matches nothing. */
+export function compileCompare(
+  source: SystemFileSource,
+  { compare, members }: SystemDocument,
+  [example]: readonly string[],
+): Pick<SystemSpec, 'compare'> {
+  if (compare === undefined) return {};
+  if (compare === false) return { compare };
+  if (members === undefined)
+    source.report({
+      path: ['compare'],
+      key: true,
+      message: 'compare needs a service',
+      expected: 'a section "members"',
+    });
+  const settings = compare === true ? {} : compare;
+  for (const [i, waiver] of (settings.allow ?? []).entries())
+    if (listWaiverParts(waiver).filter(Boolean).length !== 2)
+      source.report({
+        path: ['compare', 'allow', i],
+        message: `"${waiver}" is not the name of a finding`,
+        expected: `${example} + ${example}, or ${example} + ${FAULT_PARTNER}`,
+      });
+  return { compare: settings };
+}

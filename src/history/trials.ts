@@ -1,0 +1,78 @@
+import type { StoreChange } from './store-changes.js';
+
+/** The section `compare` of a system file. */
+export interface CompareSettings {
+  ignore?: string[];
+  allow?: string[];
+  strict?: boolean;
+}
+
+/** The body of the event `trial`: one look at the state after a trial. */
+export interface TrialEvent {
+  /** Counts the trials of a run. One that is watched for longer has several events. */
+  number: number;
+  /** Counts the attempts to get serial runs that repeat. Only the last is checked. */
+  series: number;
+  /** The index of the trial's first event. */
+  since: number;
+  /** Absent for a serial run. */
+  test?: TrialTest | undefined;
+  /** In the order in which they were sent. */
+  requests: TrialRequest[];
+  /** `late` follows a long wait, and `resent` a repetition of the request. */
+  stage: 'settled' | 'late' | 'resent';
+  changes: StoreChange[];
+  /** Why the trial proves nothing. */
+  problem?: string | undefined;
+}
+
+export interface TrialTest {
+  /** The place of its requests in the scenario's `trials`. */
+  list: 'races' | 'breaks';
+  index: number;
+  /** Such as `crash after COMMIT`. The attempts at one test share it. */
+  name: string;
+}
+
+export interface TrialRequest {
+  /** Equal requests have the same number. */
+  id: number;
+  operation: string;
+  outcome: 'acknowledged' | 'refused' | 'not-found' | 'error' | 'timeout';
+  /** The result, or the text of the error. */
+  reply: unknown;
+  /** The indices of its invocation and its completion. */
+  events: [number, number];
+}
+
+/** The body of the event `trials`, which follows the last trial. */
+export interface TrialsEvent {
+  /** Noun phrases for what was not compared or not tried. */
+  omissions: string[];
+  /** Why the trials ended early. */
+  problem?: string | undefined;
+}
+
+/** In the name of a finding, this takes the place of the second operation. */
+export const FAULT_PARTNER = 'fault';
+
+/** Returns the name by which `compare.allow` accepts the findings of one broken request, or of two that race. */
+export function nameTrialSubject(operations: readonly string[]): string {
+  return (operations.length === 1 ? [operations[0], FAULT_PARTNER] : operations.toSorted()).join(' + ');
+}
+
+export function listWaiverParts(waiver: string): string[] {
+  return waiver.split('+').map((part) => part.trim());
+}
+
+/** The two parts of a waiver may be in either order. */
+export function findWaiver({ allow = [] }: CompareSettings, subject: string): string | undefined {
+  const keyOf = (name: string) => listWaiverParts(name).sort().join();
+  return allow.find((waiver) => keyOf(waiver) === keyOf(subject));
+}
+
+/** Returns whether an entry of `compare.ignore` is this name, or what the name is a part of. `*` stands for any text. */
+export function matchesIgnored(pattern: string, name: string): boolean {
+  const parts = pattern.split('*').map((part) => part.replace(/[^\w\s]/g, '\\$&'));
+  return new RegExp(`^${parts.join('.*')}(?:$|\\.)`, 's').test(name);
+}
