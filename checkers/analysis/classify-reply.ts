@@ -7,9 +7,10 @@ import {
 } from '../../src/history/error-codes.js';
 import { findErrorRow, hasDefaultRedirect, statusOfReply } from '../../src/history/error-table.js';
 import { THROWN, TIMED_OUT } from '../../src/history/event.js';
-import type { SystemSpec } from '../../src/history/header.js';
+import type { Header, SystemSpec } from '../../src/history/header.js';
+import { traitsOf } from '../../src/history/traits.js';
 
-/** What one reply shows by its code, its status and the `errors` table. operation-classes.ts adds what other events show. */
+/** What one reply shows by its code, its status and the `errors` table. node-answers.ts adds what other events show. */
 
 export type OperationClass = 'acknowledged' | 'refused' | 'redirected' | 'unknown';
 
@@ -43,6 +44,11 @@ export function classifyReply(spec: SystemSpec, operation: string, reply: Record
   if (typeof row === 'object') return { class: 'refused', cause: 'data', isDeclared: true };
   if (row === 'refused') return { class: row, cause: plain.cause === 'denied' ? 'denied' : 'own', isDeclared: true };
   return { ...plain, class: row === 'redirect' ? 'redirected' : row, isDeclared: true };
+}
+
+/** Whether it is an exception that no row explains. */
+export function isException(found: ReplyClass): boolean {
+  return found.cause === 'exception' && found.class !== 'redirected' && !found.isDeclared;
 }
 
 function classifyByNumbers(reply: Record<string, unknown>, status = 0): ReplyClass {
@@ -80,4 +86,30 @@ function classifyStatus(status: number): ReplyClass {
   if (status < 400 || status === MISDIRECTED_REQUEST) return { class: 'redirected', cause: 'unavailable' };
   const cause = CAUSE_BY_STATUS[status];
   return status < 500 ? { class: 'refused', cause: cause ?? 'own' } : { class: 'unknown', cause: cause ?? 'exception' };
+}
+
+/**
+ * What a reply says about its node:
+ * - `answer`: it works.
+ * - `refusal`: it works if it is a follower, which other events must show.
+ * - `unclear`: its adapter has thrown on a request without effect, as it may for a follower too.
+ * - `failure`: it is broken or silent.
+ */
+export type ReplyMeaning = 'answer' | 'refusal' | 'unclear' | 'failure';
+
+export function interpretClass(
+  { custom, spec }: Header,
+  found: ReplyClass,
+  reply: Record<string, unknown> = {},
+): ReplyMeaning {
+  const { cause } = found;
+  if (found.class === 'redirected' || cause === undefined || cause === 'data' || cause === 'own' || cause === 'denied')
+    return 'answer';
+  if (cause === 'timeout' || (reply.type === 'error' && !isDefiniteError(reply.code))) return 'failure';
+  if (cause === 'exception') return statusOfReply(spec, reply) === undefined ? 'unclear' : 'failure';
+  const { hasAdapterErrors, toleratesErrors } = traitsOf(spec);
+  // All of Maelstrom's nodes must support the same requests.
+  if (cause === 'request' && toleratesErrors && !hasAdapterErrors) return 'failure';
+  // The protocol of a built-in system defines its refusals, and each declared shard has followers.
+  return custom === undefined || spec.members?.shards !== undefined ? 'answer' : 'refusal';
 }

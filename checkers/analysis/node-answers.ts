@@ -1,17 +1,24 @@
-import { isDataErrorCode, isOwnErrorCode } from '../../src/history/error-codes.js';
-import { TIMED_OUT } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
-import { isErrorCodeWhy } from '../../src/history/recorded-why.js';
-import { traitsOf } from '../../src/history/traits.js';
+import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { isUpdateIn } from '../../src/history/updates.js';
-import { groupByKey } from '../../src/support/collections.js';
+import { getOrCreate, groupByKey } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
+import { faultImpactOf } from '../core/exercise/faults.js';
 import { askedMembersOf } from './asked-members.js';
-import { lastErrorsOf } from './last-errors.js';
+import { interpretClass, type ReplyMeaning } from './classify-reply.js';
+import { faultLookupOf } from './fault-lookup.js';
+import { memberEventsOf } from './member-events.js';
 import { oncePerHistory } from './once-per-history.js';
+import { operationClassesOf } from './operation-classes.js';
 import { operationEffectsOf, UNANSWERED } from './operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
-import { type ErrorMeaning, interpretError } from './refusals.js';
 import { clientRepliesOf } from './replies.js';
+import { MIN_ATTEMPTS, MIN_PATIENCE_SHARE, MIN_RECOVERY_ATTEMPTS, MIN_SIMILAR_FOLLOWERS } from './thresholds.js';
+
+/**
+ * A follower and a broken server may both turn every request away, with any words. The other nodes tell them apart: a follower
+ * leaves the work to one leader, and has never done the same work beside it.
+ */
 
 /** The completed operations of each node. */
 export const requestsByNodeOf = oncePerHistory((history) => {
@@ -21,42 +28,156 @@ export const requestsByNodeOf = oncePerHistory((history) => {
   return groupByKey(completed, (i) => redirected.get(invoke[i]) ?? history.participants[at[i]]);
 });
 
-export function wasServed(history: History, operation: number): boolean {
-  return operationEffectsOf(history)[operation] !== UNANSWERED;
-}
-
-/** A node has a reason to serve nothing if at most one other has accepted its last update. */
-export const mayHaveOneLeader = oncePerHistory((history) => {
-  const { args, isHarness } = clientOperationsOf(history);
-  const isUpdate = (i: number) => !isHarness(i) && isUpdateIn(history.header.spec, args(i));
-  const lastUpdates = [...requestsByNodeOf(history).values()].flatMap((sent) => sent.findLast(isUpdate) ?? []);
-  return lastUpdates.filter((i) => wasServed(history, i)).length <= 1;
+/** The same, split by kind of operation. */
+export const requestsByKindOf = oncePerHistory((history) => {
+  const { args } = clientOperationsOf(history);
+  return [...requestsByNodeOf(history)].flatMap(([node, own]) =>
+    [...groupByKey(own, (i) => String(args(i).do))].map(([name, sent]) => ({ node, name, sent })),
+  );
 });
 
-export function isAnsweredBy(history: History, node: string, operation: number): boolean {
-  const meaning = interpretReply(history, node, operation);
-  if (meaning !== 'refusal') return meaning === 'answer';
-  const { args, end } = clientOperationsOf(history);
-  const { spec } = history.header;
-  // An adapter reports every failure of a read as definite, so only a text makes it a refusal.
-  const isMute =
-    traitsOf(spec).hasAdapterErrors &&
-    !isUpdateIn(spec, args(operation)) &&
-    isErrorCodeWhy(history.why(end[operation]));
-  // A code of the system's own may mean "sold out".
-  const mayDecline = isOwnErrorCode(lastErrorsOf(history).get(operation)!.code) && args(operation).do !== 'generate';
-  return !isMute && (mayDecline || mayHaveOneLeader(history));
+/** Whether it got a result that shows the node at work, unlike one with the status 429 or 503. */
+export function wasServed(history: History, operation: number): boolean {
+  const { class: found, cause = 'data' } = operationClassesOf(history)[operation];
+  return (
+    operationEffectsOf(history)[operation] !== UNANSWERED &&
+    found !== 'redirected' &&
+    (cause === 'data' || cause === 'own')
+  );
 }
 
-/** A result is an answer even if it came too late. */
-export function interpretReply(history: History, node: string, operation: number): ErrorMeaning {
-  const { ending, end, args } = clientOperationsOf(history);
-  if (ending[operation] === ENDED_OK || repliedOperationsOf(history).has(operation)) return 'answer';
-  const error = lastErrorsOf(history).get(operation);
-  if (error === undefined || error[TIMED_OUT] === true) return 'failure';
+/** A node has a reason to serve nothing if at most one other has accepted its last update, or each key has one such node. */
+export const mayHaveOneLeader = oncePerHistory((history) => {
+  const { invoke, at, args, isHarness } = clientOperationsOf(history);
+  const isUpdate = (i: number) => !isHarness(i) && isUpdateIn(history.header.spec, args(i));
+  const lastUpdates = [...requestsByNodeOf(history).values()].flatMap((sent) => sent.findLast(isUpdate) ?? []);
+  if (lastUpdates.filter((i) => wasServed(history, i)).length <= 1) return true;
+  const served = [...invoke.keys()].filter((i) => isUpdate(i) && wasServed(history, i));
+  const byKey = [...groupByKey(served, (i) => subjectOf(history, i)).values()];
+  const hasOneOwner = (sent: number[]) =>
+    sent.every(
+      (i, n) => n === 0 || at[i] === at[sent[n - 1]] || faultLookupOf(history)(invoke[sent[n - 1]], invoke[i]),
+    );
+  const calm = served.filter((i) => !faultLookupOf(history)(invoke[i], invoke[i] + 1));
+  return calm.length - byKey.length >= MIN_ATTEMPTS && byKey.every(hasOneOwner);
+});
+
+export function isAnsweredByNode(history: History, operation: number): boolean {
+  const meaning = interpretReply(history, operation);
+  return meaning === 'answer' || (meaning === 'refusal' && mayHaveOneLeader(history));
+}
+
+export function interpretReply(history: History, operation: number): ReplyMeaning {
+  const { ending, args } = clientOperationsOf(history);
+  const found = operationClassesOf(history)[operation];
+  // A result is an answer even if it came too late.
+  if (found.class === 'acknowledged' || (ending[operation] !== ENDED_OK && repliedOperationsOf(history).has(operation)))
+    return 'answer';
+  if (lapsedOperationsOf(history).has(operation)) return 'failure';
   // No data can stand in the way of a new ID.
-  if (args(operation).do === 'generate' && isDataErrorCode(error.code)) return 'failure';
-  return interpretError(history.header, node, error.code, history.why(end[operation]));
+  if (
+    args(operation).do === 'generate' &&
+    ending[operation] !== ENDED_OK &&
+    found.class !== 'redirected' &&
+    !found.isDeclared
+  ) {
+    if (found.cause === 'data') return 'failure';
+    if (found.cause === 'own') return 'refusal';
+  }
+  const meaning = interpretClass(history.header, found, found.reply);
+  // An adapter has thrown on a 503, which a server also sends if it has lost its database.
+  return meaning === 'failure' && found.cause === 'unavailable' && hasFollowers(history) ? 'refusal' : meaning;
+}
+
+/** Whether it was redirected, or refused by a node that leaves all such requests to one other, as the head of a chain does reads. */
+export function isSentElsewhere(history: History, operation: number): boolean {
+  const { class: found, cause } = operationClassesOf(history)[operation];
+  if (found === 'redirected') return true;
+  if (cause !== 'unavailable' && cause !== 'own') return false;
+  const servers = serversOf(history).get(subjectOf(history, operation));
+  return servers?.size === 1 && !servers.has(clientOperationsOf(history).at[operation]) && mayHaveOneLeader(history);
+}
+
+function subjectOf(history: History, operation: number): string {
+  const { do: name, key = null } = clientOperationsOf(history).args(operation);
+  return canonicalJson([name, key]);
+}
+
+/** The nodes that have served each kind of request for each key. */
+const serversOf = oncePerHistory((history) => {
+  const servers = new Map<string, Set<number>>();
+  for (const [i, node] of clientOperationsOf(history).at.entries())
+    if (wasServed(history, i)) getOrCreate(servers, subjectOf(history, i), () => new Set()).add(node);
+  return servers;
+});
+
+const isLeaderKnown = oncePerHistory((history) => {
+  const { definedAt, members } = history.header.spec;
+  if (definedAt?.roles !== undefined || members?.shards !== undefined) return true;
+  return (
+    history.kinds.some(({ k }) => k === 'lead') || memberEventsOf(history).some(({ body }) => body?.kind === 'lead')
+  );
+});
+
+const hasFollowers = oncePerHistory((history) => {
+  const isUnavailable = (i: number) => operationClassesOf(history)[i].cause === 'unavailable';
+  const refusing = new Set(
+    requestsByKindOf(history).flatMap(({ node, sent }) => (isUnavailable(sent.at(-1)!) ? node : [])),
+  );
+  const isPattern = refusing.size >= MIN_SIMILAR_FOLLOWERS;
+  return mayHaveOneLeader(history) && (isPattern || isLeaderKnown(history));
+});
+
+/**
+ * The refusals with which a node has dropped out: it declines one kind of request to the end, while a peer serves that kind. A
+ * peer has never given that refusal without a fault, as an earlier follower or an equally loaded node would have.
+ */
+const lapsedOperationsOf = oncePerHistory((history) => {
+  const { invoke, end } = clientOperationsOf(history);
+  const [classes, kinds, isDisturbed] = [
+    operationClassesOf(history),
+    requestsByKindOf(history),
+    faultLookupOf(history),
+  ];
+  const isAcknowledged = (i: number) => classes[i].class === 'acknowledged';
+  const hasRefused = (node: string, code: unknown) =>
+    requestsByNodeOf(history)
+      .get(node)!
+      .some((i) => classes[i].reply !== undefined && classes[i].code === code && !isDisturbed(invoke[i], end[i]));
+  const lapsed = kinds.flatMap(({ node, name, sent }) => {
+    const refusals = sent.slice(sent.findLastIndex((i) => isAcknowledged(i) || classes[i].cause === 'data') + 1);
+    const calm = refusals.filter((i) => !isDisturbed(invoke[i], end[i]) && mayShowLapse(history, i));
+    if (calm.length < MIN_ATTEMPTS && !hasWaitedOut(history, calm)) return [];
+    const { code, cause } = classes[calm.at(-1)!];
+    const peers = kinds
+      .filter((other) => other.name === name && other.node !== node && !hasRefused(other.node, code))
+      .map((other) => other.sent.filter(isAcknowledged))
+      .filter((served) => served.at(-1)! > calm[0]);
+    const isBeside = (i: number, other = -1) =>
+      other >= 0 && !isDisturbed(invoke[Math.min(i, other)], end[Math.max(i, other)]);
+    const hasServedBeside = (served: number[]) =>
+      sent.some((i) => isAcknowledged(i) && isBeside(i, served[Math.max(0, firstAbove(served, i) - 1)]));
+    const hasLapsed = cause === 'denied' ? peers.length > 0 : !isLeaderKnown(history) && peers.some(hasServedBeside);
+    return hasLapsed ? refusals : [];
+  });
+  return new Set(lapsed);
+});
+
+/** A node may redirect for good, and may be the only one that is sold out. But a default phrase may also occur in an exception. */
+function mayShowLapse(history: History, operation: number): boolean {
+  const { class: found, cause, isDeclared } = operationClassesOf(history)[operation];
+  const { custom, spec } = history.header;
+  if (found === 'redirected') return cause === 'exception' && !isDeclared;
+  if (custom === undefined || cause === 'timeout') return false;
+  return cause !== 'own' || !isUpdateIn(spec, clientOperationsOf(history).args(operation));
+}
+
+/** Whether failures went on for `limits.patience` after the last fault. */
+export function hasWaitedOut(history: History, failed: readonly number[]): boolean {
+  const { invoke, end } = clientOperationsOf(history);
+  const calm = failed.filter((i) => invoke[i] > faultImpactOf(history).lastEnd);
+  const length = history.time[end[calm.at(-1)!]] - history.time[invoke[calm[0]]];
+  return calm.length >= MIN_RECOVERY_ATTEMPTS && length >= MIN_PATIENCE_SHARE * (history.header.patience ?? Infinity);
 }
 
 /** The operations that got another reply than an error, such as a redirect or a late result. */

@@ -5,7 +5,9 @@ import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
+import type { ReplyClass } from './classify-reply.js';
 import { oncePerHistory } from './once-per-history.js';
+import { operationClassesOf } from './operation-classes.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
 import { clientRepliesOf } from './replies.js';
 import { MIN_RECOVERY_ATTEMPTS } from './thresholds.js';
@@ -93,14 +95,18 @@ function classifyOutcomes(history: History): Uint8Array {
     if (outcomes[operation] === SERVED) continue;
     const isError = history.types[history.type[row]] === 'error';
     const mayDecline = !isUnconditional(history.header.spec, String(args(operation).do));
-    const outcome = isError ? classifyError(history.body(row).code, mayDecline) : isExtra ? SERVED : OTHER_ERROR;
+    const outcome = isError
+      ? classifyError(history.body(row).code, operationClassesOf(history)[operation], mayDecline)
+      : isExtra
+        ? SERVED
+        : OTHER_ERROR;
     outcomes[operation] = Math.max(outcomes[operation], outcome);
   }
   return outcomes;
 }
 
-function classifyError(code: unknown, mayDecline: boolean): number {
-  if (mayDecline && isFinalAnswerCode(code)) return SERVED;
-  if (isOwnErrorCode(code)) return OWN_ERROR;
+function classifyError(code: unknown, found: ReplyClass, mayDecline: boolean): number {
+  if (mayDecline && (isFinalAnswerCode(code) || (found.isDeclared && found.class === 'refused'))) return SERVED;
+  if (isOwnErrorCode(code) || found.cause === 'own') return OWN_ERROR;
   return isUnavailableCode(code) ? WAS_UNAVAILABLE : OTHER_ERROR;
 }

@@ -172,13 +172,22 @@ export function describeIgnoredRename({ place, name, rename }: MappedCall, field
 /** These operations have a precondition, so their replies must say somehow whether it held. */
 const CONDITIONAL_OPERATIONS = ['cas', 'acquire', 'release', 'txn'];
 
-/** For any other update, the field or its value must have a word that begins like one for an outcome. */
-const OUTCOME_WORD =
-  /\b(ok|succe|fail|err|stat|res|outcome|code|reason|done|appl|accept|ack|reject|refus|den[iy]|declin|commit|abort|conflict|stor|sav|persist|writ|wrote|put|set|add|insert|creat|updat|chang|modif|delet|remov|enq|queue|full|busy|retry|dup|exist|leader|redirect|skip|ignor|drop|valid|invalid|unavail)/;
-
-function maySignalRefusal(field: string, json: string, refused: readonly MappedCall[]): boolean {
-  const words = `${field} ${json}`.replace(/_|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
-  return OUTCOME_WORD.test(words) || refused.every(({ name }) => CONDITIONAL_OPERATIONS.includes(name));
+/** Whether a result may be a status. Its name proves nothing, but an ID never repeats, and a version or a term only grows. */
+function maySignalRefusal(
+  history: History,
+  all: readonly MappedCall[],
+  field: UnreadField,
+  refused: readonly MappedCall[],
+): boolean {
+  if (refused.every(({ name }) => CONDITIONAL_OPERATIONS.includes(name))) return true;
+  // The user has accepted the violation of a kept failure as one.
+  if ('kept' in Object(history.header.scenario)) return false;
+  const values = all.flatMap(({ name, result }) => (name === refused[0].name && result ? [result[field.name]] : []));
+  if (values.some((value) => !value && value !== 0)) return true;
+  const isCounter = values.every(
+    (value, i) => typeof value === 'number' && (i === 0 || [0, 1].includes(value - Number(values[i - 1]))),
+  );
+  return field.values.size < values.length && !isCounter;
 }
 
 function meaningsAsRefusal(
@@ -200,7 +209,7 @@ function meaningsAsRefusal(
     const remedy = adviseOnRefusal(refused[0], name, json, isOkRead);
     const why = `${describeUnread(checker, 'result', { ...field, calls: refused })}. If ${name}: ${json} means that the operation had no effect, the history has no violation. ${remedy}`;
     const ends = refused.map(({ end }) => end);
-    const isPlausible = maySignalRefusal(name, json, refused);
+    const isPlausible = maySignalRefusal(history, all, field, refused);
     return isOkRead
       ? [{ why, isPlausible, bodies: ends.map((end) => [end, { ok: false }]), failures: [] }]
       : [{ why, isPlausible, bodies: [], failures: ends }];
@@ -211,7 +220,7 @@ function adviseOnRefusal(call: MappedCall, field: string, json: string, isOkRead
   const code = errorCodeOf(call);
   if (code !== undefined) return isOkRead ? `Write "errors: {${code}: {ok: false}}"` : `Remove ${code} from "errors"`;
   if (isOkRead && json === 'false') return `Map it with "rename: {ok: ${field}}"`;
-  return `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}`;
+  return `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}. If it means something else, leave it out of the reply`;
 }
 
 /** Returns the code under `errors` that gave a call its result. `rename` does not apply to such a result. */

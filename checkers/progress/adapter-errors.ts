@@ -6,6 +6,7 @@ import { groupByKey } from '../../src/support/collections.js';
 import { askedNodeOf } from '../analysis/asked-members.js';
 import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { lastErrorsOf } from '../analysis/last-errors.js';
+import { operationClassesOf } from '../analysis/operation-classes.js';
 import { clientOperationsOf, ENDED_INFO } from '../analysis/operations.js';
 import { MIN_RECOVERY_ATTEMPTS } from '../analysis/thresholds.js';
 import { describeCalm, faultImpactOf } from '../core/exercise/faults.js';
@@ -21,7 +22,9 @@ import { formatWait } from '../diagnosis/gave-up.js';
 export function findAdapterErrorReplies(history: History): Set<number> {
   if (!traitsOf(history.header.spec).hasAdapterErrors) return new Set();
   return new Set(
-    [...lastErrorsOf(history)].flatMap(([operation, { code }]) => (isUnavailableCode(code) ? operation : [])),
+    [...lastErrorsOf(history)].flatMap(([operation, { code }]) =>
+      isUnavailableCode(code) && operationClassesOf(history)[operation].cause !== 'own' ? operation : [],
+    ),
   );
 }
 

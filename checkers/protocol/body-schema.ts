@@ -1,5 +1,5 @@
 import type { Ajv, ErrorObject, ValidateFunction } from 'ajv';
-import { NODE_KINDS } from '../../src/history/event.js';
+import { HTTP_STATUS, NODE_KINDS } from '../../src/history/event.js';
 import type { MessageSpec, SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { type BodyShape, compileShape, matchesShape } from '../../src/history/json/body-shape.js';
@@ -152,7 +152,14 @@ const CLOSING_KEYWORDS = [
   'minProperties',
 ];
 
-function withoutEnvelope({ type, kind, msg_id, in_reply_to, ...fields }: Record<string, unknown>): object {
+function withoutEnvelope({
+  type,
+  kind,
+  msg_id,
+  in_reply_to,
+  [HTTP_STATUS]: _status,
+  ...fields
+}: Record<string, unknown>): object {
   return fields;
 }
 

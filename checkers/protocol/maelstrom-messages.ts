@@ -1,4 +1,4 @@
-import { ASKED_MEMBER } from '../../src/history/event.js';
+import { ASKED_MEMBER, HTTP_STATUS } from '../../src/history/event.js';
 import type { MessageSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -42,7 +42,8 @@ export function createClientMessageCheck(findings: FindingsBuilder): ClientMessa
     replyCounts.set(key, count + 1);
     const { properties = {}, required = [] } = schema as { properties?: object; required?: string[] };
     const isExtra = (field: string) =>
-      ![...STANDARD_FIELDS, ASKED_MEMBER, ...required].includes(field) && !Object.hasOwn(properties, field);
+      ![...STANDARD_FIELDS, ASKED_MEMBER, HTTP_STATUS, ...required].includes(field) &&
+      !Object.hasOwn(properties, field);
     const extra = Object.keys(history.body(row)).filter(isExtra);
     if (extra.length === 0) return;
     const list = truncateNodeText(extra.join(', '));

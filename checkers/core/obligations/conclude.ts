@@ -9,6 +9,7 @@ import { type CheckerRequest, findChecker } from '../run-checkers.js';
 import type { Verdict } from '../verdict.js';
 import { isLikelyRootCause, violationsInReportOrder } from '../violation-order.js';
 import { listCheckObligations } from './checks.js';
+import { listErrorObligations } from './errors.js';
 import { listEvidenceObligations } from './evidence.js';
 import { listFaultObligations } from './faults.js';
 import { decide, isNote, type Obligation, obligate, sortObligations } from './obligation.js';
@@ -65,6 +66,7 @@ export function concludeRun(
         ...listFaultObligations(facts),
         ...listRecoveryObligations(facts),
         ...listServingObligations(facts),
+        ...listErrorObligations(facts),
         ...listReplyObligations(facts),
         ...listPropertyObligations(facts),
         ...listCheckObligations(facts),

@@ -11,11 +11,9 @@ import { askedNodeOf } from '../../analysis/asked-members.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
+import { isSentElsewhere } from '../../analysis/node-answers.js';
 import { isOpenBank } from '../../analysis/open-bank/calls.js';
-import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
-import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isProgramError, isRedirect } from '../../analysis/refusals.js';
 import { MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
 import { warnSilentReplicas } from '../../invariants/convergence.js';
 import { findMisspelledInvariants } from '../../invariants/events.js';
@@ -47,7 +45,6 @@ export function listEvidenceObligations(facts: RunFacts): Obligation[] {
         ]
       : []),
     ...excuseDisagreement(history),
-    ...requireMappedErrors(facts),
     ...(checks.some(({ verdict }) => verdict === 'fail') ? [] : requireCleanOutput(facts)),
     ...(isFinalStateDue ? warnSilentReplicas(history) : []).map(({ text, group }) =>
       ofEvents('every replica keeps reporting').note(text, { group }),
@@ -183,7 +180,7 @@ function requireEveryReplica({ history, isSelection, author }: RunFacts): Obliga
     const code = ending[i] === ENDED_OK ? undefined : lastErrorsOf(history).get(i)?.code;
     // A bank's journal is optional evidence.
     if (isOpenBank(history.header) && args(i).do === 'journal') return false;
-    if (code === undefined || code === ERROR_CODES.notSupported.code || isRedirect(history.why(end[i]))) return false;
+    if (code === undefined || code === ERROR_CODES.notSupported.code || isSentElsewhere(history, i)) return false;
     return acceptsUpdates(args(i).at);
   });
   // A node that is unavailable may still be recovering.
@@ -213,51 +210,6 @@ function listReplicatedKeyReads(history: History): number[] {
   return [...groupByKey(keyed, (i) => canonicalJson(args(i).key)).values()].flatMap((reads) =>
     reads.some((i) => ending[i] === ENDED_OK) ? [...new Map(reads.map((i) => [args(i).at, i])).values()] : [],
   );
-}
-
-/** "Not found" is a result, but linearizability skips it if it comes as an unmapped error or as `{ok: false}`. */
-function requireMappedErrors({ history, checks }: RunFacts): Obligation[] {
-  const { spec, custom } = history.header;
-  const request = checks.find(({ checker }) => checker === 'linearizability')?.request;
-  if (custom === undefined || request === undefined) return [];
-  const { invoke, end, at, args } = clientOperationsOf(history);
-  const [effects, known] = [operationEffectsOf(history), operationsReadBy(request)];
-  const [firstWrites, writers] = [new Map<string, number>(), new Set<number>()];
-  for (const [i, effect] of effects.entries()) {
-    const [name, key] = [String(args(i).do), canonicalJson(args(i).key)];
-    const source = spec.definedAt?.[`operations.${name}`];
-    if (!known.has(name) || source === undefined) continue;
-    const isRead = name === 'dequeue' || !isUpdateIn(spec, { do: name });
-    if (!isRead && effect === TOOK_EFFECT) {
-      getOrCreate(firstWrites, key, () => end[i]);
-      writers.add(at[i]);
-    }
-    if (!isRead || effect === TOOK_EFFECT || invoke[i] < (firstWrites.get(key) ?? Infinity)) continue;
-    const skipped = describeSkippedRead(history, i, writers.has(at[i]));
-    if (skipped === undefined) continue;
-    const why = `"${name}" returned ${skipped.reply} after a write, and linearizability skipped it, so lost data would go unnoticed. ${skipped.advice}`;
-    const obligation = obligate('check', `a check reads every answer to "${name}"`, source, !request.optional);
-    return [obligation.open(why, { cause: 'defect' })];
-  }
-  return [];
-}
-
-const NOT_FOUND = /^(?!.*(leader|primary(?! key)|master)).*(not.?found|no such|empty)/i;
-
-function describeSkippedRead(history: History, read: number, isAtWriter: boolean) {
-  const { ending, result } = clientOperationsOf(history);
-  if (ending[read] === ENDED_OK) {
-    const { ok, value: _, ...others } = result(read);
-    const text = JSON.stringify(others, (_key, field) => field || undefined);
-    // A follower may decline in this way too.
-    if (ok !== false || !(text === '{}' ? isAtWriter : NOT_FOUND.test(text) || isProgramError(text))) return undefined;
-    return { reply: '{ok: false}', advice: 'Return {value: null} if there is nothing, and an error to refuse' };
-  }
-  const { code, text } = lastErrorsOf(history).get(read) ?? {};
-  // An adapter's exception has no code of its own to map.
-  if (code !== ERROR_CODES.keyDoesNotExist.code && (isUnavailableCode(code) || !NOT_FOUND.test(String(text))))
-    return undefined;
-  return { reply: `error ${code}`, advice: `Give the operation "errors: {${code}: {value: null}}"` };
 }
 
 /** A checker does not declare what it reads, so it runs once more, and its reads are observed. */
@@ -302,7 +254,7 @@ function requireAvailableData(history: History): Obligation[] {
   for (const [subject, operations] of groupByKey(calm, subjectOf)) {
     const failed = operations.slice(operations.findLastIndex(isServed) + 1);
     const refused = failed.filter(
-      (i) => errors.has(i) && !isRedirect(history.why(end[i])) && lastServed.get(`${at[i]} ${args(i).do}`)! > i,
+      (i) => errors.has(i) && !isSentElsewhere(history, i) && lastServed.get(`${at[i]} ${args(i).do}`)! > i,
     );
     if (subject === '' || refused.length < MIN_RECOVERY_ATTEMPTS) continue;
     const { code, text } = errors.get(refused.at(-1)!)!;

@@ -1,4 +1,4 @@
-import { ERROR_CODES, isDataErrorCode, isFinalAnswerCode } from '../../../src/history/error-codes.js';
+import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import { GIVEN_CLIENT } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
@@ -6,11 +6,11 @@ import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
+import { isException } from '../../analysis/classify-reply.js';
 import { faultLookupOf } from '../../analysis/fault-lookup.js';
-import { lastErrorsOf } from '../../analysis/last-errors.js';
+import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isHandlerError, isProgramError } from '../../analysis/refusals.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { MIN_ANSWERED_SHARE, MIN_ATTEMPTS, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
@@ -88,13 +88,13 @@ function noteUnprovokedErrors({ history, exercise, author }: RunFacts): Obligati
   if (!isScenarioRun(history) || exercise.operations.unanswered === 0) return [];
   const { invoke, end } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
-  const hasCrashed = (i: number) =>
-    lastErrorsOf(history).get(i)?.code === ERROR_CODES.crash.code || isHandlerError(history.why(end[i]));
+  const classes = operationClassesOf(history);
   const isDisturbed = faultLookupOf(history);
   const isUnprovoked = (i: number) =>
     effects[i] === UNANSWERED &&
-    (mayHide ? !isDisturbed(-1, end[i]) : hasCrashed(i) && !isDisturbed(invoke[i], end[i])) &&
+    (mayHide ? !isDisturbed(-1, end[i]) : isException(classes[i]) && !isDisturbed(invoke[i], end[i])) &&
     !isExpected(history, i) &&
+    !classes[i].isDeclared &&
     history.body(end[i]).code !== ERROR_CODES.txnConflict.code;
   const [reason, times, first] = mostFrequentFailureReason(history, isUnprovoked) ?? [];
   if (reason === undefined) return [];
@@ -180,16 +180,15 @@ function requireEffect({ history, exercise, author, isSelection }: RunFacts, cou
   if (blindsChecks) return obligation.open(`${group}: ${text}`, { group, cause });
   const unexplained = isSelection || declined > 0 ? undefined : findUnexplainedFailure(history, attempts);
   if (unexplained === undefined) return note;
+  const hasThrown = isException(operationClassesOf(history)[unexplained]);
   // A fix may refuse an operation of a kept failure, but must not crash on it.
-  const isBroken =
-    findGeneratingAuthor(history.header) === 'touchstone' &&
-    lastErrorsOf(history).get(unexplained)?.code === ERROR_CODES.crash.code;
+  const isBroken = findGeneratingAuthor(history.header) === 'touchstone' && hasThrown;
   if ((author !== 'user' && !isBroken) || hasDefaultMix) return { ...note, isRequiredOnce: author === 'search' };
   const error = truncateMessage(history.why(clientOperationsOf(history).end[unexplained]));
   const waiver = operationStepsOf(history).size > 0 ? 'give its step an "expect"' : 'leave it out of workload.mix';
   const why = `${group}: ${text}, and no fault explains that (${error}). If it need not work, ${waiver}`;
   // On some seed, every attempt goes to a follower. That does not explain unknown outcomes.
-  const isChance = (failed > 0 || attempts.length < MIN_RECOVERY_ATTEMPTS) && !isProgramError(error);
+  const isChance = (failed > 0 || attempts.length < MIN_RECOVERY_ATTEMPTS) && !hasThrown;
   return obligation.open(why, { group, cause: isChance ? 'chance' : undefined });
 }
 
@@ -213,11 +212,14 @@ function listUnexpectedAttempts(history: History, kind: string): number[] {
  */
 function findUnexplainedFailure(history: History, attempts: readonly number[]): number | undefined {
   const { invoke, end, ending } = clientOperationsOf(history);
-  const codeOf = (i: number) => lastErrorsOf(history).get(i)?.code;
-  if (attempts.some((i) => isDataErrorCode(codeOf(i)))) return undefined;
+  const classes = operationClassesOf(history);
+  if (
+    attempts.some((i) => classes[i].cause === 'data' || (classes[i].cause === 'own' && classes[i].class === 'refused'))
+  )
+    return undefined;
   return attempts.find((i) => {
     const lastServed = invoke.findLast((_, other) => ending[other] === ENDED_OK && end[other] < invoke[i]) ?? -1;
-    return end[i] >= 0 && (isFinalAnswerCode(codeOf(i)) || !faultLookupOf(history)(lastServed, end[i]));
+    return end[i] >= 0 && (classes[i].cause === 'request' || !faultLookupOf(history)(lastServed, end[i]));
   });
 }
 

@@ -5,6 +5,7 @@ import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_INFO } from '../../analysis/operations.js';
 import { lastingOutagesOf } from '../../analysis/recovery.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, NOTABLE_OUTAGES } from '../../analysis/thresholds.js';
+import { formatErrorRow } from '../../diagnosis/error-rows.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
 import { countAnsweredAfter } from '../exercise/exercise.js';
 import { describeCalm, faultImpactOf } from '../exercise/faults.js';
@@ -71,7 +72,7 @@ function requireLastingService(history: History): Obligation {
     const group = `"${name}" stopped succeeding`;
     const advice =
       mayBeDeclined || (isUnprovoked && !isNotable && needed === MIN_FAILURES_IN_A_ROW)
-        ? 'If its error is a normal answer, map the code under "errors" in the system file'
+        ? `If its error is a normal answer, add ${formatErrorRow(history, attempts.at(-1)!, 'refused')} to the system file`
         : 'A workload with "calm: all" waits for a recovery';
     const why = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} ${describeCalm(history)}. ${advice}`;
     return obligation.open(why, { group, cause: outlastsPatience && mayBeDeclined ? 'defect' : 'starvation' });

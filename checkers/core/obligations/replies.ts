@@ -1,4 +1,3 @@
-import { ERROR_CODES, isDataErrorCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
@@ -6,17 +5,17 @@ import { isUpdateIn } from '../../../src/history/updates.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/pluralize.js';
+import { classifyReply, isException } from '../../analysis/classify-reply.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { directFaultLookupOf, faultLookupOf } from '../../analysis/fault-lookup.js';
-import { lastErrorsOf } from '../../analysis/last-errors.js';
-import { requestsByNodeOf } from '../../analysis/node-answers.js';
+import { requestsByKindOf, requestsByNodeOf } from '../../analysis/node-answers.js';
 import { isOpenBank } from '../../analysis/open-bank/calls.js';
-import { DECLINED, operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
+import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
-import { isHandlerError, isProgramError, isRedirect } from '../../analysis/refusals.js';
 import { clientRepliesOf, type ObservedReply } from '../../analysis/replies.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
+import { quoteReply } from '../../diagnosis/error-rows.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
@@ -37,46 +36,26 @@ export function listReplyObligations(facts: RunFacts): Obligation[] {
   if (isSelection || !isScenarioRun(history)) return [];
   const isOwn = history.header.custom !== undefined;
   return [
-    ...(exercise.operations.unanswered === 0 ? [] : [...requireNoProgramErrors(history), ...requireReplies(facts)]),
+    ...(exercise.operations.unanswered === 0 ? [] : requireReplies(facts)),
     ...(isOwn || isOpenBank(history.header) ? requireLastingEffects(facts) : []),
     ...(isOwn ? [...noteDecliningNodes(history), ...noteUnreadResults(history), ...noteUnusedSchemas(history)] : []),
     ...requireIntactNodes(history),
   ];
 }
 
-function requireNoProgramErrors(history: History): Obligation[] {
-  const { toleratesErrors, hasAdapterErrors } = traitsOf(history.header.spec);
-  // Maelstrom lets a node answer any request with an exception.
-  if (toleratesErrors && !hasAdapterErrors) return [];
-  const { invoke, end, ending } = clientOperationsOf(history);
-  const hasThrown = (i: number) =>
-    lastErrorsOf(history).get(i)?.code === ERROR_CODES.crash.code && isHandlerError(history.why(end[i]));
-  const thrown = [...requestsByNodeOf(history).values()].flatMap((sent) => {
-    // A fault explains errors until the node has served a later request.
-    let servedAt = -1;
-    return sent.filter((i) => {
-      if (ending[i] === ENDED_OK) servedAt = invoke[i];
-      return hasThrown(i) && !directFaultLookupOf(history)(servedAt, end[i]) && !isExpected(history, i);
-    });
-  });
-  if (thrown.length < MIN_ATTEMPTS) return [];
-  const group = 'requests ended with an exception that no fault explains';
-  const why = `${thrown.length} ${group}, so no check could examine them: ${truncateMessage(history.why(end[thrown[0]]))}. If that is a normal answer, give it a definite error code`;
-  const obligation = obligate('serving', 'no request ends with an exception', sourceOfOperation(history, thrown[0]));
-  return [obligation.open(why, { group, cause: 'defect' })];
-}
-
 /** A bank's client turns to the next node after an error, so its operations succeed even if one node is broken. */
 function requireIntactNodes(history: History): Obligation[] {
   if (history.typeOf('error') < 0 || findUntoleratedFault(history) !== undefined) return [];
   const { lastEnd } = faultImpactOf(history);
-  const textOf = ({ row }: ObservedReply) =>
-    history.types[history.type[row]] === 'error' ? String(history.body(row).text ?? '') : '';
-  const isBroken = (reply: ObservedReply) => reply.row > lastEnd && reply.requests > 1 && isHandlerError(textOf(reply));
+  const isBroken = ({ row, requests, operation }: ObservedReply) => {
+    if (row <= lastEnd || requests === 1) return false;
+    const name = String(clientOperationsOf(history).args(operation).do);
+    return isException(classifyReply(history.header.spec, name, history.body(row)));
+  };
   return [...groupByKey(clientRepliesOf(history), ({ node }) => node)].flatMap(([node, replies]) => {
     if (replies.length < MIN_RECOVERY_ATTEMPTS || !replies.slice(-MIN_RECOVERY_ATTEMPTS).every(isBroken)) return [];
     const group = `${node} is broken, and its clients went on to other nodes`;
-    const why = `${group}. Its last error was "${truncateMessage(textOf(replies.at(-1)!))}". See its log`;
+    const why = `${group}. Its last error was "${truncateMessage(String(history.body(replies.at(-1)!.row).text ?? ''))}". See its log`;
     return obligate('serving', `${node} stays intact`, 'nodes').open(why, { group, cause: 'defect' });
   });
 }
@@ -116,12 +95,9 @@ function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
 
 /** Returns each operation without a reply whose node had `served` an earlier one of its kind. */
 function listUnansweredRequests(history: History) {
-  const { ending, args, isHarness } = clientOperationsOf(history);
+  const { ending, isHarness } = clientOperationsOf(history);
   const replied = new Set(clientRepliesOf(history).map(({ operation }) => operation));
-  const kinds = [...requestsByNodeOf(history).values()].flatMap((own) => [
-    ...groupByKey(own, (i) => args(i).do).values(),
-  ]);
-  return kinds.flatMap((sent) => {
+  return requestsByKindOf(history).flatMap(({ sent }) => {
     let served = -1;
     const lastServed = sent.findLast((i) => ending[i] === ENDED_OK) ?? -1;
     return sent.flatMap((i) => {
@@ -132,29 +108,26 @@ function listUnansweredRequests(history: History) {
   });
 }
 
-/** Built-in checks skip what a node declines. The data may explain that, as in a full queue, but not for a read or with an exception. */
+/** Built-in checks skip what a node declines. The data may explain that, as in a full queue, but not for a read. */
 function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
-  const { invoke, end, ending, args, result } = clientOperationsOf(history);
+  const { invoke, ending, args, result } = clientOperationsOf(history);
   const known = new Set(
     checks.flatMap(({ request }) => (request.optional ? [] : [...operationsReadBy(request).keys()])),
   );
   if (isOpenBank(history.header)) known.add('transfer');
-  const effects = operationEffectsOf(history);
+  const classes = operationClassesOf(history);
   const isDeclined = (i: number) =>
-    ending[i] === ENDED_OK
-      ? effects[i] === DECLINED && result(i).ok === false
-      : isDataErrorCode(lastErrorsOf(history).get(i)?.code);
+    ending[i] === ENDED_OK ? result(i).ok === false : classes[i].cause === 'data' || classes[i].isDeclared;
   return [...groupByKey([...invoke.keys()], (i) => String(args(i).do))].flatMap(([name, sent]) => {
     if (name === 'cas' || name === 'dequeue' || !known.has(name)) return [];
-    const lastEffect = sent.findLastIndex((i) => effects[i] === TOOK_EFFECT);
+    const lastEffect = sent.findLastIndex((i) => classes[i].class === 'acknowledged');
     const declined = sent.slice(lastEffect + 1).filter((i) => isDeclined(i) && !isExpected(history, i));
     if (lastEffect < 0 || declined.length < MIN_ATTEMPTS) return [];
     const last = declined.at(-1)!;
-    const reply = ending[last] === ENDED_OK ? canonicalJson(result(last)) : history.why(end[last]);
-    const required = isProgramError(reply) || !isUpdateIn(history.header.spec, args(last));
+    const required = !isUpdateIn(history.header.spec, args(last));
     if (!required && declined.length < MIN_FAILURES_IN_A_ROW) return [];
     const group = `"${name}" stopped taking effect`;
-    const why = `${group}, and no check read its last ${declined.length} replies, such as ${truncateMessage(reply)}. See the node's log`;
+    const why = `${group}, and no check read its last ${declined.length} replies, such as ${quoteReply(history, last)}. See the node's log`;
     return obligate('recovery', `"${name}" keeps taking effect`, sourceOfOperation(history, last), required).open(why, {
       group,
     });
@@ -162,16 +135,14 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
 }
 
 function noteDecliningNodes(history: History): Obligation[] {
-  const { ending, result } = clientOperationsOf(history);
-  const isRefusal = (i: number) => ending[i] === ENDED_OK && result(i).ok === false && Boolean(result(i).error);
+  const classes = operationClassesOf(history);
+  const isRefusal = (i: number) =>
+    classes[i].class !== 'redirected' && (classes[i].cause === 'own' || classes[i].cause === 'denied');
   return [...requestsByNodeOf(history)].flatMap(([node, sent]) => {
     if (sent.length < MIN_FAILURES_IN_A_ROW || !sent.slice(-MIN_FAILURES_IN_A_ROW).every(isRefusal)) return [];
-    const [group, reply] = [`${node} kept declining every request`, canonicalJson(result(sent.at(-1)!))];
-    return isRedirect(reply)
-      ? []
-      : obligate('serving', `${node} accepts requests`, 'nodes').note(`${group}, last with ${truncateMessage(reply)}`, {
-          group,
-        });
+    const group = `${node} kept declining every request`;
+    const why = `${group}, last with ${quoteReply(history, sent.at(-1)!)}`;
+    return obligate('serving', `${node} accepts requests`, 'nodes').note(why, { group });
   });
 }
 

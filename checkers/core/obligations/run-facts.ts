@@ -106,3 +106,7 @@ export function keptRuleOf(history: History): [checker?: string, rule?: string] 
   const { rule } = Object(scenarioFieldsOf(history).kept);
   return typeof rule === 'string' ? (rule.split('/', 2) as [string, string]) : [];
 }
+
+export function isKeptCrash(history: History): boolean {
+  return String(Object(scenarioFieldsOf(history).kept).rule).startsWith('protocol/died');
+}

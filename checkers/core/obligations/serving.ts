@@ -1,4 +1,4 @@
-import { ERROR_CODES, isFinalAnswerCode } from '../../../src/history/error-codes.js';
+import { ERROR_CODES, isFinalAnswerCode, isUnavailableCode } from '../../../src/history/error-codes.js';
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
@@ -7,30 +7,29 @@ import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { lastErrorsOf } from '../../analysis/last-errors.js';
 import {
+  hasWaitedOut,
   interpretReply,
-  isAnsweredBy,
+  isAnsweredByNode,
   mayHaveOneLeader,
   requestsByNodeOf,
   wasServed,
 } from '../../analysis/node-answers.js';
-import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { isHandlerError, isProgramError } from '../../analysis/refusals.js';
+import { operationClassesOf } from '../../analysis/operation-classes.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
 import {
   BRIEF_RECOVERY,
   MIN_ATTEMPTS,
   MIN_FAILURES_IN_A_ROW,
   MIN_FAILURES_OF_KIND,
-  MIN_PATIENCE_SHARE,
   MIN_RECOVERY_ATTEMPTS,
 } from '../../analysis/thresholds.js';
+import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
 import type { FaultInstance } from '../exercise/fault-touch.js';
 import { faultImpactOf, faultInstancesOf, scenarioFaultsOf } from '../exercise/faults.js';
-import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { type Obligation, obligate } from './obligation.js';
-import { findGeneratingAuthor, isExpected, isScenarioRun, type RunFacts } from './run-facts.js';
+import { isExpected, isKeptCrash, isScenarioRun, type RunFacts } from './run-facts.js';
 
 /**
  * Each node or member that clients use must answer after the last fault. A follower answers by turning a request away, so the
@@ -55,12 +54,12 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const when = lastEnd < 0 ? '' : ` after ${kill === undefined ? 'the last fault' : 'its restart'}`;
   const isWaived = checks.some(({ checker, options }) => checker === 'progress' && options.everyNode === false);
   const obligation = obligate('serving', `${node} answers${when}`, spec.definedAt?.members ?? 'nodes', !isWaived);
-  const lastAnswer = own.findLast((i) => isAnsweredBy(history, node, i)) ?? -1;
+  const lastAnswer = own.findLast((i) => isAnsweredByNode(history, i)) ?? -1;
   const hasAnswered = invoke[lastAnswer] > lastEnd;
   const failed = findLastingFailures(history, node, own, lastAnswer, hasAnswered);
-  const errorOf = (i: number) => `"${truncateMessage(history.why(end[i]))}"`;
+  const errorOf = (i: number) => quoteReply(history, i);
   if (hasAnswered && failed.length === 0) {
-    const isClear = (i: number) => invoke[i] > lastEnd && interpretReply(history, node, i) === 'answer';
+    const isClear = (i: number) => invoke[i] > lastEnd && interpretReply(history, i) === 'answer';
     if (custom === undefined || own.slice(-MIN_FAILURES_IN_A_ROW).findLast(isClear) !== undefined)
       return obligation.met();
     const group = `${node} kept refusing requests${when}, and is taken for a follower`;
@@ -89,10 +88,15 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const group = hasStopped ? `${node} stopped answering without any fault` : `${node} did not answer${when}`;
   const text = `${group}: ${pluralize(failed.length, 'request')} failed, last "${args(failed.at(-1)!).do}" with ${errorOf(failed.at(-1)!)}`;
   if (isWaived || maySilentlyFollow(facts, failed)) return obligation.note(text, { group, isQuiet: author !== 'user' });
+  const { cause, reply } = operationClassesOf(history)[failed.at(-1)!];
+  const row =
+    reply === undefined || cause === 'timeout' || custom === undefined
+      ? ''
+      : `. If that is a normal answer, add ${formatErrorRow(history, failed.at(-1)!, 'redirect')} to the system file`;
   const isLasting = hasWaitedOut(history, failed);
   // What else is undecided follows from this, so it leads the report.
   if (hasStopped) {
-    const why = `${text}. See its log. If it is only slow, raise limits.timeout`;
+    const why = `${text}. See its log. If it is only slow, raise limits.timeout${row}`;
     return obligation.open(why, { group, cause: 'defect', isRootCause: true });
   }
   const more = isLasting
@@ -101,19 +105,16 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const advice =
     own.some((i) => wasServed(history, i)) && lastEnd >= 0
       ? `If it needs more time to recover, ${more}`
-      : FOLLOWER_ADVICE;
-  const why = `${text}. See its log. ${advice}`;
+      : 'If it need not serve, use "checks: [default, {progress: {everyNode: false}}]"';
+  const why = `${text}. See its log. ${advice}${row}`;
+  // The nearby schedules of a kept failure are too short to outlast the patience.
+  const isBroken = isKeptCrash(history) && cause === 'exception' && !traitsOf(spec).hasAdapterErrors;
   // A request or two may fail while a node recovers.
   const sinceFault = history.time[invoke[failed.at(-1)!]] - history.time[lastEnd];
-  if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY && !isProgramError(errorOf(failed.at(-1)!)))
+  if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY && !isBroken)
     return obligation.open(author === 'user' ? why : text, { group, cause: 'timing', required: author === 'user' });
-  // The nearby schedules of a kept failure are too short to outlast the patience.
-  const isBroken = findGeneratingAuthor(history.header) === 'touchstone' && isHandlerError(errorOf(failed.at(-1)!));
   return obligation.open(why, { group, cause: isLasting || isBroken ? 'defect' : 'starvation' });
 }
-
-const FOLLOWER_ADVICE =
-  'If it need not serve, put "not the leader" or "redirect" into the text of its error, or use "checks: [default, {progress: {everyNode: false}}]"';
 
 /** Chance decides which node a nemesis kills last, so after its crashes a request to any node will do. */
 function isRestartUntested(history: History, kill: FaultInstance, own: readonly number[]): boolean {
@@ -133,17 +134,9 @@ function maySilentlyFollow({ history, checks }: RunFacts, failed: readonly numbe
   return (
     traitsOf(history.header.spec).toleratesErrors &&
     checks.some(({ checker }) => ['linearizability', 'serializability', 'message-log'].includes(checker)) &&
-    failed.every((i) => !lastErrorsOf(history).has(i)) &&
+    failed.every((i) => operationClassesOf(history)[i].reply === undefined) &&
     mayHaveOneLeader(history)
   );
-}
-
-/** Whether failures went on for `limits.patience` after the last fault. */
-function hasWaitedOut(history: History, failed: readonly number[]): boolean {
-  const { invoke, end } = clientOperationsOf(history);
-  const calm = failed.filter((i) => invoke[i] > faultImpactOf(history).lastEnd);
-  const length = history.time[end[calm.at(-1)!]] - history.time[invoke[calm[0]]];
-  return calm.length >= MIN_RECOVERY_ATTEMPTS && length >= MIN_PATIENCE_SHARE * (history.header.patience ?? Infinity);
 }
 
 /** Returns the failures after a node's last answer that no fault explains, or else those of one kind of operation. */
@@ -154,7 +147,9 @@ function findLastingFailures(
   lastAnswer: number,
   hasAnswered: boolean,
 ): number[] {
-  const { args, ending, isHarness } = clientOperationsOf(history);
+  const { args, isHarness } = clientOperationsOf(history);
+  const classes = operationClassesOf(history);
+  const isAcknowledged = (i: number) => classes[i].class === 'acknowledged';
   const failed = listUnexplained(
     history,
     node,
@@ -163,22 +158,20 @@ function findLastingFailures(
   let served: Set<unknown> | undefined;
   // A node that has served a request cannot stop understanding it.
   const hasForgotten = (i: number) =>
-    lastErrorsOf(history).get(i)?.code === ERROR_CODES.malformedRequest.code &&
-    (served ??= new Set(own.flatMap((j) => (ending[j] === ENDED_OK ? canonicalJson(args(j)) : [])))).has(
-      canonicalJson(args(i)),
-    );
-  const isFailure = (i: number) =>
-    ending[i] !== ENDED_OK && (interpretReply(history, node, i) === 'failure' || hasForgotten(i));
-  // Among equal nodes, no role explains that one never serves what the others do.
+    classes[i].code === ERROR_CODES.malformedRequest.code &&
+    (served ??= new Set(own.filter(isAcknowledged).map((j) => canonicalJson(args(j))))).has(canonicalJson(args(i)));
+  const isFailure = (i: number) => interpretReply(history, i) === 'failure' || hasForgotten(i);
+  // Among equal nodes, no role explains that one never serves what the others do. A node's own error 11 may be a read replica's.
+  const isOdd = (i: number) =>
+    interpretReply(history, i) !== 'answer' &&
+    (traitsOf(history.header.spec).hasAdapterErrors || !isUnavailableCode(classes[i].code));
   const isOddOne = (sent: readonly number[]) =>
-    sent.every((i) => interpretReply(history, node, i) === 'unclear') &&
-    !mayHaveOneLeader(history) &&
-    isServedElsewhere(history, sent);
+    sent.every(isOdd) && !mayHaveOneLeader(history) && isServedElsewhere(history, sent);
   if (!hasAnswered) return failed;
   // An error that every node gives may be a normal answer, such as "sold out".
   const isMany = failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS);
   if (isMany && (failed.some(isFailure) || isServedElsewhere(history, failed))) return failed;
-  if (own.filter((i) => ending[i] !== ENDED_OK).length < MIN_RECOVERY_ATTEMPTS) return [];
+  if (own.filter((i) => !isAcknowledged(i)).length < MIN_RECOVERY_ATTEMPTS) return [];
   // A node that serves reads may refuse writes, but must not break on them all.
   const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) =>
     listUnexplained(
@@ -210,7 +203,7 @@ function listUnexplained(history: History, node: string, failures: readonly numb
   const { invoke, end, isHarness } = clientOperationsOf(history);
   // Nodes need not support the harness's requests.
   const unexpected = failures.filter(
-    (i) => !isExpected(history, i) && !(isHarness(i) && isFinalAnswerCode(lastErrorsOf(history).get(i)?.code)),
+    (i) => !isExpected(history, i) && !(isHarness(i) && isFinalAnswerCode(operationClassesOf(history)[i].code)),
   );
   if (unexpected.length === 0) return [];
   const aimed = faultInstancesOf(history).filter(

@@ -5,8 +5,8 @@ import { askedNodeOf } from '../../analysis/asked-members.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
+import { isSentElsewhere } from '../../analysis/node-answers.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
-import { isRedirect } from '../../analysis/refusals.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { whyNoFinalState } from '../preconditions.js';
 import type { UncheckedCode, UnknownReason } from '../verdict.js';
@@ -51,12 +51,8 @@ export function readFinalRound(history: History, operations: readonly RecordedOp
 function isBrokenRead(history: History, operations: readonly RecordedOperation[], read: RecordedOperation): boolean {
   const codeOf = (i: number) => lastErrorsOf(history).get(i)?.code;
   const code = codeOf(operations.indexOf(read));
-  if (code === ERROR_CODES.crash.code) return true;
-  if (
-    code === ERROR_CODES.notSupported.code ||
-    isRedirect(String(lastErrorsOf(history).get(operations.indexOf(read))?.text))
-  )
-    return false;
+  if (code === ERROR_CODES.crash.code && !isSentElsewhere(history, operations.indexOf(read))) return true;
+  if (code === ERROR_CODES.notSupported.code || isSentElsewhere(history, operations.indexOf(read))) return false;
   const { invoke } = clientOperationsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const others = [...invoke.keys()].filter(

@@ -1,5 +1,7 @@
 import { basename, isAbsolute } from 'node:path';
+import { errorTableOf, isNumericKey } from '../../history/error-table.js';
 import { WHOLE_RESULT } from '../../history/event.js';
+import { revisionOf } from '../../history/revisions.js';
 import { isUpdate } from '../../history/updates.js';
 import { createEmptyOutsidePlan, type OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/members/requirements.js';
@@ -70,14 +72,17 @@ function findMemberNeeds(scenario: Scenario): Omit<MemberNeeds, 'afterVerdict'> 
   };
 }
 
-export function findAdapterNeeds({
-  limits,
-  definition,
-}: Scenario): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'requestTimeoutMs' | 'replyFields'> {
+export function findAdapterNeeds(
+  scenario: Scenario,
+): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'recordsReplyFacts' | 'requestTimeoutMs' | 'replyFields'> {
+  const { limits, definition } = scenario;
   // Rules get a result as it was returned, but other checkers need named fields.
   const whole = hasRules(definition) ? [WHOLE_RESULT] : [];
   return {
-    ownCodes: Object.values(definition.spec.errorResults ?? {}).flatMap((byCode) => Object.keys(byCode).map(Number)),
+    ownCodes: Object.keys(definition.operations).flatMap((name) =>
+      Object.keys(errorTableOf(definition.spec, name)).filter(isNumericKey).map(Number),
+    ),
+    recordsReplyFacts: revisionOf(scenario).classifiedReplies,
     readOnly: declareReadOnlyRequests(definition),
     requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
     replyFields: Object.fromEntries(

@@ -1,5 +1,5 @@
 import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
-import { ASKED_MEMBER, TIMED_OUT, WHOLE_RESULT } from '../../history/event.js';
+import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { maskFieldValue } from '../../history/traffic/masking.js';
 import { truncateText } from '../../support/format-text.js';
@@ -29,6 +29,8 @@ const ENVELOPE_FIELDS = new Set([
   'answers',
   ASKED_MEMBER,
   TIMED_OUT,
+  THROWN,
+  HTTP_STATUS,
 ]);
 /** Fields that are shown only if they are in focus. */
 const DETAIL_FIELDS = new Set([

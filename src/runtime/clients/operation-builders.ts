@@ -1,3 +1,4 @@
+import { HTTP_STATUS } from '../../history/event.js';
 import { integerIn } from '../node-api/random.js';
 import type { SingleRequestOperation } from './operation.js';
 
@@ -53,6 +54,6 @@ export function noArgumentOperation(name: string, result: string, says: string):
  * const outcome = createReplyParser('withdraw', 'applied', 'refused');
  */
 export function createReplyParser(name: string, ...results: string[]): SingleRequestOperation['outcome'] {
-  return ({ type, msg_id: _msgId, in_reply_to: _inReplyTo, ...result }) =>
+  return ({ type, msg_id: _msgId, in_reply_to: _inReplyTo, [HTTP_STATUS]: _status, ...result }) =>
     type === `${name}_ok` && results.includes(result.result as string) ? { result } : undefined;
 }

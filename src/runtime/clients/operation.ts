@@ -27,6 +27,8 @@ interface OperationBase {
   readOnly?: boolean;
   /** The type of the request, if that is fixed and differs from the operation's name. */
   requestType?: string;
+  /** Whether an error means that its request had no effect. By default, its code decides. */
+  isDefinite?(error: Body): boolean;
   /** Generates random arguments for a workload. */
   draw(context: GenerationContext): Record<string, unknown>;
   /** In an `adaptive` workload, notes in the generators' `state` what a completed operation has shown. Built-in systems only. */

@@ -58,7 +58,15 @@ describe('a session', () => {
       },
     ]);
     expect(completions).toEqual([
-      { kind: 'ok', result: { result: 'applied', balance: 6 }, invoke: 0, row: 1, tx: 'c1-1', repliers: ['n1'] },
+      {
+        kind: 'ok',
+        result: { result: 'applied', balance: 6 },
+        invoke: 0,
+        row: 1,
+        tx: 'c1-1',
+        repliers: ['n1'],
+        reply: { type: 'pay_ok', balance: 6, in_reply_to: 1 },
+      },
     ]);
   });
 

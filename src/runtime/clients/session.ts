@@ -71,6 +71,8 @@ export interface OperationCompletion {
   /** The code of the last reply, if that was an error. */
   errorCode?: unknown;
   why?: string | undefined;
+  /** The last reply. */
+  reply?: Body | undefined;
   /** The senders of the replies that were not errors, in order of arrival. */
   repliers?: readonly string[];
 }
@@ -136,6 +138,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       end({ kind: 'info', result: {}, why: WHY_TIMEOUT, timedOut: true })();
     });
     const running = createRunningProgram(coroutine, {
+      isDefinite: operation.isDefinite ?? (({ code }) => isDefiniteError(code)),
       acceptsAnyReplier: ports.acceptsAnyReplier,
       send: (message) => send(orphaned.get(running) ?? incarnation, message),
       after: (ns, action) => ports.schedule(ports.now() + ns, action),
@@ -156,7 +159,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
   }
 
   /** Records the completion of the open operation. Returns a function that notifies its caller. */
-  function end({ kind, result, why, timedOut, errorCode }: Ending): () => void {
+  function end({ kind, result, why, timedOut, errorCode, reply }: Ending): () => void {
     const { op, tx, invoke, timer, running, done } = open!;
     timer.cancel();
     open = undefined;
@@ -170,7 +173,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       body: createLazyJson(result),
     });
     if (kind === 'info' && crashes === 0) startNextIncarnation();
-    return () => done({ kind, result, invoke, row, tx, timedOut, errorCode, why, repliers: running.repliers });
+    return () => done({ kind, result, invoke, row, tx, timedOut, errorCode, why, reply, repliers: running.repliers });
   }
 
   function startNextIncarnation(): void {
@@ -228,7 +231,7 @@ interface OpenOperation {
   done: (completion?: OperationCompletion) => void;
 }
 
-type Ending = Pick<OperationCompletion, 'kind' | 'result' | 'timedOut' | 'errorCode' | 'why'>;
+type Ending = Pick<OperationCompletion, 'kind' | 'result' | 'timedOut' | 'errorCode' | 'why' | 'reply'>;
 
 /** Drives an operation's coroutine: sends its requests, and resumes it on replies and timers. */
 interface RunningProgram {
@@ -248,6 +251,7 @@ interface ProgramPorts extends Pick<SessionPorts, 'acceptsAnyReplier'> {
   send(request: ClientRequest): number;
   after(ns: number, action: () => void): Timer;
   done(ending: Ending): void;
+  isDefinite(error: Body): boolean;
 }
 
 function createRunningProgram(coroutine: OperationCoroutine, ports: ProgramPorts): RunningProgram {
@@ -278,9 +282,15 @@ function createRunningProgram(coroutine: OperationCoroutine, ports: ProgramPorts
   /** An error applies only to its own request, so the operation fails only if every request got a definite error. */
   function endingOf(outcome: OperationSuccess | DefiniteFailure | undefined): Ending {
     if (outcome !== undefined && 'never' in outcome) return { kind: 'fail', result: {}, why: outcome.never };
-    if (outcome !== undefined) return { kind: 'ok', result: outcome.result };
+    if (outcome !== undefined) return { kind: 'ok', result: outcome.result, reply: lastReply };
     const isFail = requests.size > 0 && refused === requests.size;
-    return { kind: isFail ? 'fail' : 'info', result: {}, why: failureReason(lastReply), errorCode: lastReply?.code };
+    return {
+      kind: isFail ? 'fail' : 'info',
+      result: {},
+      why: failureReason(lastReply),
+      errorCode: lastReply?.code,
+      reply: lastReply,
+    };
   }
 
   return {
@@ -294,7 +304,7 @@ function createRunningProgram(coroutine: OperationCoroutine, ports: ProgramPorts
       pending.isOpen = false;
       lastReply = body;
       if (body.type !== 'error') repliers.push(src);
-      else if (isDefiniteError(body.code)) refused++;
+      else if (ports.isDefinite(body)) refused++;
       timer?.cancel();
       timer = undefined;
       advance(coroutine.next({ request: pending.request, body }));

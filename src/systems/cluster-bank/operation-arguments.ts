@@ -1,3 +1,4 @@
+import { HTTP_STATUS } from '../../history/event.js';
 import type { AccountSampler, ClientProgram } from '../../runtime/clients/operation.js';
 import type { Body } from '../../runtime/node-api/message.js';
 import { integerIn } from '../../runtime/node-api/random.js';
@@ -45,6 +46,7 @@ export function withoutEnvelope({
   type: _type,
   msg_id: _msgId,
   in_reply_to: _inReplyTo,
+  [HTTP_STATUS]: _status,
   ...result
 }: Body): Record<string, unknown> {
   return result;

@@ -1,3 +1,4 @@
+import { HTTP_STATUS } from '../../history/event.js';
 import type { MessageSpec, PromiseSpec, SystemSpec } from '../../history/header.js';
 import type { ClientOperation, SingleRequestOperation } from '../../runtime/clients/operation.js';
 import { defineSystem, type SystemDefinition } from '../api/define-system.js';
@@ -63,7 +64,7 @@ export function rpcOperation(
     arguments: closedObjectSchema(request),
     draw,
     request: (args) => ({ type, ...args }),
-    outcome: ({ type: replyType, msg_id: _msgId, in_reply_to: _inReplyTo, ...result }) =>
+    outcome: ({ type: replyType, msg_id: _msgId, in_reply_to: _inReplyTo, [HTTP_STATUS]: _status, ...result }) =>
       replyType === `${type}_ok` ? { result } : undefined,
   };
 }

@@ -199,6 +199,13 @@ test.each<[string, string[], string, string]>([
     COUNTER_CHECK,
     counterWith('{}', 'b.delta < 3'),
   ],
+  ['a term', SET, SET_CHECK, setWith('0', 'data.size < 5').replace('{})', '{term: data.size < 5 ? 1 : 2})')],
+  ['a trace ID', keyed("trace: 'unique'"), REGISTER, store('0', 'false')],
+])('lost writes fail in spite of %s', (_, operations, rest, handle) =>
+  expect(simulateWithServer(operations, rest, handle).verdict).toBe('fail'),
+);
+
+test.each<[string, string[], string, string]>([
   [
     'a result that coincides',
     keyed('key: 0'),
@@ -211,9 +218,8 @@ test.each<[string, string[], string, string]>([
     SET_CHECK,
     setWith('0', 'b.element % 3').replace('{})', "{tier: b.element % 3 ? 'hot' : 'cold'})"),
   ],
-  ['a trace ID', keyed("trace: 'unique'"), REGISTER, store('0', 'false')],
-])('lost writes fail in spite of %s', (_, operations, rest, handle) =>
-  expect(simulateWithServer(operations, rest, handle).verdict).toBe('fail'),
+])('%s with the lost writes may be a refusal, whatever its name', (_, operations, rest, handle) =>
+  expect(simulateWithServer(operations, rest, handle).verdict).toBe('unknown'),
 );
 
 test.each<[string, string[], string, string]>([

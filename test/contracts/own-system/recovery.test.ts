@@ -35,7 +35,7 @@ test.each([
   ['silent', 'fail', 'progress/unrecovered: n'],
   ['follower', 'fail', 'progress: {everyNode: false}'],
   ['errors', 'fail', 'progress/unrecovered: no node serves "generate"'],
-  ['own-code', 'unknown', 'map the code under "errors"'],
+  ['own-code', 'unknown', ': refused}" to the system file'],
   ['slow', 'pass', 'passed'],
 ])('after a restart and a calm phase, the node "%s" gets the verdict %s', async (mode, verdict, because) => {
   const result = await run(writeRestartScenario({ calm: 'all' }), `ids.cjs ${mode}`);

@@ -153,7 +153,7 @@ export const DECLARATIONS: readonly Declaration[] = [
     'messages mutualExclusion lamportClock delivery transit postings hashChain recency totals changes',
   ],
   ['system', ['check', 'snapshot'], 'snapshots'],
-  ['system', 'setting', 'vary'],
+  ['system', 'setting', 'vary errors'],
   ['system', 'setting', 'name description node accounts events adapter scenarios roles'],
   ['system.checks.NAME', 'setting', 'optional'],
   ['system.node', 'setting', 'command transport'],

@@ -58,7 +58,7 @@ const CASES: Record<string, VerdictCase> = {
     project: withSystem(withBug(REGISTER, 'n1 get 20'), {
       operations: { put: { args: { value: 'unique' } }, get: { errors: { 20: { ok: false } } } },
     }),
-    has: ['open', 'check', 'system.operations', '{ok: false} after a write'],
+    has: ['open', 'check', 'system.operations', '{"ok":false} after a write'],
   },
   'a final read that fails at every node is open': {
     project: withSystem(withBug(SET, 'no-stock'), {
@@ -69,7 +69,7 @@ const CASES: Record<string, VerdictCase> = {
   },
   'a "not found" that no check reads is open': {
     project: withBug(REGISTER, 'n1 get 20'),
-    has: ['open', 'check', 'system.operations', 'error 20 after a write'],
+    has: ['open', 'check', 'system.operations', 'errors: {20: {value: null}}'],
   },
   'a replica that fails its final read is open': {
     project: withScenario(withBug(SET, 'n2 read 20'), {

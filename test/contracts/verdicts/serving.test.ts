@@ -12,13 +12,11 @@ const IDS = withScenario(
 const DEAD = withBug(IDS, 'n2 * 13 corrupt');
 
 test.each([
-  ['* 14 corrupt log entry', 3],
   ['* 13 EROFS: read-only file system', 3],
   ['* 13 Cannot read leader of undefined', 3],
   ['* 13 Cannot assign to read only property', 3],
-  ['generate 11 500 NullPointerException', 3],
   ['* 14 key not owned here', 0],
-  ['* 10', 3],
+  ['* 10', 0],
   ['generate 13 disk broken', 3],
   ['* 13 NOT_LEADER', 0],
   ['* 14 ask n1', 0],

@@ -1,5 +1,5 @@
 import { MIN_RECOVERY_ATTEMPTS } from '../../../../checkers/analysis/thresholds.js';
-import { isFinalAnswerCode, isOwnErrorCode } from '../../../history/error-codes.js';
+import { isOwnErrorCode } from '../../../history/error-codes.js';
 import { isUpdate } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
@@ -9,7 +9,7 @@ import { type RequestGenerator, splitMix } from './requests.js';
 
 export type CalmPorts = Pick<
   DriverContext,
-  'nodes' | 'operations' | 'clients' | 'now' | 'schedule' | 'beginCalm' | 'interpretError'
+  'nodes' | 'operations' | 'clients' | 'now' | 'schedule' | 'beginCalm' | 'interpretProbe'
 >;
 
 type CalmStep = { pause: number } | { client: string; request: OperationRequest };
@@ -47,7 +47,7 @@ function* probeInRounds(
   names: readonly string[],
   patience: Patience,
   requests: RequestGenerator,
-  { nodes, clients, now, operations, interpretError }: CalmPorts,
+  { nodes, clients, now, operations, interpretProbe }: CalmPorts,
 ): Generator<CalmStep, undefined, OperationCompletion | undefined> {
   const unserved = new Set(names);
   const unanswered = new Set(
@@ -57,8 +57,11 @@ function* probeInRounds(
   const unproven = new Set(unanswered.size > 0 ? nodes : []);
   // One that only refuses is no follower if several others accept updates.
   const [refusing, accepting] = [new Set(unproven), new Set<string>()];
+  // Nor is one that has stopped serving what it once did. Of two nodes, that is all the evidence there is.
+  const lapsed = new Set<string>();
   const hasRecovered = () =>
-    unserved.size + unanswered.size + unproven.size + (accepting.size > 1 ? refusing.size : 0) === 0;
+    unserved.size + unanswered.size + unproven.size + (accepting.size > 1 ? refusing.size : 0) === 0 &&
+    (lapsed.size === 0 || (accepting.size <= 1 && nodes.length !== 2));
   const clientNames = [...clients.keys()];
   // Nodes restart during the first pause, and the patience counts from the last restart.
   const deadline = now() + patience.firstPause + patience.total;
@@ -78,13 +81,19 @@ function* probeInRounds(
         if (request.name !== name) continue;
         if (completion?.kind === 'ok' || patience.acceptsError(name, completion?.errorCode)) unserved.delete(name);
         if (completion?.timedOut) continue;
-        const { errorCode, why = '' } = completion ?? {};
-        const meaning =
-          errorCode === undefined || isFinalAnswerCode(errorCode) ? undefined : interpretError?.(at, errorCode, why);
+        const {
+          meaning = 'answer',
+          isDeclaredRefusal,
+          mayBeLapse,
+        } = (completion && interpretProbe?.(request, completion)) ?? {};
+        if (isDeclaredRefusal) unserved.delete(name);
+        if (mayBeLapse && patience.needsEveryNode && requests.hasServed(at, name)) lapsed.add(`${at} ${name}`);
+        else lapsed.delete(`${at} ${name}`);
         if (meaning !== 'failure') unanswered.delete(`${at} ${name}`);
         if (meaning !== 'unclear' && meaning !== 'failure') unproven.delete(at);
-        if (meaning === undefined || meaning === 'answer' || isOwnErrorCode(errorCode)) refusing.delete(at);
-        if (completion?.kind === 'ok' && isUpdate({ do: name }, operations[name]!.readOnly)) accepting.add(at);
+        if (meaning === 'answer' || isOwnErrorCode(completion?.errorCode)) refusing.delete(at);
+        if (completion?.kind === 'ok' && !mayBeLapse && isUpdate({ do: name }, operations[name]!.readOnly))
+          accepting.add(at);
       }
     }
   }

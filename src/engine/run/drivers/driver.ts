@@ -1,4 +1,3 @@
-import type { ErrorMeaning } from '../../../../checkers/analysis/refusals.js';
 import type { EarlierResults } from '../../../runtime/clients/earlier-results.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
 import type { RunPlacement } from '../../../runtime/clients/placement.js';
@@ -8,6 +7,7 @@ import type { Episode, PlannedFault, WaitCondition } from '../../../runtime/faul
 import type { Timer } from '../../../runtime/node-api/program.js';
 import type { Patience } from '../patience.js';
 import type { Resharder } from '../resharding/resharder.js';
+import type { ProbeInterpreter } from './calm-replies.js';
 
 /**
  * Decides which operations the clients perform, and when. The runner starts its driver once all nodes are ready, and moves
@@ -72,8 +72,8 @@ export interface DriverContext extends WorkloadContext {
   stopIfViolated(): boolean;
   /** Ends all faults for good, and calls `then` once they are over. */
   beginCalm(then: () => void): void;
-  /** Absent without the setting `calmAwaitsErrors`. Any error then counts as an answer. */
-  interpretError?: ((node: string, code: unknown, why: string) => ErrorMeaning) | undefined;
+  /** Says what a reply in a calm phase shows. Without it, any error counts as an answer. */
+  interpretProbe?: ProbeInterpreter;
   /** Records the end of the warm-up. */
   recordWarmedUp(): void;
   /** Records that this many operations were due but never started. */

@@ -29,6 +29,8 @@ export interface RequestGenerator {
   generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest;
   /** Call when an operation has completed, so that later ones can depend on its node and its result. */
   observe(client: string, request: OperationRequest, completion: OperationCompletion): void;
+  /** Whether an operation of this kind has ever succeeded at this node. */
+  hasServed(at: string, name: string): boolean;
   /** With `redirect`, returns what follows a refused operation at once, unless all nodes have been `tried`. */
   findRedirect(
     request: OperationRequest,
@@ -64,6 +66,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   let generated = context.firstOrdinal ?? 0;
   /** For each kind of operation, the node that served it last. It is usually the leader. */
   const servers = new Map<string, string>();
+  const served = new Set<string>();
   const start = context.now();
   const { reads } = splitMix(mix, operations);
   const readerMix = reads.length > 0 ? Object.fromEntries(reads.map((name) => [name, mix[name]!])) : mix;
@@ -135,6 +138,8 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
       }
     },
 
+    hasServed: (at, name) => served.has(`${at} ${name}`),
+
     findRedirect({ at, name }, { kind, errorCode, timedOut }, tried) {
       if (!workload.redirect || kind === 'ok' || !(timedOut || isUnavailableCode(errorCode))) return undefined;
       const inTurn = nodes.map((_, i) => nodes[(nodes.indexOf(at) + i) % nodes.length]!);
@@ -147,7 +152,10 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
         const wasUnavailable = kind === 'fail' && isUnavailableCode(errorCode);
         operation.learn?.({ arguments: args, result: kind === 'ok' ? result : undefined, wasUnavailable }, { state });
       }
-      if (kind === 'ok') servers.set(name, at);
+      if (kind === 'ok') {
+        servers.set(name, at);
+        served.add(`${at} ${name}`);
+      }
       if (kind === 'info') indefinite.set(client, (indefinite.get(client) ?? 0) + 1);
       if (route !== 'sticky') return;
       const contacted = [at, ...Object.keys(operation.contacts ?? {}).map((contact) => args[contact])];

@@ -1,7 +1,7 @@
-import { interpretError } from '../../../../checkers/analysis/refusals.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../../history/event.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
+import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import type { DriverContext } from '../drivers/driver.js';
 import { runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient } from '../header.js';
@@ -206,7 +206,6 @@ function createRunResharder({ run, components: { clients } }: ActiveRun): Reshar
 function createDriverContext(active: ActiveRun): DriverContext {
   const { run, components, recorder } = active;
   const hasAdmin = hasAdminClient(run.scenario);
-  const { calmAwaitsErrors } = revisionOf(run.scenario);
   return {
     seed: run.header.seed,
     workloadRevision: run.header.workloadRevision,
@@ -238,7 +237,7 @@ function createDriverContext(active: ActiveRun): DriverContext {
     },
     recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
     patience: patienceOf(run.scenario),
-    interpretError: calmAwaitsErrors ? (...error) => interpretError(run.header, ...error) : undefined,
+    interpretProbe: createProbeInterpreter(run.header, revisionOf(run.scenario)),
     beginEpisode(episode) {
       run.record({ v: 'run', k: 'episode', body: JSON.stringify(episode) });
       components.relay.startFaults(episode);

@@ -11,6 +11,7 @@ import { compileChecks } from './checks.js';
 import { compileCompare } from './compare.js';
 import { compileConfiguration, compileVariedSettings } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
+import { declareErrors } from './errors.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup } from './harness-requests.js';
 import { declarePrintedEvents } from './member-terminals.js';
@@ -40,6 +41,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
 
   declareReadOnly(spec, operations, definitions, checks.checks);
+  declareErrors(document, spec, operations);
 
   const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
     name,
@@ -160,9 +162,6 @@ function compileSpec(
   const renames = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
     one?.rename ? [[name, one.rename] as const] : [],
   );
-  const errorResults = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
-    one?.errors ? [[name, one.errors] as const] : [],
-  );
   const spec: SystemSpec = {
     observation: 'balance-only',
     background: [],
@@ -172,7 +171,6 @@ function compileSpec(
     name: document.name,
     definedAt: Object.fromEntries([...paths.map((path) => [path.join('.'), source.locate(path)]), ...replyPlaces]),
     ...(renames.length > 0 && { renames: Object.fromEntries(renames) }),
-    ...(errorResults.length > 0 && { errorResults: Object.fromEntries(errorResults) }),
     ...(Array.isArray(document.setup) && { setup: listSetupRequests(document.setup) }),
     messages: { ...base?.messages, ...clientMessages },
     events: { ...base?.events },

@@ -1,5 +1,6 @@
 import type { CustomChecker } from '../../../../checkers/core/custom-checker.js';
 import type { AnyRules } from '../../../../checkers/core/rules/types.js';
+import type { ErrorRow } from '../../../history/error-table.js';
 import type { FaultModel, SystemSpec } from '../../../history/header.js';
 import type { CompareSettings } from '../../../history/trials.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
@@ -36,6 +37,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   vary?: Record<string, unknown[]>;
   accounts?: Record<string, number>;
   operations?: Record<string, OperationDefinition | null>;
+  errors?: Record<string, ErrorRow>;
   finalRead?: string | string[];
   setup?: RequestList | System['setup'];
   given?: RequestList;
@@ -64,7 +66,7 @@ export interface OperationDefinition {
   replyType?: string;
   reply?: object;
   rename?: Record<string, string>;
-  errors?: Record<string, Fields>;
+  errors?: Record<string, ErrorRow>;
   /** Converts the fields of a reply to the result that is recorded. */
   result?(reply: Fields, context: { memory: SessionMemory }): Fields;
   program?: ClientProgram['program'];

@@ -1,11 +1,7 @@
+import { HTTP_STATUS } from '../../../history/event.js';
 import type { MessageSpec } from '../../../history/header.js';
 import { sourceOfReference } from '../../../history/references.js';
-import type {
-  ClientOperation,
-  ClientProgram,
-  OperationCoroutine,
-  SingleRequestOperation,
-} from '../../../runtime/clients/operation.js';
+import type { ClientOperation, SingleRequestOperation } from '../../../runtime/clients/operation.js';
 import { TX_ARGUMENT } from '../../../runtime/clients/operation-builders.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import { addIfAbsent } from '../../../support/collections.js';
@@ -83,9 +79,7 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
       draw: (context) => args.generator.generate(startGeneration(context, stride)) as Fields,
       ...(program !== undefined
         ? { program: guardClientProgram(source.file, `operations.${name}.program`, program) }
-        : definition.errors === undefined
-          ? exchange
-          : { program: withErrorResults(exchange, definition.errors) }),
+        : exchange),
     };
   }
   rejectCycle(source, operations);
@@ -181,7 +175,7 @@ function compileExchange(
       const txs = Object.fromEntries(txNames.map((key) => [key, tx]));
       return buildRequest({ ...constants, ...txs, ...args }, { tx, memory });
     },
-    outcome: ({ type: actual, msg_id: _msgId, in_reply_to: _inReplyTo, ...fields }, memory) =>
+    outcome: ({ type: actual, msg_id: _msgId, in_reply_to: _inReplyTo, [HTTP_STATUS]: _status, ...fields }, memory) =>
       actual === replyType ? { result: buildResult(fields, { memory }) } : undefined,
   };
 }
@@ -189,15 +183,4 @@ function compileExchange(
 function renameKeys(fields: Fields, names: ReadonlyMap<string, string>): Fields {
   if (names.size === 0) return fields;
   return Object.fromEntries(Object.entries(fields).map(([key, value]) => [names.get(key) ?? key, value]));
-}
-
-/** An error such as "key does not exist" is an observation, which checkers would miss if the operation just failed. */
-function withErrorResults({ request, outcome }: Exchange, results: Record<string, Fields>): ClientProgram['program'] {
-  return function* (args, { at, tx, memory }): OperationCoroutine {
-    const reply = yield { ask: [{ to: at, body: request(args, tx, memory) }] };
-    const { body } = reply!;
-    if (body.type !== 'error') return outcome(body, memory);
-    const code = String(body.code);
-    return Object.hasOwn(results, code) ? { result: results[code]! } : undefined;
-  };
 }

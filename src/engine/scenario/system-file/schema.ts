@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DECLARED_CLASSES } from '../../../history/error-table.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { CompleteRegistries } from '../registries.js';
 import { checkOptionsSchema } from '../schema/checks.js';
@@ -25,6 +26,19 @@ const jsonSchema = (description: string): GrammarSchema => ({
   description,
   type: 'object',
   examples: ['{required: [value], properties: {value: {type: integer}}}'],
+});
+const errorsSchema = (description: string): GrammarSchema => ({
+  description,
+  type: 'object',
+  additionalProperties: false,
+  patternProperties: {
+    '[^\\s_-]': {
+      title: 'a code, a status or a text',
+      examples: ['ERROR'],
+      description: 'The class of such a reply, or the result that it stands for.',
+      anyOf: [{ enum: [...DECLARED_CLASSES] }, { type: 'object' }],
+    },
+  },
 });
 /** A YAML key without a value is null. */
 const orEmpty = (record: GrammarSchema): GrammarSchema => ({ ...record, type: ['object', 'null'] });
@@ -52,14 +66,7 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
       { type: 'string' },
       "Maps the name of an argument or result to the name of its field in the node's messages.",
     ),
-    errors: {
-      description: 'Maps an error code to the result that it stands for, as in `{20: {value: null}}`.',
-      type: 'object',
-      additionalProperties: false,
-      patternProperties: {
-        '^[0-9]+$': { title: 'an error code', examples: ['CODE'], description: 'The result.', type: 'object' },
-      },
-    },
+    errors: errorsSchema('Rows of `errors` for this operation, as in `{20: {value: null}}`.'),
   };
   return orEmpty(recordSchema(properties, []));
 }
@@ -202,6 +209,9 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
       ...REQUEST_LIST_SCHEMA,
     },
     compare: COMPARE_SCHEMA,
+    errors: errorsSchema(
+      'What the errors of all operations mean, by code, HTTP status or contained text, as in `{sold out: refused}`.',
+    ),
     finalRead: {
       description:
         'The operations that read the state of every node at the end, until all nodes agree and all "eventually" rules hold. They get no generated arguments. A single operation whose only argument is "key" reads each key that the clients used.',

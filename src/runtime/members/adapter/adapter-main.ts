@@ -21,6 +21,7 @@ import {
 } from './adapter.js';
 import { callAdapterHook } from './adapter-hooks.js';
 import { createPortNameWatch } from './port-names.js';
+import { watchFetch } from './reply-facts.js';
 import type { TrialState } from './trial-state.js';
 
 /**
@@ -38,6 +39,7 @@ export interface AdapterSettings {
   replyFields: Record<string, string[]>;
   readOnly: Record<string, boolean>;
   ownCodes: number[];
+  recordsReplyFacts: boolean;
   /** Gets the notices of the processes that are nodes. */
   noticesFile?: string;
   /** The adapter's event files, by their variables. */
@@ -75,6 +77,7 @@ process.on('uncaughtException', (error) => {
 const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
 const isNode = process.argv[2] !== 'cluster';
 Object.assign(process.env, settings.eventFiles);
+if (settings.recordsReplyFacts) watchFetch();
 const portNames = createPortNameWatch();
 // Most adapters need no console, and loading one more module takes time in each simulated run.
 const consoles =

@@ -2,13 +2,14 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
-import { ASKED_MEMBER, TIMED_OUT, WHOLE_RESULT } from '../../../history/event.js';
+import { ASKED_MEMBER, PAUSE_AFTER_EXCEPTION_MS, THROWN, TIMED_OUT, WHOLE_RESULT } from '../../../history/event.js';
 import { isUpdate } from '../../../history/updates.js';
 import { isUsersFile, listStackFrames } from '../../../support/assertion-errors.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { AdapterNotice } from '../api/adapter-protocol.js';
 import type { Cluster, Member } from '../api/members.js';
+import { collectFetches, type FetchOutcomes, listErrorFacts, listResultFacts } from './reply-facts.js';
 
 type Awaitable<Value> = Value | Promise<Value>;
 type Fields = Record<string, unknown>;
@@ -91,8 +92,6 @@ export class DeadlineError extends Error {}
 /** The request never reached its member, so it has had no effect. */
 export class UnsentRequestError extends Error {}
 
-/** Without this pause, the clients of a member that is down would fill the history with refused connections. */
-const PAUSE_AFTER_ERROR_MS = 100;
 /** An error in this last share of a request's time is a timeout, because a wait at a console ends a little early. */
 const LAST_SHARE = 0.1;
 
@@ -126,6 +125,8 @@ export interface RequestHandlerOptions {
   readOnly: Record<string, boolean>;
   /** The error codes to which the system file gives a meaning. */
   ownCodes: readonly number[];
+  /** See reply-facts.ts. */
+  recordsReplyFacts?: boolean;
   notify(notice: AdapterNotice): void;
   /** Gets each error that `invoke` throws, even after its deadline. */
   onError?(error: unknown, client: string): void;
@@ -137,7 +138,17 @@ export interface RequestHandlerOptions {
  */
 export function createRequestHandler(
   adapter: Adapter,
-  { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, notify, onError }: RequestHandlerOptions,
+  {
+    member,
+    cluster,
+    timeoutMs,
+    replyFields,
+    readOnly,
+    ownCodes,
+    recordsReplyFacts,
+    notify,
+    onError,
+  }: RequestHandlerOptions,
 ) {
   let connections = new Map<string, Promise<unknown>>();
   /** The member that each client last said it uses. */
@@ -176,11 +187,13 @@ export function createRequestHandler(
     // A connection is taken while it is in use, because a client that has given up may already send its next request.
     const opening = connections.get(client) ?? attempt(() => adapter.open(member, cluster, route));
     connections.delete(client);
+    const fetches: FetchOutcomes = [];
     let isSent = false;
     try {
       const connection = await withDeadline(opening, deadline, 'open');
       isSent = true;
-      const result = attempt(() => adapter.invoke(connection, request, cluster, route));
+      const invoke = () => adapter.invoke(connection, request, cluster, route);
+      const result = attempt(recordsReplyFacts ? () => collectFetches(fetches, invoke) : invoke);
       result.catch((error) => onError?.(error, client));
       const reply = toReply(type, await withDeadline(result, deadline, 'invoke'), replyFields, ownCodes);
       const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
@@ -188,17 +201,28 @@ export function createRequestHandler(
       if (reply.type !== 'error' && addIfAbsent(served, type)) notify({ adapter: 'served', type });
       if (isUnknown || connections.has(client) || connections !== connectionsAtStart) close(opening);
       else connections.set(client, opening);
-      return withRoute(reply);
+      // The code of a read no longer shows that its outcome was unknown.
+      const facts =
+        reply.type === 'error'
+          ? { ...(isRead && isUnknown && { [THROWN]: 'error' }), ...listErrorFacts(fetches) }
+          : listResultFacts(fetches);
+      return withRoute({ ...reply, ...(recordsReplyFacts && facts) });
     } catch (error) {
       close(opening);
       const text = describeAdapterError(error);
       if (isAdapterMistake(error)) return void onMistake(text);
       if (isSuspectError(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
       const leftMs = deadline - performance.now();
-      if (leftMs > PAUSE_AFTER_ERROR_MS) await sleep(PAUSE_AFTER_ERROR_MS);
+      if (leftMs > PAUSE_AFTER_EXCEPTION_MS) await sleep(PAUSE_AFTER_EXCEPTION_MS);
       const mayHaveEffect = isSent && !isRead && !(error instanceof UnsentRequestError);
       const { code } = mayHaveEffect ? ERROR_CODES.crash : ERROR_CODES.temporarilyUnavailable;
-      return withRoute({ type: 'error', code, text, ...(leftMs < timeoutMs * LAST_SHARE && { [TIMED_OUT]: true }) });
+      return withRoute({
+        type: 'error',
+        code,
+        text,
+        ...(leftMs < timeoutMs * LAST_SHARE && { [TIMED_OUT]: true }),
+        ...(recordsReplyFacts && listErrorFacts(fetches, error ?? text)),
+      });
     }
   }
 

@@ -52,6 +52,7 @@ export interface MachineOptions {
   replyFields: Record<string, string[]>;
   readOnly: Record<string, boolean>;
   ownCodes: number[];
+  recordsReplyFacts: boolean;
   config: Record<string, unknown>;
   /** The run's folder. */
   logFolder: string;
@@ -116,6 +117,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     requestTimeoutMs,
     replyFields,
     readOnly: options.readOnly,
+    recordsReplyFacts: options.recordsReplyFacts,
     ownCodes: options.ownCodes,
     callsFile: join(folder, 'state-calls'),
     states: listGroupStates(plan.members),

@@ -1,24 +1,19 @@
+import type { ReplyMeaning } from '../../../../checkers/analysis/classify-reply.js';
 import {
   isDataErrorCode,
   isDefiniteError,
   isFinalAnswerCode,
   isOwnErrorCode,
   isUnavailableCode,
-} from '../../src/history/error-codes.js';
-import type { Header } from '../../src/history/header.js';
-import { isErrorCodeWhy } from '../../src/history/recorded-why.js';
-import { traitsOf } from '../../src/history/traits.js';
+} from '../../../history/error-codes.js';
+import type { Header } from '../../../history/header.js';
+import { isErrorCodeWhy } from '../../../history/recorded-why.js';
+import { traitsOf } from '../../../history/traits.js';
 
 /**
- * What an error says about the node that sent it. Its code does not suffice, because an adapter gives its own exceptions the
- * codes of a server's errors. The text can therefore leave a run undecided, but never fails one.
- *
- * - `answer`: the node has consulted its data, or says that another one is in charge.
- * - `refusal`: a follower might send it.
- * - `unclear`: the request had no effect, for a reason that may or may not be by design.
- * - `failure`: the node is broken, or has left the outcome unknown.
+ * In revision 5, the words of an error decided how long a calm phase went on. Its histories replay only with the same lists, so
+ * they must never change. No obligation reads them.
  */
-export type ErrorMeaning = 'answer' | 'refusal' | 'unclear' | 'failure';
 
 const REDIRECT =
   /(?<![a-z])(not[ _-]?(the |a |writable)?(leader|primary|master|owne[dr])|read[ _-]?only(?! file| property| database)|moved \d|wrong[ _-]?(shard|group|leader)|is a (standby|follower|backup|replica))/i;
@@ -31,17 +26,7 @@ const FAILURE = new RegExp(
   'i',
 );
 
-/** Whether the text of an error shows a bug or damaged data, which no recovery explains. */
-export function isProgramError(text: string): boolean {
-  return PROGRAM_ERROR.test(text);
-}
-
-/** Whether an error passes on an exception in the handler of a request. Node.js reports a failed `fetch` as a TypeError. */
-export function isHandlerError(text: string): boolean {
-  return isProgramError(text) && !REFUSAL.test(text) && !isRedirect(text) && !/fetch failed|terminated/.test(text);
-}
-
-export function isRedirect(text: string): boolean {
+function isRedirect(text: string): boolean {
   if (/\b(panic\b|corrupt)|(Type|Key|Attribute)Error/.test(text)) return false;
   return (
     REDIRECT.test(text) ||
@@ -50,12 +35,12 @@ export function isRedirect(text: string): boolean {
 }
 
 /** `node` has sent the error. */
-export function interpretError(
+export function interpretErrorInRevision5(
   { custom, spec, nodes }: Header,
   node: string,
   code: unknown,
   text: string,
-): ErrorMeaning {
+): ReplyMeaning {
   if (isRedirect(text) || isDataErrorCode(code)) return 'answer';
   if ((!isDefiniteError(code) && !isOwnErrorCode(code)) || FAILURE.test(text)) return 'failure';
   const { hasAdapterErrors, toleratesErrors } = traitsOf(spec);
