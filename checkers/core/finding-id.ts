@@ -1,3 +1,4 @@
+import { matchesMasked } from '../../src/support/redact.js';
 import type { Verdict, Violation } from './verdict.js';
 
 /**
@@ -29,9 +30,9 @@ export function findingIdOf(checker: string, violation: NamedRule): string {
   return `${checker}/${formatFindingId(violation)}`;
 }
 
-/** Whether `selector` is the ID, or its rule. */
+/** Whether `selector` is the ID, or its rule. An ID from a file or a report has its secrets masked. */
 export function selectsFinding(selector: string, id: string): boolean {
-  return selector === id || selector === ruleOfFinding(id);
+  return matchesMasked(selector, id) || selector === ruleOfFinding(id);
 }
 
 /** Returns the IDs of all findings, sorted and without duplicates. */

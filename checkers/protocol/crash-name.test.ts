@@ -1,4 +1,4 @@
-import { addSecrets, resetSecrets } from '../../src/support/redact.js';
+import { addSecrets, maskSecrets, resetSecrets } from '../../src/support/redact.js';
 import { haveSameException, nameCrash } from './crash-name.js';
 
 const python = (source: string, exception: string) =>
@@ -54,9 +54,16 @@ test('an exception stays the same when its function is renamed', () => {
   expect(haveSameException('assert(k < 0)', 'assert(k != end)')).toBe(false);
 });
 
-test('a name has no word of a secret', () => {
-  addSecrets([{ value: 'correct horse battery9' }]);
-  const name = nameCrash('code 1: FATAL: refused correct horse battery9');
+test.each([
+  ['correct horse battery9', 'refused SECRET'],
+  ['correct horse battery', 'refused n1=SECRET'],
+  ['correct horse battery', 'refused SECRET@db for now'],
+  ['correct 7 horse battery', 'refused SECRET for now'],
+  ['correct horse battery', `${'so '.repeat(11)}SECRET`],
+])('a masked name has no word of the secret "%s" in "%s"', (value, message) => {
+  addSecrets([{ value }]);
+  const name = maskSecrets(nameCrash(`code 1: FATAL: ${message.replace('SECRET', value)}`)!);
   resetSecrets();
-  expect(name).toBe('FATAL: refused *');
+  expect(name).toContain('***');
+  expect(name).not.toMatch(/correct|horse|battery/);
 });

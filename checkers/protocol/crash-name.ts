@@ -1,11 +1,13 @@
 import { readExitStatus, splitExitWhy } from '../../src/history/recorded-why.js';
-import { maskSecrets } from '../../src/support/redact.js';
+import { dropDataWords } from '../../src/support/data-words.js';
+import { matchesMasked } from '../../src/support/redact.js';
 import { FATAL_LINE, readStackTraces } from '../../src/support/stack-traces.js';
 import { ERROR_WORDS } from './exit-summary.js';
 
 /**
  * Names a crash by its assertion or exception and by its function, as in `KeyError: * (in merge)`. One bug must get one name on
- * every seed and after unrelated edits, so a name has no paths or data.
+ * every seed and after unrelated edits, so a name has no paths or data. It does not depend on which secrets the environment
+ * has: like any text, it is masked where it leaves.
  */
 export function nameCrash(recorded: string): string | undefined {
   const [status, ...rest] = recorded.split(/\r*\n/);
@@ -36,12 +38,15 @@ function withPlace(what: string | undefined, place: string | undefined): string 
   return what && place ? `${what} (in ${place})` : what;
 }
 
-/** Whether two names differ at most in their place and in an assertion's variables, which may have been renamed. */
-export function haveSameException(one: string, other: string): boolean {
-  const [a, b] = [one, other].map((name) =>
+/**
+ * Whether a stored name and a new one differ at most in their place and in an assertion's variables, which may have been renamed.
+ * A secret is `***` in a stored name, or `*` if an earlier release wrote it.
+ */
+export function haveSameException(stored: string, found: string): boolean {
+  const [a, b] = [stored, found].map((name) =>
     name.replace(/ \(in \S+\)$/, '').replace(/(?<=^assert\b.+)\b[A-Za-z_]\w*/g, '_'),
   );
-  return a === b;
+  return matchesMasked(a.replace(/\*+/g, '***'), b);
 }
 
 const C_ASSERTION = /: Assertion [`'](.{1,120})' failed\.$/;
@@ -49,19 +54,4 @@ const C_ASSERTION = /: Assertion [`'](.{1,120})' failed\.$/;
 const KILLED = /^Killed by (SIG\w+)(?:.*? at (?:\S+:\d+ in (\S+)|([\w:]+)\+0x[\da-f]+)$)?/;
 /** An earlier error is likely to be one that the program has survived. */
 const LAST_LINES = 2;
-const MAX_WORDS = 14;
-
-/** A quoted value or a collection, unless the runtime quotes an identifier there. */
-const LITERAL =
-  /(?<!\w|(?:reading|setting|attribute|name|variable) )(?:'[^']*'|"[^"]*")|\{.*\}|\[[^\]\d,*'"]*[\d,*'"][^\]]*\]|\[\]/g;
-const EXCEPTION_TYPE = /^[\w.$]*[A-Z]\w*[a-z]:$/;
-
-/** Secrets are masked first, because the masker would not recognize the words that are left of one. */
-function withoutData(message: string): string {
-  const words = maskSecrets(message).trim().replace(LITERAL, '*').split(/\s+/);
-  return words
-    .map((word) => (/[\d/@*]/.test(word) && !EXCEPTION_TYPE.test(word) ? '*' : word))
-    .filter((word, i, all) => word !== '*' || all[i - 1] !== '*')
-    .slice(0, MAX_WORDS)
-    .join(' ');
-}
+const withoutData = (message: string) => dropDataWords(message).join(' ');

@@ -4,6 +4,8 @@
  * src/report/escape.ts prepares it for a report. The HTML page's script includes this module, and knows no secrets.
  */
 
+import { dropDataWords } from './data-words.js';
+
 const MASK = '***';
 
 /** The start of every ticket for `touchstone join`. */
@@ -117,9 +119,38 @@ function listForms({ value }: Secret): string[] {
   return [...all].flatMap((form) => form.match(/.{1000}(?=.{1000})|.+/gs)!);
 }
 
+const quote = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+
+/**
+ * Returns patterns for what the name of a crash leaves of a passphrase, the longest first. A name has `*` for some words, also for
+ * the first or the last if other data adjoins it, and may end anywhere.
+ */
+function listNameRemnants({ value }: Secret): string[] {
+  if (!/\S \S/.test(value)) return [];
+  const variants = [value, `${value}*`, `*${value}`, `*${value}*`].map(dropDataWords);
+  return variants
+    .flatMap((words) => words.map((_, i) => words.slice(0, i + 1).join(' ')))
+    .filter((text) => text.includes(' '))
+    .sort((a, b) => b.length - a.length)
+    .map((text) => quote(text) + (text.includes('*') ? '' : String.raw`(?= \(in |\\?"|$)`));
+}
+
+/** Whether `masked` can result from masking `text`, with whichever secrets. */
+export function matchesMasked(masked: string, text: string): boolean {
+  const [first, ...parts] = masked.split(MASK);
+  const last = parts.pop();
+  if (last === undefined) return masked === text;
+  let end = first.length;
+  for (const part of parts) {
+    const start = text.indexOf(part, end + 1);
+    if (start < 0) return false;
+    end = start + part.length;
+  }
+  return text.startsWith(first) && text.endsWith(last) && end < text.length - last.length;
+}
+
 /** Returns a masker of only these secrets. */
 export function createMasker(list: readonly Secret[]) {
-  const quote = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
   // The longest is first, because it may contain another.
   const forms = list.flatMap(listForms).sort((a, b) => b.length - a.length);
   const distinctive = forms.filter((form) => !WORD_OR_NUMBER.test(form));
@@ -130,6 +161,7 @@ export function createMasker(list: readonly Secret[]) {
     String.raw`${quote(value)}(?:(?=@)(?<=[:/]${quote(value)})|(?!\w)(?<=${quote(`${name}=${value}`)}))`;
   const sources = [
     ...forms.map((form) => (WORD_OR_NUMBER.test(form) ? alone(form) : quote(form))),
+    ...list.flatMap(listNameRemnants),
     ...list.filter(({ value }) => COMMON_VALUE.test(value)).map(asPassword),
   ];
   const pattern = new RegExp(sources.join('|'), 'g');
@@ -195,9 +227,9 @@ export function maskDocument<Value>(value: Value, field = ''): Value {
   }
   if (Array.isArray(value)) return value.map((item) => maskDocument(item, field)) as Value;
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return value;
-  // Some tables are keyed by a message.
+  // Some tables are keyed by a message, or by a finding with its quoted name.
   const isMessage = (key: string) =>
-    key.includes(' ') && currentMasker().distinctive.some((form) => key.includes(form));
+    /^\S+\/\S+ "/.test(key) || (key.includes(' ') && currentMasker().distinctive.some((form) => key.includes(form)));
   const copy = Object.fromEntries(
     Object.entries(value).map(([key, inner]) => [isMessage(key) ? maskSecrets(key) : key, maskDocument(inner, key)]),
   );

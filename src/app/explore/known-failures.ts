@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { listFindingIds, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { openKeptFailures } from '../../engine/explore/kept/kept-file.js';
-import { isKeptFinding } from '../../engine/explore/kept/known-findings.js';
+import { digestFinding, isKeptFinding } from '../../engine/explore/kept/known-findings.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import type { SeedTally } from '../../engine/explore/tally.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { pluralize } from '../../support/pluralize.js';
-import { maskSecrets } from '../../support/redact.js';
+import { matchesMasked } from '../../support/redact.js';
 import { type AppContext, withMinorProgress, withSignal } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { type PlannedRun, planRuns } from '../run/plan-runs.js';
@@ -65,7 +65,7 @@ async function runKeptFailure(
         ? { file, state: 'resolved', signatures: [] }
         : { file, state: 'unknown', signatures: [], because: report.broken ?? report.because };
     const hasSameOperations = scenario.steps !== undefined || result.scenario.seed === scenario.seed;
-    const same = found.filter((id) => isKeptFinding(kept!.rule, id, hasSameOperations)).map(maskSecrets);
+    const same = found.filter((id) => isKeptFinding(kept!.rule, id, hasSameOperations));
     if (same.length > 0) return { file, state: 'open', signatures: same.includes(kept!.rule) ? [kept!.rule] : same };
     // Another bug may end the run before this one shows.
     return { file, state: 'open', signatures: [kept!.rule], because: `it now fails with ${found.join(', ')}` };
@@ -96,17 +96,23 @@ export async function withKnownFailures(
   const expected: readonly string[] = 'fail' in scenario.expect ? scenario.expect.fail : [];
   const known = review.files
     .flatMap(({ signatures }) => signatures)
-    .filter((id) => !expected.includes(ruleOfFinding(id)));
+    .filter((id) => !expected.includes(ruleOfFinding(id)))
+    .map(digestFinding);
   return { ...planned, scenario: { ...scenario, known }, review };
 }
 
+/** A finding from the file of a shard is masked. */
+function hasSignature(signatures: readonly string[], finding: string): boolean {
+  return signatures.some((id) => matchesMasked(finding, id));
+}
+
 export function findKeptFile(review: KeptReview | undefined, finding: string): string | undefined {
-  return review?.files.find(({ signatures }) => signatures.includes(maskSecrets(finding)))?.file;
+  return review?.files.find(({ signatures }) => hasSignature(signatures, finding))?.file;
 }
 
 export function countKnownRuns({ files }: KeptReview, { known }: SeedTally): KeptFailureState[] {
   return files.map((one) => {
-    const own = Object.entries(known).filter(([id]) => one.signatures.includes(maskSecrets(id)));
+    const own = Object.entries(known).filter(([id]) => hasSignature(one.signatures, id));
     return { ...one, runs: Math.max(0, ...own.map(([, { runs }]) => runs)) };
   });
 }

@@ -7,7 +7,7 @@ export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'>;
 
 /**
  * What gives an exploration the scenario of each seed. With `generator`, this scenario is only the pilot, which names the
- * system and the programs. `known` are the IDs of findings that do not fail the exploration, with secrets masked.
+ * system and the programs. `known` are the digests of the findings that do not fail the exploration.
  */
 export type ScenarioSource = Scenario & { generator?: GeneratorInputs; known?: string[] | undefined };
 

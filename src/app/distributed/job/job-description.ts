@@ -28,7 +28,7 @@ export interface JobDescription {
   };
   /** Present if each seed generates a scenario. `scenario` is then the pilot. */
   generator?: GeneratorInputs;
-  /** The IDs of the findings that do not fail the search. */
+  /** The digests of the findings that do not fail the search. */
   known?: string[];
   /** The user's programs that nodes run. */
   programs: (ProgramDigest & { nodes: string[]; transport?: Transport })[];
