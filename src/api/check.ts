@@ -1,5 +1,6 @@
 import type { Checker } from '../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker } from '../../checkers/core/custom-checker.js';
+import { isBlocking } from '../../checkers/core/obligations/obligation.js';
 import { looksLikeRules } from '../../checkers/core/rules/parse-rules.js';
 import type { AnyRules } from '../../checkers/core/rules/types.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
@@ -79,7 +80,13 @@ export function check(log: Log, property: Property = {}): Result {
     // A history does not record a checker that was added to its run, so only the run's result has that verdict.
     const isLost = ({ checker, verdict }: Verdict) =>
       verdict !== 'pass' && checks.every((one) => one.checker !== checker);
-    if (!selectsChecks(selection) && existingReport?.verdict !== 'pass' && existingReport?.checks.some(isLost))
+    // The same holds for what other runs showed, such as the nearby schedules of a kept failure.
+    const isOpenElsewhere = existingReport?.obligations?.some((one) => one.kind === 'search' && isBlocking(one));
+    if (
+      !selectsChecks(selection) &&
+      existingReport?.verdict !== 'pass' &&
+      (isOpenElsewhere || existingReport?.checks.some(isLost))
+    )
       return log as Result;
     const { history: _, ...report } = buildHistoryReport(
       history,

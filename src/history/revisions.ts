@@ -85,6 +85,7 @@ export const REVISION_CHANGES = {
     6,
     "An adapter's replies record exceptions and HTTP statuses. A calm phase reads those, and no texts.",
   ],
+  digestKey: [6, 'Generated, shrunk and kept files have the key `digest`.'],
   dozing: [6, 'Native threads that repeat themselves without progress are paused for longer and longer.'],
   alignedRestarts: [6, 'After an outage of a second or more, a start-up sees a time up to 250 ms before the restart.'],
   longStartups: [6, "A member's start-up may be longer, read its installed files, print, and probe the machine."],

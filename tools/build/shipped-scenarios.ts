@@ -3,7 +3,8 @@ import { load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
 import { describeExampleNode } from '../../src/cli/starters/node.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { digestScenarioPlan, SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
+import { SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
+import { digestScenarioPlan } from '../../src/engine/scenario/plan-digest.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { BuiltFile } from './update-dist.js';
 

@@ -54,6 +54,6 @@ export const SLOW_TESTS = [
   'test/contracts/native-simulator/*',
   'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
   'test/contracts/snapshot-bank/outputs',
-  'test/contracts/verdicts/{authors,changed-*,members,nodes,open-obligations,serving,wording}',
+  'test/contracts/verdicts/{authors,changed-*,many-runs,members,nodes,open-obligations,serving,wording}',
   'tools/build/{mutants,tarball}',
 ];

@@ -5,6 +5,7 @@ import type { History } from '../../../src/history/history.js';
 import { MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
 import { readOperatorStep } from '../../../src/history/operator-steps.js';
 import { isCrashExit, readExitStatus } from '../../../src/history/recorded-why.js';
+import { revisionOf } from '../../../src/history/revisions.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
@@ -40,6 +41,7 @@ export function listFaultObligations(facts: RunFacts): Obligation[] {
     ...requireFiring(faults),
     ...hints.map((text) => note('the triggers name what occurs', text)),
     ...requireHits(history, faults),
+    ...requireKeptHits(facts, faults),
     ...requireSomeEffect(facts, faults),
     ...noteUndrawnFaults(facts),
     ...requireActions(facts, faults),
@@ -56,8 +58,33 @@ type FaultResult = ReturnType<typeof listFaultResults>[number];
 type RequestedFault = FaultResult & { isRequired: boolean };
 
 function listPlannedFaults({ history, author, isSelection }: RunFacts): RequestedFault[] {
-  const isAsked = author === 'user' && !isSelection;
-  return listFaultResults(history).map((fault) => ({ ...fault, isRequired: isAsked && fault.entry.optional !== true }));
+  const faults = listFaultResults(history);
+  const isAsked = !isSelection && (author === 'user' || isEditedWithoutDigest(history, faults));
+  return faults.map((fault) => ({ ...fault, isRequired: isAsked && fault.entry.optional !== true }));
+}
+
+/** An older shrunk file has no digest that would show an edit. But the shrinker never misspells a trigger. */
+function isEditedWithoutDigest(history: History, faults: readonly FaultResult[]): boolean {
+  const { generated, steps, kept } = scenarioFieldsOf(history);
+  const { workloadRevision = 1 } = history.header;
+  if (generated !== true || steps === undefined || kept !== undefined || revisionOf({ workloadRevision }).digestKey)
+    return false;
+  const unfired = faults.filter(({ hasFired }) => !hasFired);
+  return unfired.length > 0 && warnMisspelledTriggers(history, unfired).length > 0;
+}
+
+/** A kept file tests its failure only while its faults hit what they hit then. After an edit, the idle ones must fire. */
+function requireKeptHits({ history, isSelection }: RunFacts, faults: readonly FaultResult[]): Obligation[] {
+  const { kept, digest } = scenarioFieldsOf(history);
+  if (kept === undefined || isSelection) return [];
+  const idle = [Object(kept).idle].flat();
+  return faults.flatMap(({ label, source, entry, hasFired, hasHit }, i) => {
+    const wasIdle = idle.includes(i + 1);
+    if (wasIdle && (digest === undefined || entry.optional === true)) return [];
+    const obligation = obligate('fault-effect', `${label} still hits`, source);
+    const why = `${label} hit nothing, so this file no longer tests its failure. Update it or delete it`;
+    return hasHit || (wasIdle && hasFired) ? obligation.met() : obligation.open(why, { cause: 'chance' });
+  });
 }
 
 function listFaultResults(history: History) {

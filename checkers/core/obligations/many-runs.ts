@@ -12,7 +12,7 @@ import { decide, isBlocking, isDefect, type Obligation, obligate, sortObligation
 
 /** How a run's scenario came about. A scenario that the user wrote has none of these. */
 export interface RunOrigin {
-  /** Nobody chose its faults, so they may starve it, and need not fire. */
+  /** Nobody chose its faults, so they may starve it. Other runs do not share the optional ones. */
   isGenerated?: boolean;
   /** It is too small to exercise every check, so it may leave that to other runs. Its members must still recover. */
   isFragment?: boolean;
@@ -64,9 +64,11 @@ export function weighRun(
   const obligations = isFragment ? given.map(leaveToOtherRuns) : given;
   const { verdict } = decide(obligations);
   const own = verdict === 'unknown' ? obligations.filter((one) => isBlocking(one) && one.cause !== 'chance') : [];
-  const hasFewAnswers = !isFragment && exercise?.starved === true && countAnswers(exercise) < ENOUGH_ANSWERS;
+  const hasFewAnswers = exercise?.starved === true && countAnswers(exercise) < ENOUGH_ANSWERS;
   const isThin =
-    hasFewAnswers || (own.length > 0 && own.every(({ cause }) => cause === 'starvation' || cause === 'timing'));
+    own.length === 0
+      ? hasFewAnswers && !isFragment
+      : hasFewAnswers || own.every(({ cause }) => cause === 'starvation' || cause === 'timing');
   const mayStarve =
     isGenerated || (!isFragment && own.every((one) => one.cause === 'timing' || isOfIdleRule(one, checks)));
 
@@ -78,13 +80,13 @@ export function weighRun(
     if (one.state !== 'open') return one;
     // It stays open among the seeds of its scenario. Other fragments are other scenarios, which are not to blame.
     if (standing === 'unknown' && own.includes(one)) return isFragment ? one : { ...one, cause: 'defect' };
-    if (isGenerated && hasFewAnswers) return { ...one, required: false };
+    if (isGenerated && hasFewAnswers && !isFragment && !isAboutFaults(one)) return { ...one, required: false };
     return one.isRequiredOnce && !one.required && !isBorrowed ? { ...one, required: true, cause: 'chance' } : one;
   }
   return {
     standing,
     isThin,
-    obligations: obligations.filter((one) => !(isGenerated && isAboutFaults(one))).map(share),
+    obligations: obligations.filter((one) => one.required || !(isGenerated && isAboutFaults(one))).map(share),
   };
 }
 

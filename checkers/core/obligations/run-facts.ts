@@ -88,6 +88,8 @@ export function findGeneratingAuthor({
 }: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor | undefined {
   const fields = Object(scenario);
   if ('kept' in fields) return 'touchstone';
+  // The parser leaves a digest only in a file that was edited.
+  if ('digest' in fields) return undefined;
   if (fields.generated === true) return 'workload' in fields ? 'search' : 'touchstone';
   const { generatedKey, revisionKey } = revisionOf({ workloadRevision });
   if ('revision' in fields ? generatedKey : revisionKey) return undefined;

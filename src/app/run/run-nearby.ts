@@ -3,7 +3,13 @@ import { dirname } from 'node:path';
 import { directFaultLookupOf } from '../../../checkers/analysis/fault-lookup.js';
 import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
-import { isBlocking, isDefect, obligate } from '../../../checkers/core/obligations/obligation.js';
+import {
+  decideRuns,
+  excuseByOtherRuns,
+  type ManyRunsResult,
+  mergeRuns,
+} from '../../../checkers/core/obligations/many-runs.js';
+import { decide, isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { listPassedPlaces, planStallSchedules } from '../../engine/explore/kept/moved-stalls.js';
 import {
   type KeptSchedule,
@@ -11,10 +17,10 @@ import {
   listStretchedSchedules,
 } from '../../engine/explore/kept/nearby-schedule.js';
 import { openNearbySchedule, tryNearbySchedules } from '../../engine/explore/kept/try-nearby.js';
+import { type WeighedSchedule, weighSchedule, withoutUntestedHits } from '../../engine/explore/kept/weigh-schedule.js';
 import type { ScenarioFields } from '../../engine/explore/shrink/candidate.js';
 import { isDeath } from '../../engine/explore/tally.js';
 import { hasStallableNodes } from '../../engine/explore/user-programs.js';
-import { listFaultsHit } from '../../engine/explore/variants/variant.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import { listUnreachedStalls } from '../../engine/run/stall-plan.js';
@@ -23,8 +29,8 @@ import { pluralize } from '../../support/pluralize.js';
 const INTERRUPTED = 'the nearby schedules were interrupted';
 
 /**
- * Tries the nearby schedules of a kept failure whose exact schedule shows no violation. Returns the run that decides the
- * result: the first that fails or breaks, or else the first that shows a defect, or else the first that passes.
+ * Tries the nearby schedules of a kept failure whose exact schedule shows no violation. Returns the first that fails or breaks.
+ * Otherwise all are decided together, and it returns one that has that result by itself, so that `check` agrees on its history.
  */
 export async function runNearbySchedules(
   exact: RunResult,
@@ -34,7 +40,6 @@ export async function runNearbySchedules(
   if (!needsNearbySchedules(exact)) return exact;
   const { scenario } = exact;
   const { signal, checkOverrides: overrides = {}, onProgress } = options;
-  const { idle = [] } = scenario.kept!;
   const plan = await planSchedules(exact, signal);
   if (signal?.aborted) return leaveOpen(exact, INTERRUPTED);
   if ('problem' in plan) return leaveOpen(exact, plan.problem);
@@ -44,6 +49,7 @@ export async function runNearbySchedules(
   const count = planned.length;
 
   async function runInstead(index: number): Promise<RunResult> {
+    if (index === 0) return exact;
     rmSync(dirname(exact.history!), { recursive: true });
     const schedule = planned[index - 1];
     const result = await runScenario(openNearbySchedule(scenario, schedule)!, { ...options, recorded: undefined });
@@ -56,35 +62,47 @@ export async function runNearbySchedules(
     return result.asExpected ? leaveOpen(result, 'a nearby schedule failed, but passed when it was repeated') : result;
   }
 
-  // A hit in an undecided schedule does not show that the system survives the fault, unless survival is all that is asked.
-  const faultsHit = new Set(exact.asExpected || control.length > 0 ? listFaultsHit(exact.log!) : []);
-  const passed: number[] = [];
-  let firstDefective: number | undefined;
-  onProgress?.(`0 of ${pluralize(count, 'nearby schedule')}`);
+  // With a control schedule, all that is asked is that the process survives the faults.
+  const own = weighSchedule(exact);
+  const tried = [{ ...(control.length > 0 ? own : withoutUntestedHits(own)), index: 0, asExpected: exact.asExpected }];
+  const schedules = pluralize(count, 'nearby schedule');
+  onProgress?.(`0 of ${schedules}`);
   for await (const nearby of tryNearbySchedules(scenario, planned, { jobs, signal, overrides })) {
-    onProgress?.(`${nearby.index} of ${pluralize(count, 'nearby schedule')}`);
-    if (nearby.violated.length > 0 || nearby.end !== 'complete') return confirm(nearby.index);
-    if (nearby.hasDefect) firstDefective ??= nearby.index;
-    if (!nearby.asExpected) continue;
-    for (const fault of nearby.faultsHit) faultsHit.add(fault);
-    passed.push(nearby.index);
+    const { index, asExpected } = nearby;
+    onProgress?.(`${index} of ${schedules}`);
+    if (nearby.violated.length > 0 || nearby.end !== 'complete') return confirm(index);
+    tried.push({ ...withoutUntestedHits(nearby.weighed!), index, asExpected });
   }
   if (signal?.aborted) return leaveOpen(exact, INTERRUPTED);
-  if (exact.verdict.obligations.some(isDefect)) return exact;
-  if (firstDefective !== undefined) return confirm(firstDefective);
-  const schedules = pluralize(count, 'nearby schedule');
-  const missed = scenario.faults.filter(({ number }) => !faultsHit.has(number) && !idle.includes(number));
-  if (missed.length > 0 && (exact.asExpected || passed.length > 0)) {
-    const names = missed.map(({ number, fault }) => `fault ${number} (${fault})`).join(', ');
-    return leaveOpen(
-      exact,
-      `${names} hit nothing in any schedule that passed, so this file no longer tests its failure. Update it or delete it`,
-    );
-  }
-  if (passed.length === 0 && listUnreachedStalls(scenario, exact.log!).length > 0)
+
+  if (!tried.slice(1).some(({ isDecided }) => isDecided) && listUnreachedStalls(scenario, exact.log!).length > 0)
     return leaveOpen(exact, `no nearby schedule was decided${description}`);
-  const result = exact.asExpected || passed.length === 0 ? exact : await runInstead(passed[0]);
-  return withRemark(result, `${passed.length} of ${schedules} passed, and none failed${description}`);
+  const all = decideRuns(mergeRuns(tried));
+  const countNearby = (key: 'isDecided' | 'hasMissedExpectation') => tried.slice(1).filter((one) => one[key]).length;
+  const missed = countNearby('hasMissedExpectation');
+  const misses = missed === 0 ? '' : `, but ${missed} missed an expectation, which may hold only for the exact times`;
+  const summary = `${countNearby('isDecided')} of ${schedules} passed, and none failed${misses}${description}`;
+  const result = await runInstead(chooseScheduleToShow(tried, all)?.index ?? 0);
+  if (all.verdict !== 'pass')
+    return result.asExpected ? leaveOpen(result, `only ${summary}`) : withRemark(result, summary);
+  const { standing, isDecided } = weighSchedule(result);
+  if (result.asExpected || !isDecided) return withRemark(result, summary);
+  const obligations = excuseByOtherRuns({ standing, obligations: [...result.verdict.obligations] }, all);
+  return withRemark(decideAgain(result, obligations), summary);
+}
+
+function chooseScheduleToShow<One extends WeighedSchedule & { asExpected: boolean }>(
+  tried: readonly One[],
+  { verdict, reason }: ManyRunsResult,
+): One | undefined {
+  if (verdict === 'pass') return tried.find(({ asExpected }) => asExpected) ?? tried.find(({ isDecided }) => isDecided);
+  // By itself, a missed expectation would be reported as a failure.
+  const undecided = tried.filter(({ hasMissedExpectation }) => !hasMissedExpectation);
+  return (
+    undecided.find(({ standing }) => standing === 'unknown') ??
+    undecided.find(({ obligations }) => obligations.includes(reason!)) ??
+    undecided.find(({ standing }) => standing === 'starved')
+  );
 }
 
 /**
@@ -115,7 +133,7 @@ async function planSchedules(
   const varyTimes = (document: ScenarioFields) => [
     ...listNearbySchedules(document, nearby),
     // A user who lowers `nearby` wants few runs.
-    ...listStretchedSchedules(document, log!.time[log!.length - 1]).slice(0, Math.floor(nearby / 2)),
+    ...listStretchedSchedules(document, log!.time[log!.length - 1], scenario.limits).slice(0, Math.floor(nearby / 2)),
   ];
   const isRace = (scenario.stalls?.length ?? 0) > 0 || (source.stalls === 'random' && hasStallableNodes(scenario));
   const places = isRace ? await listPassedPlaces(scenario, signal) : [];
@@ -147,8 +165,13 @@ function withRemark(result: RunResult, remark: string): RunResult {
 }
 
 function leaveOpen(result: RunResult, why: string): RunResult {
-  const { verdict, checks } = result;
   const open = obligate('search', 'the nearby schedules test the kept failure', 'kept').open(why);
-  const concluded = concludeObligations([open, ...verdict.obligations], checks, verdict.notExercised);
-  return { ...result, asExpected: false, verdict: { ...verdict, ...concluded, remarks: verdict.remarks } };
+  return decideAgain(result, [open, ...result.verdict.obligations]);
+}
+
+function decideAgain(result: RunResult, obligations: readonly Obligation[]): RunResult {
+  const { verdict, checks } = result;
+  const concluded = concludeObligations(obligations, checks, verdict.notExercised);
+  const asExpected = decide(obligations).verdict === 'pass';
+  return { ...result, asExpected, verdict: { ...verdict, ...concluded, remarks: verdict.remarks } };
 }

@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findGeneratingAuthor, type ScenarioAuthor } from '../../../checkers/core/obligations/run-facts.js';
 import type { Header } from '../../history/header.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { digestScenarioPlan } from '../scenario/plan-digest.js';
 
 /** The build writes the digests of the scenarios that come with Touchstone to this file. */
 export const SHIPPED_DIGESTS_FILE = join(PACKAGE_ROOT, 'dist', 'shipped-scenarios.json');
@@ -18,21 +18,4 @@ export function authorOf(header: Pick<Header, 'scenario' | 'workloadRevision'>):
   if (Object(header.scenario).recorded === true) return 'touchstone';
   shipped ??= new Set(JSON.parse(readFileSync(SHIPPED_DIGESTS_FILE, 'utf8')));
   return shipped.has(digestScenarioPlan(Object(header.scenario))) ? 'touchstone' : 'user';
-}
-
-/** Covers what no flag changes. Without faults, a user may well write the same workload, so the title then counts too. */
-export function digestScenarioPlan({
-  scenario,
-  nodes,
-  workload,
-  steps,
-  network,
-  faults,
-}: Record<string, unknown>): string {
-  const plan = [Object(nodes).count, workload, steps, network, faults ?? (steps === undefined && scenario)];
-  // The parser turns a number into a name, and a percentage into a fraction, where it expects one.
-  const text = JSON.stringify(plan, (key, value) => (key === 'optional' && value ? undefined : value))
-    .replaceAll('"', '')
-    .replace(/([\d.]+)%/g, (_, percent) => String(percent / 100));
-  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

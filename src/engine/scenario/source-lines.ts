@@ -37,3 +37,15 @@ export function locateObligations(
     return line === undefined ? one : { ...one, source: `${basename(file)}:${line}` };
   });
 }
+
+/** Returns the parts of a scenario that results refer to by their position in its file. */
+export function locatedPartsOf({
+  steps = [],
+  finally: states = [],
+  targets = [],
+  trials,
+}: Pick<Scenario, 'steps' | 'finally' | 'targets' | 'trials'>): { where: string }[] {
+  const leaves = steps.flatMap((step): object[] => ('together' in step ? step.together : [step]));
+  const requests = trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads] : [];
+  return [...leaves, ...requests, ...states, ...targets].filter((part): part is { where: string } => 'where' in part);
+}

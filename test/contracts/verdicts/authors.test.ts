@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
@@ -66,4 +66,13 @@ test('generated, shrunk and kept files are recognized', () =>
     expect((await explore(1, 20, system, '--nodes', '1', '--save-failures', kept)).code).toBe(1);
     expect(authorsIn(kept)).toEqual(['touchstone']);
     expect(authorsIn(out)).toEqual(['search', 'touchstone']);
+    for (const file of findFiles('**/*.yaml', out))
+      writeFileSync(
+        file,
+        readFileSync(file, 'utf8').replace(
+          'faults:\n',
+          `$&  - {at: 1ms, for: 1ms, pause: ${openScenario(file).nodes[0].id}}\n`,
+        ),
+      );
+    expect(authorsIn(out)).toEqual(['user', 'user']);
   }));

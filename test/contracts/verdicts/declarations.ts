@@ -48,7 +48,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['scenario', ['completion', 'check'], 'program'],
   ['scenario', ['workload'], 'stalls'],
   ['scenario', ['search'], 'kept'],
-  ['scenario', 'setting', 'scenario seed host revision generated network simulator recorded'],
+  ['scenario', 'setting', 'scenario seed host revision generated digest network simulator recorded'],
   ['scenario.nodes', 'setting', 'count ids run'],
   ['scenario.nodes.NAME', 'setting', 'run'],
   ['scenario.nodes.run scenario.nodes.NAME.run', 'setting', 'mutant command transport'],

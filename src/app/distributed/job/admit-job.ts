@@ -4,6 +4,7 @@ import { SCENARIO_CONTEXT } from '../../../engine/run/open-scenario.js';
 import { parseScenario } from '../../../engine/scenario/parse.js';
 import type { NodeRun, PlannedNode, Scenario } from '../../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../../engine/scenario/scenario-error.js';
+import { locatedPartsOf } from '../../../engine/scenario/source-lines.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { rebuildGoModule } from '../../../runtime/hosts/sim/lockstep/wasi/go-modules.js';
 import { prepareNativeProgram } from '../../../runtime/hosts/sim/native/program.js';
@@ -18,7 +19,7 @@ import { findBuildDifference, findProgramDifference, findSystemDifference, type 
 import { whyDocumentRefused, whyNotDistributable } from './describe-job.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
 import { type FileDigests, type JobDescription, type ProgramDigest, parseJobDescription } from './job-description.js';
-import { digestScenario, locatedPartsOf, scenarioDataOf } from './scenario-data.js';
+import { digestScenario, scenarioDataOf } from './scenario-data.js';
 
 /** The flags of a worker that name code. Apart from the shipped programs, the worker runs nothing else. */
 export interface WorkerPrograms {

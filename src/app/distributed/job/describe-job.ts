@@ -3,11 +3,12 @@ import type { ScenarioSource } from '../../../engine/explore/scenario-source.js'
 import { hasConfigTemplates, whyConfigUntrusted } from '../../../engine/run/members/foreign-config.js';
 import { findUnsupportedFault } from '../../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../../engine/scenario/scenario.js';
+import { locatedPartsOf } from '../../../engine/scenario/source-lines.js';
 import { VERSION } from '../../../support/package-root.js';
 import { type Requirements, requirementsOf } from '../../options/run-request.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
 import type { JobDescription } from './job-description.js';
-import { digestScenario, findRefusedKey, locatedPartsOf } from './scenario-data.js';
+import { digestScenario, findRefusedKey } from './scenario-data.js';
 
 /** Describes a scenario and the code that runs it, as plain JSON. Reads the files of its programs and its system. */
 export function describeJob(scenario: ScenarioSource, options: Requirements = {}): JobDescription {

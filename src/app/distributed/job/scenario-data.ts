@@ -66,23 +66,12 @@ const DOCUMENT_KEYS = new Set([
   ...['network', 'faults', 'tolerates', 'stalls', 'checks', 'expect', 'targets', 'recorded', 'limits', 'revision'],
   'simulator',
   'generated',
+  'digest',
 ]);
 
 /** Returns a top-level key of a scenario document that a worker does not accept. */
 export function findRefusedKey(document: object): string | undefined {
   return Object.keys(document).find((key) => !DOCUMENT_KEYS.has(key) && !key.startsWith('x-'));
-}
-
-/** Returns the parts of a scenario that results refer to by their position in its file. */
-export function locatedPartsOf({
-  steps = [],
-  finally: states = [],
-  targets = [],
-  trials,
-}: ScenarioData): { where: string }[] {
-  const leaves = steps.flatMap((step): object[] => ('together' in step ? step.together : [step]));
-  const requests = trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads] : [];
-  return [...leaves, ...requests, ...states, ...targets].filter((part): part is { where: string } => 'where' in part);
 }
 
 /** Returns a digest of what a scenario does, whatever its seed is and wherever its files and programs are. */

@@ -30,6 +30,7 @@ export function writeKeptFailure(
     nodes: nodesToDocument(portableNodesOf(failing, folder), failing.definition),
     expect: 'pass',
     kept: { ...kept, rule: maskSecrets(kept.rule) },
+    digest: undefined,
   };
   const text = formatScenarioYaml(document, [
     ...wrapComment(`${ruleOfFinding(kept.rule)}: ${summary}`),

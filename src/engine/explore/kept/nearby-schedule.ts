@@ -1,5 +1,6 @@
 import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../runtime/node-api/random.js';
+import type { ScenarioLimits } from '../../scenario/scenario.js';
 import { LONG_OUTAGE_MS } from '../generate/incidents.js';
 import type { ScenarioFields } from '../shrink/candidate.js';
 
@@ -28,14 +29,28 @@ export function listNearbySchedules(document: ScenarioFields, count: number): Ke
 
 /**
  * Shrinking leaves each time barely longer than the program's timer, so a timer that has doubled is out of the usual reach. No run
- * is stretched past the longest outage that a search asks a system to survive.
+ * is stretched past the longest outage that a search asks a system to survive. The limits grow too, so that a correct system
+ * still has the time to answer.
  */
-export function listStretchedSchedules(document: ScenarioFields, durationNs: number): KeptSchedule[] {
+export function listStretchedSchedules(
+  document: ScenarioFields,
+  durationNs: number,
+  limits: ScenarioLimits,
+): KeptSchedule[] {
   if (document.steps === undefined) return [];
   return STRETCHES.filter((factor) => factor * durationNs <= LONG_OUTAGE_MS.max * 1e6).map((factor, i) => ({
     label: `the kept failure with times that are ${factor} times as long`,
-    document: { ...(stretchTimes(document, factor) as ScenarioFields), ...(i > 0 && { seed: 2000 + i }) },
+    document: {
+      ...(stretchTimes(document, factor) as ScenarioFields),
+      limits: { ...(document.limits as object), ...stretchLimits(limits, factor) },
+      ...(i > 0 && { seed: 2000 + i }),
+    },
   }));
+}
+
+function stretchLimits({ timeout, settle, patience }: ScenarioLimits, factor: number): ScenarioFields {
+  const limits = Object.entries({ timeout, settle, ...(patience && { patience }) });
+  return Object.fromEntries(limits.map(([name, ns]) => [name, formatScenarioDuration(ns * factor)]));
 }
 
 function stretchTimes(value: unknown, factor: number): unknown {

@@ -3,6 +3,7 @@ import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
+import { locatedPartsOf } from '../../scenario/source-lines.js';
 import type { VariantResult } from '../variants/variant.js';
 import { openVariantRunner, type VariantRequest, type VariantRunnerOptions } from '../variants/variant-runner.js';
 import type { KeptSchedule } from './nearby-schedule.js';
@@ -12,11 +13,14 @@ export function openNearbySchedule(
   exact: Scenario,
   { document }: Pick<KeptSchedule, 'document'>,
 ): Scenario | undefined {
-  const { file, definition, nodes, client } = exact;
+  const { file, definition, nodes, client, lines } = exact;
   try {
     // The history still tells the checkers what the file was kept for.
     const { kept: _kept, ...scenario } = parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT, definition);
-    return { ...scenario, nodes, ...(client && { client }) };
+    // Reports must cite the file, not the text that was parsed here.
+    const parts = locatedPartsOf(exact);
+    for (const [i, part] of locatedPartsOf(scenario).entries()) part.where = parts[i].where;
+    return { ...scenario, nodes, ...(lines && { lines }), ...(client && { client }) };
   } catch (error) {
     if (error instanceof ScenarioError) return undefined;
     throw error;

@@ -1,6 +1,5 @@
 import { faultImpactOf } from '../../../../checkers/core/exercise/faults.js';
 import { findingIdOf, listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import { isDefect } from '../../../../checkers/core/obligations/obligation.js';
 import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { withHostedNodes } from '../../../runtime/hosts/sim/lockstep/hosted/hosting.js';
@@ -9,6 +8,7 @@ import type { CheckOverrides } from '../../run/check-run.js';
 import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { digestRun } from '../determinism.js';
+import { type WeighedSchedule, weighSchedule } from '../kept/weigh-schedule.js';
 import { simulateFromSnapshots } from '../snapshot-runs.js';
 
 /** A changed copy of a scenario to simulate: a candidate of the shrinker, or a nearby schedule of a kept failure. */
@@ -33,12 +33,10 @@ export interface VariantResult {
   events: number;
   restarts: number;
   asExpected: boolean;
-  /** Whether it is undecided for a reason that no other schedule can make up for. */
-  hasDefect?: boolean;
+  /** Set for a schedule of a kept failure. */
+  weighed?: WeighedSchedule;
   /** Finding IDs. */
   violated: string[];
-  /** The numbers of the faults that affected something. */
-  faultsHit: number[];
   hasCheckTimedOut?: boolean;
   digest?: string;
   evidence?: { violation: Violation; history: Uint8Array };
@@ -79,9 +77,8 @@ export function simulateVariant(variant: Variant): VariantResult {
       events: run.log!.length,
       restarts: Math.max(0, incarnations - scenario.nodes.length),
       asExpected: run.asExpected,
-      hasDefect: run.unmet.length > 0 || run.verdict.obligations.some(isDefect),
+      ...('kept' in Object(scenario.source) && { weighed: weighSchedule(run) }),
       violated: listFindingIds(run.checks),
-      faultsHit: listFaultsHit(run.log!),
       hasCheckTimedOut,
       ...(variant.needsDigest && { digest: digestRun(run.serialize()) }),
       ...(violation && { evidence: { violation, history: run.serialize() } }),
@@ -90,7 +87,7 @@ export function simulateVariant(variant: Variant): VariantResult {
     // A variant can lead a user's node to code that cannot be simulated, which the original run never reached.
     if (!(error instanceof EventLimitError || error instanceof NotSimulableError)) throw error;
     const end = error instanceof EventLimitError ? 'too-long' : 'not-simulable';
-    return { end, events: maxEvents, restarts: 0, asExpected: false, violated: [], faultsHit: [] };
+    return { end, events: maxEvents, restarts: 0, asExpected: false, violated: [] };
   }
 }
 

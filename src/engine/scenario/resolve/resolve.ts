@@ -10,6 +10,7 @@ import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import type { ConfigError, RequestList, System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
+import { withoutMatchingDigest } from '../plan-digest.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { Scenario, ScenarioLimits } from '../scenario.js';
 import { DEFAULT_PATIENCE } from '../scenario.js';
@@ -158,7 +159,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       : DEFAULT_LIMITS,
     ...(workloadRevision !== undefined && { workloadRevision }),
     ...(value.kept !== undefined && { kept: value.kept as Scenario['kept'] }),
-    source: value.scenario === undefined ? { scenario: name, ...value } : value,
+    source: withoutMatchingDigest(value.scenario === undefined ? { scenario: name, ...value } : value),
   };
 }
 

@@ -109,6 +109,11 @@ function topLevelSchema(
       type: 'boolean',
       default: false,
     },
+    digest: {
+      description:
+        'Identifies the load and the faults of a file that Touchstone wrote. Once you change those, its faults are required.',
+      type: 'string',
+    },
     given: {
       description:
         'The requests that run once, in order, before the workload or the steps and before any fault, each as OPERATION or {OPERATION: ARGUMENTS}.',

@@ -1,0 +1,146 @@
+import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { globSync } from 'tinyglobby';
+import { toSatisfy } from '../../../src/api/jest.js';
+import { run } from '../../../src/api/run.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { addSecretVariables, resetSecrets } from '../../../src/support/redact.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { sample, testUnlessSampled } from '../../support/sample.js';
+
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'many-runs-')));
+afterAll(() => rmSync(root, { recursive: true }));
+afterEach(resetSecrets);
+
+/** Copies a project, with its node at a stage of development. In a command, `./` stands for the copy. */
+function openProject(name: string, stage?: string) {
+  const folder = mkdtempSync(join(root, 'project-'));
+  cpSync(join(PACKAGE_ROOT, 'test/contracts/verdicts/testdata', name), folder, { recursive: true });
+  const find = (pattern: string) => globSync(pattern, { cwd: folder });
+  const read = (file: string) => readFileSync(join(folder, file), 'utf8');
+  const edit = (file: string, from: string | RegExp, to: string) =>
+    writeFileSync(join(folder, file), read(file).replace(from, to));
+  if (stage !== undefined) for (const file of find('*.mjs')) edit(file, 'process.env.STAGE', `'${stage}'`);
+  for (const file of find('*/failure.yaml')) edit(file, 'nearby: 60', `nearby: ${sample(12, 60)}`);
+  function touchstone(command: string) {
+    const words = (command.startsWith('check') ? command : `${command} --out ./runs`).split(' ');
+    return runCli(words.map((word) => (word.startsWith('./') ? join(folder, word) : word)));
+  }
+  const runJson = async (command: string) => {
+    const { code, out } = await touchstone(`${command} --json`);
+    return { code, ...JSON.parse(out).runs[0] };
+  };
+  return { folder, find, read, edit, touchstone, runJson };
+}
+
+describe('a suite', () => {
+  test('passes like a search if a rule is idle on a few seeds', async () => {
+    const { touchstone } = openProject('many-runs/rare');
+    const search = await touchstone('explore ./scenarios/rare-reset.yaml --seeds 10 --first-seed 1 --jobs 1');
+    const suite = await touchstone('conform ./system.yaml --sim --seeds 10 --first 1 --jobs 1');
+    expect([search.code, suite.code]).toEqual([0, 0]);
+  });
+
+  test('shows an undecided search in every report', async () => {
+    const { touchstone, read } = openProject('many-runs/steps');
+    const files = '--junit ./j.xml --badge ./b.svg --markdown ./m.md --csv ./c.csv --json';
+    const { code, out } = await touchstone(`conform ./system.yaml --sim --seeds 1 --jobs 1 ${files}`);
+    expect({ code, ...JSON.parse(out) }).toMatchObject({ code: 3, outcome: 'undecided', asExpected: false });
+    expect(read('j.xml')).toMatch(/<testsuites .* failures="1"/);
+    expect(read('b.svg')).toContain('1 of 1, undecided');
+    for (const file of ['m.md', 'c.csv']) expect(read(file)).toMatch(/unknown.*the generated search is undecided/);
+  });
+});
+
+describe('a kept failure', () => {
+  test.each([
+    ['frozen', 'shrunk', 3, 'no node answered'],
+    ['fixed', 'whole', 0, 'passed'],
+    ['renamed', 'lost', 3, 'fault 1 (loss) hit nothing'],
+    ['renamed', 'lost-nearby-0', 3, 'fault 1 (loss) hit nothing'],
+    ['fixed', 'lost-nearby-0', 0, 'passed'],
+    ['buggy', 'edited-shrunk.yaml', 3, 'never fired'],
+  ])('with a %s node, %s gives %i, and so does its history', async (stage, file, expected, reason) => {
+    const { runJson } = openProject('kept-failures', stage);
+    const { code, history, obligations, because } = await runJson(`run ./${file}`);
+    const checked = await runJson(`check ${history} --system ./system.yaml`);
+    expect([code, checked.code]).toEqual([expected, expected]);
+    expect(JSON.stringify([because, obligations])).toContain(reason);
+  });
+
+  test('is undecided if only its nearby schedules show a frozen node', async () => {
+    const { folder, edit } = openProject('kept-failures', 'frozen');
+    edit('shrunk/failure.yaml', '500ms', '250ms');
+    const result = await run(join(folder, 'shrunk/failure.yaml'), { out: join(folder, 'runs') });
+    expect([result.verdict, toSatisfy(result).pass]).toEqual(['unknown', false]);
+    expect(result.explain()).not.toContain('failure.yaml:1)');
+  });
+
+  testUnlessSampled('passes if a few nearby pauses outlast the timeout of a step that expects success', async () => {
+    const { runJson, edit } = openProject('kept-failures', 'fixed');
+    edit('whole/failure.yaml', '400ms', '900ms');
+    const { code, remarks } = await runJson('run ./whole');
+    expect([code, remarks[0]]).toEqual([0, expect.stringContaining('missed an expectation')]);
+  });
+
+  testUnlessSampled('the faults of a shrunk file are optional until the user edits them', async () => {
+    const { touchstone, find, edit } = openProject('kept-failures');
+    await touchstone('explore ./real-time.yaml --seeds 1 --first-seed 1 --jobs 1 --shrink');
+    const [file] = find('runs/**/*-seed-1.yaml');
+    const renamed = `run ./${file} --system ${openProject('kept-failures', 'renamed').folder}/system.yaml`;
+    expect((await touchstone(renamed)).code).toBe(0);
+    edit(file, 'message: forward_done', 'message: other');
+    expect((await touchstone(renamed)).code).toBe(3);
+  });
+
+  testUnlessSampled('a replay in real time that misses the violation is undecided in --json too', async () => {
+    const { history } = await openProject('kept-failures').runJson('run ./real-time.yaml');
+    const replay = await openProject('kept-failures', 'fixed').runJson(`replay ${history} --system ./system.yaml`);
+    expect(replay).toMatchObject({ code: 3, verdict: 'unknown', asExpected: false });
+  });
+});
+
+describe('secrets', () => {
+  const SEARCH = 'explore ./load.yaml --first-seed 1 --jobs 1';
+  const WORDS = ['postgres', 'redis', 'connection', 'closed', 'Error', 'handle', 'died', 'connection is closed'];
+
+  const CASES: [stage: string, known: string, code: number][] = [
+    ['two-bugs', 'failures-from-ci', 1],
+    ['one-bug', 'failures', 0],
+    ['two-bugs', 'failures', 1],
+    ['one-bug', 'failures-from-ci', 0],
+  ];
+
+  test.each(sample(CASES.slice(0, 2), CASES))(
+    'never change the exit code of a search with %s and --known %s',
+    async (stage, known, expected) => {
+      const { touchstone } = openProject('crash-names', stage);
+      const drawn = fc.sample(fc.subarray(WORDS), { seed: 1, numRuns: 2 });
+      for (const values of [['postgres', 'redis'], ...sample([], [[], ...drawn])]) {
+        resetSecrets();
+        for (const value of values) addSecretVariables({ DB_PASSWORD: value });
+        const { code } = await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`);
+        expect([values, code]).toEqual([values, expected]);
+      }
+    },
+  );
+
+  testUnlessSampled('in the name of a crash stay out of reports, kept files and shards', async () => {
+    const { touchstone, find, read } = openProject('crash-names');
+    addSecretVariables({ DB_PASSWORD: 'postgres' });
+    const results = [
+      await touchstone(`${SEARCH} --seeds 12 --save-failures ./kept --json --junit ./runs/j.xml`),
+      await touchstone(`${SEARCH} --seeds 12 --known ./kept --shard 1/1 --json`),
+      await touchstone('explore ./load.yaml --merge ./runs --known ./kept --json'),
+      await touchstone('run ./kept --json --html ./runs/r.html'),
+    ];
+    expect(results.map(({ code }) => code)).toEqual([1, 0, 0, 1]);
+    const files = find('{runs,kept}/**').filter((file) => !file.endsWith('.jsonl'));
+    expect(files.filter((file) => /postgres\b/.test(file + read(file)))).toEqual([]);
+    expect(JSON.stringify(results).match(/.{60}postgres/g)).toBeNull();
+    resetSecrets();
+    expect((await touchstone(`${SEARCH} --seeds 12 --known ./kept`)).code).toBe(0);
+  });
+});
