@@ -8,7 +8,9 @@ type Fields = Record<string, unknown>;
 
 export function withPlanDigest(document: Fields): Fields {
   const isOurs = document.generated === true || document.kept !== undefined;
-  if (!isOurs || document.digest !== undefined) return document;
+  // A file that expects a violation cannot pass because an edit has disabled its faults.
+  const expectsViolation = 'fail' in Object(document.expect);
+  if (!isOurs || expectsViolation || document.digest !== undefined) return document;
   return { ...document, digest: digestScenarioPlan(document) };
 }
 
