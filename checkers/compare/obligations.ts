@@ -10,7 +10,7 @@ import { describeTrialReply, trialResultsOf } from './trial-results.js';
 /** A service that does nothing equals its serial runs. So each trial must reach its step, and each update must change the state. */
 export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
-  const finishes = obligate('completion', 'the trials run to their end', 'trials');
+  const finishes = obligate('effect', 'the trials run to their end', 'trials');
   if (problem !== undefined) return [finishes.open(findGivenFailure(history) ?? problem, { cause: 'defect' })];
   const attempts = tests.map(({ subject, looks: [{ test }], problem }) => {
     const trial = `the trial "${subject}: ${test!.name}"`;

@@ -139,7 +139,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   [FILES, ['completion'], 'given'],
   ['system', ['check', 'effect'], 'compare'],
   ['system.compare', 'setting', 'ignore allow strict'],
-  ['scenario', ['completion', 'effect'], 'trials'],
+  ['scenario', ['effect'], 'trials'],
   ['scenario.trials', ['effect'], 'races breaks'],
   ['scenario.trials', 'setting', 'reads wait first maxSteps'],
   [under('scenario.trials', 'races breaks reads'), 'setting', 'client at do'],

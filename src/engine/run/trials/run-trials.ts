@@ -1,5 +1,5 @@
 import type { TrialsEvent } from '../../../history/trials.js';
-import { hasSavedStore, TrialError, type TrialPorts } from './service-state.js';
+import { hasSavedStore, RestoreError, TrialError, type TrialPorts } from './service-state.js';
 import { runTask, type TrialTask } from './task.js';
 import { createTrialRunner, type TrialMode } from './trial-runner.js';
 import { runSeries, UnsteadyError } from './trial-series.js';
@@ -44,8 +44,8 @@ export function runTrials(ports: TrialPorts, done: () => void): void {
         mayWaitHelp = false;
       } catch (error) {
         if (error instanceof TrialError) return error.message;
-        if (!(error instanceof UnsteadyError)) throw error;
-        mayWaitHelp &&= error.unsteadiness.requests === undefined;
+        if (!(error instanceof UnsteadyError || error instanceof RestoreError)) throw error;
+        mayWaitHelp &&= error instanceof UnsteadyError && error.unsteadiness.requests === undefined;
       }
     }
     return undefined;

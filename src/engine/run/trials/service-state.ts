@@ -28,6 +28,9 @@ export interface TrialPorts {
 /** The trials cannot go on. The message is for the user. */
 export class TrialError extends Error {}
 
+/** A store cannot undo a trial, so only fresh members can give the same state again. */
+export class RestoreError extends Error {}
+
 /** The state that trials start from, and their differences from it. */
 export interface ServiceState {
   /** With `restarts`, all members start anew with empty disks, and the final read is part of the state. */
@@ -55,12 +58,12 @@ export function createServiceState(
   let finalReads: OperationRequest[] = [];
   let initialRows = new Map<string, StoredRow[]>();
 
-  function* call(hook: 'save-state' | 'read-state' | 'restore-state'): TrialTask<unknown> {
+  function* call(hook: 'save-state' | 'read-state' | 'restore-state', Failure = TrialError): TrialTask<unknown> {
     const timeout = memberTimeoutOf(scenario.members!.members);
     const { value, error } = yield* awaitCallback<{ value?: unknown; error?: string }>((then) =>
       members.callAdapter({ hook }, timeout, then),
     );
-    if (error !== undefined) throw new TrialError(error);
+    if (error !== undefined) throw new Failure(error);
     return value;
   }
 
@@ -113,7 +116,7 @@ export function createServiceState(
     requestOf: (step) => requests!.get(step)!,
     *reset(restarts) {
       if (requests !== undefined) {
-        if (!restarts) return void (yield* call('restore-state'));
+        if (!restarts) return void (yield* call('restore-state', RestoreError));
         yield* startAnew();
       }
       yield* settle();

@@ -1,0 +1,11 @@
+name: memory-wallet
+adapter: ./adapter.mjs
+config: {mode: memory}
+operations: {pay: {}, total: {readOnly: true, weight: 0}}
+finalRead: total
+limits: {patience: 10s}
+members:
+  ports: [http]
+  inheritEnv: []
+  env: {PORT: "{port.http}", MODE: "{config.mode}"}
+  command: exec node {folder}/app.cjs

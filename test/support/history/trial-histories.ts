@@ -1,0 +1,68 @@
+import { compare } from '../../../checkers/compare/checker.js';
+import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
+import { runChecker } from '../../../checkers/core/run-checker.js';
+import type { EventLine } from '../../../src/history/event.js';
+import { historyFromEvents } from '../../../src/history/io/hand-written.js';
+import type { StoreChange } from '../../../src/history/store-changes.js';
+import type { CompareSettings, TrialEvent, TrialRequest } from '../../../src/history/trials.js';
+
+/** What a model of a service has done in one trial. By default each request is acknowledged. */
+export interface ModelOutcome {
+  changes: StoreChange[];
+  outcomes?: TrialRequest['outcome'][];
+  replies?: unknown[];
+}
+
+export interface ModelTrial extends ModelOutcome {
+  order: string[];
+  problem?: string;
+  /** The changes after the request was sent again. */
+  resent?: StoreChange[];
+}
+
+interface ModelOptions {
+  settings?: CompareSettings;
+  /** Leaves out the serial runs that follow the trial, or its long wait. */
+  omits?: 'controls' | 'patience';
+}
+
+/** Checks one trial between the serial runs that a real run has. `serially` gets a number that is new in each call. */
+export function checkModelTrial(
+  serially: (order: string[], number: number) => ModelOutcome,
+  trial: ModelTrial,
+  { settings = {}, omits }: ModelOptions = {},
+) {
+  const events: EventLine[] = [];
+  let number = 0;
+  function record(one: ModelTrial, stages: TrialEvent['stage'][], test?: TrialEvent['test']): void {
+    const { order, outcomes = [], replies = [], problem } = one;
+    const since = events.length;
+    const requests = order.map((operation, i) => {
+      events.push({ v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify({ do: operation }) });
+      const end = events.push({ v: 'client', k: 'ok', node: 'c1', body: '{}' }) - 1;
+      const id = trial.order.indexOf(operation);
+      return { id, operation, outcome: outcomes[i] ?? 'acknowledged', reply: replies[i] ?? {}, events: [end - 1, end] };
+    });
+    number++;
+    for (const stage of stages) {
+      const changes = stage === 'resent' ? one.resent : one.changes;
+      const body = JSON.stringify({ number, series: 1, since, test, requests, stage, changes, problem });
+      if (changes) events.push({ v: 'run', k: 'trial', body });
+    }
+  }
+  const pairs = trial.order.length > 1 ? [trial.order, trial.order.toReversed()] : [];
+  function recordSerialRuns(...stages: TrialEvent['stage'][]): void {
+    for (const order of [[], ['read'], ...trial.order.map((one) => [one]), ...pairs])
+      record({ order, ...serially(order, number) }, stages);
+  }
+  recordSerialRuns('settled');
+  recordSerialRuns('settled');
+  const name = pairs.length > 0 ? 'at once' : 'crash after COMMIT';
+  record(trial, omits === 'patience' ? ['settled'] : ['settled', 'late', 'resent'], { list: 'races', index: 0, name });
+  if (omits !== 'controls') recordSerialRuns('settled', 'late');
+  events.push({ v: 'run', k: 'trials', body: '{"omissions":[]}' });
+  const history = historyFromEvents({ nodes: ['n1', 'n2'], clients: ['c1'] }, events);
+  Object.assign(history.header, { scenario: { trials: {} }, spec: { ...history.header.spec, compare: settings } });
+  const check = runChecker(compare, history);
+  return { history, check, ...concludeRun([check], [{ name: 'compare', options: {}, named: false }], history) };
+}
