@@ -10,6 +10,7 @@ import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
+import { explainFutileFault, explainUnmatchedRequest } from '../../analysis/futile-faults.js';
 import { hasOccurred } from '../../analysis/observed-conditions.js';
 import { describeExitCause } from '../../protocol/exit-summary.js';
 import { hasMessageBetweenNodes } from '../exercise/fault-touch.js';
@@ -21,7 +22,6 @@ import {
   scenarioFaultsOf,
 } from '../exercise/faults.js';
 import { warnAboutUnreplacedLeaders } from '../exercise/leaders.js';
-import { explainFutileFault, explainUnmatchedRequest } from './member-fault-advice.js';
 import { noteOccurrence, type Obligation, obligate } from './obligation.js';
 import { type RunFacts, scenarioFieldsOf, systemSourceOf } from './run-facts.js';
 

@@ -1,4 +1,4 @@
-import { formatUnmatchedRequest } from '../../../checkers/core/obligations/member-fault-advice.js';
+import { formatUnmatchedRequest } from '../../../checkers/analysis/futile-faults.js';
 import type { TrafficExchange } from '../../history/traffic/exchange.js';
 import { parseSql } from '../../history/traffic/sql.js';
 import { describeUnmatchedPattern, mergePatternRemarks } from './unmatched-patterns.js';

@@ -1,4 +1,4 @@
-import { formatUnmatchedRequest } from '../../../checkers/core/obligations/member-fault-advice.js';
+import { formatUnmatchedRequest } from '../../../checkers/analysis/futile-faults.js';
 import { workloadStartTime } from '../../engine/explore/shrink/timeline.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { listWirePatterns } from '../../engine/run/traffic.js';

@@ -1,4 +1,4 @@
-import { isRequestPattern } from '../../../../checkers/core/obligations/member-fault-advice.js';
+import { isRequestPattern } from '../../../../checkers/analysis/futile-faults.js';
 import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { streamOfActivation } from '../../../runtime/faults/fault.js';

@@ -1,11 +1,11 @@
 /** Explains a fault that cannot affect simulated members, given who talked to whom during the whole run. */
 
-import { ADAPTER_NAME } from '../../../src/history/event.js';
-import type { History } from '../../../src/history/history.js';
-import { readTrafficRoutes } from '../../../src/history/traffic-events.js';
-import { traitsOf } from '../../../src/history/traits.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
+import { ADAPTER_NAME } from '../../src/history/event.js';
+import type { History } from '../../src/history/history.js';
+import { readTrafficRoutes } from '../../src/history/traffic-events.js';
+import { traitsOf } from '../../src/history/traits.js';
+import { rowsOfKind } from './event-index.js';
+import { oncePerHistory } from './once-per-history.js';
 
 type Fields = Record<string, unknown>;
 

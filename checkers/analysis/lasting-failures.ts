@@ -1,0 +1,113 @@
+import { ERROR_CODES, isFinalAnswerCode, isUnavailableCode } from '../../src/history/error-codes.js';
+import { findFaultKind, isFaultGenerator } from '../../src/history/fault-kinds.js';
+import type { History } from '../../src/history/history.js';
+import { canonicalJson } from '../../src/history/json/exact-json.js';
+import { traitsOf } from '../../src/history/traits.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { faultImpactOf, faultInstancesOf } from '../core/exercise/faults.js';
+import { faultLookupOf } from './fault-lookup.js';
+import { hasWaitedOut, interpretReply, mayHaveOneLeader, requestsByNodeOf, wasServed } from './node-answers.js';
+import { operationClassesOf } from './operation-classes.js';
+import { clientOperationsOf } from './operations.js';
+import { MIN_ATTEMPTS, MIN_FAILURES_OF_KIND, MIN_RECOVERY_ATTEMPTS } from './thresholds.js';
+
+/** Returns the failures after a node's last answer that no fault explains, or else those of one kind of operation. */
+export function findLastingFailures(
+  history: History,
+  node: string,
+  lastAnswer: number,
+  isExpected: (operation: number) => boolean,
+): number[] {
+  const { invoke, args, isHarness } = clientOperationsOf(history);
+  const own = requestsByNodeOf(history).get(node) ?? [];
+  const hasAnswered = invoke[lastAnswer] > faultImpactOf(history).lastEnd;
+  const classes = operationClassesOf(history);
+  const isAcknowledged = (i: number) => classes[i].class === 'acknowledged';
+  const failed = listUnexplained(
+    history,
+    node,
+    isExpected,
+    own.filter((i) => i > lastAnswer),
+  );
+  let served: Set<unknown> | undefined;
+  // A node that has served a request cannot stop understanding it.
+  const hasForgotten = (i: number) =>
+    classes[i].code === ERROR_CODES.malformedRequest.code &&
+    (served ??= new Set(own.filter(isAcknowledged).map((j) => canonicalJson(args(j))))).has(canonicalJson(args(i)));
+  const isFailure = (i: number) => interpretReply(history, i) === 'failure' || hasForgotten(i);
+  // Among equal nodes, no role explains that one never serves what the others do. A node's own error 11 may be a read replica's.
+  const isOdd = (i: number) =>
+    interpretReply(history, i) !== 'answer' &&
+    (traitsOf(history.header.spec).hasAdapterErrors || !isUnavailableCode(classes[i].code));
+  const isOddOne = (sent: readonly number[]) =>
+    sent.every(isOdd) && !mayHaveOneLeader(history) && isServedElsewhere(history, sent);
+  if (!hasAnswered) return failed;
+  // An error that every node gives may be a normal answer, such as "sold out".
+  const isMany = failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS);
+  if (isMany && (failed.some(isFailure) || isServedElsewhere(history, failed))) return failed;
+  if (own.filter((i) => !isAcknowledged(i)).length < MIN_RECOVERY_ATTEMPTS) return [];
+  // A node that serves reads may refuse writes, but must not break on them all.
+  const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) =>
+    listUnexplained(
+      history,
+      node,
+      isExpected,
+      sent.length >= MIN_ATTEMPTS && isOddOne(sent) ? sent : sent.slice(sent.findLastIndex((i) => !isFailure(i)) + 1),
+    ),
+  );
+  return (
+    byKind.find(
+      (ofKind) => ofKind.length >= MIN_ATTEMPTS || isServedElsewhere(history, ofKind) || hasWaitedOut(history, ofKind),
+    ) ?? []
+  );
+}
+
+/** Whether the last few failures of one kind all came after another node had served that kind, since the last fault. */
+function isServedElsewhere(history: History, failed: readonly number[]): boolean {
+  const { invoke, end, args } = clientOperationsOf(history);
+  const first = failed.at(-MIN_FAILURES_OF_KIND);
+  if (first === undefined) return false;
+  const since = Math.max(faultImpactOf(history).lastEnd, invoke[failed[0]]);
+  return invoke.some(
+    (row, i) => row > since && end[i] < end[first] && args(i).do === args(first).do && wasServed(history, i),
+  );
+}
+
+/** Any fault explains a few failures. Only one that names the node explains many, while another node serves requests. */
+function listUnexplained(
+  history: History,
+  node: string,
+  isExpected: (operation: number) => boolean,
+  failures: readonly number[],
+): number[] {
+  const { invoke, end, isHarness } = clientOperationsOf(history);
+  // Nodes need not support the harness's requests.
+  const unexpected = failures.filter(
+    (i) => !isExpected(i) && !(isHarness(i) && isFinalAnswerCode(operationClassesOf(history)[i].code)),
+  );
+  if (unexpected.length === 0) return [];
+  const aimed = faultInstancesOf(history).filter(
+    ({ kind, options, entry }) =>
+      !isFaultGenerator(kind) && (findFaultKind(kind)?.cutsOffPeers || namesNode([options, entry.only], node)),
+  );
+  const isDisturbed = (i: number) => faultLookupOf(history)(invoke[i], end[i]);
+  const unaimed = unexpected.filter(
+    (i) => !isDisturbed(i) || aimed.every((fault) => end[i] < fault.begin || fault.end < invoke[i]),
+  );
+  const isOtherServing = [...requestsByNodeOf(history)].some(
+    ([other, sent]) => other !== node && sent.some((i) => i > unaimed[0] && wasServed(history, i) && isDisturbed(i)),
+  );
+  const hasNeverAnswered = failures.length === requestsByNodeOf(history).get(node)!.length;
+  return isOtherServing && (hasNeverAnswered || unaimed.length >= MIN_RECOVERY_ATTEMPTS)
+    ? unaimed
+    : unaimed.filter((i) => !isDisturbed(i));
+}
+
+/** Each kind of fault has its own keys for its targets. */
+function namesNode(value: unknown, node: string): boolean {
+  return typeof value === 'object'
+    ? Object.entries(value ?? {})
+        .flat()
+        .some((part) => namesNode(part, node))
+    : value === node;
+}
