@@ -17,7 +17,7 @@ import { isExpected, isKeptCrash, isScenarioRun, type RunFacts, sourceOfOperatio
 export function listErrorObligations(facts: RunFacts): Obligation[] {
   const { history, isSelection } = facts;
   if (isSelection || !isScenarioRun(history)) return requireMappedMisses(facts);
-  return [...requireMappedMisses(facts), ...requireNoExceptions(history), ...requireAcceptedStatus(history)];
+  return [...requireMappedMisses(facts), ...requireNoExceptions(history), ...requireAcceptedStatus(facts)];
 }
 
 function requireNoExceptions(history: History): Obligation[] {
@@ -34,7 +34,7 @@ function requireNoExceptions(history: History): Obligation[] {
 }
 
 /** To a client, a response with the status 401 is a result like any other. */
-function requireAcceptedStatus(history: History): Obligation[] {
+function requireAcceptedStatus({ history, author }: RunFacts): Obligation[] {
   const { spec } = history.header;
   if (!traitsOf(spec).hasAdapterErrors) return [];
   const { invoke, ending, args, isHarness } = clientOperationsOf(history);
@@ -52,7 +52,8 @@ function requireAcceptedStatus(history: History): Obligation[] {
       group: `"${name}" was never accepted`,
       cause: 'chance',
       required: sent.length >= MIN_ATTEMPTS,
-      isRequiredOnce: true,
+      // A lone `cancel` may find nothing to cancel, but no data explains a missing login.
+      isRequiredOnce: author === 'search' || classes[sent[0]].cause === 'denied',
     });
   });
 }

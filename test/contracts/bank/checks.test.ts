@@ -109,7 +109,7 @@ describe('evidence', () => {
   test('the journal decides a run in which most transfers are in doubt', () => {
     let replies = 0;
     const program = withReplies(createPrimaryBank({ evidence: 'journal' }), (reply) =>
-      reply.type === 'transfer_ok' && replies++ % 4 > 0 ? { type: 'error', code: 13 } : reply,
+      reply.type === 'transfer_ok' && replies++ % 4 > 0 ? { type: 'error', code: 0 } : reply,
     );
     const result = runBank(program, { workload: { clients: 40, operations: 600 }, checks: ['linearizability'] });
     expect(verdictOf(result)).toBe('pass');
