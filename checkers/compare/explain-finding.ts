@@ -3,6 +3,7 @@ import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { clipWireText } from '../../src/history/traffic/masking.js';
 import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
 import { type Diagnosis, failingStep, step } from '../core/findings.js';
+import type { Verdict, Violation } from '../core/verdict.js';
 import type { ComparedRun, ComparisonDetails, StateDifference } from '../core/violation-details.js';
 import { listNearestRuns } from './compare-trial.js';
 import { isAcknowledged, listChangedPaths } from './serial-runs.js';
@@ -19,7 +20,7 @@ export function explainFinding(
   history: History,
 ): { diagnosis: Diagnosis; details: ComparisonDetails } {
   const { subject, looks } = result;
-  const [trial] = looks;
+  const trial = looks.findLast(({ stage }) => stage !== 'resent')!;
   const nearest = listNearestRuns(looks, serial);
   const [a, b] = trial.requests;
   const areNamesakes = a.operation === b?.operation && a.id !== b.id;
@@ -51,7 +52,7 @@ export function explainFinding(
     waiver: formatWaiver('allow', [subject]),
   };
   const diagnosis: Diagnosis = [
-    `${describeAnomaly(result)}. ${describeSerialRun(details.serial[0], 1)}. If that is intended, add: ${details.waiver}`,
+    `${describeAnomaly(result)}. ${describeSerialRun(details.serial[0], 1)}`,
     ...details.trial.requests.map((one) => step(`${one.name} ${one.arguments} ${one.reply}`, ...one.events)),
     ...details.serial.map((run) => failingStep(describeSerialRun(run, MAX_STATED_DIFFERENCES), rows.get(trial))),
   ];
@@ -70,19 +71,38 @@ function describeAnomaly({ anomaly, looks: [{ requests, test }] }: TrialResult):
   return `${race}, and ${anomaly === 'replies' ? 'got replies that no serial order gives' : 'one ended with an error'}`;
 }
 
-function describeSerialRun(run: ComparisonDetails['serial'][number], limit: number): string {
-  const { title, requests, differences, omittedDifferences } = run;
-  if (differences.length === 0)
-    return [
-      `The state is that of "${title}"`,
-      ...requests.slice(-limit).map((one) => `${one.name} ${one.reply} there`),
-    ].join('; ');
-  const more = differences.length + omittedDifferences - limit;
-  const stated = differences.slice(0, limit).map(formatStateDifference).join('; ');
-  return `Compared with "${title}", ${stated}${more > 0 ? ` (and ${more} more)` : ''}`;
+type SerialRun = ComparisonDetails['serial'][number];
+
+function describeSerialRun(run: SerialRun, limit: number): string {
+  return `Compared with "${run.title}", ${listRunDifferences(run, limit).join('; ')}`;
 }
 
-export function formatStateDifference({ table, column, row, observed, expected }: StateDifference): string {
+/** Says in at most `limit` clauses how the trial differs from a serial run. */
+export function listRunDifferences({ requests, differences, omittedDifferences }: SerialRun, limit: number): string[] {
+  if (differences.length === 0) {
+    const replies = requests.slice(-limit).map((one) => `${one.name} ${one.reply} there`);
+    return [['the state is the same', ...replies].join('; ')];
+  }
+  const stated = differences.slice(0, limit).map(formatStateDifference);
+  const more = differences.length + omittedDifferences - stated.length;
+  return more > 0 ? stated.with(-1, `${stated.at(-1)} (and ${more} more)`) : stated;
+}
+
+export function listWaiverChoices({ waiver, paths }: ComparisonDetails): { when: string; line: string }[] {
+  return [
+    { when: 'If that is intended, add to the system file:', line: waiver },
+    ...(paths.length > 0 ? [{ when: 'Or, if that data never matters:', line: formatWaiver('ignore', paths) }] : []),
+  ];
+}
+
+type ComparisonFinding = Violation & { details: ComparisonDetails };
+
+export function findComparisonFinding(checks: readonly Verdict[]): ComparisonFinding | undefined {
+  const all = checks.flatMap(({ violations }) => violations);
+  return all.find((one): one is ComparisonFinding => one.details?.kind === 'comparison');
+}
+
+function formatStateDifference({ table, column, row, observed, expected }: StateDifference): string {
   if (column !== undefined) return `${table}.${column}${row ? ` (${row})` : ''} is ${observed} instead of ${expected}`;
   return observed === undefined ? `${table} lacks a row (${expected})` : `${table} has an extra row (${observed})`;
 }

@@ -59,6 +59,7 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
     'jobs',
     'shrink',
     'shrinkTimeout',
+    'saveFailures',
     'baseline',
   ] as const;
   return await performCall(

@@ -140,6 +140,8 @@ export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 
   shrink?: boolean;
   /** How long to shrink it. The default is `60s`, or `5m` for a cluster. */
   shrinkTimeout?: string;
+  /** With `sim`: a folder in which to keep each finding of the comparison, and the shrunk failure, as tests for `run`. */
+  saveFailures?: string;
   /** A file of known failures to ignore. If it does not exist, the current failures are written to it. */
   baseline?: string;
 }

@@ -83,8 +83,12 @@ export function saveScenarioDocument(scenario: Scenario, out: string, prefix: st
 }
 
 /** Formats a scenario as the text of a file in `folder`. */
-export function formatScenarioFor({ source, definition }: Scenario, folder: string): string {
-  return formatScenarioYaml({ ...(source as object), system: systemReference(definition, folder) }, []);
+export function formatScenarioFor(
+  { source, definition }: Scenario,
+  folder: string,
+  comment: readonly string[] = [],
+): string {
+  return formatScenarioYaml({ ...(source as object), system: systemReference(definition, folder) }, comment);
 }
 
 function scenarioFilesIn(folder: string, displayName: string): string[] {

@@ -30,6 +30,8 @@ export interface Report {
   history?: string;
   /** The file that the user named: a scenario, a log or an assignment output. */
   file?: string;
+  /** The scenario that repeats one trial of `file`, to confirm its finding. */
+  findingFile?: string;
   /** The line of `file` that contains the first violation or error. */
   line?: number;
   /** Duration of the run in seconds. Absent if nothing was run. */

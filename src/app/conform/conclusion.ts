@@ -6,9 +6,11 @@ import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { isExplainedByTraffic } from '../../report/explanation/step.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { rerunCommandOf } from '../../report/report.js';
+import { formatComparison, formatWaiverChoices } from '../../report/terminal/comparison.js';
 import { formatFailureScreen } from '../../report/terminal/failure-screen.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
-import { wrapText } from '../../report/terminal/layout.js';
+import { PLAIN_LAYOUT, wrapText } from '../../report/terminal/layout.js';
+import { firstViolationPerRule } from '../../report/violations.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { EXIT } from '../exit-code.js';
 import { type ExploreReport, formatExploreReport } from '../explore/explore-report.js';
@@ -25,7 +27,11 @@ export function formatConformanceResults(
   }: { runs: readonly ConformanceRun[]; summary: ConformanceSummary; search?: ConformanceSearch | undefined },
   layout: TextLayout,
 ): string {
-  const table = formatConformanceTable(runs, layout);
+  // The summary lists the findings of trials, and says why others are undecided.
+  const hasOtherFailure = runs.some(({ report }) =>
+    report.checks.some(({ checker, verdict }) => verdict === 'fail' && checker !== 'compare'),
+  );
+  const table = summary.comparison?.isWholeSuite && !hasOtherFailure ? '' : formatConformanceTable(runs, layout);
   return `${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout)}${formatSearch(search, layout)}`;
 }
 
@@ -99,6 +105,12 @@ export function formatConformanceConclusion(
   const title = isDerived ? [`Scenario ${first.number}: ${first.report.scenario}`] : [];
   const head = [...splitMessageLines(`Fix next: ${summary}`), ...title].map(escapeTerminal);
   const steps = first.report.explanations?.[0]?.steps ?? [];
+  const violation = firstViolationPerRule(checks)[0]?.violation;
+  if (violation?.details?.kind === 'comparison') {
+    const own = layout ?? PLAIN_LAYOUT;
+    const tail = [...formatWaiverChoices(violation), ...commands];
+    return formatFailureScreen({ head: [...head, ...formatComparison(violation, own)], steps, tail }, own).trimEnd();
+  }
   if (layout === undefined || !isExplainedByTraffic(steps)) return [...head, ...commands].join('\n');
   return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
 }

@@ -2,11 +2,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { DerivedSuite } from '../../engine/explore/derived/derive-suite.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { nameTrialSubject } from '../../history/trials.js';
+import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import type { ConformancePlan } from '../../report/conformance/summary.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
-import { ensureFileWritable } from '../reports/output-paths.js';
+import { ensureDirectoryWritable, ensureFileWritable } from '../reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../run/plan-runs.js';
 import { hasDerivedSuite } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
@@ -44,6 +46,14 @@ export async function planSuite(
       (nameOf) =>
         `${nameOf('--shrink-timeout')} requires ${nameOf('--sim')}, because only simulated runs can be shrunk.`,
     );
+  if (request.saveFailures !== undefined) {
+    if (host !== 'sim')
+      throw new UsageError(
+        (nameOf) =>
+          `${nameOf('--save-failures')} requires ${nameOf('--sim')}, because only a simulated run can be repeated exactly.`,
+      );
+    ensureDirectoryWritable(request.saveFailures, '--save-failures');
+  }
   const written = openConformanceScenarios(system);
   if (request.config !== undefined && written.length > 0)
     throw new UsageError(
@@ -66,6 +76,7 @@ export async function planSuite(
   const userNodes = request.mix === true ? 'first' : request.node === undefined && isReference ? 'none' : 'all';
   const spec = written.length > 0 ? system.spec : selectClaims(derived[0]);
   const plan: ConformancePlan = { system: system.name, spec, userNodes, host, seeds, scenarios };
+  if (host === 'sim') plan.comparison = planComparison(system, [...written, ...derived]);
   if (suite !== undefined) plan.derived = { ...suite, seeds: derivedSeeds };
   return {
     plan,
@@ -76,6 +87,17 @@ export async function planSuite(
       derivedSeeds: derived.includes(selected[i]) ? derivedSeeds : undefined,
     })),
   };
+}
+
+function planComparison({ spec }: System, all: readonly Scenario[]): ConformancePlan['comparison'] {
+  const scenarios = all.flatMap(({ file, trials }) => {
+    if (trials === undefined) return [];
+    const tested = [...trials.races, ...trials.breaks.map((step) => [step])];
+    const subjects = tested.map((steps) => nameTrialSubject(steps.map(({ operation }) => operation)));
+    return { name: scenarioNameOf(file), subjects };
+  });
+  if (scenarios.length === 0) return undefined;
+  return { settings: spec.compare || {}, scenarios, isWholeSuite: scenarios.length === all.length };
 }
 
 /** Leaves out the checks and guarantees of other configurations, such as a bank's other levels. */

@@ -36,6 +36,7 @@ import {
   formatLongerSearch,
   searchAfterScenarios,
 } from './generated-search.js';
+import { keepFinding } from './keep-findings.js';
 import { type PlannedSuite, planSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { createSimulationGuard, type MachineCheck, type SimulationGuard } from './simulation-guard.js';
@@ -121,6 +122,8 @@ export async function testConformance(
   });
   const { selected, baseline } = suite;
   const { runs, summary } = results;
+  if (summary.comparison !== undefined && request.saveFailures !== undefined)
+    summary.comparison.findings = summary.comparison.findings.map((one) => keepFinding(one, request.saveFailures!));
   let [code, conclusion] = [worstExitCode(codes), ''];
   // Without rules, nothing could check a generated scenario.
   const hasRules = suite.plan.derived?.comparison !== 'alone';
@@ -182,6 +185,15 @@ export async function testConformance(
   hooks.onConclusion?.(conclusion);
 
   const shrunk = target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, request, context, hooks)];
+  if (
+    request.saveFailures !== undefined &&
+    code === EXIT.notAsExpected &&
+    !shrunk.some((file) => 'path' in file) &&
+    !summary.comparison?.findings.length
+  )
+    context.onNotice(
+      'Note: no failure was kept. That needs a finding of the comparison, or a failure that was shrunk.',
+    );
   const suggestsSearch =
     canSearch && !interrupted && (results.search === undefined ? code === EXIT.asExpected : search !== undefined);
   const nextStep = suggestsSearch ? formatLongerSearch(nameOrPath, request, context.program) : '';

@@ -12,6 +12,11 @@ import { UsageError, unknownValueError } from '../usage-error.js';
 
 /** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
 export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
+  if (scenario.trials !== undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `${scenario.file} has trials, which choose their own schedules and faults, so it cannot be explored or shrunk. Use "run", or "conform" with ${nameOf('--seeds')}.`,
+    );
   const { repeatsRuns } = searchHostOf(scenario.definition, request.sim === true || scenario.host === 'sim');
   if (request.saveFailures !== undefined) {
     if (!repeatsRuns || request.nats !== undefined)

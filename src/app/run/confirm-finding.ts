@@ -1,11 +1,11 @@
 import { basename, dirname, join, resolve } from 'node:path';
+import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
 import { obligate } from '../../../checkers/core/obligations/obligation.js';
-import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
-import type { ComparisonDetails } from '../../../checkers/core/violation-details.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import { withOnlyTrial } from '../../engine/scenario/overrides.js';
+import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
 
@@ -14,16 +14,9 @@ import { formatScenarioFor } from '../scenario-files.js';
  * finding gets a scenario that begins with that trial, and the run of that scenario takes the place of the first.
  */
 
-type ComparisonFinding = Violation & { details: ComparisonDetails };
-
-export function findComparisonFinding(checks: readonly Verdict[]): ComparisonFinding | undefined {
-  const all = checks.flatMap(({ violations }) => violations);
-  return all.find((one): one is ComparisonFinding => one.details?.kind === 'comparison');
-}
-
 const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
 
-/** Returns undefined if there is nothing to confirm. The new scenario keeps the name of the file, by which baselines know it. */
+/** Returns undefined if there is nothing to confirm. */
 export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
@@ -33,7 +26,10 @@ export async function confirmFinding(
   const { file, trials } = screened.scenario;
   if (finding === undefined || trials?.first !== undefined || options.signal?.aborted) return undefined;
   const folder = join(out, basename(dirname(resolve(file))), 'findings');
-  const scenario = { ...withOnlyTrial(screened.scenario, finding.details.test), file: join(folder, basename(file)) };
+  const scenario = {
+    ...withOnlyTrial(screened.scenario, finding.details.test),
+    file: join(folder, `${scenarioNameOf(file)}-seed-${screened.seed}.yaml`),
+  };
   createOutputDirectory(folder);
   writeOutputFile('--out', scenario.file, formatScenarioFor(scenario, folder));
   options.onProgress?.('confirming a finding in a run of its own');

@@ -104,7 +104,13 @@ export async function runAndReport(
         if (hasFailedRun(result)) ({ result, isConfirmed } = await confirm(result, options, {}));
       }
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
-      const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
+      const report = reportRun(
+        result,
+        { hostChoice, again, seconds, screened: alone && scenario.file },
+        request,
+        context,
+        hooks,
+      );
       return { report, result, isConfirmed, interrupted: signal.aborted };
     });
   } catch (error) {
@@ -139,10 +145,18 @@ async function runInSuitableSimulator(
   }
 }
 
+interface RunCircumstances {
+  hostChoice: HostChoice;
+  again: readonly string[];
+  seconds: number;
+  /** If the run confirms a finding: the file whose trials found it. */
+  screened?: string | undefined;
+}
+
 /** Builds the report of a run that took `seconds`, and writes verdict.json to the run's directory. */
 export function reportRun(
   result: RunResult,
-  { hostChoice, again, seconds }: { hostChoice: HostChoice; again: readonly string[]; seconds: number },
+  { hostChoice, again, seconds, screened }: RunCircumstances,
   request: RunRequest,
   context: AppContext,
   hooks: RunHooks = {},
@@ -159,7 +173,8 @@ export function reportRun(
     ...baseReport,
     remarks: [...(baseReport.remarks ?? []), ...secretRemarks],
     secretRemarks,
-    file: scenario.file,
+    file: screened ?? scenario.file,
+    ...(screened !== undefined && { findingFile: scenario.file }),
     seconds,
     showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, request)],
     hasUserPrograms: hasUserPrograms(scenario),

@@ -65,6 +65,10 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('jobs', 'the number of parallel runs (default: 1, or one per core with --sim)', '--jobs <n>'),
     declareOption('shrink', 'with --sim, do not shrink the first failure', '--no-shrink'),
     'shrinkTimeout',
+    declareOption(
+      'saveFailures',
+      'with --sim, keep each finding of the comparison, and the shrunk failure, in this directory as tests for "run"',
+    ),
     'nats',
     declareOption('out', 'the directory in which each run gets a subdirectory'),
     'baseline',
@@ -99,6 +103,7 @@ at a weaker level, use a file with "extends: bank" and "config: {consistency: ev
 
 For a system with members, conform also derives scenarios from its file: each operation alone, each pair at once, and
 each tolerated fault on each group. With --sim, it adds a crash and a lost reply at each step of each operation.
+A service without rules is compared with its own serial runs instead: see docs/comparison.md.
 
 Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenario or the search failed, 2 bad usage,
 3 undecided, 4 a run could not complete, 130 interrupted. A baseline never excuses 4 or 130.

@@ -38,7 +38,7 @@ import {
   startSimulation,
 } from './simulate.js';
 import type { InterruptedRun } from './simulation-watch.js';
-import { startTrafficCapture, writeTraffic } from './traffic.js';
+import { omitStateTraffic, startTrafficCapture, writeTraffic } from './traffic.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
 
 export interface ScenarioRunOptions extends SnapshotOption {
@@ -151,8 +151,9 @@ export async function runScenario(
       ...checkRun(executed, log, outcome.broken ?? outcome.silent, options.checkOverrides, options.onProgress),
     };
     hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
-    const traffic = hasPassed && !options.keepsTraffic ? undefined : (outcome.traffic ?? capture?.decode());
-    if (traffic === undefined) return result;
+    const captured = hasPassed && !options.keepsTraffic ? undefined : (outcome.traffic ?? capture?.decode());
+    if (captured === undefined) return result;
+    const traffic = scenario.trials ? omitStateTraffic(captured, log) : captured;
     writeTraffic(folder, traffic);
     return { ...result, traffic };
   } catch (error) {

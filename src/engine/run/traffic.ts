@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ADAPTER_NAME } from '../../history/event.js';
+import type { History } from '../../history/history.js';
 import { revisionOf } from '../../history/revisions.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../../history/traffic/traffic-file.js';
@@ -38,4 +40,17 @@ export function listWirePatterns({ faults, steps = [] }: Scenario): MessagePatte
 export function writeTraffic(folder: string, traffic: CapturedTraffic): void {
   const path = join(folder, TRAFFIC_FILE);
   if (traffic.exchanges.length > 0) withErrorPath(path, () => writeFileSync(path, serializeTraffic(traffic)));
+}
+
+/** Between the requests of trials, the adapter dumps and restores the stores. That traffic has whole rows, and explains nothing. */
+export function omitStateTraffic(traffic: CapturedTraffic, { kinds, kind, time, length }: History): CapturedTraffic {
+  let [row, openRequests] = [0, 0];
+  const exchanges = traffic.exchanges.filter(({ from, to, start }) => {
+    for (; row < length && time[row] <= start; row++) {
+      const { v, k } = kinds[kind[row]];
+      if (v === 'client') openRequests += k === 'invoke' ? 1 : -Number(['ok', 'fail', 'info'].includes(k));
+    }
+    return openRequests > 0 || ![from, to].includes(ADAPTER_NAME);
+  });
+  return { ...traffic, exchanges };
 }

@@ -1,27 +1,48 @@
 import { pluralize } from '../../support/pluralize.js';
 import { escapeMarkdown } from '../ci/tables.js';
-import { escapeXml } from '../escape.js';
+import { escapeTerminal, escapeXml } from '../escape.js';
 import { type TextLayout, wrapText } from '../terminal/layout.js';
+import { listComparisonSections, listUncompared, type SummarySection } from './comparison.js';
 import { DERIVED_PREFIX } from './conformance-run.js';
 import { type ConformanceSummary, type SkipReason, seedsOfScenario, type UntestedItem } from './summary.js';
 
 // All formats print the same sentences, so that none of them can claim more than another.
 
-const HEADING = 'Not tested';
-
 export function formatSummaryText(summary: ConformanceSummary, layout: TextLayout): string {
-  const items = listUntested(summary).flatMap((item) => wrapText('- ', 2, item, layout));
-  return `${[...wrapText('', 0, describeScope(summary), layout), `${HEADING}:`, ...items].join('\n')}\n`;
+  const lines = listSections(summary).flatMap(({ heading, items }) => [
+    ...(summary.comparison ? [''] : []),
+    ...wrapText('', 0, `${heading}:`, layout),
+    ...items.flatMap(({ text, code }) => [
+      ...wrapText('- ', 2, text, layout),
+      ...(code ? [`  ${escapeTerminal(code)}`] : []),
+    ]),
+  ]);
+  return `${[...wrapText('', 0, describeScope(summary), layout), ...lines].join('\n')}\n`;
 }
 
 export function renderSummaryMarkdown(summary: ConformanceSummary): string {
-  const items = listUntested(summary).map((item) => `- ${escapeMarkdown(item)}`);
-  return `${[escapeMarkdown(describeScope(summary)), '', `${HEADING}:`, '', ...items].join('\n')}\n`;
+  const lines = listSections(summary).flatMap(({ heading, items }) => [
+    `\n${escapeMarkdown(heading)}:\n`,
+    ...items.map(({ text, code }) => `- ${escapeMarkdown(code ? `${text} ${code}` : text)}`),
+  ]);
+  return `${[escapeMarkdown(describeScope(summary)), ...lines].join('\n')}\n`;
 }
 
 export function renderSummaryHtml(summary: ConformanceSummary): string {
-  const items = listUntested(summary).map((item) => `<li>${escapeXml(item)}</li>`);
-  return `<p>${escapeXml(describeScope(summary))}</p><h2>${HEADING}</h2><ul>${items.join('\n')}</ul>`;
+  const sections = listSections(summary).map(({ heading, items }) => {
+    const list = items.map(
+      ({ text, code }) => `<li>${escapeXml(text)}${code ? ` <code>${escapeXml(code)}</code>` : ''}</li>`,
+    );
+    return `<h2>${escapeXml(heading)}</h2><ul>${list.join('\n')}</ul>`;
+  });
+  return `<p>${escapeXml(describeScope(summary))}</p>${sections.join('')}`;
+}
+
+function listSections(summary: ConformanceSummary): SummarySection[] {
+  return [
+    ...(summary.comparison ? listComparisonSections(summary.comparison) : []),
+    { heading: 'Not tested', items: listUntested(summary).map((text) => ({ text })) },
+  ];
 }
 
 function describeScope({
@@ -30,13 +51,18 @@ function describeScope({
   scenarios: { total, started, passed },
   schedules,
   derived,
+  comparison,
 }: ConformanceSummary): string {
   const tried =
     schedules === 0 ? 'No run completed' : `${pluralize(schedules, 'schedule')} tried, one per completed run`;
   const steps = derived?.steps
     ? ` Tried a fault at ${derived.steps.tried} of ${pluralize(derived.steps.total, 'step')} that the operations cause.`
     : '';
-  return `Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed. ${tried}.${steps}`;
+  const trials = comparison
+    ? ` Compared ${pluralize(comparison.trials, 'trial')} with ${pluralize(comparison.serialRuns, 'serial run')}.`
+    : '';
+  const others = comparison?.isWholeSuite && schedules > 0 ? '' : ` ${tried}.${steps}`;
+  return `Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed.${others}${trials}`;
 }
 
 const USER_NODES = {
@@ -70,7 +96,7 @@ export function describeUnsupportedFeature(feature: string): string {
 }
 
 function listUntested(summary: ConformanceSummary): string[] {
-  const { seeds, notRun, incomplete, ineffectiveFaults, schedules, derived } = summary;
+  const { seeds, notRun, incomplete, ineffectiveFaults, schedules, derived, comparison } = summary;
   const share = (runs: number, planned = seeds) => (runs === planned ? '' : ` (${runs} of ${planned} seeds)`);
   const listScenarios = (entries: readonly { scenario: string; runs: number }[], what: string) => {
     const names = abridgeNames(
@@ -93,6 +119,7 @@ function listUntested(summary: ConformanceSummary): string[] {
   const fewer = derived && derived.seeds !== seeds ? `, or ${derived.seeds} if it is derived` : '';
   return [
     ...scenarios,
+    ...(comparison ? listUncompared(comparison) : []),
     ...(derived?.omissions ?? []),
     ...ineffectiveFaults.map(
       ({ scenario, fault, fired, runs }) =>
@@ -100,7 +127,7 @@ function listUntested(summary: ConformanceSummary): string[] {
     ),
     ...summary.untestedGuarantees.map((item) => describeUntested(`The guarantee that ${item.name}`, item)),
     ...groupByReason(summary.untestedChecks).map((item) => describeUntested(item.name, item)),
-    ...(summary.host === 'sim'
+    ...(summary.host === 'sim' && !comparison?.isWholeSuite
       ? [derived ? 'Real time and a real network. Run without --sim too.' : NOT_SIMULATED]
       : []),
     `Other schedules: each scenario got ${pluralize(seeds, 'seed')}${fewer}, and a rare race may need more (--seeds).`,

@@ -1,7 +1,9 @@
+import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { isDefect, sortObligations } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { SystemSpec } from '../../history/header.js';
 import { groupByKey } from '../../support/collections.js';
+import { type ComparisonPlan, type ComparisonSummary, summarizeComparison } from './comparison.js';
 import { type ConformanceRun, scenarioNameOf } from './conformance-run.js';
 import { isNotExercised } from './table.js';
 
@@ -33,6 +35,7 @@ export interface ConformancePlan {
   host: 'sim' | 'nats';
   seeds: number;
   scenarios: readonly ConformanceScenario[];
+  comparison?: ComparisonPlan | undefined;
   /** The part of `scenarios` that is derived from a system file. `step` identifies the one of `steps` that a scenario breaks. */
   derived?: {
     scenarios: readonly { name: string; step?: string }[];
@@ -70,6 +73,8 @@ export interface ConformanceSummary extends Pick<ConformancePlan, 'system' | 'us
   untestedGuarantees: UntestedItem[];
   /** Checkers that never reached a verdict, and the rules that the other checkers never checked. */
   untestedChecks: UntestedItem[];
+  /** Present if the suite has trials. */
+  comparison?: ComparisonSummary;
   /** Present for a system with members. */
   derived?: {
     /** The names of the scenarios that were derived from its file. */
@@ -95,7 +100,7 @@ export function seedsOfScenario({ seeds, derived }: ConformanceSummary, name: st
  * feature that it needs and the programs lack.
  */
 export function summarizeConformance(
-  { system, spec, userNodes, host, seeds, scenarios, derived }: ConformancePlan,
+  { system, spec, userNodes, host, seeds, scenarios, derived, comparison }: ConformancePlan,
   runs: readonly ConformanceRun[],
   stoppedBy: SkipReason,
   unsupported: ReadonlyMap<number, string> = new Map(),
@@ -118,6 +123,9 @@ export function summarizeConformance(
     own: runs.filter(({ number }) => 'number' in scenario && number === scenario.number),
   }));
   const hasPassed = ({ report, coverage }: ConformanceRun) => report.asExpected && coverage !== undefined;
+  const passed = results.flatMap(({ scenario, own, seeds }) =>
+    own.filter(hasPassed).length === seeds ? scenario : [],
+  );
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
   return {
     system,
@@ -127,7 +135,7 @@ export function summarizeConformance(
     scenarios: {
       total: scenarios.length,
       started: results.filter(({ own }) => own.length > 0).length,
-      passed: results.filter(({ own, seeds }) => own.filter(hasPassed).length === seeds).length,
+      passed: passed.length,
     },
     schedules: completed.length,
     notRun: results
@@ -155,6 +163,7 @@ export function summarizeConformance(
       spec.checks.filter((name) => !isListedAsGuarantee(name)),
       completed,
     ),
+    ...(comparison && { comparison: summarizeComparison(comparison, runs, passed) }),
     ...(derived && { derived: summarizeDerived(derived, completed) }),
   };
 }
@@ -188,7 +197,8 @@ function describeDefect({ report: { verdict, obligations = [] } }: ConformanceRu
   return defect?.group ?? defect?.why;
 }
 
-function hasTestedItsPurpose({ report: { exercise, obligations = [] } }: ConformanceRun): boolean {
+function hasTestedItsPurpose({ report: { exercise, obligations = [], checks } }: ConformanceRun): boolean {
+  if (findComparisonFinding(checks) !== undefined) return true;
   const { faults = [] } = exercise ?? {};
   const isChecked = obligations.some(({ kind, state }) => kind === 'safety' && state === 'met');
   return isChecked && (faults.length === 0 || faults.some(({ touched }) => touched > 0));

@@ -90,6 +90,8 @@ export function isNotExercised({ reason }: Pick<Verdict, 'reason'>): boolean {
 function checkCell(name: string, { checks, notExercised, broken }: Report): Cell {
   const own = checks.filter(({ checker }) => checker === name);
   const failed = own.find(({ verdict }) => verdict === 'fail');
+  // The summary lists these findings.
+  if (failed?.violations[0]?.details?.kind === 'comparison') return { mark: 'x' };
   if (failed !== undefined) return { mark: 'x', reason: failed.violations[0]?.summary ?? '' };
   if (broken !== undefined) return { mark: '!' };
   // A check that the scenario names must reach a verdict, so it is undecided even if it had nothing to check.

@@ -68,7 +68,6 @@ const RUN_LABELS = new Map([
   ['pending', 'the members have unfinished work'],
   ['given', 'the requests of "given" end'],
   ['reference', 'a request uses an earlier result,'],
-  ['trial', 'the state is read after a trial,'],
   ['trials', 'the trials end,'],
   ['unresolved', 'a request lacks an earlier result,'],
   ['episode', 'an episode of faults begins,'],
@@ -118,6 +117,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
   if (v === 'run' && k === 'lost-reply') return describeLostReply(readLostReply(history, row));
   if (v === 'run' && k === 'operator') return labelOperatorStep(history, row);
+  if (v === 'run' && k === 'trial') return 'the state is read';
   if (v === 'run' && k === 'output') return 'the program ends its output';
   if (v === 'run' && k === 'member-event') {
     const { member, event, captured } = history.body(row);

@@ -19,6 +19,7 @@ import { findInput } from './required-events.js';
 import { type Story, selectStory } from './select-events.js';
 import { type ExplanationStep, RELEVANCE, type ViolationExplanation } from './step.js';
 import { addTraffic, placeExchange } from './traffic/traffic-story.js';
+import { selectTrialStory } from './traffic/trial-story.js';
 
 /** How many causes of a run are explained in its report. `show` explains any violation. */
 const MAX_EXPLANATIONS = 3;
@@ -63,9 +64,17 @@ export function explainViolation(
     entry,
     related.map((one) => one.violation),
   );
-  const { story, exchanges, callers, rate } = addTraffic(history, violation, selected, traffic);
+  const compared = violation.details?.kind === 'comparison' ? violation.details : undefined;
+  const { story, exchanges, callers, rate } = compared
+    ? selectTrialStory(history, violation, compared, selected, traffic)
+    : addTraffic(history, violation, selected, traffic);
   const recorded = withExchanges(history, withNemesis(history, toSteps(history, story, violation)), exchanges);
-  const steps = [...selectMemberSteps(history, violation), ...selectLogSteps(history, violation, logs, callers)]
+  const [start, end] = compared?.trial.events.map((row) => history.time[row]) ?? [-Infinity, Infinity];
+  const steps = [
+    ...(compared ? [] : selectMemberSteps(history, violation)),
+    ...selectLogSteps(history, violation, logs, callers),
+  ]
+    .filter(({ time = start }) => time >= start && time <= end)
     .reduce((all, line) => insertByTime(history, all, line), recorded)
     .map((step) => ({ ...step, relevance: rate(step) }));
   return { explanation: { violation: number, related: related.map((one) => one.number), steps }, story };

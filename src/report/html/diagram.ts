@@ -17,6 +17,7 @@ import type { Story } from '../explanation/select-events.js';
 import { type ExplanationStep, isExplainedByTraffic, type LineText } from '../explanation/step.js';
 import { placeExchange } from '../explanation/traffic/traffic-story.js';
 import { formatTimestamp } from '../format.js';
+import { shownBodyTextOf } from '../shown-body.js';
 import { eventActor } from '../terminal/event-line.js';
 import { isLongHeading, layOutHeadings } from './lane-headings.js';
 import { clientsFirst, untangleLanes } from './lane-order.js';
@@ -159,7 +160,7 @@ function renderBodies(history: History, { events }: DiagramRow): string {
       const { v, k } = history.kinds[history.kind[row]!]!;
       const time = hasRealTimes(history) ? formatTimestamp(history.time[row]!) : '';
       const isDelivery = v === 'relay' && k === 'deliver' && history.ref[row]! >= 0;
-      const body = truncateText(history.bodyText(isDelivery ? history.ref[row]! : row), MAX_BODY_LENGTH);
+      const body = truncateText(shownBodyTextOf(history, isDelivery ? history.ref[row]! : row), MAX_BODY_LENGTH);
       const to = history.participants[history.to[row]!];
       const words = [`#${row}`, time, eventActor(history, row), k, to && `to ${to}`, history.why(row), body];
       const textLines = words.filter(Boolean).join(' ').split(/\r?\n/);

@@ -2,6 +2,7 @@ import type { History } from '../../history/history.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
 import type { HistoryDifference } from '../first-difference.js';
+import { shownBodyTextOf } from '../shown-body.js';
 import { describeEvent } from '../terminal/event-line.js';
 import { contextRows } from '../terminal/event-list.js';
 import { renderSequenceDiagram } from './diagram.js';
@@ -43,7 +44,9 @@ export function renderDifferencePage(
   const described = describeNextEvents(difference, runs);
   // A description shortens long values, which may hide the difference.
   const events =
-    described[0] === described[1] ? runs.map(({ history }, i) => history.bodyText(difference.rows[i]!)) : described;
+    described[0] === described[1]
+      ? runs.map(({ history }, i) => shownBodyTextOf(history, difference.rows[i]!))
+      : described;
   const sections = runs.map(({ name, history }, i) => {
     const row = difference.rows[i];
     return [

@@ -6,6 +6,7 @@ import { listServers } from '../../history/member-lists.js';
 import { listSecrets, maskDocument, maskSecrets } from '../../support/redact.js';
 import { hasRealTimes } from '../event-times.js';
 import type { NodeLog } from '../node-log.js';
+import { shownBodyTextOf } from '../shown-body.js';
 import { findFaultBands } from './fault-bands.js';
 import { totalMoneyOverTime } from './money-totals.js';
 import {
@@ -131,7 +132,7 @@ function maskJsonString(token: string, colon = ''): string {
 
 /** The text of an imported event is its entry in the log, which may be EDN and has the log's own fields. */
 function bodyAsJson(history: History, row: number): string {
-  if (history.header.host !== 'import') return history.bodyText(row);
+  if (history.header.host !== 'import') return shownBodyTextOf(history, row);
   return JSON.stringify(history.body(row), (_, value) => (typeof value === 'bigint' ? String(value) : value));
 }
 

@@ -22,6 +22,7 @@ import {
   numberViolations,
   witnessRowsOf,
 } from '../violations.js';
+import { renderComparisonSection } from './comparison-section.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
 import { KEY_HINTS, PANES_CSS } from './panes.js';
@@ -86,8 +87,12 @@ export function renderHtmlReport(
   const focusTime = history.time[openingFault ?? focus.at(-1) ?? 0] ?? 0;
   // The page of one violation is an excerpt for sharing.
   const packed = traffic && violationNumber === undefined ? packTraffic(traffic, new Set(cited), focusTime) : undefined;
+  const comparisons = leading.flatMap(({ violation: { details } }) =>
+    details?.kind === 'comparison' ? renderComparisonSection(history, details, traffic) : [],
+  );
+  const overview = [...comparisons, summary].join('');
   const views = [
-    ...(summary === '' ? [] : [['summary', 'Summary']]),
+    ...(overview === '' ? [] : [['summary', comparisons.length > 0 ? 'Comparison' : 'Summary']]),
     ['diagram', featured.length === 0 ? 'First events' : 'Diagram'],
     ['timeline', 'Timeline'],
     ...(packed === undefined ? [] : [['traffic', 'Traffic']]),
@@ -124,7 +129,7 @@ export function renderHtmlReport(
     `<nav id="views" class="pane-bar" aria-label="Views">${views.map(([id, name]) => `<a href="#${id}">${name}</a>`).join('')}</nav>`,
     `<p id="explanation-title" class="pane-bar">${featured.length === 0 ? 'Result' : 'Explanation'}</p>`,
     renderViolationLinks(leading),
-    summary === '' ? '' : `<div id="summary">${summary}</div>`,
+    overview === '' ? '' : `<div id="summary">${overview}</div>`,
     // Without a violation, the checks are the explanation.
     ...(featured.length === 0 ? results : []),
     '<div id="diagram">',

@@ -4,6 +4,7 @@ import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatFields, formatTimestamp } from '../format.js';
+import { shownBodyOf } from '../shown-body.js';
 import { displayWidth, PLAIN_LAYOUT, padToWidth, type TextLayout, truncateToWidth } from './layout.js';
 import { formatStallLength } from './stall-list.js';
 
@@ -123,7 +124,7 @@ function typeName(history: DescribableHistory, row: number): string {
 }
 
 function eventData(history: DescribableHistory, row: number): string {
-  const { kind: _kind, ...rest } = history.body(row);
+  const { kind: _kind, ...rest } = shownBodyOf(history, row);
   // Only the latency statistics need the intended start of a paced operation.
   if (history.kinds[history.kind[row]!]!.v === 'client') delete rest.intended;
   return formatFields(rest, MAX_DETAIL_LENGTH);

@@ -6,6 +6,7 @@ import { clipWireText } from '../../history/traffic/masking.js';
 import { escapeTerminal } from '../escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../explanation/step.js';
 import { stepsInTimeOrder } from '../violations.js';
+import { formatComparison, formatWaiverChoices } from './comparison.js';
 import { formatEventLine } from './event-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { formatFailureScreen } from './failure-screen.js';
@@ -66,12 +67,13 @@ export function* formatViolationDetails(
     lines: wrapText(`${i + 1}. `, 3, hasTraffic ? clipWireText(why, Infinity) : why, layout),
     events,
   }));
+  const [comparison, tail] = [formatComparison(violation, layout), formatWaiverChoices(violation)];
   if (hasTraffic && !layout.isVerbose) {
-    head.push(...evidence.flatMap(({ lines }) => lines));
-    yield* formatFailureScreen({ head, steps: explanation, tail: [] }, layout).trimEnd().split('\n');
+    head.push(...(comparison.length > 0 ? comparison : evidence.flatMap(({ lines }) => lines)));
+    yield* formatFailureScreen({ head, steps: explanation, tail }, layout).trimEnd().split('\n');
     return;
   }
-  yield* head;
+  yield* [...head, ...comparison, ...tail];
   yield palette.dim(`The evidence comes from ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
   yield '';
   for (const step of evidence) {

@@ -4,6 +4,7 @@ import { escapeTerminal } from '../escape.js';
 import type { Report } from '../report.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable } from './check-table.js';
+import { formatWaiverChoices } from './comparison.js';
 import { formatEventList } from './event-list.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
@@ -42,6 +43,7 @@ export function formatExplanation(report: Report, history: History, layout: Text
           ...wrapText(`  ${i + 1}. `, 5, why, layout),
           ...[...formatEventList(history, events, layout)].map((line) => `   ${line}`),
         ]),
+        ...formatWaiverChoices(violation),
       ]),
     hasCauseSteps(steps) ? formatExplanationSteps(steps, 2, layout) : [],
     formatUnmetExpectations(report, history, layout),

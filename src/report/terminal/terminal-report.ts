@@ -30,6 +30,7 @@ import {
 import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable, formatMissingEvidence } from './check-table.js';
+import { formatComparison, formatWaiverChoices } from './comparison.js';
 import { formatEventLine } from './event-line.js';
 import { formatExerciseLine } from './exercise-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
@@ -114,9 +115,11 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
       ...(history === undefined ? [] : describeStalls(history)).flatMap((line) =>
         wrapText('stall    ', 9, line, layout),
       ),
+      ...(first ? formatComparison(first.violation, layout) : []),
     ],
     steps,
     tail: [
+      ...(first ? formatWaiverChoices(first.violation) : []),
       ...formatOtherFindings(others, layout),
       ...formatStateCommand(report.program, report.replayArguments, steps),
       ...formatNextCommand(report, isExplainedByTraffic(steps)),
@@ -305,6 +308,7 @@ function formatViolations(report: Report, history: History | undefined, layout: 
       `  ${layout.palette.bad(`${number}. ${name}`)}${others}`,
       ...wrapText('     ', 5, violation.summary, layout),
       ...formatShortProof(report.checks, checker, violation).flatMap((line) => wrapText('     ', 7, line, layout)),
+      ...[...formatComparison(violation, layout), ...formatWaiverChoices(violation)].map((line) => `     ${line}`),
       ...(number === first?.violation && hasCauseSteps(first.steps)
         ? formatExplanationSteps(first.steps, 5, layout)
         : formatEvents(history, violation.events, layout, selectShownEvents(checker, violation))),

@@ -241,6 +241,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['list', 'setting', '--diff'],
   ['conform', 'setting', '--first --only --seeds --badge'],
   ['conform', 'setting', '--max-steps --max-pairs'],
+  ['conform', 'setting', '--save-failures'],
   ['explore', 'setting', '--without-faults --generate --first-seed --no-fail-fast --shrink --rule --save-failures'],
   ['replay', 'setting', '--at --on'],
   [

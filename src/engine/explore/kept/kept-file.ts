@@ -61,6 +61,7 @@ export function openKeptFailures(searched: Scenario, folder: string): (Scenario 
       const file = join(folder, name);
       try {
         const other = openScenario(file);
+        if (other.trials !== undefined) return [{ file, problem: 'it has trials, which a search does not run' }];
         if (other.kept === undefined) return [];
         const isAlike =
           other.definition === searched.definition && isDeepStrictEqual(programsOf(other), programsOf(searched));

@@ -13,6 +13,13 @@ export function formatScenarioYaml(document: ScenarioFields, comment: readonly s
 }
 
 function formatEntry(key: string, value: unknown, indent: string): string[] {
+  if (key === 'trials' && isMap(value))
+    return ['trials:', ...Object.entries(value).flatMap(([name, inner]) => formatEntry(name, inner, '  '))];
+  if (key === 'races' && Array.isArray(value) && value.length > 0)
+    return [
+      `${indent}races:`,
+      ...value.flatMap(([a, b]) => [`${indent}  - - ${formatFlow(a)}`, `${indent}    - ${formatFlow(b)}`]),
+    ];
   if (!Array.isArray(value) || !value.some(isMap)) return [`${indent}${formatScalar(key)}: ${formatFlow(value)}`];
   const childIndent = `${indent}  `;
   return [

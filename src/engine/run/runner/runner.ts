@@ -181,7 +181,7 @@ function progressOf({ run, components, driver }: ActiveRun): RunProgress {
     completed: clients.completedCount(),
     open: clients.openCount(),
     planned: driver.plannedOperations,
-    stage: driver.stage?.(),
+    stage: run.scenario.trials ? 'in trials and serial runs' : driver.stage?.(),
     awaited: [...nodes, ...clientProcesses.keys()].filter((id) => PHASE_HANDLERS[phase].isWaitingFor(components, id)),
     inFlight: relay.inFlight(),
   };

@@ -50,9 +50,15 @@ const MAX_QUEUED_CALLS = 5;
 const MAX_OCCURRENCES = 2;
 const MAX_LINES = 60;
 
-/** Describes the calls of activities, in the order of time. */
-export function describeActivities(activities: readonly WireActivity[]): ExchangeLine[] {
-  const drafts = activities.flatMap(draftLines).sort((a, b) => a.time - b.time || a.call.index - b.call.index);
+/** Describes the calls of activities, in the order of time. By default a line has the time at which it was sent. */
+export function describeActivities(
+  activities: readonly WireActivity[],
+  timeOf?: (exchange: TrafficExchange) => number,
+): ExchangeLine[] {
+  const drafts = activities
+    .flatMap(draftLines)
+    .map((draft) => (timeOf ? { ...draft, time: timeOf(draft.call.exchange) } : draft))
+    .sort((a, b) => a.time - b.time || a.call.index - b.call.index);
   const folded = foldTransactions(foldQueuedCommands(foldRepeats(foldMinorCalls(foldDeliveries(drafts)))));
   const best = new Set(folded.toSorted((a, b) => b.score - a.score).slice(0, MAX_LINES));
   const kept = folded.filter((draft) => best.has(draft));
@@ -218,7 +224,7 @@ function foldTransactions(drafts: readonly Draft[]): Draft[] {
       isAsRequested(exchange) &&
       previous?.call.transaction === transaction &&
       previous.call.exchange.outcome === 'ok' &&
-      exchange.start - previous.time <= DELAY_NS
+      draft.time - previous.time <= DELAY_NS
     )
       Object.assign(previous, { commit: draft.call, score: Math.max(previous.score, draft.score) });
     else kept.push(draft);
@@ -244,7 +250,7 @@ function formatDraft({ call, activity, begin, commit }: Draft, isFamiliar: boole
     isRepeated ? LENGTHS.reply : replyRoom,
     Math.max(replyRoom, LENGTHS.short),
   );
-  const { type = '' } = (call === activity.calls[0] && activity.operation) || {};
+  const { type = '' } = (call === activity.calls[0] && exchange.from === ADAPTER_NAME && activity.operation) || {};
   return [
     exchange.request.includes(type) ? '' : `${type}: `,
     begin === undefined ? '' : `${abbreviateWireText(begin.exchange.request.replace(/;$/, ''), LENGTHS.short)}; `,

@@ -192,7 +192,7 @@ export function placeExchange(history: History, time: number): number {
 /** A page explains many violations from the same traffic. */
 const groupings = new WeakMap<CapturedTraffic, { operations: RecordedOperation[]; tasks: WireTask[] }>();
 
-function groupTraffic(history: History, traffic: CapturedTraffic) {
+export function groupTraffic(history: History, traffic: CapturedTraffic) {
   if (!groupings.has(traffic)) {
     const operations = listOperations(history);
     const deaths = faultSpansOf(history)
@@ -270,7 +270,7 @@ function toSteps(lines: readonly ExchangeLine[], low: number, high: number): Exp
 }
 
 /** Gives the events of each operation to its exchanges: the request to the first, and the reply to the last if that says the same. */
-function replaceOperations(
+export function replaceOperations(
   history: History,
   violation: Violation,
   lines: readonly ExchangeLine[],

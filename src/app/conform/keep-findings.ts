@@ -1,0 +1,23 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { openScenario } from '../../engine/run/open-scenario.js';
+import type { SuiteFinding } from '../../report/conformance/comparison.js';
+import { slugify } from '../../support/slug.js';
+import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
+import { formatScenarioFor } from '../scenario-files.js';
+
+const MAX_NAME_LENGTH = 100;
+
+/** Copies the scenario of a finding into the folder of `--save-failures`. A different file of that name may guard an earlier bug, so it stays. */
+export function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding {
+  const text = formatScenarioFor(openScenario(finding.file), folder, [
+    `${finding.name} (${finding.trial})`,
+    '"touchstone run" fails on this file until the bug is fixed or waived. It computes the serial runs anew.',
+  ]);
+  const stem = join(folder, slugify(finding.name, MAX_NAME_LENGTH));
+  let file = `${stem}.yaml`;
+  for (let count = 2; existsSync(file) && readFileSync(file, 'utf8') !== text; count++) file = `${stem}_${count}.yaml`;
+  createOutputDirectory(folder);
+  writeOutputFile('--save-failures', file, text);
+  return { ...finding, file };
+}

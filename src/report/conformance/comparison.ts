@@ -1,0 +1,148 @@
+import { COMPARISON_NOTES } from '../../../checkers/compare/checker.js';
+import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { formatWaiver } from '../../../checkers/compare/trial-results.js';
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import type { ComparisonFacts } from '../../../checkers/core/verdict.js';
+import { type CompareSettings, findWaiver } from '../../history/trials.js';
+import { groupByKey } from '../../support/collections.js';
+import { sum } from '../../support/numbers.js';
+import { pluralize } from '../../support/pluralize.js';
+import type { ConformanceRun } from './conformance-run.js';
+
+/** What the trials of a suite have found, let pass and left out. */
+export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> {
+  /** Whether the suite consists of trials only. */
+  isWholeSuite: boolean;
+  trials: number;
+  serialRuns: number;
+  findings: SuiteFinding[];
+  /** `matched` is absent if it matched nothing, but a trial that it may match did not run. */
+  waivers: { key: 'ignore' | 'allow'; entry: string; matched?: boolean }[];
+}
+
+export interface SuiteFinding {
+  /** As a baseline lists it. */
+  name: string;
+  /** As `compare.allow` lists it. */
+  subject: string;
+  trial: string;
+  /** The tables and columns that differ from the nearest serial run. */
+  paths: string[];
+  /** The scenario that shows it. */
+  file: string;
+}
+
+export interface ComparisonPlan {
+  settings: CompareSettings;
+  /** The scenarios with trials, including those that will not run, and the pairs and operations that each tries. */
+  scenarios: { name: string; subjects: string[] }[];
+  isWholeSuite: boolean;
+}
+
+/** `passed` names the scenarios that passed with every seed. Any other may have ended before some of its trials. */
+export function summarizeComparison(
+  { settings, scenarios, isWholeSuite }: ComparisonPlan,
+  runs: readonly ConformanceRun[],
+  passed: readonly string[],
+): ComparisonSummary {
+  const coverages = runs.flatMap(({ report }) =>
+    report.checks.flatMap(({ coverage }) => (coverage.comparison ? coverage : [])),
+  );
+  const collect = (pick: (facts: ComparisonFacts) => string[]) => [
+    ...new Set(coverages.flatMap(({ comparison }) => pick(comparison!))),
+  ];
+  const used = collect((facts) => facts.usedWaivers);
+  const untried = scenarios.flatMap(({ name, subjects }) => (passed.includes(name) ? [] : subjects));
+  const notes = Object.keys(COMPARISON_NOTES).map(
+    (kind) => [kind, collect((facts) => facts.notes[kind] ?? [])] as const,
+  );
+  return {
+    isWholeSuite,
+    trials: sum(coverages.map(({ counts }) => counts.trials ?? 0)),
+    serialRuns: sum(coverages.map(({ counts }) => counts.serialRuns ?? 0)),
+    findings: listSuiteFindings(runs),
+    waivers: (['ignore', 'allow'] as const).flatMap((key) =>
+      (settings[key] ?? []).map((entry) => {
+        const matched = used.includes(entry);
+        const mayMatch = untried.some((subject) => key === 'ignore' || findWaiver({ allow: [entry] }, subject));
+        return { key, entry, ...((matched || !mayMatch) && { matched }) };
+      }),
+    ),
+    notes: Object.fromEntries(notes.filter(([, subjects]) => subjects.length > 0)),
+    bookkeeping: collect((facts) => facts.bookkeeping),
+    varying: collect((facts) => facts.varying),
+    omissions: collect((facts) => facts.omissions),
+  };
+}
+
+/** Several seeds, or several starting states, may show one finding. */
+function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
+  const all = runs.flatMap(({ report: { checks, file, findingFile = file! }, interrupted }) => {
+    const found = findComparisonFinding(checks);
+    if (found === undefined || interrupted) return [];
+    const { test, paths } = found.details;
+    return {
+      name: findingIdOf('compare', found),
+      subject: found.name!,
+      trial: test.name,
+      paths: paths.toSorted(),
+      file: findingFile,
+    };
+  });
+  return Array.from(groupByKey(all, ({ name, paths }) => `${name} ${paths}`).values(), ([first]) => first);
+}
+
+/** A part of a summary. `code` is a line to copy. */
+export interface SummarySection {
+  heading: string;
+  items: { text: string; code?: string }[];
+}
+
+export function listComparisonSections({ findings, waivers, notes }: ComparisonSummary): SummarySection[] {
+  const allowed = waivers.flatMap(({ key, entry }) => (key === 'allow' ? entry : []));
+  const code = formatWaiver('allow', [...new Set([...allowed, ...findings.map(({ subject }) => subject)])]);
+  const { 'error-under-conflict': errors, ...minor } = notes;
+  const toNote = ([kind, subjects]: [string, string[]]) => ({
+    text: `${subjects.join(', ')}: ${COMPARISON_NOTES[kind]}.`,
+  });
+  return [
+    ...Array.from(groupByKey(findings, ({ paths }) => paths.join(', ')).values(), (own) => ({
+      heading: `${pluralize(own.length, 'finding')} in ${abridgePaths(own[0].paths) || 'the replies'}`,
+      items: own.map(({ name, trial, file }) => ({ text: `${name} (${trial})`, code: file })),
+    })),
+    {
+      heading: 'WARNING, server errors under conflict',
+      items: errors ? [toNote(['error-under-conflict', errors])] : [],
+    },
+    { heading: 'Notes', items: Object.entries(minor).map(toNote) },
+    {
+      heading: 'Waivers',
+      items: [
+        ...waivers.map(({ key, entry, matched }) => ({
+          text: `compare.${key} has "${entry}"${matched === false ? ', which matched nothing. Correct or remove it' : ''}.`,
+        })),
+        ...(findings.length > 1
+          ? [{ text: 'If all these findings are intended, put this in the system file:', code }]
+          : []),
+      ],
+    },
+  ].filter(({ items }) => items.length > 0);
+}
+
+export function listUncompared({ bookkeeping, varying, omissions }: ComparisonSummary): string[] {
+  const describe = (what: string, paths: string[]) => (paths.length > 0 ? [`${what}: ${abridgePaths(paths)}.`] : []);
+  return [
+    'A bug that serial runs share: the comparison takes them to be right, so it does not find one.',
+    ...describe('The comparison of data that changes without any update', bookkeeping),
+    ...describe('The comparison of generated values, such as IDs and times', varying),
+    ...omissions.map((text) => `Left out of the comparison: ${text}.`),
+    "The comparison of the members' own memory and files.",
+  ];
+}
+
+const MAX_PATHS = 6;
+
+function abridgePaths(paths: readonly string[]): string {
+  const more = paths.length - MAX_PATHS;
+  return `${paths.slice(0, MAX_PATHS).join(', ')}${more > 0 ? ` and ${more} more (--json lists them)` : ''}`;
+}

@@ -1,0 +1,85 @@
+import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import { ADAPTER_NAME } from '../../../history/event.js';
+import type { History } from '../../../history/history.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { matchesIgnored } from '../../../history/trials.js';
+import { formatMilliseconds } from '../../format.js';
+import { type FaultSpan, faultSpansOf } from '../faults.js';
+import { describeActivities, type ExchangeLine } from './exchange-lines.js';
+import type { WireActivity } from './rank-tasks.js';
+import { findEmptyPolls, findIdlePolls } from './routine.js';
+import type { WireCall, WireTask } from './tasks.js';
+import { isDelivery } from './wire-text.js';
+
+/**
+ * Each trial starts from a restored state, so nothing outside it can be a cause, and nothing has to be searched for. Its lines
+ * are all that happened within it, except idle polls. If they are too many, those on the tables that differ stay.
+ */
+
+const BACKGROUND_SCORE = 0.5;
+
+/** Describes the traffic of a trial or a serial run, in the order in which it took effect. */
+export function describeComparedRun(
+  history: History,
+  tasks: readonly WireTask[],
+  run: ComparedRun,
+  { serial }: ComparisonDetails,
+): ExchangeLine[] {
+  const [start, end] = run.events.map((row) => history.time[row]);
+  const [idle, empty] = [findIdlePolls(tasks), findEmptyPolls(tasks)];
+  const tables = serial.flatMap(({ differences }) => differences.map(({ table }) => table));
+  const holds = listTrialFaults(history, run).filter(isHoldingFault);
+  const isHeld = ({ exchange }: WireCall) => holds.some(({ begin }) => history.time[begin] === exchange.start);
+  const isSuspect = (call: WireCall) =>
+    isHeld(call) ||
+    !['ok', 'sent'].includes(call.exchange.outcome) ||
+    call.exchange.resources?.some((name) => tables.some((table) => matchesIgnored(table, name)));
+  const isWithin = ({ exchange }: WireCall) => effectTimeOf(exchange) >= start && effectTimeOf(exchange) <= end;
+
+  const activities = tasks.flatMap((task): WireActivity[] => {
+    const { operation, trigger } = task;
+    const delivery = trigger && isDelivery(trigger.exchange) ? [trigger] : [];
+    const calls = [...delivery, ...task.calls].filter(
+      (call) =>
+        isWithin(call) &&
+        (isHeld(call) || call.exchange.outcome === 'reply-lost' || !(idle.has(task) || empty.has(call))),
+    );
+    if (calls.length === 0 || (task.machine === ADAPTER_NAME && !operation)) return [];
+    const suspects = new Set(calls.filter(isSuspect));
+    const score = operation || trigger || suspects.size > 0 ? 1 : BACKGROUND_SCORE;
+    return [{ ...task, tasks: [task], operation, calls, suspects, score, relatedness: 1, bookkeeping: new Set() }];
+  });
+  return describeActivities(activities, effectTimeOf).map((line) => {
+    const { call, activity, context, warnings, score } = line;
+    const client = run.requests.length > 1 && call.exchange.from !== ADAPTER_NAME && activity.operation?.client;
+    return {
+      ...line,
+      context: client ? [...new Set([`for ${client}`, ...context])] : context,
+      ...(isHeld(call) && {
+        warnings: [`HELD since ${formatMilliseconds(call.exchange.start)}`, ...warnings],
+        score: score + 1,
+      }),
+    };
+  });
+}
+
+/** A statement may wait for a lock, so its reply marks its place. An HTTP request precedes the statements that it causes. */
+function effectTimeOf({ protocol, from, outcome, start, arrival = start, replied = arrival }: TrafficExchange): number {
+  if (protocol === 'http' || protocol === 'nats') return from === ADAPTER_NAME ? start : arrival;
+  return outcome === 'reply-lost' ? arrival : replied;
+}
+
+/** Returns the events of a trial's crash. A statement says itself that it was held, or that its reply was lost. */
+export function listTrialFaultRows(history: History, run: ComparedRun): number[] {
+  return listTrialFaults(history, run)
+    .filter((span) => !isHoldingFault(span) && span.name !== 'lose-reply')
+    .flatMap(({ begin, end }) => [begin, end].filter((row) => row <= run.events[1]));
+}
+
+function listTrialFaults(history: History, { events: [first, last] }: ComparedRun): FaultSpan[] {
+  return faultSpansOf(history).filter(({ begin }) => begin >= first && begin <= last);
+}
+
+function isHoldingFault({ name }: FaultSpan): boolean {
+  return name === 'hold' || name === 'delay';
+}

@@ -1,0 +1,32 @@
+import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import type { History } from '../../../history/history.js';
+import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
+import { witnessRowsOf } from '../../violations.js';
+import type { Story } from '../select-events.js';
+import { RELEVANCE } from '../step.js';
+import { groupTraffic, replaceOperations, type TrafficStory } from './traffic-story.js';
+import { describeComparedRun, listTrialFaultRows } from './trial-lines.js';
+
+/** Limits the story of a finding to its trial: the requests, the fault and the statements. */
+export function selectTrialStory(
+  history: History,
+  violation: Violation,
+  details: ComparisonDetails,
+  story: Story,
+  traffic: CapturedTraffic = { exchanges: [], omitted: 0 },
+): TrafficStory {
+  const { operations, tasks } = groupTraffic(history, traffic);
+  const witness = witnessRowsOf(violation);
+  const cited = operations.filter(({ requestRows }) => witness.has(requestRows[0]));
+  const lines = describeComparedRun(history, tasks, details.trial, details);
+  const { exchanges, replaced } = replaceOperations(history, violation, lines, cited);
+  const rows = [...witness, ...listTrialFaultRows(history, details.trial)].filter((row) => !replaced.has(row));
+  return {
+    story: { ...story, rows },
+    exchanges,
+    callers: [...new Set(lines.map(({ from }) => from))],
+    rate: ({ kind, relevance }) =>
+      kind === 'fault' ? RELEVANCE.fault : kind === 'log' ? Math.min(relevance, RELEVANCE.log) : relevance,
+  };
+}
