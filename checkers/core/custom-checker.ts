@@ -12,7 +12,6 @@ import { CHECKER_ALIASES, CHECKERS } from '../registry.js';
 import { type Checker, CheckerError, type Findings, type Rule, type TimeBudget } from './checker.js';
 import { createFindings, uncheckedFindings } from './findings.js';
 import { looksLikeRules, mergeExportedRules, parseRules, toRuleId } from './rules/parse-rules.js';
-import { findUnusedRule } from './rules/rule-source.js';
 import { createRulesChecker } from './rules/rules-checker.js';
 import { UNKNOWN_REASONS, type Violation, type ViolationStep } from './verdict.js';
 
@@ -26,18 +25,13 @@ export interface CustomFindings extends Omit<Findings, 'violations' | 'misplaced
 }
 
 /** Returns a user's rules as a checker, which is named after their file. Of any other module, returns the main export. */
-export function convertRules(given: unknown, label: string, file?: string, fileText = ''): unknown {
-  const candidate = mergeExportedRules(given, label);
+export function convertRules(given: unknown, label: string, file?: string): unknown {
+  const candidate = mergeExportedRules(given, label, file !== undefined);
   if (!looksLikeRules(candidate)) return candidate;
   const name = file === undefined ? 'rules' : toRuleId(parse(file).name);
-  const rules = parseRules(candidate as object, label, fileText);
-  const unused = findUnusedRule(given, fileText);
-  if (unused !== undefined)
-    throw new CheckerError(`${label} also exports the function "${unused}", which would not run`, [
-      'each rule under "always" or "eventually", and helpers of other files in a file of their own',
-    ]);
+  const rules = parseRules(candidate as object, label);
   const isTaken = Object.hasOwn(CHECKERS, name) && !CHECKER_ALIASES.has(name);
-  return createRulesChecker(isTaken ? `${name}-rules` : name, rules);
+  return createRulesChecker(isTaken ? `${name}-rules` : name, rules, Object(given));
 }
 
 /**
@@ -45,8 +39,8 @@ export function convertRules(given: unknown, label: string, file?: string, fileT
  * checker throws or returns invalid findings, the verdict is unknown with the reason `broken-checker`. Throws a
  * CheckerError that lists all missing or invalid fields.
  */
-export function adaptCustomChecker(given: unknown, label: string, file?: string, fileText?: string): Checker {
-  const candidate = convertRules(given, label, file, fileText);
+export function adaptCustomChecker(given: unknown, label: string, file?: string): Checker {
+  const candidate = convertRules(given, label, file);
   const checker = (typeof candidate === 'object' && candidate !== null ? candidate : {}) as Partial<CustomChecker>;
   const missing = Object.entries(REQUIRED_FIELDS).flatMap(([field, [isValid, description]]) =>
     isValid(checker[field as keyof CustomChecker]) ? [] : [`${field}: ${description}`],

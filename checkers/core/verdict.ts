@@ -86,6 +86,8 @@ export interface CoverageFacts {
   finalTotal?: { held: number; inFlight: number; initial: number };
   /** What the verdict assumes, although the history does not prove it. Each is also a warning. */
   assumptions?: string[];
+  /** For a user's rules that held, by ID: whether the run reached an assertion. A rule that it need not reach is absent. */
+  testedRules?: Record<string, boolean>;
   comparison?: ComparisonFacts;
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Checker } from '../../checkers/core/checker.js';
 import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
@@ -21,9 +21,7 @@ export async function loadCheckers(
   for (const name of names) {
     if (Object.hasOwn(CHECKERS, name) || system?.checkers?.some((own) => own.name === name)) checkers.push(name);
     else if (isModulePath(name))
-      checkers.push(
-        adaptCustomChecker(await importUserModule('--checker', name), name, name, readFileSync(name, 'utf8')),
-      );
+      checkers.push(adaptCustomChecker(await importUserModule('--checker', name), name, name));
     else
       throw unknownValueError(
         'checker',

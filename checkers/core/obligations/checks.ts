@@ -20,7 +20,7 @@ import {
 export function listCheckObligations(facts: RunFacts): Obligation[] {
   return [
     ...nameOtherUnknowns(facts.checks.map((check) => [check, requireVerdict(facts, check)])),
-    ...facts.checks.flatMap((check) => listCheckNotes(facts, check)),
+    ...facts.checks.flatMap((check) => [...requireTestedRules(facts, check), ...listCheckNotes(facts, check)]),
     requireSafetyPass(facts),
     ...(facts.isSelection
       ? []
@@ -117,6 +117,19 @@ function nameOtherUnknowns(results: readonly [CheckResult, Obligation][]): Oblig
     if (first?.[1] !== obligation || others.length === 0) return obligation;
     const names = others.map(([{ checker, reason }]) => `${checker} (${reason})`).join(', ');
     return { ...obligation, why: `${obligation.why}. Also unknown: ${names}` };
+  });
+}
+
+/** A scenario that Touchstone wrote need not reach a rule's assertion, but some run of its search must. */
+function requireTestedRules(facts: RunFacts, check: CheckResult): Obligation[] {
+  return Object.entries(check.coverage.testedRules ?? {}).map(([id, isTested]) => {
+    const what = `${check.checker}/${id} reaches an assertion`;
+    const obligation = obligate('rule', what, sourceOfCheck(facts, check), !check.request.optional);
+    if (isTested) return obligation.met();
+    const why = `the rule "${check.by?.rules[id]?.says ?? id}" never reached an assertion. Check the fields and values that it tests for, and the workload`;
+    return facts.author === 'user'
+      ? obligation.open(why, { cause: 'chance' })
+      : obligation.note(why, { cause: 'chance', isRequiredOnce: !check.request.optional });
   });
 }
 

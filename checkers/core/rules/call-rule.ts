@@ -2,7 +2,6 @@ import { types } from 'node:util';
 import { isAssertionError } from '../../../src/support/assertion-errors.js';
 import { callUserCode, discardUnfinishedPromises } from '../../../src/support/user-code-guards.js';
 import { copyFrozenList, createGrowingList, type Realm } from './operations.js';
-import { hasAssertion } from './rule-source.js';
 import type { RuleOperation } from './types.js';
 
 /** One of the user's functions. */
@@ -12,8 +11,6 @@ export interface UserRule {
   name: string;
   section: 'always' | 'eventually';
   realm: Realm;
-  /** Whether its source shows that it has no assertion. */
-  cannotThrow?: boolean;
   /** What is no longer called after it has exceeded the time limit. The default is `run`. */
   limitKey?: object;
   run(...parameters: unknown[]): unknown;
@@ -57,36 +54,37 @@ function attempt(rule: UserRule, ...parameters: unknown[]): RuleFailure | undefi
     const isUnfinished = discardUnfinishedPromises();
     if (isUnfinished || typeof (value as PromiseLike<unknown> | undefined)?.then === 'function')
       return { kind: 'async' };
-    return value !== undefined && value !== true && isVerdict(value, rule) ? { kind: 'returned', value } : undefined;
+    return isComplaint(value, parameters) ? { kind: 'returned', value } : undefined;
   } catch (error) {
     discardUnfinishedPromises();
     return { kind: isAssertionError(error) ? 'violated' : 'broken', error };
   }
 }
 
-/** Whether a returned value reports a failure. A rule that asserts may return data by accident, as in `id ?? assert.fail()`. */
-function isVerdict(value: unknown, { run, cannotThrow }: UserRule): boolean {
-  const parts = [value].flat();
-  if (value === false || parts.some(types.isNativeError)) return true;
-  const isComplaint = (part: unknown) =>
-    typeof part === 'string'
-      ? /\s/.test(part) || (part !== '' && String(run).includes(part))
-      : part === false ||
-        ['ok', 'valid', 'pass', 'error'].some(
-          (key) =>
-            Object.hasOwn(Object(part), key) && (key === 'error' ? Object(part).error : Object(part)[key] === false),
-        );
-  const asserts = hasAssertion(run);
-  // What a rule returns without asserting anything is its finding, as after `filter`.
-  const isSearch =
-    !asserts &&
-    /\.(filter|find|findLast)\(/.test(String(run)) &&
-    !/\.(map|forEach)\([\w.]+\)|\w\(\w+\.(filter|find)/.test(String(run));
-  if ((isSearch || cannotThrow) && parts.some((part) => part && part !== true)) return true;
-  if (Array.isArray(value) && !Object.isFrozen(value) && parts.some(isComplaint)) return true;
-  if (!parts.some(isComplaint)) return false;
-  const returnsLiteral = /\breturn\s*['"`{[]/.test(String(run));
-  return returnsLiteral || !asserts;
+/**
+ * Whether a returned value reports a failure: it has `false`, an error, or a text that the rule has made up. An arrow function
+ * may also return something by accident, such as a part of its input or an object of an assertion library.
+ */
+function isComplaint(value: unknown, input: unknown, key = '', depth = 0): boolean {
+  if (value === false) return depth === 0 || Number.isInteger(Number(key)) || !hasEntry(input, false, key);
+  if (typeof value === 'string') return value !== '' && !hasEntry(input, value);
+  if (types.isNativeError(value)) return true;
+  // The input is frozen, or a watched view.
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value) || types.isProxy(value)) return false;
+  const isLiteral = Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
+  if (!isLiteral || depth === MAX_COMPLAINT_DEPTH) return false;
+  return Object.entries(value).some(([name, part]) => isComplaint(part, input, name, depth + 1));
+}
+
+/** Enough for `{problems: [{text}]}`. A returned value may be cyclic. */
+const MAX_COMPLAINT_DEPTH = 3;
+
+/** Whether `data` has this value at any depth, under `key` if that is given. The keys of a map are values too. */
+function hasEntry(data: unknown, value: unknown, key?: string): boolean {
+  if (typeof data !== 'object' || data === null) return false;
+  return Object.entries(data).some(
+    ([name, part]) => name === value || (part === value && name === (key ?? name)) || hasEntry(part, value, key),
+  );
 }
 
 /** The operations in the order of their completions. Those that never completed come last. */

@@ -122,7 +122,10 @@ function prune(value: unknown, test: PruneTest, budget: { calls: number }, clues
 function findLastLookup(rule: UserRule, input: RuleInput): Clue[] {
   let last: [key: string, container: object] | undefined;
   const listed = new Set<object>();
-  const view = createView({ onValue: (...read) => (last = read), onKeys: (container) => listed.add(container) });
+  const view = createView({
+    onValue: (key, container) => (last = [key, container]),
+    onKeys: (container) => listed.add(container),
+  });
   callRuleOnAltered(rule, { ...input, subjects: input.subjects.map(view) });
   return last === undefined || listed.has(last[1]) || Array.isArray(last[1]) ? [] : [[undefined, last[0]]];
 }

@@ -1,11 +1,10 @@
 /**
- * Decides whether a rule that held had anything to examine. Nothing shows whether it reached an assertion, so it is called
+ * Decides whether a rule that held had anything to examine. An assertion may run without testing anything, so the rule is called
  * again on watched operations. It has examined something if it reads a value other than a `type` or an `outcome`. A rule that
  * reads none may only count operations, so it gets the benefit of the doubt if altered operations make it fail.
  */
 
 import { getOrCreate } from '../../../src/support/collections.js';
-import { EndlessCallError } from '../../../src/support/user-code-guards.js';
 import {
   callRule,
   callRuleOnAltered,
@@ -15,6 +14,7 @@ import {
   type Timeline,
   type UserRule,
 } from './call-rule.js';
+import { copyFrozen } from './operations.js';
 import type { RuleOperation } from './types.js';
 
 /** Returns the index of an operation for which an `always` rule examined something, or -1. */
@@ -58,7 +58,36 @@ export function stopWatchedCall(): never {
 
 const STOPPED = new Error('the rule has read a value');
 
-function failsIfAltered(rule: UserRule, input: RuleInput): boolean {
+/** Ways in which a system may get a result wrong. Each applies to all of its values, innermost first. */
+const DISTORTIONS: readonly ((value: unknown) => unknown)[] = [
+  (value) => (typeof value === 'number' ? value + 1e5 : value),
+  (value) => (typeof value === 'number' ? value - 1e5 : value),
+  (value) => (typeof value === 'boolean' ? !value : value),
+  (value) => (typeof value === 'string' ? `${value}?` : value),
+  (value) => (Array.isArray(value) ? [] : value),
+  (value) => (Array.isArray(value) ? [...value, value[0] ?? 0] : value),
+];
+
+function listWrongResults({ realm }: UserRule, { subjects }: RuleInput): Partial<RuleInput>[] {
+  return DISTORTIONS.flatMap((distort) => {
+    const wrong = subjects.map((one) => {
+      const result = JSON.parse(JSON.stringify(one.result ?? null), (_, value) => distort(value));
+      return copyFrozen({ ...one, result }, realm);
+    });
+    // Final reads that are all wrong in the same way still agree.
+    return [{ subjects: wrong }, { subjects: subjects.with(0, wrong[0]) }];
+  });
+}
+
+/** Whether other responses to the same requests would have violated the rule. */
+export function failsOnWrongResponse(rule: UserRule, input: RuleInput): boolean {
+  return failsIfAltered(rule, input, listWrongResults(rule, input));
+}
+
+/** These show only that an alteration is malformed. */
+const ENGINE_ERRORS = [TypeError, RangeError, SyntaxError, ReferenceError].map(({ name }) => name);
+
+function failsIfAltered(rule: UserRule, input: RuleInput, more: Partial<RuleInput>[] = []): boolean {
   const { subjects, others } = input;
   const unsuccessful = (['fail', 'info'] as const).flatMap((outcome) => {
     const alter = (operation: RuleOperation) => ({ ...operation, outcome, result: undefined });
@@ -70,16 +99,20 @@ function failsIfAltered(rule: UserRule, input: RuleInput): boolean {
     { others: [...others, ...others, ...(rule.section === 'always' ? subjects : [])] },
     // A rule may assert that a field is absent.
     { subjects: subjects.map(createView({ missing: true })) },
+    ...more,
   ];
   return alterations.some((alteration) => {
     const failure = callRuleOnAltered(rule, { ...input, ...alteration });
-    return failure?.kind === 'violated' || (failure?.kind === 'broken' && failure.error instanceof EndlessCallError);
+    return (
+      failure?.kind === 'violated' ||
+      (failure?.kind === 'broken' && !ENGINE_ERRORS.includes(Object(failure.error).name))
+    );
   });
 }
 
 interface Watcher {
   /** Called when a rule reads a number, a string, a boolean or null, with the object or array that has it. */
-  onValue?(key: string, container: object): void;
+  onValue?(key: string, container: object, part: string): void;
   onType?(): void;
   /** Called for every access, even to a missing field. `part` is `args`, `result`, or empty for the operation itself. */
   onField?(key: string, operation: RuleOperation, part: string): void;
@@ -128,7 +161,7 @@ export function createView({
     if (typeof field === 'object' && field !== null) return wrap(field, operation, part || String(key));
     if (field === undefined) return isOperation || typeof key === 'symbol' ? undefined : missing;
     if (isOperation && key === 'type') onType?.();
-    else if (!isOperation || key !== 'outcome') onValue?.(String(key), container);
+    else if (!isOperation || key !== 'outcome') onValue?.(String(key), container, part || String(key));
     return field;
   }
   return (operation) => wrap(operation, operation, '') as RuleOperation;

@@ -4,7 +4,7 @@ import { mainExportOf } from '../../../src/support/typescript/user-modules.js';
 import { CheckerError } from '../checker.js';
 import type { UserRule } from './call-rule.js';
 import { findRealm } from './operations.js';
-import { cannotThrow } from './rule-source.js';
+import { parseFunction } from './rule-source.js';
 
 const SECTIONS = ['always', 'eventually'] as const;
 const PARAMETERS = { always: '(operation, earlier)', eventually: '(finalReads, operations)' };
@@ -21,14 +21,16 @@ const isSection = (key: string): key is UserRule['section'] => SECTIONS.some((se
  * Returns the checker that a module exports, or all of its rules as one object, so that none is left out: those of the default
  * export, of `always` and `eventually`, and of other exports with these keys. Throws a CheckerError.
  */
-export function mergeExportedRules(module: unknown, label: string): unknown {
+export function mergeExportedRules(module: unknown, label: string, isFile: boolean): unknown {
   let main = mainExportOf(module);
   if (Object(main).check && SECTIONS.some((section) => hasRule(Object(main)[section])))
     throw new CheckerError(`${label} has both "check" and rules, which would not run`, ['one file for each']);
   if (main === module) {
     if (!looksLikeRules(main)) return main;
     main = Object.fromEntries(
-      Object.entries(Object(module)).filter(([key, value]) => isSection(key) || !isRuleGroup(value)),
+      Object.entries(Object(module)).filter(
+        ([key, value]) => isSection(key) || !(isRuleGroup(value) || (isFile && isHelper(key, value))),
+      ),
     );
   }
   const named = [module, Object(module).default].flatMap((level) =>
@@ -68,22 +70,25 @@ export function mergeExportedRules(module: unknown, label: string): unknown {
 const hasFunction = (value: unknown) => Object.values(Object(value)).some((field) => typeof field === 'function');
 const hasRule = (section: unknown) => hasFunction(section) || findInheritedRule(section) !== undefined;
 const isChecker = (value: unknown) => typeof Object(value).check === 'function' && 'rules' in Object(value);
+/** A file may export functions and constants beside its sections. An object of functions is more likely a misnamed section. */
+const isHelper = (key: string, value: unknown) =>
+  !key.includes(' ') && (typeof value === 'function' || !hasFunction(value));
 const isRuleGroup = (value: unknown) =>
   looksLikeRules(value) && Object.entries(Object(value)).every(([key, rules]) => isSection(key) && hasFunction(rules));
 
 /** Returns the name of a method that a section inherits, unless it is a helper that the section uses through `this`. */
 function findInheritedRule(section: unknown): string | undefined {
-  const methods: [name: string, source: string][] = [];
+  const methods: [name: string, run: object][] = [];
   for (let level = Object(section); level !== null; level = Object.getPrototypeOf(level))
     for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(level)))
-      if (typeof value === 'function' && !String(value).includes('[native code]')) methods.push([name, String(value)]);
-  const helpers = methods.flatMap(([, source]) => source.match(/(?<=this\.)[\w$]+/g) ?? []);
-  const known = ['constructor', ...helpers, ...Object.keys(Object(section))];
-  return methods.find(([name]) => !known.includes(name))?.[0];
+      if (typeof value === 'function' && !String(value).endsWith('{ [native code] }')) methods.push([name, value]);
+  const isUsed = (name: string) => methods.some(([, run]) => parseFunction(run)?.fields.has(name));
+  const own = ['constructor', ...Object.keys(Object(section))];
+  return methods.find(([name]) => !own.includes(name) && !isUsed(name))?.[0];
 }
 
 /** Validates a user's rules. Throws a CheckerError that lists all problems. */
-export function parseRules(module: object, label: string, fileText: string): UserRule[] {
+export function parseRules(module: object, label: string): UserRule[] {
   const rules = new Map<string, UserRule>();
   const problems: string[] = [];
   for (const [section, functions] of Object.entries(module)) {
@@ -109,15 +114,7 @@ export function parseRules(module: object, label: string, fileText: string): Use
         else if (name.trim() === '') problems.push(`${section}: a name for each rule`);
         else if (rules.has(id))
           problems.push(`${section}, "${name}": a name that differs from "${rules.get(id)!.name}"`);
-        else
-          rules.set(id, {
-            id,
-            name,
-            section,
-            run,
-            realm: findRealm(run),
-            cannotThrow: cannotThrow(String(run), fileText),
-          });
+        else rules.set(id, { id, name, section, run, realm: findRealm(run) });
       }
   }
   if (problems.length + rules.size === 0) problems.push('always, eventually: at least one rule');

@@ -1,41 +1,95 @@
-/** What the source text of rules shows. It may be TypeScript, so it is searched instead of parsed, and a doubt counts for the user. */
+/** Parses a function as it runs, so TypeScript has been compiled. Comments, messages and local names leave no trace in the result. */
 
-export function hasAssertion(run: object): boolean {
-  return /assert|expect\b|\.should\b|throw\b/.test(String(run));
+import { createRequire } from 'node:module';
+import type { AnyNode } from 'acorn';
+
+export interface FunctionSource {
+  /** An expression that evaluates to a copy of the function. */
+  expression: string;
+  references: OuterReference[];
+  /** The properties that it reads by name, with a dot or by destructuring. */
+  fields: Set<string>;
+  /** The types of its syntax nodes, such as `ThrowStatement`. */
+  syntax: Set<AnyNode['type']>;
 }
 
-const HARMLESS_CALL =
-  /\b(if|for|while|return|Number|Set|Math\.\w+)\s*\(|\.(filter|find|findLast|findIndex|includes|indexOf)\(|\.(some|every|map|flatMap|reduce)\((?![\w.]+[),])/g;
-
-/** Whether a function has no `throw`, and calls only the methods that search a list, and such functions of its own file. */
-export function cannotThrow(source: string, fileText = '', callers: readonly string[] = []): boolean {
-  const body = source
-    .replace(/^[^{=]*\(/, '')
-    // A function that is passed by name is called too.
-    .replace(/\.(?:some|every|map|flatMap)\((\w+)\)/g, ' $1()')
-    .replace(HARMLESS_CALL, ' ')
-    .replace(/(?<![\w$.])(\w+)\s*\(/g, (call, name: string) => {
-      const helper = callers.includes(name) ? undefined : findHelper(name, fileText);
-      return helper !== undefined && cannotThrow(helper, fileText, [...callers, name]) ? ' ' : call;
-    });
-  return !/throw\b|\bshould\b|native code|[\w$\]).]\s*\(/.test(body);
+/** A use of a variable that the function does not declare. */
+export interface OuterReference {
+  /** The variable and its properties, such as `['assert', 'equal']`. */
+  path: string[];
+  /** Whether it is called with nothing to test, as in `assert(false, message)`. */
+  isConstantCall: boolean;
 }
 
-/** Returns the text from a function's declaration to the next declaration that is not indented. */
-function findHelper(name: string, fileText: string): string | undefined {
-  const start = String.raw`\b(function ${name}\b|const ${name}\s*=\s*(\(|\w+\s*=>))`;
-  const found = fileText.match(new RegExp(String.raw`${start}.*?(?=\n(export|const|function|module)\b|$)`, 'gs'));
-  const isWhole = (text: string) => text.split('{').length === text.split('}').length;
-  return found?.length === 1 && isWhole(found[0]) ? found[0] : undefined;
+/** Returns undefined for a function without a source of its own, such as a bound one. */
+export function parseFunction(run: object): FunctionSource | undefined {
+  const { parseExpressionAt } = createRequire(import.meta.url)('acorn') as typeof import('acorn');
+  const text = Function.prototype.toString.call(run);
+  // A method is valid only within an object.
+  for (const [code, expression] of [
+    [`(${text})`, `(${text})`],
+    [`({${text}})`, `Object.values({${text}})[0]`],
+  ])
+    try {
+      const source: FunctionSource = { expression, references: [], fields: new Set(), syntax: new Set() };
+      visit(parseExpressionAt(code, 0, { ecmaVersion: 'latest' }), [], source);
+      return source;
+    } catch {
+      // The other form may fit.
+    }
+  return undefined;
 }
 
-/** Returns the name of an exported function that asserts something about operations, and that its file never uses. */
-export function findUnusedRule(module: unknown, fileText: string): string | undefined {
-  const uses = fileText.replace(/\bexport\s*\{[^}]*\}/g, '').match(/[\w$]+/g) ?? [];
-  return Object.entries(Object(module)).find(
-    ([name, value]) =>
-      typeof value === 'function' &&
-      /^(?!async|class)(?=.*(assert|expect\b)).*(\boutcome\b|\.result\b|\bresult\s*[,}])/s.test(String(value)) &&
-      uses.filter((word) => word === (value.name || name)).length === 1,
-  )?.[0];
+function visit(node: AnyNode, locals: readonly string[], source: FunctionSource, isConstantCall = false): void {
+  source.syntax.add(node.type);
+  const path = pathOf(node);
+  if (path !== undefined && !locals.includes(path[0])) return void source.references.push({ path, isConstantCall });
+  for (const key of (node.type === 'ObjectPattern' ? node.properties : [node]).map(keyOf))
+    if (key !== undefined && node.type !== 'Property') source.fields.add(key);
+  const children = childrenOf(node);
+  // All but the body of a function or a `catch` declares names.
+  const hasParameters = 'params' in node || node.type === 'CatchClause';
+  const declarations = children.filter((child) => (hasParameters ? child !== node.body : isDeclaration(child)));
+  const inner = [...locals, ...declarations.flatMap(listDeclaredNames)];
+  for (const child of children)
+    visit(child, inner, source, node.type === 'CallExpression' && child === node.callee && areConstant(node.arguments));
+}
+
+/** Leaves out the names of properties, which are no variables. */
+function childrenOf(node: AnyNode): AnyNode[] {
+  return Object.entries(node)
+    .filter(([key]) => Object(node).computed || (key !== 'key' && key !== 'property'))
+    .flatMap(([, value]) => value)
+    .filter((value) => typeof value?.type === 'string');
+}
+
+function keyOf(node: AnyNode): string | undefined {
+  if (node.type !== 'MemberExpression' && node.type !== 'Property') return undefined;
+  const key = node.type === 'Property' ? node.key : node.property;
+  if (key.type === 'Identifier' && !node.computed) return key.name;
+  return key.type === 'Literal' && typeof key.value === 'string' ? key.value : undefined;
+}
+
+function pathOf(node: AnyNode): string[] | undefined {
+  if (node.type === 'Identifier') return [node.name];
+  // Compilers call an import as `(0, module.name)()`.
+  if (node.type === 'SequenceExpression' && node.expressions.length === 2 && node.expressions[0].type === 'Literal')
+    return pathOf(node.expressions[1]);
+  if (node.type !== 'MemberExpression') return undefined;
+  const [owner, key] = [pathOf(node.object), keyOf(node)];
+  return owner === undefined || key === undefined ? undefined : [...owner, key];
+}
+
+const isDeclaration = ({ type }: AnyNode) => type === 'VariableDeclaration' || type === 'FunctionDeclaration';
+
+function listDeclaredNames(node: AnyNode): string[] {
+  if (node.type === 'Identifier') return [node.name];
+  if (node.type === 'VariableDeclarator' || node.type === 'FunctionDeclaration') return listDeclaredNames(node.id!);
+  if (node.type === 'AssignmentPattern') return listDeclaredNames(node.left);
+  return node.type === 'Property' ? listDeclaredNames(node.value) : childrenOf(node).flatMap(listDeclaredNames);
+}
+
+function areConstant(parameters: readonly AnyNode[]): boolean {
+  const isFalse = parameters[0]?.type === 'Literal' && parameters[0].value === false;
+  return isFalse || parameters.every(({ type }) => type === 'Literal' || type === 'TemplateLiteral');
 }

@@ -54,7 +54,7 @@ test('shows operations that never completed, and times in milliseconds', () => {
   const seen = new Set<string>();
   checkAlways(
     ({ args, outcome, start, end }, earlier, pending) =>
-      void seen.add([args.id, outcome, start, end, earlier.length, pending.length].join()),
+      assert(seen.add([args.id, outcome, start, end, earlier.length, pending.length].join())),
     [order(1, 'open'), order(2, 'info'), order(3)],
   );
   expect([...seen]).toEqual(['2,info,2,2,0,1', '3,ok,3,3,1,1', '1,info,1,Infinity,2,0']);
@@ -68,7 +68,7 @@ test('gives a rule from another realm values that equal its literals', () => {
 test('passes one list to all calls, so that calling is not quadratic', () => {
   const lists = new Set<unknown>();
   checkAlways(
-    ({ args }, earlier) => void lists.add(args.id && earlier),
+    ({ args }, earlier) => assert(lists.add(args.id && earlier)),
     [...Array(50).keys()].map((id) => order(id + 1)),
   );
   expect(lists.size).toBeLessThan(10);
@@ -109,27 +109,23 @@ test.each<[string, string, Always]>([
   expect(checkAlways(rule)).toMatchObject({ verdict, ...(verdict === 'unknown' && { reason: 'vacuous' }) }),
 );
 
-const UNREACHED = 'never reached an assertion';
 const isLarge = (id: number) => id > 9;
 const verify = (id: number) => assert(id > 0);
-test.each<[string, Always, string[]]>([
-  ['tests a wrong constant', ({ args: { id } }) => (id === 9 ? verify(id) : undefined), [UNREACHED]],
-  ['is guarded by a helper', ({ args, result }) => (isLarge(args.id) ? assert(result.ids) : undefined), [UNREACHED]],
-  ['asserts once', ({ args }) => (args.id === 2 ? assert(args.id > 0) : undefined), []],
-  ['asserts in a helper', ({ args }) => args.id && verify(args.id), []],
-  ['fails only on a bad value', ({ args }) => (args.id === 9 ? assert.fail() : undefined), []],
-  ['compares with a matcher', ({ result }) => result.ids && expect(result).toEqual({ ids: [1, 2], lost: [] }), []],
-  [
-    'tests an absent field',
-    ({ args, result }) => (args.id && result.id < 0 ? assert.fail() : undefined),
-    ['reads result.id, which was always absent'],
-  ],
-])('the warnings about a rule that %s', (_, rule, warnings) =>
-  expect(checkAlways(rule)).toMatchObject({
-    verdict: 'pass',
-    coverage: { warnings: warnings.map((text) => `the rule "It holds!" ${text}`) },
-  }),
-);
+test.each<[string, Always, boolean | undefined]>([
+  ['tests a wrong constant', ({ args: { id } }) => (id === 9 ? verify(id) : undefined), false],
+  ['is guarded by a helper', ({ args, result }) => (isLarge(args.id) ? assert(result.ids) : undefined), false],
+  ['is about a rare result', ({ result }) => (result.ids?.includes(9) ? assert(result.lost) : undefined), undefined],
+  ['asserts once', ({ args }) => (args.id === 2 ? assert(args.id > 0) : undefined), true],
+  ['asserts in a helper', ({ args }) => args.id && verify(args.id), true],
+  ['uses console.assert', ({ start }) => console.assert(start > 0), true],
+  ['fails only on a bad value', ({ args }) => (args.id === 9 ? assert.fail() : undefined), true],
+  ['uses the global expect', ({ start }) => expect(start).toBeGreaterThan(0), true],
+  ['tests an absent field', ({ args, result }) => (args.id && result.id < 0 ? assert.fail() : undefined), false],
+])('knows whether a rule that %s was tested', (_, rule, isTested) => {
+  const { coverage } = checkWithRules({ always: { rule, other: ({ start }) => assert(start > 0) } }, CALLS);
+  expect(coverage.testedRules).toEqual({ rule: isTested, other: true });
+  expect(coverage.warnings.includes('the rule "rule" never reached an assertion')).toBe(isTested === undefined);
+});
 
 test.each<[string, Eventually, number[]]>([
   ['nothing', () => assert(true), []],

@@ -5,8 +5,8 @@ import { getOrCreate } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import type { Checker, Findings } from '../checker.js';
-import { createFindings, type Diagnosis, endSentence, failingStep, step } from '../findings.js';
-import { findGeneratingAuthor } from '../obligations/run-facts.js';
+import { createFindings, type Diagnosis, endSentence, type FindingsBuilder, failingStep, step } from '../findings.js';
+import { findGeneratingAuthor, scenarioFieldsOf } from '../obligations/run-facts.js';
 import {
   callRule,
   findFirstFailure,
@@ -22,10 +22,17 @@ import { findUnservedRead, listLastAttempts, readFinalRound, type WhyUnchecked, 
 import { examinesFinalState, findExaminedOperation, findExaminedReads } from './idle.js';
 import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOperation } from './operations.js';
 import type { RuleOperation } from './types.js';
-import { findAbsentFields, missesAssertions, sampleInputs } from './weak-rules.js';
+import {
+  findAbsentFields,
+  listUnusedExports,
+  type RuleReplay,
+  type RuleStrength,
+  rateRule,
+  sampleInputs,
+} from './weak-rules.js';
 
 /** Turns a user's rules into a checker. All are safety rules, because none may go unchecked in a pass. */
-export function createRulesChecker(name: string, rules: readonly UserRule[]): Checker {
+export function createRulesChecker(name: string, rules: readonly UserRule[], exported: object): Checker {
   const eventually = rules.filter(({ section }) => section === 'eventually');
   return {
     name,
@@ -33,7 +40,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[]): Ch
     rules: Object.fromEntries(rules.map(({ id, name: says }) => [id, { says, kind: 'safety' }])),
     needs: { operations: 'a successful operation' },
     evidence: `the run exercises each rule. To waive that, list {${name}: {optional: true}} under "checks"`,
-    check: (history) => checkRules(history, rules),
+    check: (history) => checkRules(history, rules, exported),
     findReadRows(history) {
       const { end } = clientOperationsOf(history);
       const recorded = readRecordedOperations(history);
@@ -62,23 +69,27 @@ export function createRulesChecker(name: string, rules: readonly UserRule[]): Ch
 /** What became of one rule in one history. */
 type RuleResult = 'held' | 'idle' | { unchecked: WhyUnchecked } | { violation: Diagnosis };
 
-function checkRules(history: History, rules: readonly UserRule[]): Findings {
+function checkRules(history: History, rules: readonly UserRule[], exported: object): Findings {
   const findings = createFindings(history);
   const recorded = readRecordedOperations(history);
   const { isHarness } = clientOperationsOf(history);
   const succeeded = recorded.filter(({ kind }, i) => kind === 'ok' && !isHarness(i)).length;
   const byRealm = new Map<unknown, CheckedRun>();
   const idle: UserRule[] = [];
-  let held = 0;
+  const held = new Map<UserRule, RuleStrength>();
   // An `eventually` rule may read what an `always` rule has collected.
   for (const rule of rules.toSorted((a, b) => Number(b.section === 'always') - Number(a.section === 'always'))) {
     const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
     const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
-    if (typeof result === 'string')
-      for (const weakness of findWeaknesses(rule, run, result)) findings.warn(`the rule "${rule.name}" ${weakness}`);
-    if (result === 'held') held++;
-    else if (result === 'idle') idle.push(rule);
-    else if ('violation' in result) findings.violation(rule.id, ...result.violation);
+    if (typeof result === 'string') {
+      const { samples, holds } = prepareReplay(rule, run);
+      const absent = findAbsentFields(rule, samples, run.operations);
+      for (const field of absent) findings.warn(`the rule "${rule.name}" reads ${field}, which was always absent`);
+      const strength = result === 'held' ? rateRule(rule, holds, samples, absent.length > 0) : result;
+      if (strength === 'idle') idle.push(rule);
+      else if (strength !== 'cannot-fail') held.set(rule, strength);
+      else findings.unjudged(rule.id, 'broken-checker', `the rule "${rule.name}" ${CANNOT_FAIL}`);
+    } else if ('violation' in result) findings.violation(rule.id, ...result.violation);
     else {
       const [reason, why, code] = result.unchecked;
       findings.unjudged(rule.id, reason, `the rule "${rule.name}" ${why}`, code);
@@ -91,11 +102,35 @@ function checkRules(history: History, rules: readonly UserRule[]): Findings {
     // After a fix, an operation that the rule examined may rightly fail. Otherwise the rule must have been changed.
     if (isKeptFor(history, id) && recorded.every(({ kind }) => kind === 'ok'))
       findings.unjudged(id, 'broken-checker', `${why}, although this failure was kept for it. ${available}`);
-    else if (held > 0 && isShrunk(history)) findings.warn(why);
+    else if (held.size > 0 && isShrunk(history)) findings.warn(why);
     else
       findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`, 'idle-rule');
   }
-  return findings.done({ operations: succeeded, rules: held });
+  for (const name of listUnusedExports(exported, rules))
+    findings.warn(
+      `the exported function "${name}" did not run. If it is a rule, put it under "always" or "eventually"`,
+    );
+  const testedRules = listTestedRules(findings, held);
+  const found = findings.done({ operations: succeeded, rules: held.size });
+  return { ...found, facts: { ...found.facts, testedRules } };
+}
+
+const CANNOT_FAIL =
+  'cannot fail, because nothing in it throws. Write assert(condition, message), or expect(value) with a matcher, and do not catch the error';
+
+/** Returns for each rule whether it was tested. A rule that this run need not test is left out, and gets a warning. */
+function listTestedRules({ history, warn }: FindingsBuilder, held: ReadonlyMap<UserRule, RuleStrength>) {
+  const { steps, workload } = scenarioFieldsOf(history);
+  // Steps aim at one behavior, whereas a workload should reach all.
+  const isAimed = steps !== undefined && workload === undefined;
+  const isAnyTested = [...held.values()].includes('tested');
+  const tested: Record<string, boolean> = {};
+  for (const [{ id, name }, strength] of held) {
+    const isExcused = isShrunk(history) || (isAnyTested && (isAimed || strength === 'not-needed'));
+    if (strength !== 'tested' && isExcused) warn(`the rule "${name}" never reached an assertion`);
+    else tested[id] = strength === 'tested';
+  }
+  return tested;
 }
 
 /** A shrunk or kept scenario is about one rule. It could never pass if it had to exercise all. */
@@ -103,17 +138,13 @@ function isShrunk({ header }: History): boolean {
   return findGeneratingAuthor(header) !== undefined && !('workload' in Object(header.scenario));
 }
 
-function findWeaknesses(rule: UserRule, run: CheckedRun, result: 'held' | 'idle'): string[] {
+function prepareReplay(rule: UserRule, run: CheckedRun) {
   const final = rule.section === 'eventually' ? finalInputOf(run) : undefined;
-  const absent = findAbsentFields(rule, final ? [final] : sampleInputs(run.timeline), run.operations);
-  const holds = (variant: UserRule, view = (operation: RuleOperation) => operation) =>
+  const holds: RuleReplay = (variant, view = (operation) => operation) =>
     final
       ? !callRule(variant, { ...final, subjects: final.subjects.map(view), others: final.others.map(view) })
       : !findFirstFailure(variant, run.timeline, view);
-  return [
-    ...absent.map((field) => `reads ${field}, which was always absent`),
-    ...(result === 'held' && (rule.cannotThrow || missesAssertions(rule, holds)) ? ['never reached an assertion'] : []),
-  ];
+  return { holds, samples: final ? [final] : sampleInputs(run.timeline) };
 }
 
 function isKeptFor({ header: { scenario } }: History, rule: string): boolean {

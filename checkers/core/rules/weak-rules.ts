@@ -1,47 +1,52 @@
-/**
- * Finds signs that a rule held only because of a mistake in it. They are warnings, because a correct rule can show them too.
- * A warning's text is the same for every seed, so that a search can tell whether all of its runs have it.
- */
+/** Decides what it is worth that a rule held: a mistake in the rule may have kept it from failing. */
 
 import { groupByKey } from '../../../src/support/collections.js';
+import { analyzeRule } from './assertions.js';
 import { callRule, inputAt, type RuleInput, type Timeline, type UserRule } from './call-rule.js';
-import { createView, stopWatchedCall } from './idle.js';
+import { createView, failsOnWrongResponse, stopWatchedCall } from './idle.js';
 import type { RuleOperation } from './types.js';
 
-/** Calls a rule as its check did, with the operations seen through `view`. Returns true if no call threw. */
-type Replay = (rule: UserRule, view?: (operation: RuleOperation) => RuleOperation) => boolean;
-
-/** A correct run never reaches the assertion of `if (bad) assert.fail()`, and Chai's `should` needs no variable. */
-const UNOBSERVABLE = /\b(fail\)?\(|throw\b|unreachable\b)|\(false\b|\.should\b/;
-/** The field with which an assertion begins, such as `left` in `assert(result.left >= 0)`. */
-const ASSERTION = /(?:assert|expect)[\w.]*\)?\(\s*(?:!?(?:\w+\.)?(?:result|args)\.(\w+))?/gi;
-
 /**
- * An assertion that holds leaves no trace, but there are two proofs that none ran. A copy of the rule that lacks the variables
- * of its module, and thus `assert`, runs without an error. Or the rule never reads the fields with which its assertions begin.
+ * - `tested`: an assertion ran, or the rule would have failed on a wrong response.
+ * - `not-needed`: its assertions are for results that the system did not return.
+ * - `unreached`: it stopped at the arguments or at an absent field, so no result could have failed it.
+ * - `cannot-fail`: no history can fail it.
  */
-export function missesAssertions(rule: UserRule, holds: Replay): boolean {
-  const source = String(rule.run);
-  if (UNOBSERVABLE.test(source)) return false;
-  if (!isolatedCopies.has(rule.run)) isolatedCopies.set(rule.run, compileIsolated(rule));
-  if (holds({ ...rule, run: isolatedCopies.get(rule.run)! })) return true;
-  const fields = Array.from(source.matchAll(ASSERTION), ([, field]) => field);
-  if (fields.length === 0 || !fields.every(Boolean)) return false;
-  return holds(rule, createView({ onField: (key) => fields.includes(key) && stopWatchedCall() }));
+export type RuleStrength = 'tested' | 'not-needed' | 'unreached' | 'cannot-fail';
+
+/** Calls a rule as its check did, with the operations seen through `view`. Returns true if no call threw. */
+export type RuleReplay = (rule: UserRule, view?: (operation: RuleOperation) => RuleOperation) => boolean;
+
+export function rateRule(
+  rule: UserRule,
+  holds: RuleReplay,
+  samples: readonly RuleInput[],
+  readsAbsentField: boolean,
+): RuleStrength {
+  const code = analyzeRule(rule.run);
+  code.calls = 0;
+  if (code.isOpaque || (code.hasAssertion && !holds({ ...rule, run: code.probe }))) return 'tested';
+  const readsResults = !holds(
+    rule,
+    createView({ onValue: (_key, _owner, part) => part === 'result' && stopWatchedCall() }),
+  );
+  const missesResults = code.fields.has('result') && !readsResults;
+  // In `if (bad) throw`, the condition is the assertion.
+  if (code.hasFailure && !missesResults && !readsAbsentField) return 'tested';
+  if (samples.some((input) => failsOnWrongResponse(rule, input))) return 'tested';
+  if (code.hasFailure) return 'unreached';
+  // If the probe held despite calls, they lack a matcher, or the rule catches their errors.
+  if (!code.hasAssertion || code.calls > 0) return 'cannot-fail';
+  return readsResults ? 'not-needed' : 'unreached';
 }
 
-const isolatedCopies = new WeakMap<object, UserRule['run']>();
-const PURE_GLOBALS = /^(undefined|NaN|Infinity|Object|Array|Map|Set|Math|JSON|Number|String|Boolean|BigInt)$/;
-const EMPTY_SCOPE = new Proxy({}, { has: (_, name) => !PURE_GLOBALS.test(String(name)) && stopWatchedCall() });
-
-function compileIsolated({ run, realm }: UserRule): UserRule['run'] {
-  for (const expression of [`(${run})`, `Object.values({${run}})[0]`])
-    try {
-      return realm.Object.constructor('scope', `with (scope) return ${expression}`)(EMPTY_SCOPE);
-    } catch {
-      // A method is no expression, and a bound function has no source.
-    }
-  return stopWatchedCall;
+/** Returns the exported functions that assert, but that no rule uses. Each may be a helper of another file, or a forgotten rule. */
+export function listUnusedExports(exported: object, rules: readonly UserRule[]): string[] {
+  const mayBeUsed = (helper: object) =>
+    rules.map(({ run }) => analyzeRule(run)).some(({ copies, isOpaque }) => isOpaque || copies.has(helper));
+  return Object.entries(exported).flatMap(([name, value]) =>
+    typeof value === 'function' && !mayBeUsed(value) && analyzeRule(value).hasAssertion ? name : [],
+  );
 }
 
 /** Proxies are slow, so only this many operations of each type are watched, and only this many accesses in each call. */
@@ -66,13 +71,13 @@ export function findAbsentFields(
   all: readonly RuleOperation[],
 ): string[] {
   // This leaves out computed keys, and the fields that assertion libraries look for.
-  const words = new Set(String(rule.run).match(/[A-Za-z_]\w*/g));
+  const { fields } = analyzeRule(rule.run);
   const reads: { key: string; part: string; type: string }[] = [];
   let accesses = 0;
   const view = createView({
     onField(key, { type }, part) {
       if (++accesses > MAX_ACCESSES) stopWatchedCall();
-      if (words.has(key)) reads.push({ key, part, type });
+      if (fields.has(key)) reads.push({ key, part, type });
     },
   });
   const watched = new Set(sampleByType(all));

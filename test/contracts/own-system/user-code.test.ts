@@ -81,7 +81,7 @@ describe('user code that never returns', () => {
   }, 120_000);
 
   test.each([
-    ['holds', "a({outcome}) { while (outcome !== 'ok'); }", 0],
+    ['holds', "a({outcome}) { while (outcome !== 'ok'); console.assert(outcome); }", 0],
     ['is violated', "a({result}) { while (!('value' in result)); console.assert(result.value); }", 1],
   ])(
     'a rule that %s, and hangs only on altered operations',

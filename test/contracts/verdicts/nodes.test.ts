@@ -91,7 +91,7 @@ const CASES: Record<string, VerdictCase> = {
   'a rule that returns a complaint is broken': {
     project: createShop("assert(result.sold); if (result.left < 0) return { error: 'oversold' }"),
     has: ['open', 'named-check', 'system.checks[0]', 'oversold'],
-    healthy: createShop('return result.left.toFixed(0) + args.item'),
+    healthy: createShop('assert(result.sold); return args.item'),
   },
   'a loss that never occurs is a note': {
     project: withScenario(SET, { network: { loss: 0.1 } }),
@@ -156,9 +156,9 @@ const CASES: Record<string, VerdictCase> = {
     has: ['open', 'named-check', 'scenario.checks[1]', 'mutual-exclusion'],
     healthy: { ...BANK, flags: ['--black-box'] },
   },
-  'a rule that a wrong constant keeps from its assertion is a note': {
+  'a rule that a wrong constant keeps from its assertion is open': {
     project: createShop("if (args.item === 'Hat') assert(result.left >= 0)"),
-    has: ['note', 'rule', 'system.checks[0]', 'assertion'],
+    has: ['open', 'rule', 'system.checks[0]', 'assertion'],
     healthy: SHOP,
   },
   'a rule that sees only refusals is a note': {
@@ -167,7 +167,7 @@ const CASES: Record<string, VerdictCase> = {
     healthy: withFewSales(OVERSELLING),
   },
   'a field that a rule reads and no result has is named': {
-    project: createShop('if (result.sold && result.remaining < 0) assert.fail()'),
+    project: createShop('assert(result.sold && !(result.remaining < 0))'),
     has: ['note', 'rule', 'system.checks[0]', 'result.remaining'],
   },
   'a rule that returns an error is open': {

@@ -30,12 +30,12 @@ const LEFT_OPEN: Record<ObligationKind, Project> = {
   action: withScenario(ID_CLUSTER, { faults: [{ at: '1s', action: 'backup' }] }),
   fault: withScenario(SET, { faults: [{ at: '60s', pause: 'n1' }] }),
   'fault-effect': withScenario(SET, { faults: [{ at: '0ms', 'slow-sync': 'n1' }] }),
-  rule: createShop('if (!result.sold) assert(result.left === 0)'),
+  rule: createShop('if (!args.item) assert(result.left === 0)'),
   workload: withScenario(REGISTER, { workload: { mix: { put: 1, get: 1, cas: 0.00001 } } }),
   expectation: withScenario(UNREAD, { expect: { fail: ['protocol/died'] } }),
 };
 
-const NEVER_REQUIRED = ['rule', 'workload'];
+const NEVER_REQUIRED = ['workload'];
 
 for (const [kind, project] of Object.entries(LEFT_OPEN)) {
   const required = !NEVER_REQUIRED.includes(kind);

@@ -78,7 +78,7 @@ const CASES: Record<string, VerdictCase> = {
   },
   'a rule that counts through a helper is open': {
     project: createShop('return shortage(result)', 'const shortage = ({ left }) => Math.max(0, -left);'),
-    has: ['open', 'named-check', 'system.checks[0]', 'returned 1'],
+    has: ['open', 'named-check', 'system.checks[0]', 'cannot fail'],
     healthy: createShop('return verify(result)', 'function verify({ left }) { assert(left < 9); return left; }'),
   },
   'a system file whose node never runs is a note': {
@@ -113,11 +113,11 @@ test.each<[string, Project]>([
   ],
 ])('%s passes', async (_, project) => expect(await runProject(project)).toMatchObject({ code: 0 }));
 
-test('a rule that is exported as a plain function is refused', () =>
+test('a rule that is exported as a plain function gets a note', () =>
   inProject(createShop('assert(result.sold)', ASSERTING), async ({ paths: { scenario } }) =>
     expect(await runCli(['run', scenario, '--sim'])).toMatchObject({
-      code: 2,
-      err: expect.stringContaining('"inRange"'),
+      code: 0,
+      out: expect.stringContaining('"inRange"'),
     }),
   ));
 

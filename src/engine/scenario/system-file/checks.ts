@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { SECTION_READERS } from '../../../../checkers/analysis/mapping.js';
 import { type Checker, CheckerError } from '../../../../checkers/core/checker.js';
@@ -163,7 +163,7 @@ function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPat
   const exported = file === undefined ? check : requireUserModule(file);
   const label = file === undefined ? 'the checker' : String(check);
   try {
-    const candidate = convertRules(exported, label, file, file && readFileSync(file, 'utf8'));
+    const candidate = convertRules(exported, label, file);
     const { name } = adaptCustomChecker(candidate, label);
     if (!isReservedCheckerName(name)) return candidate as CustomChecker;
     source.report({ path, message: `"${name}" is the name of a built-in checker`, expected: 'another name' });
