@@ -1,33 +1,14 @@
 import { didYouMean } from '../support/did-you-mean.js';
 import { stripLinePrefix } from '../support/line-prefix.js';
 import { type AssignmentFile, AssignmentInputError } from '../systems/api/assignment.js';
+import { type PatternFields, type PatternKind, patternKindsOf, TRANSFER_FIELDS } from './pattern-kinds.js';
 
 /** A mistake in a pattern file. The message starts with file:line:column. */
 export class OutputPatternError extends Error {}
 
-const TRANSFER = ['from', 'to', 'amount'];
-/** For each kind of line: the fields that it may and must have, and the text that follows them in the plain format. */
-const KINDS: Readonly<Record<string, { allowed: string[]; required: string[]; suffix: string }>> = {
-  done: { allowed: TRANSFER, required: [], suffix: 'committed' },
-  refused: { allowed: TRANSFER, required: [], suffix: 'insufficient funds' },
-  failed: { allowed: TRANSFER, required: [], suffix: 'aborted' },
-  queued: { allowed: TRANSFER, required: [], suffix: 'queued' },
-  transfer: { allowed: TRANSFER, required: TRANSFER, suffix: '' },
-  read: { allowed: ['account', 'balance'], required: ['account', 'balance'], suffix: '' },
-  balance: { allowed: ['node', 'account', 'balance'], required: ['balance'], suffix: '' },
-  down: { allowed: ['node', 'account'], required: [], suffix: ': down' },
-  empty: { allowed: ['node'], required: [], suffix: ': no modified items' },
-  heading: { allowed: ['set', 'node', 'account'], required: [], suffix: '' },
-  nextset: { allowed: [], required: [], suffix: 'Next set' },
-  printbalance: { allowed: ['account'], required: [], suffix: '' },
-  printdb: { allowed: [], required: [], suffix: '' },
-  ignore: { allowed: ['set', 'node', 'account', 'balance', ...TRANSFER], required: [], suffix: '' },
-};
-const PREFIXES: Readonly<Record<string, string>> = { read: 'read', printbalance: 'PrintBalance', printdb: 'PrintDB' };
-
 /** One line of a pattern file. Its parts are atoms, fields such as `{node}`, and `{*}`. */
 export interface OutputPattern {
-  kind: string;
+  format: PatternKind['format'];
   parts: string[];
   /** Whether it ends with `{rest}`, which matches any text and has it read like a line of its own. */
   hasRest: boolean;
@@ -41,24 +22,26 @@ const PART = new RegExp(String.raw`\{(?:\*|\p{L}+)\}|${ATOM.source}`, 'gu');
 const isField = (part: string) => part.length > 1 && part.startsWith('{') && part !== '{*}';
 
 /** Parses a pattern file, whose lines have the form `kind: pattern`. Throws OutputPatternError. */
-export function parseOutputPatterns({ file, text }: AssignmentFile): OutputPattern[] {
+export function parseOutputPatterns({ file, text }: AssignmentFile, system?: string): OutputPattern[] {
   const patterns = text
     .split('\n')
-    .flatMap((line, i) => (/^\s*(?:#|$)/.test(line) ? [] : [parsePattern(line, `${file}:${i + 1}`)]));
+    .flatMap((line, i) =>
+      /^\s*(?:#|$)/.test(line) ? [] : [parsePattern(line, `${file}:${i + 1}`, patternKindsOf(system))],
+    );
   if (patterns.length > 0) return patterns;
   throw new OutputPatternError(
     `${file}:1:1: the file has no patterns. Add a line such as "balance: {node} has {balance}".`,
   );
 }
 
-function parsePattern(line: string, where: string): OutputPattern {
+function parsePattern(line: string, where: string, kinds: Record<string, PatternKind>): OutputPattern {
   const error = (offset: number, why: string) => new OutputPatternError(`${where}:${offset + 1}: ${why}`);
   const start = line.search(/\S/);
   const [head, name] = /^\s*([\w-]+)\s*:/.exec(line) ?? [];
   if (head === undefined) throw error(start, 'expected a kind and a colon, as in "balance: {node} has {balance}".');
   const kind = name.toLowerCase();
-  if (!Object.hasOwn(KINDS, kind)) throw error(start, `unknown kind "${name}". ${expected(kind, Object.keys(KINDS))}`);
-  const { allowed, required } = KINDS[kind];
+  if (!Object.hasOwn(kinds, kind)) throw error(start, `unknown kind "${name}". ${expected(kind, Object.keys(kinds))}`);
+  const { allowed, required, format } = kinds[kind];
   const matches = [...line.slice(head.length).toLowerCase().matchAll(PART)];
   const hasRest = matches.at(-1)?.[0] === '{rest}';
   if (hasRest) matches.pop();
@@ -70,11 +53,11 @@ function parsePattern(line: string, where: string): OutputPattern {
       const choices = [...allowed, '*', 'rest'].map((one) => `{${one}}`);
       throw error(offset, `a pattern of the kind "${kind}" cannot have ${part}. ${expected(part, choices)}`);
     }
-    if (fields.includes(field) && kind !== 'balance' && kind !== 'ignore')
+    if (fields.includes(field) && (kind !== 'balance' || allowed === required) && kind !== 'ignore')
       throw error(offset, `${part} appears twice.`);
     fields.push(field);
   }
-  const missing = (allowed === TRANSFER && fields.length > 0 ? TRANSFER : required).find(
+  const missing = (allowed === TRANSFER_FIELDS && fields.length > 0 ? allowed : required).find(
     (one) => !fields.includes(one),
   );
   if (missing !== undefined) throw error(line.trimEnd().length, `the pattern needs the field {${missing}}.`);
@@ -82,7 +65,7 @@ function parsePattern(line: string, where: string): OutputPattern {
     throw error(line.trimEnd().length, 'a heading needs {set}, {node} or {account}.');
   const parts = matches.map(([part]) => part);
   if (parts.every((part) => part === '{*}')) throw error(head.length, 'the pattern needs a word, a symbol or a field.');
-  return { kind, parts, hasRest, where };
+  return { format, parts, hasRest, where };
 }
 
 function expected(written: string, choices: readonly string[]): string {
@@ -95,7 +78,7 @@ const BASE_STEPS = 5_000_000;
 const STEPS_PER_CHARACTER = 100;
 
 /**
- * Rewrites the lines that match a pattern in the plain format, and leaves the others as they are. The first matching
+ * Rewrites the lines that match a pattern in the bank's own format, and leaves the others as they are. The first matching
  * pattern wins. Throws AssignmentInputError if matching takes too long.
  */
 export function applyOutputPatterns(patterns: readonly OutputPattern[], { file, text }: AssignmentFile): string {
@@ -117,8 +100,7 @@ export function applyOutputPatterns(patterns: readonly OutputPattern[], { file, 
             `matching the pattern at ${pattern.where} takes too long: use fewer {*}`,
           );
         if (match === undefined) continue;
-        if (pattern.kind !== 'ignore')
-          pieces.push(PREFIXES[pattern.kind] ?? '', ...match.fields, KINDS[pattern.kind].suffix);
+        pieces.push(pattern.format(match.fields));
         at = match.end;
         break;
       }
@@ -143,8 +125,8 @@ function matchPattern(
   atoms: readonly string[],
   start: number,
   budget: { steps: number },
-): { fields: string[]; end: number } | undefined {
-  const fields: string[] = [];
+): { fields: PatternFields; end: number } | undefined {
+  const fields: [string, string][] = [];
   let star: { part: number; at: number; fields: number } | undefined;
   for (let part = 0, at = start; budget.steps-- > 0; ) {
     if (part === parts.length && (hasRest || at === atoms.length)) return { fields, end: at };
@@ -154,7 +136,7 @@ function matchPattern(
     }
     const length = part < parts.length ? matchPart(parts[part], atoms, at) : 0;
     if (length > 0) {
-      if (isField(parts[part])) fields.push(formatField(parts[part].slice(1, -1), atoms[at + length - 1]));
+      if (isField(parts[part])) fields.push([parts[part].slice(1, -1), atoms[at + length - 1].toUpperCase()]);
       part++;
       at += length;
     } else if (star !== undefined && star.at < atoms.length) {
@@ -172,8 +154,4 @@ function matchPart(part: string, atoms: readonly string[], at: number): number {
   if (/\d/.test(atom)) return 1;
   if (part === '{node}') return /^[ns]$/.test(atom) && /^\d/.test(atoms[at + 1] ?? '') ? 2 : 0;
   return Number(['{account}', '{from}', '{to}'].includes(part) && /^[a-z]$/.test(atom));
-}
-
-function formatField(name: string, atom: string): string {
-  return `${name} ${atom.toUpperCase()}`;
 }

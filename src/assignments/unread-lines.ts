@@ -79,7 +79,7 @@ export function historyOfUnreadLines(
   system: string,
   unread: readonly UnreadLine[],
   hasResults: boolean,
-  remedy = 'To get a verdict, print it in the format that the assignment prescribes',
+  remedy = 'To get a verdict, print it in the format that the assignment prescribes, or describe it with --patterns',
 ): string[] {
   const [{ line }] = unread;
   const reason = `${formatUnreadLines(unread)}. ${remedy}`;

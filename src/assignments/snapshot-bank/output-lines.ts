@@ -17,6 +17,20 @@ export function splitSnapshotOutput(text: string): SnapshotOutputLine[] {
 
 const MARKER_WORDS = /\s+(?:snapshot[ _-]?)?(?:marker|token|snapshot)(?:\s+-1)?$/i;
 
+/** Only a marker has the amount -1, so its name does not matter. Calls `warn` if a line has another than the assignment's. */
+export function renameMarkers(
+  lines: readonly SnapshotOutputLine[],
+  warn: (text: string) => void,
+): SnapshotOutputLine[] {
+  const renamed = lines.map((line) => {
+    const [, from] = /^(\d+)\s+\p{L}[\p{L} _-]*\s-1$/u.exec(stripLinePrefix(line.text).trim()) ?? [];
+    return from && isUnrecognizedLine(withoutLogPrefix(line)) ? { ...line, text: `${from} SnapshotToken -1` } : line;
+  });
+  const first = lines.find((line, i) => line !== renamed[i]);
+  if (first) warn(`read "${first.text}" (line ${first.line}) as a marker, which the assignment calls SnapshotToken`);
+  return renamed;
+}
+
 /** Parses the output of Receive: the sender and the amount, which is -1 for a marker. */
 export function parseReceiptLine({
   text,

@@ -1,4 +1,5 @@
 import type { Header, SystemSpec } from '../../history/header.js';
+import { sum } from '../../support/numbers.js';
 import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
@@ -9,11 +10,12 @@ import {
   isUnrecognizedLine,
   parseInitiatorLine,
   parseReceiptLine,
+  renameMarkers,
   type SnapshotOutputLine,
   splitSnapshotOutput,
   stripEchoesAndLogs,
 } from './output-lines.js';
-import { isSnapshotHeading, parsePrintedSnapshot } from './printed-snapshot.js';
+import { isSnapshotHeading, type PrintedSnapshot, parsePrintedSnapshot } from './printed-snapshot.js';
 import { parseSnapshotScript, type SnapshotCommand } from './script.js';
 import { applySilentCommand, createSnapshotScriptModel } from './script-model.js';
 
@@ -42,11 +44,12 @@ export function readSnapshotOutput(
       'a script has exactly one output: pass one file after --output, or omit --output to check several files separately',
     );
   }
-  const written = splitSnapshotOutput(output.text);
+  const written = renameMarkers(splitSnapshotOutput(output.text), warn);
   const lines = stripEchoesAndLogs(written, splitSnapshotOutput(input.text), warn);
   const results = lines.filter((line) => !isUnrecognizedLine(line) && !line.text.startsWith('-'));
   const unread = findUnreadSnapshotLines(written);
-  if (unread.length > 0) return historyOfUnreadLines('snapshot-bank', unread, results.length > 0);
+  if (unread.length > 0)
+    return historyOfWrongTotal(commands, lines) ?? historyOfUnreadLines('snapshot-bank', unread, results.length > 0);
   onCompared(results.length);
   const mustPrint = commands.some(({ command }) => command === 'BeginSnapshot' || command === 'PrintSnapshot');
   if (lines.length === 0 && mustPrint)
@@ -58,7 +61,8 @@ export function readSnapshotOutput(
   return buildHistory(commands, lines);
 }
 
-function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutputLine[]): string[] {
+function buildHistory(commands: readonly SnapshotCommand[], output: readonly SnapshotOutputLine[]): string[] {
+  const lines = [...output];
   const spec = readSystemSpec('snapshot-bank');
   const events: string[] = [];
   const unread: UnreadLine[] = [];
@@ -76,9 +80,7 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
     void events.push(JSON.stringify({ v: 'run', k: 'misprint', why, ...(line !== undefined && { body: { line } }) }));
 
   function emitOperation(request: Record<string, unknown>, reply: Record<string, unknown>, line?: number): void {
-    const body = { ...reply, ...(line !== undefined && { line }) };
-    events.push(JSON.stringify({ v: 'client', k: 'invoke', node: MASTER, body: request }));
-    events.push(JSON.stringify({ v: 'client', k: 'ok', node: MASTER, body }));
+    events.push(...formatOperation(request, reply, line));
   }
 
   /** Silent commands since the last one that prints, each with whether it must be refused. */
@@ -91,7 +93,8 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
     else pendingSilent.push({ command, mustFail: applySilentCommand(command, model) });
   }
   flushSilent();
-  if (unread.length > 0) return historyOfUnreadLines('snapshot-bank', unread.slice(0, 1), true);
+  if (unread.length > 0)
+    return historyOfWrongTotal(commands, output) ?? historyOfUnreadLines('snapshot-bank', unread.slice(0, 1), true);
   for (const { text, line } of lines) reportError(`unexpected line "${text}": no command prints it`, line);
   return [JSON.stringify(headerOf(spec, commands)), ...events];
 
@@ -183,17 +186,10 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
     const heading = takeExpectedLine('"---Node states"', isSnapshotHeading);
     if (heading === undefined) return;
     lines.unshift(heading);
-    const { states, channels } = parsePrintedSnapshot(lines, members, wasComplete ? reportError : () => {});
+    const printed = parsePrintedSnapshot(lines, members, wasComplete ? reportError : () => {});
     const snapshot = `snapshot-${snapshots}`;
     for (const node of members) {
-      const part = {
-        snapshot,
-        account: nodeName(node),
-        balance: states.get(node),
-        channels: members
-          .filter((from) => from !== node)
-          .map((from) => ({ from: nodeName(from), amount: channels.get(`${from} ${node}`) })),
-      };
+      const part = { snapshot, ...partOf(printed, node, members) };
       const isUsable =
         wasComplete && part.balance !== undefined && part.channels.every(({ amount }) => amount !== undefined);
       const request = { do: spec.snapshots!.collect, at: nodeName(node), snapshot };
@@ -224,6 +220,60 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
     );
     return undefined;
   }
+}
+
+function formatOperation(request: object, reply: object, line?: number): string[] {
+  return [
+    JSON.stringify({ v: 'client', k: 'invoke', node: MASTER, body: request }),
+    JSON.stringify({ v: 'client', k: 'ok', node: MASTER, body: { ...reply, line } }),
+  ];
+}
+
+function partOf({ states, channels }: PrintedSnapshot, node: number, members: readonly number[]) {
+  return {
+    account: nodeName(node),
+    balance: states.get(node),
+    channels: members
+      .filter((from) => from !== node)
+      .map((from) => ({ from: nodeName(from), amount: channels.get(`${from} ${node}`) })),
+  };
+}
+
+/**
+ * A snapshot that ReceiveAll has completed must hold all the money, whatever the other lines of the output mean. Returns a
+ * history of only the first that does not, for an output whose script cannot be replayed.
+ */
+function historyOfWrongTotal(
+  commands: readonly SnapshotCommand[],
+  lines: readonly SnapshotOutputLine[],
+): string[] | undefined {
+  const names = commands.map(({ command }) => command);
+  const prints = [...names.keys()].filter((i) => names[i] === 'PrintSnapshot');
+  const headings = lines.filter(isSnapshotHeading);
+  if (headings.length !== prints.length) return undefined;
+  const spec = readSystemSpec('snapshot-bank');
+  for (const [i, heading] of headings.entries()) {
+    const begin = names.lastIndexOf('BeginSnapshot', prints[i]);
+    const between = names.slice(begin, names.lastIndexOf('CollectState', prints[i]) + 1);
+    if (!between.includes('ReceiveAll') || between.includes('CreateNode')) continue;
+    const created = commands.slice(0, begin).filter((one) => one.command === 'CreateNode');
+    const members = created.map(({ node }) => node);
+    const printed = parsePrintedSnapshot(lines.slice(lines.indexOf(heading)), members, () => {});
+    const parts = members.map((node) => partOf(printed, node, members));
+    const amounts = parts.flatMap(({ balance, channels }) => [balance, ...channels.map(({ amount }) => amount)]);
+    if (amounts.includes(undefined) || sum(amounts as number[]) === sum(created.map(({ balance }) => balance)))
+      continue;
+    const snapshot = `snapshot-${i + 1}`;
+    const { script: _, ...snapshots } = spec.snapshots!;
+    const header = headerOf(spec, created);
+    return [
+      JSON.stringify({ ...header, spec: { ...header.spec, snapshots } }),
+      ...parts.flatMap((part) =>
+        formatOperation({ do: snapshots.collect, at: part.account, snapshot }, { snapshot, ...part }, heading.line),
+      ),
+    ];
+  }
+  return undefined;
 }
 
 function headerOf(spec: SystemSpec, commands: readonly SnapshotCommand[]): Header {

@@ -120,20 +120,42 @@ test('stops matching a slow pattern', async () => {
   ]);
 });
 
-test('rejects patterns for a system whose format is prescribed', async () => {
-  const { code, err } = await runCli([
-    'check',
-    '--system',
-    'branch-bank',
-    '--input',
-    INPUT,
-    '--output',
-    OUTPUT,
-    '--patterns',
-    PATTERNS,
+const checkBank = (system: string, input: string, output: string, patterns?: string) =>
+  runCli([
+    ...['check', '--system', system, '--input', write('bank-input', input), '--output', write('bank-output', output)],
+    ...(patterns === undefined ? [] : ['--patterns', write('bank-patterns', patterns)]),
   ]);
-  expect([code, err]).toEqual([
-    2,
-    expect.stringContaining('--patterns applies only to paxos-bank, shard-bank and mutex-ledger'),
+
+const SCRIPT =
+  'StartMaster\nCreateNode 1 30\nCreateNode 2 20\nSend 2 1 6\nBeginSnapshot 1\nReceive 2 1\nReceiveAll\nCollectState\nPrintSnapshot\n';
+
+test.each([
+  ['1 Photo -1', 6, undefined, /^PASS.*Photo/s],
+  ['1 Photo -1', 0, undefined, /^FAIL.*44/s],
+  ['photo by 1', 6, undefined, /^UNKNOWN.*--patterns/s],
+  ['photo by 1', 0, undefined, /^FAIL.*44/s],
+  ['SnapshotToken 1 from 1', 0, undefined, /^FAIL.*44/s],
+  ['photo by 1', 6, 'marker: photo by {from}', /^PASS/],
+  ['photo by 2', 6, 'marker: photo by {from}', /^FAIL/],
+])('snapshot-bank with the receipt "%s", %d in flight and the patterns %s', async (line, amount, patterns, report) => {
+  const output = `Started by Node 1\n${line}\n---Node states\nnode 1 = 30\nnode 2 = 14\n---Channel states\nchannel (1 -> 2) = 0\nchannel (2 -> 1) = ${amount}\n`;
+  expect((await checkBank('snapshot-bank', SCRIPT, output, patterns)).out).toMatch(report);
+});
+
+test.each([
+  [15, /^PASS/],
+  [16, /^FAIL/],
+])('branch-bank with patterns and the balance %d', async (balance, report) => {
+  const events = [
+    { id: 1, interface: 'deposit', money: 5 },
+    { id: 2, interface: 'withdraw', money: 99 },
+    { id: 3, interface: 'query' },
+  ];
+  const input = JSON.stringify([
+    { id: 1, type: 'customer', events },
+    { id: 1, type: 'branch', balance: 10 },
   ]);
+  const patterns = 'deposit: {customer} paid in\nrefused: {customer} is short\nread: {customer} sees {balance}';
+  const { out } = await checkBank('branch-bank', input, `1 paid in\n1 is short\n1 sees ${balance}\n`, patterns);
+  expect(out).toMatch(report);
 });

@@ -49,7 +49,7 @@ const [`;
 
 const OUTPUTS: Case[] = [
   ['another word for a marker', MARKER, /^PASS/],
-  ['an unknown word for a marker', MARKER, /^UNKNOWN .*"1 Flag -1"/, ['marker-word/output.txt', 'Marker', 'Flag']],
+  ['an unknown word for a marker', MARKER, /^PASS .*"1 Flag -1"/, ['marker-word/output.txt', 'Marker', 'Flag']],
   ['equal deposits', DEPOSITS, /^PASS .* pass read-your-writes/],
   [
     'a stale read among equal deposits',

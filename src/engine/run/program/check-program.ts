@@ -42,7 +42,9 @@ export function checkProgramRun(scenario: Scenario, history: History, budget?: T
     const outputs = [{ file: PROGRAM_OUTPUT_FILE, text }];
     const inputText = { file: input.name, text: input.text };
     const readOutput = scenario.definition.readOutput!;
-    const described = patterns ? parseOutputPatterns({ file: 'program.patterns', text: patterns }) : [];
+    const described = patterns
+      ? parseOutputPatterns({ file: 'program.patterns', text: patterns }, scenario.definition.name)
+      : [];
     printed = convertOutput({ readOutput, inputText, outputs, settings, displayName: PROGRAM_OUTPUT_FILE }, described);
   } catch (error) {
     if (error instanceof AssignmentInputError || error instanceof OutputPatternError)
