@@ -178,7 +178,8 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
     [...ping(6), [900, 'n2', 'send', { to: 'n3', type: 'ping', clock: 2 }]],
     /^fail/,
   ],
-  ['a clock that goes back', [...ping(6), [90, 'n2', 'other', { clock: 3 }, 5]], /^fail/],
+  ['a printed clock that goes back', [...ping(6), [90, 'n2', 'other', { clock: 3 }, 5]], /^unknown .*event file/],
+  ['a wrong event file beside a printed line', [...ping(2), [90, 'n3', 'other', { clock: 3 }, 5]], /^fail receive/],
   [
     'a line that may be printed late',
     [...ping(6), [21, 'n2', 'other', { clock: 2 }, 5]],

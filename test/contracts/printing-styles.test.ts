@@ -7,6 +7,7 @@ import {
   LOCK_STYLES,
   printBroadcasts,
   printClocks,
+  printClocksCarelessly,
   printEarlyLocalEvents,
   printLock,
   printSnapshots,
@@ -16,14 +17,14 @@ import {
 } from '../generators/printed-programs.js';
 import { sample } from '../support/sample.js';
 
-/** However a program prints, its correct executions pass and its wrong ones fail. */
+/** However a program prints, its correct executions pass and its wrong ones do not. */
 
 const SEEDS = Array.from({ length: sample(1, 6) }, (_, i) => i + 1);
 
 function expectVerdict(expected: string, checker: string, print: (seed: number) => History): void {
   const others = SEEDS.flatMap((seed) => {
     const { verdict, why, violations, coverage } = runChecker(CHECKERS[checker], print(seed));
-    return verdict === expected
+    return expected.split(' or ').includes(verdict)
       ? []
       : `seed ${seed}: ${verdict}, ${why ?? violations[0]?.summary ?? coverage.warnings}`;
   });
@@ -32,28 +33,45 @@ function expectVerdict(expected: string, checker: string, print: (seed: number) 
 
 describe.each(SEND_STYLES)('a send that is printed %s', (send) => {
   describe.each(RECEIPT_STYLES)("with the receipt's clock %s", (receipt) => {
-    const bugs: ClockBug[] = ['no max', 'no increment on send'];
+    const bugs: ClockBug[] = ['no increment on send'];
     // With other receipts, these can print the same lines as a correct program whose replies take no tick or are delayed.
     if (receipt === 'after the merge') bugs.push('no increment on receipt', 'own clock ignored');
     test('passes', () => expectVerdict('pass', 'lamport-clock', (seed) => printClocks(seed, send, receipt)));
-    test.each(bugs)('fails with %s', (bug) =>
-      expectVerdict('fail', 'lamport-clock', (seed) => printClocks(seed, send, receipt, bug)),
+    // Other receipts prove it only if the clocks drift far enough apart.
+    const withoutMax = receipt === 'after the merge' ? 'fail' : 'fail or unknown';
+    test(`gives ${withoutMax} with no max`, () =>
+      expectVerdict(withoutMax, 'lamport-clock', (seed) => printClocks(seed, send, receipt, 'no max')));
+    test.each(bugs)('is undecided with %s', (bug) =>
+      expectVerdict('unknown', 'lamport-clock', (seed) => printClocks(seed, send, receipt, bug)),
     );
   });
 });
 
 test.each(['at once', 'delayed'] as const)('a receipt of an old message must tick too, with sends %s', (send) =>
-  expectVerdict('fail', 'lamport-clock', (seed) =>
+  expectVerdict('unknown', 'lamport-clock', (seed) =>
     printClocks(seed, send, 'after the merge', 'max of own and stamp + 1'),
   ),
 );
+
+test.each(RECEIPT_STYLES)("a reply that ignores its request's clock fails, with the receipt's clock %s", (receipt) =>
+  expect(runChecker(CHECKERS['lamport-clock'], printClocks(1, 'at once', receipt, 'no max')).verdict).toBe('fail'),
+);
+
+test('no mix of sleeps, shared clocks and restamped messages makes a correct clock fail', () => {
+  const seeds = [43, 768, 1252, 3230, ...Array(sample(40, 1000)).keys()];
+  const fails = (seed: number) => runChecker(CHECKERS['lamport-clock'], printClocksCarelessly(seed)).verdict === 'fail';
+  expect(seeds.filter(fails)).toEqual([]);
+});
+
+test('local events may be printed before their increment, but need one', () => {
+  expectVerdict('pass', 'lamport-clock', (seed) => printEarlyLocalEvents(seed, false));
+  expectVerdict('unknown', 'lamport-clock', (seed) => printEarlyLocalEvents(seed, true));
+});
 
 describe.each([
   ['pass', false],
   ['fail', true],
 ])('the verdict is %s', (verdict, hasBug) => {
-  test('for local events that are printed before their increment', () =>
-    expectVerdict(verdict, 'lamport-clock', (seed) => printEarlyLocalEvents(seed, hasBug)));
   test.each(LOCK_STYLES)('for a lock with %s', (style) =>
     expectVerdict(verdict, 'mutual-exclusion', (seed) => printLock(seed, style, hasBug)),
   );

@@ -113,6 +113,55 @@ export function printClocks(
   return run();
 }
 
+/** A correct clock, with a seeded mix of habits: sleeps at any step, late reads of the clock, and ticks that print nothing. */
+export function printClocksCarelessly(seed: number): History {
+  const { draw, after, print, request, run } = createProgram(seed, { lamportClock: { ticks: [] } });
+  const clocks = perMember(() => 0);
+  const [beforeSendLine, beforeTransmit, beforeMerge, beforeReceiptLine] = [0, 1, 2, 3].map(() => {
+    const [min, max] = draw.pick([
+      [0, 0],
+      [0, 0],
+      [0, 0],
+      [1, 24],
+      [1000, 1000],
+      [500, 3000],
+    ]);
+    return (action: () => void) => (max === 0 ? action() : after(draw.integer(min, max), action));
+  });
+  const [sendShows, receiptShows] = [draw.integer(0, 2), draw.integer(0, 5)];
+  const [restamps, hasSilentTicks, replies] = [draw.chance(0.3), draw.chance(0.3), draw.chance(0.7)];
+  function send(from: string, type: string, receivers: string[]): void {
+    const stamp = ++clocks[from];
+    beforeSendLine(() => {
+      for (const to of receivers) {
+        print(from, 'send', { type, to, clock: [stamp, stamp - 1, clocks[from]][sendShows] });
+        beforeTransmit(() => after(1, receive.bind(null, to, from, type, restamps ? clocks[from] : stamp)));
+      }
+    });
+  }
+  function receive(member: string, from: string, type: string, stamp: number): void {
+    if (receiptShows > 3) print(member, 'recv', { type, from, clock: receiptShows === 4 ? stamp : clocks[member] });
+    beforeMerge(() => {
+      const before = clocks[member];
+      const merged = (clocks[member] = Math.max(before, stamp) + 1);
+      beforeReceiptLine(() => {
+        const clock = [merged, before, stamp, clocks[member]][receiptShows];
+        if (clock !== undefined) print(member, 'recv', { type, from, clock });
+        if (type === 'ask' && replies) send(member, 'reply', [from]);
+      });
+    });
+  }
+  const duration = draw.pick([30, 3000, 60_000]);
+  for (let i = draw.integer(2, 12); i > 0; i--)
+    after(draw.integer(10, duration), () => {
+      const member = draw.pick(MEMBERS);
+      request(member, 'ask');
+      clocks[member] += Number(hasSilentTicks);
+      send(member, 'ask', peersOf(member));
+    });
+  return run();
+}
+
 /** The bug leaves the clock unchanged at a local event. */
 export function printEarlyLocalEvents(seed: number, hasBug: boolean): History {
   const { draw, after, print, request, run } = createProgram(seed, { lamportClock: { ticks: ['work'] } }, ['work']);

@@ -1,8 +1,8 @@
-import type { LamportClockSpec } from '../../../src/history/header.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
+import { leastStampOf } from './ignored-clocks.js';
 import { type ClockLine, hasClock } from './lines.js';
-import { type ClockStyle, followsReceipt } from './styles.js';
+import type { ClockStyle } from './styles.js';
 
 /**
  * Tests lines against the clock condition, in one style. Each line gives a lower bound on its member's clock from then on, and
@@ -28,23 +28,16 @@ export interface StyleFit {
   lateSends: ClockLine[];
 }
 
-/** A reply may share the tick of the receipt that it answers, but not that of another send. */
+/** Bounds on a member's clock and on its next timestamp. A reply may share the tick of the receipt that it answers, but not that of another send. */
 type Bounds = Partial<Record<'clock' | 'stamp', Bound | undefined>>;
 
-/** `maxLatenessOf` returns how long after it was stamped a delayed send may be printed. */
-export function fitClockStyle(
-  lines: readonly ClockLine[],
-  style: ClockStyle,
-  { ticks }: LamportClockSpec,
-  maxLatenessOf: (send: ClockLine) => number,
-): StyleFit {
+export function fitClockStyle(lines: readonly ClockLine[], style: ClockStyle, ticks: readonly string[]): StyleFit {
   const fit: StyleFit = { style, problems: [], lateSends: [] };
   const timelines = new Map<string, { times: number[]; bounds: Bounds[] }>();
   const timelineOf = ({ owner }: ClockLine) => getOrCreate(timelines, owner, () => ({ times: [], bounds: [] }));
   /** The least timestamp that each message may have had. */
   const stamps = new Map<ClockLine | undefined, number>();
   const showsMerges = (style.recv === 'after' || style.recv === 'merged') && lines.every(hasClock);
-  const latenessOf = (send: ClockLine) => send.delay && maxLatenessOf(send);
 
   function boundsBefore(line: ClockLine, lateness = 0): Bounds {
     const { times, bounds } = timelineOf(line);
@@ -65,30 +58,14 @@ export function fitClockStyle(
     bounds.push({ clock: higher(clock, bound.min), stamp: higher(stamp, bound.min + tick) });
   }
 
-  /** Whether something other than the broadcast of this send may have moved the clock to the value that it shows. */
-  function mayBeOvertaken(send: ClockLine): boolean {
-    const { sameClock, broadcast, nextSendAt } = send;
-    const [{ time, earlierWorkAt }] = broadcast;
-    const hasPendingSend = Math.max(nextSendAt - send.time, time - earlierWorkAt) < latenessOf(send);
-    const hasHiddenReceipts = !showsMerges && time - earlierWorkAt <= latenessOf(send) + send.time - send.notBefore;
-    return (
-      sameClock.length > broadcast.length ||
-      hasPendingSend ||
-      hasHiddenReceipts ||
-      broadcast.some((one) => one.followsStall || followsReceipt(one))
-    );
-  }
-
   function onSend(line: ClockLine): void {
     const { clock, broadcast } = line;
-    const [now, stamped] = [boundsBefore(line), boundsBefore(line, latenessOf(line))];
+    const [now, stamped] = [boundsBefore(line), boundsBefore(line, line.lateness)];
     stamps.set(line, clock + Number(style.send === 'before'));
-    if (style.send === 'current' && (line.delay > 0 || style.hasRaces)) {
-      // Several messages may show the timestamp of the last of them.
-      const leastReceipt = ({ receipts }: ClockLine) => Math.min(...receipts.map((one) => one.clock));
-      const last = broadcast.reduce((a, b) => (leastReceipt(b) > leastReceipt(a) ? b : a));
-      const isLast = broadcast.length === 1 || (showsMerges && line === last);
-      if (!isLast || mayBeOvertaken(line)) stamps.set(line, Math.min(clock, stamped.stamp?.min ?? 0));
+    if (style.send === 'current' && (line.lateness > 0 || style.hasRaces)) {
+      // If several lines show this clock, any of them may have caused it.
+      const isAlone = line.sameClock.length === 1;
+      stamps.set(line, Math.min(clock, Math.max(stamped.stamp?.min ?? 0, isAlone ? leastStampOf(line) : 0)));
     }
     if (broadcast[0] !== line) return;
     if (style.send === 'current') {

@@ -1,14 +1,14 @@
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import { firstAbove } from '../../../src/support/numbers.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
+import { firstAbove, sum } from '../../../src/support/numbers.js';
 import type { MemberEvent } from '../../analysis/member-events.js';
 import { memberEvidenceOf } from '../../analysis/member-order.js';
 import { requestsByNodeOf } from '../../analysis/node-answers.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
+import { faultInstancesOf } from '../../core/exercise/faults.js';
 
 /** A member's event that has a clock, or receives one. Times are in ns. */
-export interface ClockLine extends Omit<MemberEvent, 'isCaptured'> {
+export interface ClockLine extends MemberEvent {
   kind: string;
   /** Identifies the incarnation of the member. */
   owner: string;
@@ -21,49 +21,37 @@ export interface ClockLine extends Omit<MemberEvent, 'isCaptured'> {
   sameClock: ClockLine[];
   /** For a receipt: its send, if that has a clock. */
   send?: ClockLine | undefined;
-  /** The remaining fields are those of a send. */
-  receipts: ClockLine[];
+  /** From here on, for a send. One that is printed after its receipt may have merged the clock of the reply. */
+  followsReceipt?: boolean;
   /** The lines of its broadcast, which share a tick. */
   broadcast: ClockLine[];
-  /** How long the program seems to sleep before it prints such a message. */
-  delay: number;
-  /** When its member began to print without a break of two delays. */
-  busySince: number;
-  /** The times of the next send outside its broadcast, and of the last but one line or request before it. */
-  nextSendAt: number;
-  earlierWorkAt: number;
-  followsStall: boolean;
+  /** How long after it was stamped it may have been printed. This is 0 unless the program sleeps before such lines. */
+  lateness: number;
+  /** The member's other lines and requests within that time, or within a stall, on either side. */
+  listNearby(): { row: number; time: number; line?: ClockLine }[];
 }
 
 /** A shorter silence may be a stall, and a longer one is a sleep. */
 export const MAX_STALL = 50e6;
 
 /** The printed events of the `earlyKinds` are taken to show the clock before their increment. */
-export function readClockLines(history: History, earlyKinds: readonly string[] = []): ClockLine[] {
+export function readClockLines(history: History, earlyKinds: readonly string[]): ClockLine[] {
   const { events, unpaired } = memberEvidenceOf(history)!;
   const lines = new Map<number, ClockLine>();
-  for (const { row, member, life, body, notBefore, isPrinted } of events.values()) {
+  for (const event of events.values()) {
+    const { row, member, life, body, isPrinted } = event;
     const [kind, clock] = [String(body!.kind), Number.isSafeInteger(body!.clock) ? Number(body!.clock) : Number.NaN];
     if (Number.isNaN(clock) && kind !== 'recv') continue;
     lines.set(row, {
-      row,
-      member,
-      life,
-      body,
-      notBefore,
-      isPrinted,
+      ...event,
       kind,
       clock: clock + Number(isPrinted && earlyKinds.includes(kind)),
       owner: `${member} ${life}`,
       time: history.time[row],
       sameClock: [],
-      receipts: [],
       broadcast: [],
-      delay: 0,
-      busySince: 0,
-      nextSendAt: Infinity,
-      earlierWorkAt: -Infinity,
-      followsStall: false,
+      lateness: 0,
+      listNearby: () => [],
     });
   }
   const all = [...lines.values()];
@@ -72,13 +60,11 @@ export function readClockLines(history: History, earlyKinds: readonly string[] =
     if (line.kind === 'recv') line.send = lines.get(laterSends.get(line.row) ?? history.ref[line.row]);
   pairByClock(all);
   for (const own of groupByKey(all.filter(hasClock), ({ owner }) => owner).values()) relateLines(history, own);
-  measureDelays(history, all);
+  measureLateness(history, all);
   return all;
 }
 
-export function hasClock({ clock }: ClockLine): boolean {
-  return !Number.isNaN(clock);
-}
+export const hasClock = ({ clock }: ClockLine): boolean => !Number.isNaN(clock);
 
 /** Threads may print the messages of one link in any order. If any pairing of them is right, the one by clock is. */
 function pairByClock(lines: readonly ClockLine[]): void {
@@ -89,7 +75,7 @@ function pairByClock(lines: readonly ClockLine[]): void {
     const sends = receipts.map(({ send }) => send!).sort(byClock);
     for (const [i, receipt] of receipts.sort(byClock).entries()) receipt.send = sends[i];
   }
-  for (const line of lines) line.send?.receipts.push(line);
+  for (const { send, time } of lines) if (send !== undefined) send.followsReceipt ||= time < send.time;
 }
 
 function relateLines({ header: { spec, nodes } }: History, own: readonly ClockLine[]): void {
@@ -105,37 +91,31 @@ function relateLines({ header: { spec, nodes } }: History, own: readonly ClockLi
     if (hasRoom && spec.lamportClock!.broadcast !== 'own-ticks') line.broadcast = open;
     line.broadcast.push(line);
   }
-  let next: ClockLine | undefined;
-  for (const send of own.filter(({ kind }) => kind === 'send').reverse()) {
-    if (next !== undefined) send.nextSendAt = next.broadcast === send.broadcast ? next.nextSendAt : next.time;
-    next = send;
-  }
 }
 
-/** A type of message is delayed if its line ever follows a silence. Other work shortens those, so the longest one counts. */
-function measureDelays(history: History, lines: readonly ClockLine[]): void {
+/** The program sleeps before a type of message if its line ever follows a silence. Other work shortens those, so the longest counts. */
+function measureLateness(history: History, lines: readonly ClockLine[]): void {
   const { invoke } = clientOperationsOf(history);
-  const stalls = groupByKey(rowsOfKind(history, 'run', 'member-stall'), (row) => history.body(row).member);
-  const delayed = new Set<unknown>();
-  let longest = 0;
-  for (const [member, own] of groupByKey(lines, ({ member }) => member)) {
-    const requests = (requestsByNodeOf(history).get(member) ?? []).map((i) => invoke[i]);
-    const work = [...requests, ...own.map(({ row }) => row)].sort((a, b) => a - b);
-    const stalled = stalls.get(member) ?? [];
-    for (const send of own.filter(({ kind }) => kind === 'send')) {
-      const index = firstAbove(work, send.row) - 1;
-      const silence = send.time - history.time[work[index - 1]];
-      if (silence > MAX_STALL) {
-        delayed.add(send.body!.type);
-        longest = Math.max(longest, silence);
-      }
-      send.earlierWorkAt = history.time[work[index - 2]] ?? -Infinity;
-      send.followsStall = send.time - history.time[stalled[firstAbove(stalled, send.row) - 1]] <= MAX_STALL;
-    }
-  }
-  for (const line of lines) {
-    const { previous, time } = line;
-    line.busySince = previous && time - previous.time <= 2 * longest ? previous.busySince : time;
-    if (line.kind === 'send' && line.isPrinted && delayed.has(line.body!.type)) line.delay = longest;
+  const sends = [...groupByKey(lines, ({ member }) => member)].flatMap(([member, own]) => {
+    const requests = (requestsByNodeOf(history).get(member) ?? []).map((i) => ({ row: invoke[i] }));
+    const work: ReturnType<ClockLine['listNearby']> = [...requests, ...own.map((line) => ({ row: line.row, line }))]
+      .map((one) => ({ ...one, time: history.time[one.row] }))
+      .sort((a, b) => a.row - b.row);
+    const times = work.map(({ time }) => time);
+    return work.flatMap(({ line, time }, i) =>
+      line?.kind === 'send' ? { send: line, silence: time - times[i - 1], work, times } : [],
+    );
+  });
+  const sleeps = sends.filter(({ silence }) => silence > MAX_STALL);
+  const delayedTypes = new Set(sleeps.map(({ send }) => send.body!.type));
+  const longest = sleeps.reduce((max, { silence }) => Math.max(max, silence), 0);
+  const pauses = faultInstancesOf(history).filter(({ kind }) => kind === 'pause');
+  const paused = sum(pauses.map(({ begin, end }) => (history.time[end] ?? Infinity) - history.time[begin]));
+  for (const { send, work, times } of sends) {
+    // A broadcast may sleep before each of its messages, and a pause lengthens any sleep.
+    if (send.isPrinted && delayedTypes.has(send.body!.type))
+      send.lateness = longest * history.header.nodes.length + paused;
+    const [from, to] = [-1, 1].map((side) => firstAbove(times, send.time + side * (send.lateness + MAX_STALL)));
+    send.listNearby = () => work.slice(from, to).filter(({ line }) => line?.broadcast !== send.broadcast);
   }
 }

@@ -2,7 +2,8 @@ import { type ClockLine, hasClock } from './lines.js';
 
 /**
  * Which clock a program's lines show. Some bug resembles each unusual style: a clock that is printed before its increment looks
- * like a missing increment. A style is therefore tried only if the lines have a trait that it causes and that bug does not.
+ * like a missing increment. A style can therefore give a pass only if the lines have a trait that it causes and that bug does
+ * not. A correct program that lacks the trait is undecided, because no violation depends on a style.
  */
 export interface ClockStyle {
   send: keyof typeof SEND_STYLES;
@@ -36,27 +37,26 @@ const MIN_SAMPLE = 4;
 export function listClockStyles(lines: readonly ClockLine[]): ClockStyle[] {
   const sends = lines.filter(({ kind }) => kind === 'send');
   const receipts = lines.filter((line) => line.send !== undefined && hasClock(line));
-  // Only a clock that has not been incremented is 0.
   const startsAtZero = lines.some(({ clock }) => clock === 0);
   const sendsTick = doSendsTick(sends);
   const skipsTicks = isTickAfterReceiptHidden(sends, receipts);
   const isAlwaysOneAhead = receipts.every((receipt) => leadOf(receipt) === 1);
-  const showsMessages = receipts.every(
-    (receipt) =>
-      leadOf(receipt) === 0 || (leadOf(receipt) < 0 && (receipt.send!.delay > 0 || mayShowOtherTick(receipt.send!))),
-  );
+  const repeatsSends = receipts.every(mayRepeatSend) || (startsAtZero && isAlwaysOneAhead);
 
   const sendStyles = listTrueKeys({
     stamp: true,
-    current: sends.some(mayShowOtherTick) && (sendsTick || (!startsAtZero && sends.every(({ delay }) => delay > 0))),
+    // The bug is a send without an increment. Then no send would raise a clock, and the first would show 0.
+    current: sends.some(mayShowOtherTick) && (sendsTick || (!startsAtZero && sends.every((one) => one.lateness > 0))),
+    // The sender and the receiver both tick between the two lines.
     before: receipts.some((receipt) => leadOf(receipt) > 1),
   });
   const receiptStyles = listTrueKeys({
     after: true,
+    // The bug is a missing max. Its receipts would be behind their messages too, but would all raise the clock.
     before: receipts.some((one) => leadOf(one) < 0) && (startsAtZero || receipts.some((one) => gainOf(one) === 0)),
+    // For these two, the bug is a receipt without an increment. It would neither skip a tick nor show an old clock.
     merged: skipsTicks,
-    message:
-      (showsMessages || (startsAtZero && isAlwaysOneAhead)) && (skipsTicks || receipts.some((one) => gainOf(one) < 0)),
+    message: repeatsSends && (skipsTicks || receipts.some((one) => gainOf(one) < 0)),
   });
   const orderly = sendStyles.flatMap((send) => receiptStyles.map((recv) => ({ send, recv, hasRaces: false })));
   // In a fast program, races would also explain a clock that copies each message, or that no send increments.
@@ -68,9 +68,12 @@ export function listClockStyles(lines: readonly ClockLine[]): ClockStyle[] {
 }
 
 /** How far a line's clock is ahead of its member's previous one. */
-const gainOf = ({ clock, previous }: ClockLine) => clock - (previous?.clock ?? 0);
+export const gainOf = ({ clock, previous }: ClockLine) => clock - (previous?.clock ?? 0);
 /** How far a receipt's clock is ahead of its send's. */
 const leadOf = ({ clock, send }: ClockLine) => clock - send!.clock;
+/** Whether a receipt has the clock of its send, or a lower one where the send may be ahead of its message. */
+const mayRepeatSend = ({ clock, send }: ClockLine) =>
+  clock === send!.clock || (clock < send!.clock && (send!.lateness > 0 || mayShowOtherTick(send!)));
 
 function listTrueKeys<Key extends string>(conditions: Record<Key, boolean>): Key[] {
   return (Object.keys(conditions) as Key[]).filter((key) => conditions[key]);
@@ -89,11 +92,7 @@ function isTickAfterReceiptHidden(sends: readonly ClockLine[], receipts: readonl
   return distances.filter((ticks) => ticks === 2).length > distances.filter((ticks) => ticks === 1).length;
 }
 
+/** Whether the clock may have moved between the stamping of a message and its line. */
 function mayShowOtherTick(send: ClockLine): boolean {
-  return send.sameClock.length > 1 || send.followsStall || followsReceipt(send);
-}
-
-/** A program that prints a message when its call returns may have merged the clock of the reply by then. */
-export function followsReceipt({ receipts, time }: ClockLine): boolean {
-  return receipts.some((receipt) => receipt.time < time);
+  return send.sameClock.length > 1 || send.followsReceipt || send.listNearby().length > 1;
 }

@@ -127,6 +127,19 @@ const SIMULATIONS: Case[] = [
 const BRANCHES = 'explore @branches/system.yaml --sim --first-seed 5 --seeds 2 --jobs 1 --no-shrink';
 
 const VARIATIONS: Case[] = [
+  ...Object.entries({
+    shared: /^UNKNOWN .*event file/,
+    restamp: /^UNKNOWN .*event file/,
+    own: /^PASS/,
+    message: /^PASS/,
+  }).map(
+    ([mode, expected]): Case => [
+      `right clocks in the mode ${mode}`,
+      'run @clock-lines/own.yaml --sim',
+      expected,
+      ['clock-lines/own.yaml', 'mode: own', `mode: ${mode}`],
+    ],
+  ),
   ['read-your-writes in a search whose second seed has several writers', BRANCHES, /^AS EXPECTED/],
   ['the same without the first seed', BRANCHES.replace('5 --seeds 2', '6 --seeds 1'), /^UNDECIDED/],
   [
