@@ -1,4 +1,4 @@
-import { AssertionError } from 'node:assert';
+import assert, { AssertionError } from 'node:assert';
 import { basename } from 'node:path';
 
 /** The stack frames of the assertion libraries of Node.js, Jest, Vitest and Chai. */
@@ -12,6 +12,9 @@ export function listStackFrames(error: unknown): { file: string; line: string }[
 }
 
 export const isUsersFile = (file: string) => /^(file:|\/)/.test(file) && !file.includes('/node_modules/');
+
+/** The functions of `node:assert`, which a module may import one by one. */
+export const NODE_ASSERTIONS: ReadonlySet<unknown> = new Set(Object.values(assert));
 
 /** An error may come from another realm, so its class says nothing. */
 export function isAssertionError(error: unknown): boolean {

@@ -177,7 +177,7 @@ export const BANS: readonly Ban[] = [
 
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  acorn: ['checkers/core/rules/rule-source.ts', 'links/node/module-body.ts'],
+  acorn: ['src/support/function-source.ts', 'links/node/module-body.ts'],
   ajv: [
     'checkers',
     'src/assignments',

@@ -6,12 +6,12 @@
  * the values of the variables that the rule uses, so their names do not matter, nor how they were imported.
  */
 
-import assert from 'node:assert';
 import util from 'node:util';
+import { assertOrThrow, NODE_ASSERTIONS } from '../../../src/support/assertion-errors.js';
 import { readClosureScopes } from '../../../src/support/closures.js';
 import { getOrCreate } from '../../../src/support/collections.js';
+import { type OuterReference, parseFunction } from '../../../src/support/function-source.js';
 import { findRealm } from './operations.js';
-import { type OuterReference, parseFunction } from './rule-source.js';
 
 type Callable = (...parameters: unknown[]) => unknown;
 
@@ -32,7 +32,6 @@ export interface RuleCode {
 
 /** A rule that reaches more functions than this has entered a library. */
 const MAX_HELPERS = 100;
-const NODE_ASSERTIONS = new Set<unknown>(Object.values(assert));
 /** These throw only if they are misused. */
 const NODE_UTILITIES = new Set<unknown>([util.format, util.inspect, util.isDeepStrictEqual, structuredClone]);
 /** The methods of Node.js, Chai and Vitest that always fail. */
@@ -75,7 +74,7 @@ function copyFunction(run: Callable, code: RuleCode): Callable {
     const value = getOrCreate(variables, name, () => scope[name]);
     const isConsole = scope[name] === scopes.at(-1)!.console;
     const replaced = isConsole
-      ? { keys, standIn: keys[0] === 'assert' ? replaceLibrary(assert.ok as Callable, reference, code) : () => {} }
+      ? { keys, standIn: keys[0] === 'assert' ? replaceLibrary(assertOrThrow, reference, code) : () => {} }
       : findStandIn(scope[name], reference, code);
     if (replaced !== undefined) variables.set(name, override(value, replaced.keys, replaced.standIn));
   }
@@ -132,8 +131,7 @@ function override(owner: unknown, [key, ...keys]: readonly string[], value: unkn
 
 function replaceLibrary(library: Callable, { path, isConstantCall }: OuterReference, code: RuleCode): Callable {
   code.hasAssertion = true;
-  code.hasFailure ||=
-    isConstantCall || library === assert.fail || path.slice(1).some((key) => FAILING_METHODS.includes(key));
+  code.hasFailure ||= isConstantCall || [library.name, ...path.slice(1)].some((key) => FAILING_METHODS.includes(key));
   function fail(): never {
     code.calls++;
     throw new Error('the rule has reached an assertion');

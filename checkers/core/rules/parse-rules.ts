@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
+import { parseFunction } from '../../../src/support/function-source.js';
 import { mainExportOf } from '../../../src/support/typescript/user-modules.js';
 import { CheckerError } from '../checker.js';
 import type { UserRule } from './call-rule.js';
 import { findRealm } from './operations.js';
-import { parseFunction } from './rule-source.js';
 
 const SECTIONS = ['always', 'eventually'] as const;
 const PARAMETERS = { always: '(operation, earlier)', eventually: '(finalReads, operations)' };

@@ -123,12 +123,14 @@ function listTestedRules({ history, warn }: FindingsBuilder, held: ReadonlyMap<U
   const { steps, workload } = scenarioFieldsOf(history);
   // Steps aim at one behavior, whereas a workload should reach all.
   const isAimed = steps !== undefined && workload === undefined;
-  const isAnyTested = [...held.values()].includes('tested');
+  const isEnough = (strength: RuleStrength) => strength === 'tested' || strength === 'could-fail';
+  const isAnyTested = [...held.values()].some(isEnough);
   const tested: Record<string, boolean> = {};
   for (const [{ id, name }, strength] of held) {
     const isExcused = isShrunk(history) || (isAnyTested && (isAimed || strength === 'not-needed'));
-    if (strength !== 'tested' && isExcused) warn(`the rule "${name}" never reached an assertion`);
-    else tested[id] = strength === 'tested';
+    if (isEnough(strength) || !isExcused) tested[id] = isEnough(strength);
+    // Otherwise the open obligation says so.
+    if (strength !== 'tested' && tested[id] !== false) warn(`the rule "${name}" never reached an assertion`);
   }
   return tested;
 }

@@ -7,12 +7,13 @@ import { createView, failsOnWrongResponse, stopWatchedCall } from './idle.js';
 import type { RuleOperation } from './types.js';
 
 /**
- * - `tested`: an assertion ran, or the rule would have failed on a wrong response.
+ * - `tested`: an assertion ran.
+ * - `could-fail`: none ran, but a wrong response would have failed one.
  * - `not-needed`: its assertions are for results that the system did not return.
  * - `unreached`: it stopped at the arguments or at an absent field, so no result could have failed it.
  * - `cannot-fail`: no history can fail it.
  */
-export type RuleStrength = 'tested' | 'not-needed' | 'unreached' | 'cannot-fail';
+export type RuleStrength = 'tested' | 'could-fail' | 'not-needed' | 'unreached' | 'cannot-fail';
 
 /** Calls a rule as its check did, with the operations seen through `view`. Returns true if no call threw. */
 export type RuleReplay = (rule: UserRule, view?: (operation: RuleOperation) => RuleOperation) => boolean;
@@ -33,7 +34,7 @@ export function rateRule(
   const missesResults = code.fields.has('result') && !readsResults;
   // In `if (bad) throw`, the condition is the assertion.
   if (code.hasFailure && !missesResults && !readsAbsentField) return 'tested';
-  if (samples.some((input) => failsOnWrongResponse(rule, input))) return 'tested';
+  if (samples.some((input) => failsOnWrongResponse(rule, input))) return code.hasFailure ? 'tested' : 'could-fail';
   if (code.hasFailure) return 'unreached';
   // If the probe held despite calls, they lack a matcher, or the rule catches their errors.
   if (!code.hasAssertion || code.calls > 0) return 'cannot-fail';
