@@ -161,9 +161,9 @@ const CASES: Record<string, VerdictCase> = {
     has: ['open', 'rule', 'system.checks[0]', 'assertion'],
     healthy: SHOP,
   },
-  'a rule that sees only refusals is a note': {
+  'a rule that sees only refusals is open': {
     project: withBug(OVERSELLING, 'refuse'),
-    has: ['note', 'rule', 'system.checks[0]', 'assertion'],
+    has: ['open', 'rule', 'system.checks[0]', 'assertion'],
     healthy: withFewSales(OVERSELLING),
   },
   'a field that a rule reads and no result has is named': {
