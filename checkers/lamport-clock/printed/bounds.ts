@@ -1,6 +1,5 @@
 import { getOrCreate } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-import { leastStampOf } from './ignored-clocks.js';
 import { type ClockLine, hasClock } from './lines.js';
 import type { ClockStyle } from './styles.js';
 
@@ -58,14 +57,20 @@ export function fitClockStyle(lines: readonly ClockLine[], style: ClockStyle, ti
     bounds.push({ clock: higher(clock, bound.min), stamp: higher(stamp, bound.min + tick) });
   }
 
+  const receiptClocks = new Map(lines.map(({ send, clock }) => [send, clock]));
+  const hasHighestReceipt = (send: ClockLine) =>
+    send.broadcast.every((other) => receiptClocks.get(other)! <= receiptClocks.get(send)!);
+
   function onSend(line: ClockLine): void {
     const { clock, broadcast } = line;
     const [now, stamped] = [boundsBefore(line), boundsBefore(line, line.lateness)];
     stamps.set(line, clock + Number(style.send === 'before'));
     if (style.send === 'current' && (line.lateness > 0 || style.hasRaces)) {
-      // If several lines show this clock, any of them may have caused it.
-      const isAlone = line.sameClock.length === 1;
-      stamps.set(line, Math.min(clock, Math.max(stamped.stamp?.min ?? 0, isAlone ? leastStampOf(line) : 0)));
+      // Other work may have advanced the clock since the stamping. If none has, one line of the broadcast is exact.
+      const earlierWork = line.listNearby().filter(({ row }) => row < line.row);
+      const isBusy = earlierWork.length > 1 || line.sameClock.length > broadcast.length || line.followsReceipt;
+      const isExact = !isBusy && (broadcast.length === 1 || (showsMerges && hasHighestReceipt(line)));
+      if (!isExact) stamps.set(line, Math.min(clock, stamped.stamp?.min ?? 0));
     }
     if (broadcast[0] !== line) return;
     if (style.send === 'current') {

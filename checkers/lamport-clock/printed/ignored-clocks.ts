@@ -42,7 +42,7 @@ export function findIgnoredClocks(lines: readonly ClockLine[]) {
 }
 
 /** Returns the least timestamp that a send's message may have. Other work may have advanced the clock before it was printed. */
-export function leastStampOf(send: ClockLine): number {
+function leastStampOf(send: ClockLine): number {
   if (!send.isPrinted) return send.clock;
   const wasUnsent = (receipt?: ClockLine) => (receipt?.send?.notBefore ?? 0) > send.time + MAX_STALL;
   const rivals = send.listNearby().filter(({ line, row }) => row < send.row || !wasUnsent(line));
