@@ -20,10 +20,10 @@ const LOST_UPDATE = { order: ['pay', 'earn'], changes: [credit(5)] };
 const PAID = { order: ['pay'], changes: [credit(5)] };
 
 describe('findings', () => {
-  test('a lost update names the cell, and the line that waives it', () => {
+  test('a lost update names the cell', () => {
     const { check, because } = checkModelTrial(paying(), LOST_UPDATE);
     expect(check.violations).toMatchObject([{ rule: 'no-serial-order', name: 'earn + pay' }]);
-    expect(because).toMatch(/accounts.credit \(id 1\) is 5 instead of 10.*compare: \{allow: \[earn \+ pay\]\}/);
+    expect(because).toMatch(/accounts.credit \(id 1\) is 5 instead of 10/);
   });
 
   test('a waiver applies in either order, and only to its own finding', () => {

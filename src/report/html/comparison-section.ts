@@ -34,12 +34,12 @@ export function renderComparisonSection(
     }));
     const steps = [...statements, ...faults].sort((a, b) => a.time - b.time).map(({ html }) => `<li>${html}</li>`);
     const requests = run.requests.map((one) => `${one.name} ${one.arguments} ${one.reply}`);
-    return `<div><h3>${heading}: ${escapeXml(run.title)}</h3><ul>${toItems(requests)}</ul><ul class="cells">${toItems(cells)}</ul><ol>${steps.join('')}</ol></div>`;
+    return `<div><h3>${heading}: ${escapeXml(run.title)}</h3><ul>${toItems(requests)}</ul><ul class="cells">${toItems(cells.map((text) => `In the trial, ${text}`))}</ul><ol>${steps.join('')}</ol></div>`;
   }
 
   return [
     `<section><style>${CSS}</style><h2>The trial and its serial runs</h2>`,
-    '<p>The trial must end like one of these serial runs. The shaded lines say how the trial differs from each.</p>',
+    '<p>The trial must end like one of these serial runs.</p>',
     `<div class="compared">${renderRun('Trial', details.trial, [])}`,
     ...details.serial.map((run) => renderRun('Serial', run, listRunDifferences(run, Infinity))),
     '</div>',

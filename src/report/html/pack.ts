@@ -6,7 +6,7 @@ import { listServers } from '../../history/member-lists.js';
 import { listSecrets, maskDocument, maskSecrets } from '../../support/redact.js';
 import { hasRealTimes } from '../event-times.js';
 import type { NodeLog } from '../node-log.js';
-import { shownBodyTextOf } from '../shown-body.js';
+import { shownBodyOf, shownBodyTextOf } from '../shown-body.js';
 import { findFaultBands } from './fault-bands.js';
 import { totalMoneyOverTime } from './money-totals.js';
 import {
@@ -133,7 +133,7 @@ function maskJsonString(token: string, colon = ''): string {
 /** The text of an imported event is its entry in the log, which may be EDN and has the log's own fields. */
 function bodyAsJson(history: History, row: number): string {
   if (history.header.host !== 'import') return shownBodyTextOf(history, row);
-  return JSON.stringify(history.body(row), (_, value) => (typeof value === 'bigint' ? String(value) : value));
+  return JSON.stringify(shownBodyOf(history, row), (_, value) => (typeof value === 'bigint' ? String(value) : value));
 }
 
 function bytesOf({ buffer, byteOffset, byteLength }: Float64Array | Int32Array): Buffer {

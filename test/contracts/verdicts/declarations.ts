@@ -33,7 +33,7 @@ const FINAL_STATES = 'scenario.finally scenario.finally.anyOf';
 const CHECKS = under(FILES, 'checks');
 const CHECK_NAMES = `mutual-exclusion lamport-clock read-your-writes monotonic-reads monotonic-writes writes-follow-reads
   hash-chain replica-agreement money-conservation exactly-once snapshot-consistency causal-delivery vector-clock recency
-  serializability linearizability set counter unique-ids echo stats message-log consensus atomic-commit lock-safety
+  serializability linearizability set counter unique-ids echo stats message-log consensus atomic-commit lock-safety compare
   causal-order durability resharding invariants protocol progress`;
 const MEMBER_GROUPS = 'system.members system.members.groups.NAME';
 

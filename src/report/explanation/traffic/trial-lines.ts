@@ -34,6 +34,8 @@ export function describeComparedRun(
     isHeld(call) ||
     !['ok', 'sent'].includes(call.exchange.outcome) ||
     call.exchange.resources?.some((name) => tables.some((table) => matchesIgnored(table, name)));
+  const endsSuspect = ({ exchange, transaction }: WireCall) =>
+    exchange.transaction === 'end' && transaction?.some(isSuspect);
   const isWithin = ({ exchange }: WireCall) => effectTimeOf(exchange) >= start && effectTimeOf(exchange) <= end;
 
   const activities = tasks.flatMap((task): WireActivity[] => {
@@ -45,7 +47,7 @@ export function describeComparedRun(
         (isHeld(call) || call.exchange.outcome === 'reply-lost' || !(idle.has(task) || empty.has(call))),
     );
     if (calls.length === 0 || (task.machine === ADAPTER_NAME && !operation)) return [];
-    const suspects = new Set(calls.filter(isSuspect));
+    const suspects = new Set(calls.filter((call) => isSuspect(call) || endsSuspect(call)));
     const score = operation || trigger || suspects.size > 0 ? 1 : BACKGROUND_SCORE;
     return [{ ...task, tasks: [task], operation, calls, suspects, score, relatedness: 1, bookkeeping: new Set() }];
   });
@@ -66,7 +68,8 @@ export function describeComparedRun(
 /** A statement may wait for a lock, so its reply marks its place. An HTTP request precedes the statements that it causes. */
 function effectTimeOf({ protocol, from, outcome, start, arrival = start, replied = arrival }: TrafficExchange): number {
   if (protocol === 'http' || protocol === 'nats') return from === ADAPTER_NAME ? start : arrival;
-  return outcome === 'reply-lost' ? arrival : replied;
+  // It precedes the crash that has cost it its reply.
+  return outcome === 'reply-lost' ? start : replied;
 }
 
 /** Returns the events of a trial's crash. A statement says itself that it was held, or that its reply was lost. */

@@ -26,7 +26,11 @@ export function selectTrialStory(
     story: { ...story, rows },
     exchanges,
     callers: [...new Set(lines.map(({ from }) => from))],
-    rate: ({ kind, relevance }) =>
-      kind === 'fault' ? RELEVANCE.fault : kind === 'log' ? Math.min(relevance, RELEVANCE.log) : relevance,
+    rate({ kind, relevance }) {
+      // The report has already given the results, and the statements need the room.
+      if (kind === 'log' || (replaced.size > 0 && (kind === 'message' || kind === 'operation')))
+        return Math.min(relevance, RELEVANCE.log);
+      return kind === 'fault' ? RELEVANCE.fault : relevance;
+    },
   };
 }

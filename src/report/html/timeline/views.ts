@@ -81,6 +81,7 @@ export function createViews(): ReportViews {
 
   setView(document.getElementById('summary') === null ? 'timeline' : 'summary');
   setViolation(0);
+  if (document.querySelector('.compared') !== null) setView('summary');
   followFragment();
   addEventListener('hashchange', followFragment);
   // A click on a link to the current fragment changes nothing, although a key may have switched the view since.

@@ -1,0 +1,106 @@
+import { gunzipSync } from 'node:zlib';
+import { checkModelTrial } from '../../test/support/history/trial-histories.js';
+import type { TrafficExchange } from '../history/traffic/exchange.js';
+import type { CompareSettings } from '../history/trials.js';
+import { listComparisonSections, summarizeComparison } from './conformance/comparison.js';
+import { explainChecks } from './explanation/explain.js';
+import { renderHtmlReport } from './html/page.js';
+import type { Report } from './report.js';
+import { describeEvent } from './terminal/event-line.js';
+import { renderTerminalReport } from './terminal/terminal-report.js';
+
+const SECRET = 'hunter2hunter2';
+
+/** Each request adds 5, but together they add only 5. Events are a millisecond apart. */
+function loseUpdate(order = ['pay', 'earn'], settings: CompareSettings = {}) {
+  const rowsOf = (total: number) => [{ id: 1, total, password: SECRET }];
+  const add = (total: number) => ({
+    changes: [{ kind: 'table' as const, name: 'users', primaryKey: ['id'], removed: rowsOf(0), added: rowsOf(total) }],
+  });
+  const serially = (names: string[]) => add(5 * names.filter((name) => name !== 'read').length);
+  const { history, check, verdict, because } = checkModelTrial(serially, { order, ...add(5) }, { settings });
+  Object.assign(history, { time: Float64Array.from(history.time, (_, row) => row * 1e6) });
+  const report: Report = {
+    ...{ system: 'shop', nodes: [], seed: 1, where: 'in simulation', file: `${order[0]}.yaml`, program: [], again: [] },
+    ...{ expected: 'pass', asExpected: false, verdict, because, checks: [check], notExercised: [], unmet: [] },
+  };
+  return { history, report, number: 1 };
+}
+
+describe('a finding of the comparison', () => {
+  const { history, report } = loseUpdate();
+  const begin = history.time[report.checks[0].violations[0].events[0]];
+  const statement = (request: string, sent: number, answered: number): TrafficExchange => ({
+    ...{ protocol: 'postgresql', connection: sent, from: 'n1', to: 'db1', outcome: 'ok', role: 'write', request },
+    ...{ start: begin + sent, arrival: begin + sent, replied: begin + answered, end: begin + answered },
+  });
+  const exchanges = [
+    statement('UPDATE earlier', -9, -8),
+    statement('UPDATE blocked', 1, 9),
+    statement('UPDATE quick', 2, 3),
+  ];
+  const traffic = { exchanges, omitted: 0 };
+
+  test("shows each serial run, only the trial's statements as they took effect, and both waivers", () => {
+    const explanations = explainChecks(history, report.checks, [], traffic);
+    const text = renderTerminalReport({ ...report, explanations }, history);
+    expect(text.match(/UPDATE \w+/g)).toEqual(['UPDATE quick', 'UPDATE blocked']);
+    for (const title of ['pay, then earn', 'earn, then pay'])
+      expect(text).toContain(`Compared with "${title}":\n  users.total (id 1) is 5 instead of 10\n`);
+    expect(text.match(/compare: \{.*/g)).toEqual([
+      'compare: {allow: [earn + pay]}',
+      'compare: {ignore: [users.total]}',
+    ]);
+  });
+
+  test('has its runs on the page, but no stored row there or in a listing', () => {
+    const page = renderHtmlReport(report, history, '', undefined, [], '', traffic);
+    expect(page.match(/(?<=<h3>)(?:Trial|Serial)[^<]*/g)).toEqual([
+      'Trial: at once',
+      'Serial: pay, then earn',
+      'Serial: earn, then pay',
+    ]);
+    const data = page.match(/(?<=data-name="bodies">)[^<]+/g)!.map((block) => gunzipSync(Buffer.from(block, 'base64')));
+    const listing = Array.from(history.time, (_, row) => describeEvent(history, row));
+    expect(`${page} ${data} ${listing}`).not.toContain(SECRET);
+  });
+});
+
+describe('the summary of the comparison', () => {
+  const settings = { ignore: ['log'], allow: ['pay + earn', 'tip + fault'] };
+  const scenarios = [
+    { name: 'a', subjects: ['earn + pay'] },
+    { name: 'b', subjects: ['tip + fault'] },
+  ];
+  const summarize = (orders: string[][], passed: string[]) =>
+    summarizeComparison(
+      { settings, scenarios, isWholeSuite: true },
+      orders.map((order) => loseUpdate(order, settings)),
+      passed,
+    );
+
+  test('says that a waiver matched nothing only if its trials ran', () => {
+    const listMatches = (...passed: string[]) =>
+      summarize([['pay', 'earn']], passed).waivers.map(({ matched }) => matched);
+    expect(listMatches('a')).toEqual([undefined, true, undefined]);
+    expect(listMatches('a', 'b')).toEqual([false, true, false]);
+  });
+
+  test('groups findings by what differs, and adds them to the existing waivers', () => {
+    const [group, waivers] = listComparisonSections(
+      summarize(
+        [
+          ['pay', 'tip'],
+          ['earn', 'tip'],
+          ['earn', 'tip'],
+        ],
+        [],
+      ),
+    );
+    expect(group).toMatchObject({
+      heading: '2 findings in users.total',
+      items: [{ code: 'pay.yaml' }, { code: 'earn.yaml' }],
+    });
+    expect(waivers.items.at(-1)!.code).toBe('compare: {allow: [pay + earn, tip + fault, pay + tip, earn + tip]}');
+  });
+});
