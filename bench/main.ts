@@ -67,7 +67,7 @@ For finding, --only selects rows by their beginning, such as raft/, raft+facts/f
 For linearizability, --only selects a part: built-in, porcupine or porcupine-hard (users' models beside Porcupine, which needs Go)
 For real-bugs, --only selects bugs by their beginning, such as pysyncobj or etcd/14370
 For searching, --only selects programs (etcd, pysyncobj, shop, h2, sqlite) and parts (scenarios, search, short), or hosting
-For services, --only selects rows: http-service, nats-service, django, gunicorn, explore, shrink
+For services, --only selects rows: http-service, nats-service, django, gunicorn, explore, shrink, compare
 For sharded, --only selects loads: within, 20%, 80%, reads
 For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv

@@ -1,5 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { Verdict } from '../checkers/core/verdict.js';
+import { sum } from '../src/support/numbers.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { installRelease, type Release } from './real-bugs/releases.js';
@@ -75,6 +77,7 @@ export async function benchServices({ only = [], beside }: { only?: readonly str
     ...Object.entries(SERVICES).map(([name, service]): [string, Service, Part] => [name, service, measureScenarios]),
     ['explore', SERVICES['http-service'], measureSeeds],
     ['shrink', SERVICES['http-service'], measureShrinking],
+    ['compare', SERVICES['http-service'], measureComparison],
   ];
   const unknown = only.find((word) => !rows.some(([name]) => name === word));
   if (unknown !== undefined) {
@@ -86,7 +89,8 @@ export async function benchServices({ only = [], beside }: { only?: readonly str
     const measure = (checkout: string) => inTempDir((folder) => part(checkout, createProject(service, folder)));
     const own = await measure(PACKAGE_ROOT);
     console.log(`  ${name.padEnd(14)}${own.seconds.toFixed(2)} CPU s ${own.text}`);
-    if (beside === undefined) continue;
+    // The comparison has a baseline of its own.
+    if (beside === undefined || name === 'compare') continue;
     const other = await measure(resolve(beside));
     const ratio = (other.seconds / own.seconds).toFixed(1);
     console.log(`${'beside: '.padStart(16)}${other.seconds.toFixed(2)} CPU s ${other.text}, ${ratio} times as much`);
@@ -154,4 +158,29 @@ function measureShrinking(checkout: string, project: Project) {
     measureRun(checkout, [...explore, ...flags], project, [1]),
   );
   return { seconds: shrunk - found, text: `for shrinking (${found.toFixed(1)} s for finding)` };
+}
+
+/** Runs the whole comparison of a shop with ten operations. The baseline of a trial is a run with one request. */
+function measureComparison(checkout: string, project: Project) {
+  cpSync(join(PACKAGE_ROOT, 'bench/services/ten-operations'), project.folder, { recursive: true });
+  const step = { client: 'c1', at: 'n1', do: { 'top-up': { user: 'ann', amount: 1 } } };
+  const files = Array.from({ length: SCENARIO_COUNTS[1] }, (_, i) => `single-${i}.yaml`);
+  for (const file of files)
+    writeFileSync(join(project.folder, file), JSON.stringify({ system: './system.yaml', steps: [step] }));
+  measureRun(checkout, ['run', files[0]], project);
+  const single = measureFurtherRuns(SCENARIO_COUNTS, 'run', (count) =>
+    measureRun(checkout, ['run', ...files.slice(0, count)], project),
+  );
+  const { seconds, status, output } = runTouchstone<{ runs: { checks: Verdict[] }[] }>(
+    checkout,
+    ['conform', 'system.yaml'],
+    project,
+  );
+  if (status !== 0) throw new Error(`the comparison exited with ${status}`);
+  const trials = sum(
+    output.runs.map(({ checks: [{ coverage }] }) => coverage.counts.trials + coverage.counts.serialRuns),
+  );
+  const each = seconds / trials;
+  const text = `for ${trials} trials and serial runs in ${output.runs.length} scenarios: ${each.toFixed(2)} s each, and ${(single.seconds / each).toFixed(1)} times that for a run of its own`;
+  return { seconds, text };
 }

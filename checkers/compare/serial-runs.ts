@@ -16,8 +16,8 @@ export interface SerialRuns {
   find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
   stateOf(trial: TrialEvent): NetState;
   replyOf(request: TrialRequest): NetState;
-  /** Returns whether a trial has changed something that the user ignores, or only values that are masked. */
-  hasHiddenEffect(trial: TrialEvent): boolean;
+  /** Returns whether a trial was acknowledged and has changed something, even if that is ignored or masked. */
+  hasEffect(trial: TrialEvent): boolean;
   /** Set if the same requests did not do the same again, so that nothing can be compared with them. */
   unsteady: Unsteadiness | undefined;
   /** Tables and columns. */
@@ -86,7 +86,8 @@ export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedS
         omitPaths([toReplyRow(request)], (path) => replies.unsteady.includes(path)),
         replies.mask,
       ),
-    hasHiddenEffect: (trial) =>
+    hasEffect: (trial) =>
+      trial.requests.every(isAcknowledged) &&
       toNetState(omitPaths(flattenChanges(trial.changes), (path) => bookkeeping.has(path))).size > 0,
     unsteady: settled.map(findUnsteadiness).find(Boolean),
     bookkeeping: [...bookkeeping],

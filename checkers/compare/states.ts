@@ -64,7 +64,20 @@ export function describeStateDifferences(rows: readonly ChangedRow[]): StateDiff
     });
     return [...ofExtra, ...missing.map((row) => ({ table, expected: formatRow(row) }))];
   });
-  return all.sort((a, b) => Number(a.column === undefined) - Number(b.column === undefined));
+  const byTable = groupByKey(
+    all.toSorted((a, b) => rankDifference(a) - rankDifference(b)),
+    ({ table }) => table,
+  );
+  // The tables take turns, so that the first few differences show them all.
+  return [...byTable.values()]
+    .flatMap((own) => own.map((difference, turn) => ({ difference, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ difference }) => difference);
+}
+
+/** A plain value in a row that existed before says the most, and a masked one the least. */
+function rankDifference({ column, row, observed, expected }: StateDifference): number {
+  return column === undefined ? 1 : /<\w+>/.test(`${row} ${observed} ${expected}`) ? 2 : 0;
 }
 
 function formatKey(row: ChangedRow): string {

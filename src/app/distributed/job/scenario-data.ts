@@ -62,6 +62,7 @@ export function scenarioDataOf(scenario: Scenario): ScenarioData {
 /** The keys that a job's scenario may have. A key that is added to the language is refused until it is listed here. */
 const DOCUMENT_KEYS = new Set([
   ...['scenario', 'system', 'seed', 'host', 'nodes', 'config', 'consistency', 'workload', 'steps', 'finally', 'kept'],
+  'given',
   'trials',
   ...['network', 'faults', 'tolerates', 'stalls', 'checks', 'expect', 'targets', 'recorded', 'limits', 'revision'],
   'simulator',

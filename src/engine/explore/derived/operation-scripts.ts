@@ -71,6 +71,8 @@ export interface ScriptInputs {
 }
 
 const MAX_MEMBERS = 3;
+/** In place of a purpose, this changes every draw. The first argument then gets the first of a few values. */
+const ALL_DRAWS = '*';
 
 export function scriptEachAlone(inputs: ScriptInputs): OperationScript[] {
   const { updates, reads } = listScriptedOperations(inputs);
@@ -173,18 +175,26 @@ export function scriptEachPair(inputs: ScriptInputs): PairScript[] {
       scriptMeeting(inputs, pair, [first, second], usual),
       scriptMeeting(inputs, pair, [first, first], usual),
       ...variants.map(({ preparation, changed }) => scriptMeeting(inputs, pair, [first, second], preparation, changed)),
-      ...(usual.after.length === 0 ? [scriptMeeting(inputs, pair, [first, second], { ...usual, choice: 0 })] : []),
+      ...(usual.after.length === 0 ? [scriptMeeting(inputs, pair, [first, second], usual, ALL_DRAWS)] : []),
     ];
     const mayBeNew = pair.some((name) => needed?.has(name));
     return { ...scriptPair(inputs, pair, usual), mayBeNew, variants: variants.map(toScript), listMeetings };
   });
 }
 
-/** Returns one request of an update for each state in which it does other work. */
+/**
+ * Returns requests of an update for each state in which it does other work. There are two, in case one writes what is there already.
+ * Files tend to list the ordinary case first, but a request must above all meet what was prepared for it.
+ */
 export function scriptSingleRequests(inputs: ScriptInputs, name: string): Meeting[] {
   const { needed, further } = inputs.preparations ?? {};
   const preparations = [needed?.get(name) ?? { after: [] }, further?.get(name) ?? []].flat();
-  return preparations.map((preparation) => scriptMeeting(inputs, [name], chooseMembers(inputs), preparation));
+  return preparations.flatMap((preparation: Preparation) => {
+    const both = [ALL_DRAWS, undefined].map((changed) =>
+      scriptMeeting(inputs, [name], chooseMembers(inputs), preparation, changed),
+    );
+    return both[0].preparing.length === 0 && preparation.choice === undefined ? both : both.reverse();
+  });
 }
 
 function scriptMeeting(
@@ -196,7 +206,9 @@ function scriptMeeting(
 ): Meeting {
   const { request, prepare } = createStepWriter(inputs, choice);
   const preparing = prepare(names, after);
-  const together = names.map((name, i) => request(name, at[i], `c${i + 1}`, i === 1 ? changed : undefined));
+  const together = names.map((name, i) =>
+    request(name, at[i], `c${i + 1}`, i === 1 || changed === ALL_DRAWS ? changed : undefined),
+  );
   const read = listScriptedOperations(inputs).reads.find(
     (name) => !inputs.pilot.definition.operations[name].references,
   );
@@ -318,7 +330,7 @@ function createStepWriter(inputs: ScriptInputs, choice?: number) {
     const purposes: string[] = [];
     const use = (purpose: string, number: number) => {
       purposes.push(purpose);
-      return purpose === changed ? (number + 0.5) % 1 : number;
+      return changed === purpose || changed === ALL_DRAWS ? (number + 0.5) % 1 : number;
     };
     const args = operations[name].draw({
       ...shared,

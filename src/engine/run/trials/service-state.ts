@@ -152,10 +152,10 @@ function addAsRows(tables: Map<string, StoredRow[]>, name: string, result: unkno
 export function toTrialRequest(
   id: number,
   operation: string,
-  { kind, result, errorCode, why = 'no reply', timedOut, invoke, row }: OperationCompletion,
+  { kind, result, reply: sent, why = 'no reply', timedOut, invoke, row }: OperationCompletion,
   spec: SystemSpec,
 ): TrialRequest {
-  const found = classifyReply(spec, operation, kind === 'ok' ? result : { type: 'error', code: errorCode, text: why });
+  const found = classifyReply(spec, operation, { ...sent, ...result, type: kind === 'ok' ? undefined : 'error' });
   const outcomes = {
     acknowledged: 'acknowledged',
     redirected: 'refused',

@@ -7,7 +7,7 @@ import {
 import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
 import { subtractStates } from '../../../../checkers/compare/states.js';
 import { findWaiver, nameTrialSubject, type TrialEvent, type TrialTest } from '../../../history/trials.js';
-import { getOrCreate } from '../../../support/collections.js';
+import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import type { RunContext } from '../runner/run-context.js';
 import { type LoneTrace, type PlannedTest, planBreaks, planRace, studyRequest, type TrialPlan } from './plan-tests.js';
@@ -109,14 +109,17 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     for (const order of [[], ...[...reads, ...updates].map((step) => [step])]) yield* log.ensure(order, count);
   const study = (step: OperationStep) => studyRequest(step, log.tracesOf([step]), log.tracesOf([])[0], run.scenario);
   const omit = (text: string) => void runner.state.omissions.add(text);
-  const hasEffect = (step: OperationStep) => log.find([step]).some(log.serial().hasHiddenEffect);
+  const hasEffect = (step: OperationStep) => log.find([step]).some(log.serial().hasEffect);
   for (const [index, pair] of races.entries()) {
     if (!pair.some(hasEffect) || isOver(subjectOf(pair))) continue;
     for (const order of [pair, pair.toReversed()]) yield* log.ensure(order, 1);
     yield* runTests({ list: 'races', index }, planRace(study(pair[0]), study(pair[1]), run.scenario, omit));
   }
   for (const [index, step] of breaks.entries())
-    if (hasEffect(step)) yield* runTests({ list: 'breaks', index }, planBreaks(study(step), run.scenario, omit));
+    if (step === breaks.find((one) => one.operation === step.operation && hasEffect(one)))
+      yield* runTests({ list: 'breaks', index }, planBreaks(study(step), run.scenario, omit));
+  for (const [subject, pairs] of groupByKey(races, subjectOf))
+    if (!pairs.flat().some(hasEffect)) omit(`${subject} in a state in which neither changes anything`);
   const byOperation = new Map(updates.filter(hasEffect).map((step) => [step.operation, step]));
   for (const step of byOperation.values()) yield* log.runOnce([step]);
   return byOperation.size > 0;

@@ -155,7 +155,11 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
         ...listSchema({ ...listSchema(request), minItems: 2, maxItems: 2 }),
         description: 'Pairs of requests. Each is sent at once, and with one request held at each conflicting step.',
       },
-      breaks: { ...listSchema(request), description: 'Requests that get a crash and a lost reply at each step.' },
+      breaks: {
+        ...listSchema(request),
+        description:
+          'Requests that get a crash and a lost reply at each step: of each operation, the first that changes the state.',
+      },
       reads: { ...listSchema(request), description: 'Reads. What they change is bookkeeping, and is not compared.' },
       wait: {
         ...schemaRef('duration'),

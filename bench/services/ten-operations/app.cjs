@@ -6,11 +6,15 @@ const { Pool } = require('pg');
 const pool = new Pool({ connectionString: process.env.DATABASE_URL });
 pool.on('error', () => {}).on('connect', (db) => db.on('error', () => {}));
 
-const advance = (row, id, from, to) => row('UPDATE orders SET state = $3 WHERE id = $1 AND state = $2 RETURNING *', id, from, to);
+const advance = (row, id, from, to) =>
+  row('UPDATE orders SET state = $3 WHERE id = $1 AND state = $2 RETURNING *', id, from, to);
 const routes = {
-  'top-up': (row, { user, amount }) => row('UPDATE users SET credit = credit + $2, updated_at = now() WHERE name = $1 RETURNING credit', user, amount),
-  move: (row, { user, city }) => row('UPDATE users SET city = $2, updated_at = now() WHERE name = $1 RETURNING city', user, city),
-  restock: (row, { item, units }) => row('UPDATE items SET units = units + $2 WHERE name = $1 RETURNING units', item, units),
+  'top-up': (row, { user, amount }) =>
+    row('UPDATE users SET credit = credit + $2, updated_at = now() WHERE name = $1 RETURNING credit', user, amount),
+  move: (row, { user, city }) =>
+    row('UPDATE users SET city = $2, updated_at = now() WHERE name = $1 RETURNING city', user, city),
+  restock: (row, { item, units }) =>
+    row('UPDATE items SET units = units + $2 WHERE name = $1 RETURNING units', item, units),
   reprice: (row, { item, price }) => row('UPDATE items SET price = $2 WHERE name = $1 RETURNING price', item, price),
   review: (row, { item, stars }) => row('INSERT INTO reviews (item, stars) VALUES ($1, $2) RETURNING id', item, stars),
   async order(row, { user, item }) {
