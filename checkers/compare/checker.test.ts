@@ -130,6 +130,7 @@ describe('is undecided', () => {
     ],
     ['if everything is ignored', [paying(), LOST_UPDATE, { settings: { ignore: ['*'] } }], /nothing was compared/],
     ['if the step was not reached', [paying(), { ...PAID, problem: 'its step was not reached' }], /not reached/],
+    ['if an event is malformed', [paying(), { ...PAID, changes: [null as never] }], /malformed/],
     ['if no serial run follows', [paying(), PAID, { omits: 'controls' }], /may have stopped working/],
     ['if the run was impatient', [paying(), LOST_UPDATE, { omits: 'patience' }], /did not wait/],
     ['if a number grows from trial to trial', [cached, PAID], /ignore: \[totals.sum\]/],

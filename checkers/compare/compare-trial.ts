@@ -87,7 +87,7 @@ function isSurplusHarmful(
   if (a.id !== b.id && refusals.every(({ outcome }) => outcome !== 'not-found')) return true;
   const [first, second] = [a, b].map((one) => listGeneratedValues(one, serial).join());
   if (first !== '' && second !== '' && first !== second) return true;
-  return [a, b].some((one) => changesNumber(serial.find([one])[0], serial));
+  return [a, b].some((one) => serial.find([one]).some((run) => changesNumber(run, serial)));
 }
 
 function listGeneratedValues(request: TrialRequest, serial: SerialRuns): unknown[] {

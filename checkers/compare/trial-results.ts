@@ -4,9 +4,11 @@ import { clipWireText } from '../../src/history/traffic/masking.js';
 import { nameTrialSubject, type TrialEvent, type TrialRequest, type TrialsEvent } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
+import { isCertainlyValid } from '../../src/support/schema-fast-path.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type Anomaly, findAnomaly, isFailingAnomaly, listAllowedOrders } from './compare-trial.js';
+import { trialEventSchemas } from './event-schemas.js';
 import { type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-runs.js';
 
 /** Reads the trials of a history, and decides which of them prove something. */
@@ -20,14 +22,11 @@ export interface TrialResult {
   problem?: string | undefined;
 }
 
-export interface TrialResults {
+export interface TrialResults extends TrialsEvent {
   /** The events of the last series, each with its index. */
   rows: ReadonlyMap<TrialEvent, number>;
   serial: SerialRuns;
   tests: TrialResult[];
-  omissions: string[];
-  /** Why the trials are incomplete. */
-  problem: string | undefined;
 }
 
 export function hasTrials({ header }: History): boolean {
@@ -35,8 +34,14 @@ export function hasTrials({ header }: History): boolean {
 }
 
 export const trialResultsOf = oncePerHistory((history): TrialResults => {
-  const read = <Body>(kind: string) =>
-    Array.from(rowsOfKind(history, 'run', kind), (row) => [history.body(row) as Body, row] as const);
+  const schemas = trialEventSchemas(history.length);
+  let malformed: string | undefined;
+  function read<Body>(kind: keyof typeof schemas) {
+    const bodies = Array.from(rowsOfKind(history, 'run', kind), (row) => [history.body(row) as Body, row] as const);
+    const [, row] = bodies.find(([body]) => !isCertainlyValid(body, schemas[kind])) ?? [];
+    if (row !== undefined) malformed = `the event #${row} is malformed`;
+    return row === undefined ? bodies : [];
+  }
   const all = read<TrialEvent>('trial');
   const rows = new Map(all.filter(([{ series }]) => series === all.at(-1)![0].series));
   const events = [...rows.keys()];
@@ -47,7 +52,7 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
   const lastSerial = events.findLast(({ test }) => test === undefined)?.number ?? 0;
 
   function review(looks: TrialEvent[]): Pick<TrialResult, 'anomaly' | 'problem'> {
-    const { requests, number, problem = unsteady } = looks.findLast(({ stage }) => stage !== 'resent')!;
+    const { requests, number, problem = unsteady } = looks.findLast(({ stage }) => stage !== 'resent') ?? looks[0];
     if (problem !== undefined) return { problem };
     // The requests to a dead service would match the run without requests.
     if (number > lastSerial) return { problem: 'no serial run followed it, so the service may have stopped working' };
@@ -66,7 +71,7 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
       ? { subject: nameTrialSubject(requests.map(({ operation }) => operation)), looks, ...review(looks) }
       : [];
   });
-  return { rows, serial, tests, omissions: ending.omissions, problem: ending.problem ?? unsteady };
+  return { rows, serial, tests, ...ending, problem: malformed ?? ending.problem ?? unsteady };
 });
 
 function explainUnsteadiness({ paths, requests }: Unsteadiness): string {

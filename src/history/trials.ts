@@ -34,11 +34,13 @@ export interface TrialTest {
   name: string;
 }
 
+export const TRIAL_OUTCOMES = ['acknowledged', 'refused', 'not-found', 'error', 'timeout'] as const;
+
 export interface TrialRequest {
   /** Equal requests have the same number. */
   id: number;
   operation: string;
-  outcome: 'acknowledged' | 'refused' | 'not-found' | 'error' | 'timeout';
+  outcome: (typeof TRIAL_OUTCOMES)[number];
   /** The result, or the text of the error. */
   reply: unknown;
   /** The indices of its invocation and its completion. */
@@ -49,8 +51,9 @@ export interface TrialRequest {
 export interface TrialsEvent {
   /** Noun phrases for what was not compared or not tried. */
   omissions: string[];
-  /** Why the trials ended early. */
+  /** Why the trials ended early, and the name of the test that had begun last. */
   problem?: string | undefined;
+  lastTest?: string | undefined;
 }
 
 /** In the name of a finding, this takes the place of the second operation. */

@@ -74,6 +74,13 @@ export function withOnlyTrial(
   };
 }
 
+/** Returns a copy of the scenario in which each trial gets fresh members. */
+export function withFreshTrials({ lines: _lines, ...scenario }: Scenario, first: string | undefined): Scenario {
+  const [document, settings] = [documentOf(scenario), { fresh: true, ...(first !== undefined && { first }) }];
+  const source = { ...document, trials: { ...(document.trials as object), ...settings } };
+  return { ...scenario, trials: { ...scenario.trials!, ...settings }, source };
+}
+
 function documentOf(scenario: Scenario): Record<string, unknown> {
   return scenario.source as Record<string, unknown>;
 }

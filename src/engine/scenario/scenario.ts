@@ -88,6 +88,7 @@ export interface ScenarioTrials {
   reads: OperationStep[];
   wait?: number;
   first?: string;
+  fresh?: boolean;
   maxSteps?: number;
 }
 

@@ -34,6 +34,8 @@ const CASES: [system: string, setting: string, only: string, code: number, text:
   [WALLET, 'mode=dead', 'compare', 3, /timed out/],
   [WALLET, 'mode=wrong-password', 'compare', 3, /WRONGPASS/],
   [WALLET, 'mode=cached', 'compare', 0, /passed/],
+  [WALLET, 'mode=watchful', 'pay + pay', 0, /passed/],
+  [WALLET, 'mode=exits', 'pay + fault', 1, /protocol\/died/],
   [WALLET, 'mode=timer', 'pay + pay', 0, /passed/],
   [WALLET, 'mode=timer', 'pay + fault', 1, /crash at the reply to POST \/pay/],
   [WALLET, 'mode=pops-job', 'pay + fault', 1, /total lacks a row/],

@@ -141,7 +141,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['system.compare', 'setting', 'ignore allow strict'],
   ['scenario', ['effect'], 'trials'],
   ['scenario.trials', ['effect'], 'races breaks'],
-  ['scenario.trials', 'setting', 'reads wait first maxSteps'],
+  ['scenario.trials', 'setting', 'reads wait first fresh maxSteps'],
   [under('scenario.trials', 'races breaks reads'), 'setting', 'client at do'],
   ['system.operations.NAME.args.NAME', ['effect'], 'from'],
   ['system', ['effect'], 'operations'],

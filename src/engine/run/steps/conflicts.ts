@@ -15,6 +15,8 @@ export interface LoneRequest {
 
 export interface HoldPlan {
   steps: WireStep[];
+  /** The first conflict, if the other request would queue behind it on the same connection. Both then go on together. */
+  shared: WireStep[];
   /** The longest time for which the first is held. */
   limitMs: number;
   fault: 'hold' | 'delay';
@@ -25,8 +27,13 @@ const BLOCKED_MARGIN_MS = 100;
 
 export function planHolds(held: LoneRequest, other: LoneRequest): HoldPlan {
   const lastLagMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
+  const conflicts = listConflicts(held, other);
+  // A connection to PostgreSQL serves one request at a time.
+  const isShared = ({ exchange: { protocol, connection } }: WireStep) =>
+    protocol !== 'postgresql' && other.steps.some(({ exchange }) => exchange.connection === connection);
   return {
-    steps: listConflicts(held, other).slice(1),
+    steps: conflicts.slice(1),
+    shared: conflicts.slice(0, 1).filter(isShared),
     limitMs: 2 * Math.ceil(Math.max(other.latencyMs, lastLagMs)) + BLOCKED_MARGIN_MS,
     // A hold would end with the other operation, before that has done its background work.
     fault: lastLagMs > other.latencyMs ? 'delay' : 'hold',

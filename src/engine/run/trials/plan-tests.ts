@@ -16,6 +16,8 @@ export interface TrialPlan {
   requests: OperationStep[];
   offset?: number;
   fault?: AimedFault;
+  /** Whether the fault hits work that goes on after the reply. */
+  isInBackground?: boolean;
 }
 
 export interface PlannedTest {
@@ -68,8 +70,8 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
           [b, a],
         ];
   const holds = orders.flatMap(([held, other]) => {
-    const { steps, limitMs, fault: kind } = planHolds(held, other);
-    return limitSteps(steps, scenario, omit).map((step): PlannedTest => {
+    const { steps, shared, limitMs, fault: kind } = planHolds(held, other);
+    return limitSteps([...shared, ...steps], scenario, omit).map((step): PlannedTest => {
       const fault = { kind, limit: limitMs * 1e6, matches: createStepMatcher(step, false, held) };
       const name = `${step.operation} held at ${labelOf(step)}`;
       return { name, plans: [{ requests: [held.request, other.request], fault }] };
@@ -89,7 +91,10 @@ export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (t
         const victim = member === step.exchange.from ? 'from' : 'to';
         const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
         const name = `${kind === 'crash' ? CRASH_NAMES[moment] : 'lost reply to'} ${labelOf(step)}`;
-        return { name, plans: [{ requests: [studied.request], fault }] };
+        return {
+          name,
+          plans: [{ requests: [studied.request], fault, isInBackground: step.lagMs > studied.latencyMs }],
+        };
       });
   return [
     ...steps.flatMap((step) => (crashes && isCrashPoint(step) ? plan('crash', step) : [])),

@@ -17,19 +17,22 @@ export function runTrials(ports: TrialPorts, done: () => void): void {
   const { run } = ports;
   const { scenario, host } = run;
   const { settle, patience = settle } = scenario.limits;
-  const { wait = Math.min(patience, LONG_WAIT) } = scenario.trials!;
+  const { wait = Math.min(patience, LONG_WAIT), fresh } = scenario.trials!;
   const longWait = Math.max(wait, Math.min(patience, LONG_WAIT));
-  const modes: TrialMode[] = hasSavedStore(scenario)
-    ? [
-        { restarts: false, wait },
-        { restarts: false, wait: longWait },
-        { restarts: true, wait },
-      ]
-    : [
-        { restarts: true, wait },
-        { restarts: true, wait: longWait },
-      ];
+  const modes: TrialMode[] =
+    hasSavedStore(scenario) && !fresh
+      ? [
+          { restarts: false, wait },
+          { restarts: false, wait: longWait },
+          { restarts: true, wait },
+        ]
+      : [
+          { restarts: true, wait },
+          { restarts: true, wait: longWait },
+        ];
   let [mode] = modes;
+  let lastTest: string | undefined;
+  const onTest = (name: string) => void (lastTest = name);
   const runner = createTrialRunner(ports, () => mode);
 
   function* tryModes(): TrialTask<string | undefined> {
@@ -38,7 +41,7 @@ export function runTrials(ports: TrialPorts, done: () => void): void {
       if (i === 1 && !mayWaitHelp) continue;
       mode = next;
       try {
-        const hasEffect = yield* runSeries(run, runner, { ...mode, series: i + 1, patience, longWait });
+        const hasEffect = yield* runSeries(run, runner, { ...mode, series: i + 1, patience, longWait, onTest });
         // The final read may show data that is in none of the stores.
         if (hasEffect || run.system.finalRead === undefined) break;
         mayWaitHelp = false;
@@ -53,7 +56,7 @@ export function runTrials(ports: TrialPorts, done: () => void): void {
 
   function* runAll(): TrialTask {
     const problem = yield* tryModes();
-    const ending: TrialsEvent = { omissions: [...runner.state.omissions], problem };
+    const ending: TrialsEvent = { omissions: [...runner.state.omissions], ...(problem && { problem, lastTest }) };
     run.record({ v: 'run', k: 'trials', body: JSON.stringify(ending) });
     done();
   }

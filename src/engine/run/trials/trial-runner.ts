@@ -25,6 +25,8 @@ export type TrialRunner = ReturnType<typeof createTrialRunner>;
 
 /** A member that watches a store reacts to its restoration. */
 const PAUSE_AFTER_RESET = 20e6;
+/** A member may repeat a step whose reply was lost after a back-off, when the state already looks right. */
+const RETRY_TIME = 10e9;
 /** Idle traffic from before a trial shows when the next poll is due. */
 const MAX_EARLIER_EXCHANGES = 500;
 
@@ -106,7 +108,10 @@ export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
     return { ...trial, requests: [yield* first, yield* second], problem: yield* settle() };
   }
 
-  function* runWithFault([a, b]: readonly OperationStep[], fault: AimedFault): TrialTask<PerformedTrial> {
+  function* runWithFault(
+    { requests: [a, b], isInBackground }: TrialPlan,
+    fault: AimedFault,
+  ): TrialTask<PerformedTrial> {
     const trial = yield* begin();
     const [number, lostBefore] = [++faultCount, members.wire.countLostReplies()];
     let second: TrialTask<TrialRequest> | undefined;
@@ -130,7 +135,8 @@ export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
     if (b !== undefined) requests.push(yield* second ?? send(b));
     context.toggleFault('end', number);
     yield* awaitCallback(context.awaitFaults);
-    const problem = yield* settle();
+    const mayRetry = fault.kind === 'lose-reply' && (isInBackground || requests[0].outcome === 'timeout');
+    const problem = yield* settle(modeOf().wait + (mayRetry ? RETRY_TIME : 0));
     return { ...trial, requests, problem: isReached ? problem : 'its step was not reached' };
   }
 
@@ -140,6 +146,6 @@ export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
     settle,
     send,
     runSerially,
-    runPlan: (plan: TrialPlan) => (plan.fault ? runWithFault(plan.requests, plan.fault) : runAtOnce(plan)),
+    runPlan: (plan: TrialPlan) => (plan.fault ? runWithFault(plan, plan.fault) : runAtOnce(plan)),
   };
 }

@@ -31,6 +31,7 @@ export interface SeriesOptions extends TrialMode {
   /** In ns. */
   patience: number;
   longWait: number;
+  onTest(name: string): void;
 }
 
 /** Long enough to see a poll a few times, in ns. */
@@ -80,6 +81,7 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
 
   /** Returns whether the trial has reached its step. */
   function* runTrial(test: TrialTest, plan: TrialPlan): TrialTask<boolean> {
+    options.onTest(test.name);
     const trial = yield* runner.runPlan(plan);
     const looks = [yield* log.look(trial, 'settled', test)];
     const subject = subjectOf(plan.requests);

@@ -169,6 +169,11 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
         type: 'string',
         description: 'The name of the trial to run first. The run then ends at its first finding.',
       },
+      fresh: {
+        type: 'boolean',
+        default: false,
+        description: 'Starts all members anew for each trial, instead of restoring the stores.',
+      },
       maxSteps: { type: 'integer', minimum: 0, description: 'The most steps of one request that get trials.' },
     },
     [],

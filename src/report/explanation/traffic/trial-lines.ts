@@ -51,18 +51,38 @@ export function describeComparedRun(
     const score = operation || trigger || suspects.size > 0 ? 1 : BACKGROUND_SCORE;
     return [{ ...task, tasks: [task], operation, calls, suspects, score, relatedness: 1, bookkeeping: new Set() }];
   });
+  const findOwner = createOwnerLookup(history, tasks, serial);
   return describeActivities(activities, effectTimeOf).map((line) => {
     const { call, activity, context, warnings, score } = line;
-    const client = run.requests.length > 1 && call.exchange.from !== ADAPTER_NAME && activity.operation?.client;
+    const guessed = `for ${activity.operation?.client}`;
+    const isAmbiguous = run.requests.length > 1 && call.exchange.from !== ADAPTER_NAME;
     return {
       ...line,
-      context: client ? [...new Set([`for ${client}`, ...context])] : context,
+      context: isAmbiguous ? [findOwner(call.exchange), ...context.filter((text) => text !== guessed)] : context,
       ...(isHeld(call) && {
         warnings: [`HELD since ${formatMilliseconds(call.exchange.start)}`, ...warnings],
         score: score + 1,
       }),
     };
   });
+}
+
+/** The wire does not say which request a statement serves. But only one of them may have sent such a statement in the serial runs. */
+function createOwnerLookup(history: History, tasks: readonly WireTask[], serial: readonly ComparedRun[]) {
+  const exchanges = tasks.flatMap(({ calls }) => calls.map(({ exchange }) => exchange));
+  const sent = serial.flatMap(({ requests }) =>
+    requests.flatMap(({ name, events }) => {
+      const [from, to] = events.map((row) => history.time[row]);
+      return exchanges.flatMap(({ start, request }) => (start >= from && start <= to ? { name, request } : []));
+    }),
+  );
+  const hasTwoNames = new Set(sent.map(({ name }) => name)).size > 1;
+  const withoutValues = (text: string) => text.replace(/'[^']*'?|\d+/g, '?');
+  return ({ request, connection }: TrafficExchange): string => {
+    const alike = sent.filter((one) => withoutValues(one.request) === withoutValues(request));
+    const names = new Set(alike.map(({ name }) => name));
+    return hasTwoNames && names.size === 1 ? `for ${alike[0].name}` : `connection ${connection}`;
+  };
 }
 
 /** A statement may wait for a lock, so its reply marks its place. An HTTP request precedes the statements that it causes. */

@@ -13,6 +13,9 @@ const modes = {
   'lost-update': async () => redis.set('total', Number(await redis.get('total')) + 5),
   // This is correct, but restoring the store does not reset it.
   cached: () => redis.set('total', (total += 5)),
+  // This is correct too, and exits only if the store is restored.
+  watchful: async () => (await modes.atomic()) >= (total += 5) - 5 || process.exit(1),
+  exits: () => modes.atomic().catch(() => process.exit(1)),
   timer: () => void setTimeout(modes.atomic, 4000),
   'pops-job': () => redis.lpush('jobs', 5),
   dead: () => new Promise(() => {}),

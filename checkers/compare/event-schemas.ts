@@ -1,0 +1,31 @@
+import { TRIAL_OUTCOMES } from '../../src/history/trials.js';
+import { closedRecord } from '../../src/support/closed-record.js';
+
+/** A history may come from anywhere, so the bodies of src/history/trials.ts are validated before they are read. */
+
+const [TEXT, COUNT] = [{ type: 'string' }, { type: 'integer', minimum: 0 }];
+const listOf = (items: object, limits: object = {}) => ({ type: 'array', items, ...limits });
+
+/** `length` is the number of events in the history. */
+export function trialEventSchemas(length: number) {
+  const [row, rows] = [{ ...COUNT, maximum: length - 1 }, listOf({ type: 'object' })];
+  const request = closedRecord({
+    id: COUNT,
+    operation: TEXT,
+    outcome: { enum: [...TRIAL_OUTCOMES] },
+    reply: {},
+    events: listOf(row, { minItems: 2, maxItems: 2 }),
+  });
+  const change = closedRecord({ name: TEXT, kind: TEXT, added: rows, removed: rows }, { primaryKey: listOf(TEXT) });
+  const common = { number: COUNT, series: COUNT, since: row, stage: TEXT, changes: listOf(change) };
+  const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
+  return {
+    trial: {
+      anyOf: [
+        closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }),
+        closedRecord({ ...common, test, requests: listOf(request, { minItems: 1, maxItems: 2 }) }, { problem: TEXT }),
+      ],
+    },
+    trials: closedRecord({ omissions: listOf(TEXT) }, { problem: TEXT, lastTest: TEXT }),
+  };
+}
