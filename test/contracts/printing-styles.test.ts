@@ -63,6 +63,10 @@ test('no mix of sleeps, shared clocks and restamped messages makes a correct clo
   expect(seeds.filter(fails)).toEqual([]);
 });
 
+test.each([15, 81, 181, 503])('late sends do not excuse a clock that never jumps (seed %i)', (seed) =>
+  expect(runChecker(CHECKERS['lamport-clock'], printClocksCarelessly(seed, 'no max')).verdict).toBe('unknown'),
+);
+
 test('local events may be printed before their increment, but need one', () => {
   expectVerdict('pass', 'lamport-clock', (seed) => printEarlyLocalEvents(seed, false));
   expectVerdict('unknown', 'lamport-clock', (seed) => printEarlyLocalEvents(seed, true));

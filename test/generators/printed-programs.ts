@@ -113,8 +113,8 @@ export function printClocks(
   return run();
 }
 
-/** A correct clock, with a seeded mix of habits: sleeps at any step, late reads of the clock, and ticks that print nothing. */
-export function printClocksCarelessly(seed: number): History {
+/** A clock with a seeded mix of habits: sleeps at any step, late reads of the clock, and ticks that print nothing. */
+export function printClocksCarelessly(seed: number, bug?: 'no max'): History {
   const { draw, after, print, request, run } = createProgram(seed, { lamportClock: { ticks: [] } });
   const clocks = perMember(() => 0);
   const [beforeSendLine, beforeTransmit, beforeMerge, beforeReceiptLine] = [0, 1, 2, 3].map(() => {
@@ -143,7 +143,7 @@ export function printClocksCarelessly(seed: number): History {
     if (receiptShows > 3) print(member, 'recv', { type, from, clock: receiptShows === 4 ? stamp : clocks[member] });
     beforeMerge(() => {
       const before = clocks[member];
-      const merged = (clocks[member] = Math.max(before, stamp) + 1);
+      const merged = (clocks[member] = Math.max(before, bug ? 0 : stamp) + 1);
       beforeReceiptLine(() => {
         const clock = [merged, before, stamp, clocks[member]][receiptShows];
         if (clock !== undefined) print(member, 'recv', { type, from, clock });

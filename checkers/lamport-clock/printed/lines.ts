@@ -21,7 +21,7 @@ export interface ClockLine extends MemberEvent {
   sameClock: ClockLine[];
   /** For a receipt: its send, if that has a clock. */
   send?: ClockLine | undefined;
-  /** From here on, for a send. One that is printed after its receipt may have merged the clock of the reply. */
+  /** This and the fields below are for sends. One that is printed after its receipt may have merged the clock of the reply. */
   followsReceipt?: boolean;
   /** The lines of its broadcast, which share a tick. */
   broadcast: ClockLine[];

@@ -1,3 +1,4 @@
+import { groupByKey } from '../../../src/support/collections.js';
 import { type ClockLine, hasClock } from './lines.js';
 
 /**
@@ -39,14 +40,15 @@ export function listClockStyles(lines: readonly ClockLine[]): ClockStyle[] {
   const receipts = lines.filter((line) => line.send !== undefined && hasClock(line));
   const startsAtZero = lines.some(({ clock }) => clock === 0);
   const sendsTick = doSendsTick(sends);
+  // Without an increment, no send would raise a clock, and the first would show 0.
+  const mayLackSendTick = !sendsTick && (startsAtZero || sends.some((one) => one.lateness === 0));
   const skipsTicks = isTickAfterReceiptHidden(sends, receipts);
   const isAlwaysOneAhead = receipts.every((receipt) => leadOf(receipt) === 1);
   const repeatsSends = receipts.every(mayRepeatSend) || (startsAtZero && isAlwaysOneAhead);
 
   const sendStyles = listTrueKeys({
     stamp: true,
-    // The bug is a send without an increment. Then no send would raise a clock, and the first would show 0.
-    current: sends.some(mayShowOtherTick) && (sendsTick || (!startsAtZero && sends.every((one) => one.lateness > 0))),
+    current: sends.some(mayShowOtherTick) && !mayLackSendTick && !mayLackMax(lines, receipts),
     // The sender and the receiver both tick between the two lines.
     before: receipts.some((receipt) => leadOf(receipt) > 1),
   });
@@ -77,6 +79,14 @@ const mayRepeatSend = ({ clock, send }: ClockLine) =>
 
 function listTrueKeys<Key extends string>(conditions: Record<Key, boolean>): Key[] {
   return (Object.keys(conditions) as Key[]).filter((key) => conditions[key]);
+}
+
+/** Whether a receipt is not ahead of its send, and no clock is ever seen to jump. Late sends would excuse such a plain counter. */
+function mayLackMax(lines: readonly ClockLine[], receipts: readonly ClockLine[]): boolean {
+  const ticks = lines.filter((line) => line.kind !== 'send' || line === line.broadcast[0]);
+  const isCounter = (own: ClockLine[]) => !own.some(({ clock }) => clock > own.length);
+  const onlyCounts = [...groupByKey(ticks, ({ owner }) => owner).values()].every(isCounter);
+  return receipts.some((one) => leadOf(one) <= 0) && (onlyCounts || receipts.every((one) => gainOf(one) === 1));
 }
 
 /** A member's first line is weak evidence, because its clock may start at any value. */
