@@ -38,15 +38,18 @@ function withPlace(what: string | undefined, place: string | undefined): string 
   return what && place ? `${what} (in ${place})` : what;
 }
 
-/**
- * Whether a stored name and a new one differ at most in their place and in an assertion's variables, which may have been renamed.
- * A secret is `***` in a stored name, or `*` if an earlier release wrote it.
- */
+/** Whether a stored name and a new one differ at most in their place and in an assertion's variables, which may have been renamed. */
 export function haveSameException(stored: string, found: string): boolean {
   const [a, b] = [stored, found].map((name) =>
     name.replace(/ \(in \S+\)$/, '').replace(/(?<=^assert\b.+)\b[A-Za-z_]\w*/g, '_'),
   );
-  return matchesMasked(a.replace(/\*+/g, '***'), b);
+  return matchesMasked(a, b) || differsInOldMasks(stored, found);
+}
+
+/** Earlier releases stored a secret as `*`, like data. That hides one word, so the other words and the place must be equal. */
+function differsInOldMasks(stored: string, found: string): boolean {
+  const [a, b] = [stored.split(' '), found.split(' ')];
+  return a.length === b.length && a.every((word, i) => word === '*' || word === b[i]);
 }
 
 const C_ASSERTION = /: Assertion [`'](.{1,120})' failed\.$/;

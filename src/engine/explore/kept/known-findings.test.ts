@@ -17,6 +17,16 @@ test('a crash in another function is a rename only after the same operations', (
   expect([true, false].map((isSame) => isKeptFinding(kept, found, isSame))).toEqual([true, false]);
 });
 
+test.each([
+  ['Error: postgres is closed (in handle)', true],
+  ['Error: postgres is closed (in flush)', false],
+  ['Error: the log file is closed (in handle)', false],
+])('a stored * may be a secret of an earlier release, so "%s" is known: %s', (name, isKnown) =>
+  expect(isKeptFinding('protocol/died "Error: * is closed (in handle)"', `protocol/died "${name}"`, true)).toBe(
+    isKnown,
+  ),
+);
+
 afterEach(resetSecrets);
 
 test('secrets change neither the name of a crash nor whether it is known', () => {
@@ -37,11 +47,10 @@ test('secrets change neither the name of a crash nor whether it is known', () =>
     setSecrets([]);
     const ids = messages.map(idOf);
     setSecrets(whenKept);
-    // Earlier releases masked the message before they named it.
-    const stored = [maskSecrets(ids[0]), idOf(maskSecrets(messages[0]))];
+    const stored = maskSecrets(ids[0]);
     setSecrets(now);
     expect(messages.map(idOf)).toEqual(ids);
-    expect(stored.map((kept) => isKeptFinding(kept, ids[0], true))).toEqual([true, true]);
+    expect(isKeptFinding(stored, ids[0], true)).toBe(true);
     const run = { ...createSeedTally(), runs: 1, rules: { [ids[1]]: { runs: 1, seeds: [1], summary: '' } } };
     expect(setAsideKnown(run, [digestFinding(ids[0])]).knownRuns).toBe(Number(ids[0] === ids[1]));
   });
