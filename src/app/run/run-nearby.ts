@@ -80,7 +80,9 @@ export async function runNearbySchedules(
   const all = decideRuns(mergeRuns(tried));
   const countNearby = (key: 'isDecided' | 'hasMissedExpectation') => tried.slice(1).filter((one) => one[key]).length;
   const missed = countNearby('hasMissedExpectation');
-  const misses = missed === 0 ? '' : `, but ${missed} missed an expectation, which may hold only for the exact times`;
+  const miss = all.shared.find((one) => one.kind === 'expectation' && isBlocking(one));
+  const advice = miss ? ` (${miss.why}). If it holds only for the exact times, remove it or set "nearby: 0"` : '';
+  const misses = missed === 0 ? '' : `, but ${missed} missed an expectation${advice}`;
   const summary = `${countNearby('isDecided')} of ${schedules} passed, and none failed${misses}${description}`;
   const result = await runInstead(chooseScheduleToShow(tried, all)?.index ?? 0);
   if (all.verdict !== 'pass')

@@ -85,6 +85,14 @@ describe('a kept failure', () => {
     expect([code, remarks[0]]).toEqual([0, expect.stringContaining('missed an expectation')]);
   });
 
+  testUnlessSampled('is undecided if a few nearby schedules return another result than a step expects', async () => {
+    const { runJson, edit } = openProject('kept-failures', 'fixed');
+    edit('seats.mjs', "{ type: 'book_ok' }", "{ type: 'book_ok', isLate: Date.now() - start > 800 }");
+    edit('seats.mjs', 'let self;', 'let self; const start = Date.now();');
+    edit('whole/failure.yaml', 'expect: ok', 'expect: {isLate: false}');
+    expect(await runJson('run ./whole')).toMatchObject({ code: 3, because: expect.stringContaining('isLate') });
+  });
+
   testUnlessSampled('the faults of a shrunk file are optional until the user edits them', async () => {
     const { touchstone, find, edit } = openProject('kept-failures');
     await touchstone('explore ./real-time.yaml --seeds 1 --first-seed 1 --jobs 1 --shrink');

@@ -22,16 +22,21 @@ export function weighSchedule({
   unmet,
   log,
 }: Pick<RunResult, 'scenario' | 'verdict' | 'checks' | 'unmet' | 'log'>): WeighedSchedule {
-  const obligations = verdict.obligations.map(doubtExpectation);
+  const obligations = verdict.obligations.map((one) => doubtExpectation(one, log!));
   const isFragment = scenario.steps !== undefined && failsOnlyDuringFaults(log!);
   const weighed = weighRun({ ...verdict, obligations, checks }, { isGenerated: true, isBorrowed: true, isFragment });
   const isDecided = obligations.every((one) => !isBlocking(one) || one.cause === 'chance');
   return { ...weighed, isDecided, hasMissedExpectation: unmet.length > 0 };
 }
 
-/** An expectation was written for the exact times. A longer pause may well make a correct system miss it. */
-function doubtExpectation(one: Obligation): Obligation {
-  return one.kind === 'expectation' && one.state === 'violated' ? { ...one, state: 'open', cause: 'timing' } : one;
+/**
+ * An expectation was written for the exact times, so missing it is no violation. A longer fault explains the miss if it made an
+ * operation fail. Otherwise the result may be wrong, and no other schedule makes up for that.
+ */
+function doubtExpectation(one: Obligation, history: History): Obligation {
+  if (one.kind !== 'expectation' || one.state !== 'violated') return one;
+  const hasFailure = clientOperationsOf(history).ending.some((ending) => ending !== ENDED_OK);
+  return { ...one, state: 'open', cause: hasFailure && failsOnlyDuringFaults(history) ? 'timing' : 'defect' };
 }
 
 function failsOnlyDuringFaults(history: History): boolean {
