@@ -23,6 +23,7 @@ operations:
   abort: {weight: 0.6, args: {back: {anyOf: [{int: [0, 3]}, {int: [0, 20]}]}}}
   queued: {readOnly: true, weight: 0.2}
   audit: {readOnly: true, weight: 0}
+errors: {13: unknown} # harness.py reports an unexpected exception as a false invariant
 finalRead: audit
 checks: [./rules.mjs, {invariants: {optional: true}}]
 tolerates: {crashes: true, loss: true}

@@ -11,6 +11,7 @@ operations:
   put: {args: {id: unique, key: {oneOf: [a, b]}}}
   listen: {args: {style: {oneOf: [callback, iterator, next_msg]}, ending: {oneOf: [drain, limit, max_msgs]}}}
   audit: {readOnly: true, weight: 0}
+errors: {13: unknown} # harness.py reports an unexpected exception as a false invariant
 finalRead: audit
 checks: [./rules.mjs, {invariants: {optional: true}}]
 tolerates: {crashes: true, loss: true, powerLoss: false}

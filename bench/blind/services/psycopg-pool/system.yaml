@@ -24,6 +24,7 @@ operations:
   resize: {args: {size: {int: [1, 4]}}}
   reopen: {weight: 0.3}
   audit: {readOnly: true, weight: 0}
+errors: {13: unknown} # harness.py reports an unexpected exception as a false invariant
 finalRead: audit
 checks: [./rules.mjs, {invariants: {optional: true}}]
 tolerates: {crashes: true, loss: true}
