@@ -2,6 +2,7 @@ import { findFaultKind, isFaultGenerator } from '../../src/history/fault-kinds.j
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import type { FaultInstance } from '../core/exercise/fault-touch.js';
 import { type FaultExercise, faultImpactOf, faultInstancesOf, scenarioFaultsOf } from '../core/exercise/faults.js';
 import { rowsOfKind } from './event-index.js';
@@ -23,6 +24,12 @@ export const directFaultLookupOf = oncePerHistory((history) => {
   );
   return createLookup(history, new Set([...listHarmlessFaults(history), ...indirect]));
 });
+
+/** Whether a direct fault or a lost message lies between two events. */
+export function hasFaultOrLoss(history: History, from: number, to: number): boolean {
+  const drops = rowsOfKind(history, 'relay', 'drop');
+  return directFaultLookupOf(history)(from, to) || firstAbove(drops, from) !== firstAbove(drops, to);
+}
 
 function createLookup(history: History, harmless: ReadonlySet<number>): (from: number, to: number) => boolean {
   const { kinds, kind, seq, length } = history;

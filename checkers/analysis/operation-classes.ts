@@ -3,7 +3,7 @@ import { PAUSE_AFTER_EXCEPTION_MS, THROWN } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { revisionOf } from '../../src/history/revisions.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { ACKNOWLEDGED, classifyReply, type OperationClass, type ReplyClass } from './classify-reply.js';
+import { ACKNOWLEDGED, classifyReply, type ReplyClass } from './classify-reply.js';
 import { lastErrorsOf } from './last-errors.js';
 import { oncePerHistory } from './once-per-history.js';
 import { operationEffectsOf, TOOK_EFFECT } from './operation-effects.js';
@@ -15,11 +15,6 @@ export interface ClassifiedOperation extends ReplyClass {
   reply?: Record<string, unknown>;
   /** The HTTP status of that reply, or else the code of its error. */
   code?: unknown;
-}
-
-/** Returns the class of an operation of `clientOperationsOf`. One that has not ended is unknown. */
-export function classOfOperation(history: History, operation: number): OperationClass {
-  return operationClassesOf(history)[operation].class;
 }
 
 /** Classifies each operation of `clientOperationsOf`. Obligations read this, and never the text of a reply. */

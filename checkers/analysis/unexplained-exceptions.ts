@@ -4,8 +4,7 @@ import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { isException } from './classify-reply.js';
-import { rowsOfKind } from './event-index.js';
-import { directFaultLookupOf, faultLookupOf } from './fault-lookup.js';
+import { faultLookupOf, hasFaultOrLoss } from './fault-lookup.js';
 import { requestsByKindOf } from './node-answers.js';
 import { operationClassesOf } from './operation-classes.js';
 import { clientOperationsOf } from './operations.js';
@@ -51,8 +50,7 @@ function findFalseRedirects(history: History, sent: readonly number[]): Set<numb
 }
 
 function mayFaultExplain(history: History, from: number, to: number): boolean {
-  const drops = rowsOfKind(history, 'relay', 'drop');
-  if (directFaultLookupOf(history)(from, to) || firstAbove(drops, from) !== firstAbove(drops, to)) return true;
+  if (hasFaultOrLoss(history, from, to)) return true;
   const recently = firstAbove(history.time, history.time[to] - BRIEF_RECOVERY) - 1;
   return traitsOf(history.header.spec).hasAdapterErrors && faultLookupOf(history)(recently, to);
 }

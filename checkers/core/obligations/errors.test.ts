@@ -1,7 +1,7 @@
 import { HTTP_STATUS, THROWN } from '../../../src/history/event.js';
 import type { SystemSpec } from '../../../src/history/header.js';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
-import { classOfOperation } from '../../analysis/operation-classes.js';
+import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { concludeRun } from './conclude.js';
 import { isBlocking } from './obligation.js';
 
@@ -47,14 +47,7 @@ test.each([
   [returned(401), 'refused'],
   [thrown(409), 'refused'],
   [thrown(307), 'redirected'],
-])('%j is %s', (reply, expected) =>
-  expect(
-    classOfOperation(
-      createPurchases(() => reply),
-      0,
-    ),
-  ).toBe(expected),
-);
+])('%j is %s', (reply, expected) => expect(operationClassesOf(createPurchases(() => reply))[0].class).toBe(expected));
 
 test.each<[string, (n: number) => Reply, string[], SystemSpec['errorClasses']?]>([
   ['every request gets 401', () => returned(401), ['"buy" is accepted']],

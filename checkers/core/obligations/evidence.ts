@@ -6,7 +6,6 @@ import { readPendingWork } from '../../../src/history/pending-work.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import { truncateText } from '../../../src/support/format-text.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
@@ -227,8 +226,6 @@ function watchReads(history: History, checker: Checker): Set<number> {
   return rows;
 }
 
-const MAX_ERROR_LENGTH = 120;
-
 /**
  * Finds a key or an account that got only errors after the last fault, from a node that meanwhile served others. If that
  * includes all its final reads, its state is unknown.
@@ -241,12 +238,8 @@ function requireAvailableData(history: History): Obligation[] {
   if (errors.size < MIN_RECOVERY_ATTEMPTS) return [];
   const isServed = (i: number) => ending[i] === ENDED_OK || isFinalAnswerCode(errors.get(i)?.code);
   const subjectOf = (i: number) => {
-    const { key, account } = args(i);
-    return account === undefined
-      ? key === undefined
-        ? ''
-        : `key ${formatReported(key)}`
-      : `account ${formatReported(account)}`;
+    const field = ['account', 'key'].find((name) => args(i)[name] !== undefined);
+    return field === undefined ? '' : `${field} ${formatReported(args(i)[field])}`;
   };
   const calm = [...invoke.keys()].filter((i) => invoke[i] > lastEnd && end[i] >= 0);
   const lastServed = new Map(calm.filter(isServed).map((i) => [`${at[i]} ${args(i).do}`, i]));
@@ -258,8 +251,7 @@ function requireAvailableData(history: History): Obligation[] {
     );
     if (subject === '' || refused.length < MIN_RECOVERY_ATTEMPTS) continue;
     const { code, text } = errors.get(refused.at(-1)!)!;
-    const error =
-      text === undefined ? `error ${code}` : `"${truncateText(String(text), MAX_ERROR_LENGTH)}" (error ${code})`;
+    const error = text === undefined ? `error ${code}` : `"${truncateMessage(String(text))}" (error ${code})`;
     const required = failed.some(isHarness) && !operations.some((i) => isHarness(i) && isServed(i));
     const obligation = obligate(
       'final-reads',

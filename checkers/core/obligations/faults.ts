@@ -32,11 +32,10 @@ export function listFaultObligations(facts: RunFacts): Obligation[] {
   const note = (what: string, why: string, group?: string) =>
     obligate('fault-effect', what, 'faults').note(why, { group });
   const unfired = faults.filter(({ hasFired }) => !hasFired);
-  const misspelled = unfired.length > 0 ? warnMisspelledTriggers(history, unfired) : [];
   const unmatched = unfired.flatMap(
     ({ entry, isRequired }) => (isRequired && explainUnmatchedRequest(history, Object(entry.when))) || [],
   );
-  const hints = [...misspelled, ...unmatched];
+  const hints = [...warnMisspelledTriggers(history, faults), ...unmatched];
   return [
     ...requireFiring(faults),
     ...hints.map((text) => note('the triggers name what occurs', text)),
@@ -69,8 +68,7 @@ function isEditedWithoutDigest(history: History, faults: readonly FaultResult[])
   const { workloadRevision = 1 } = history.header;
   if (generated !== true || steps === undefined || kept !== undefined || revisionOf({ workloadRevision }).digestKey)
     return false;
-  const unfired = faults.filter(({ hasFired }) => !hasFired);
-  return unfired.length > 0 && warnMisspelledTriggers(history, unfired).length > 0;
+  return warnMisspelledTriggers(history, faults).length > 0;
 }
 
 /** A kept file tests its failure only while its faults hit what they hit then. After an edit, the idle ones must fire. */
@@ -318,7 +316,9 @@ function formatTrigger({ when }: Trigger): string {
 }
 
 /** A system with its own messages accepts any type in a trigger, so a typo shows only after the run. */
-function warnMisspelledTriggers(history: History, unfired: readonly FaultResult[]): string[] {
+function warnMisspelledTriggers(history: History, faults: readonly FaultResult[]): string[] {
+  const unfired = faults.filter(({ hasFired }) => !hasFired);
+  if (unfired.length === 0) return [];
   const triggers = unfired.flatMap(({ entry }: { entry: Trigger }) => [entry.when?.message, entry.when?.handling]);
   const known = [...Object.keys(history.header.spec.events), ...INVARIANT_KINDS, ...MEMBER_MESSAGE_KINDS];
   const ofEvents = listTriggerEvents(history).flatMap((kind) => {

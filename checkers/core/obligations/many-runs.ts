@@ -63,6 +63,7 @@ export function weighRun(
   const { isGenerated = false, isFragment = false, isBorrowed = false } = origin;
   const obligations = isFragment ? given.map(leaveToOtherRuns) : given;
   const { verdict } = decide(obligations);
+  /** What is open and cannot be left to another run. */
   const own = verdict === 'unknown' ? obligations.filter((one) => isBlocking(one) && one.cause !== 'chance') : [];
   const hasFewAnswers = exercise?.starved === true && countAnswers(exercise) < ENOUGH_ANSWERS;
   const isThin =
@@ -76,6 +77,7 @@ export function weighRun(
   if (verdict === 'unknown' && own.length === 0 && obligations.length > 0) standing = 'partial';
   else if (own.length > 0 && isThin && mayStarve && !own.some(isDefect)) standing = 'starved';
 
+  /** Returns an obligation as it counts among other runs. */
   function share(one: Obligation): Obligation {
     if (one.state !== 'open') return one;
     // It stays open among the seeds of its scenario. Other fragments are other scenarios, which are not to blame.

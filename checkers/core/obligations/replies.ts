@@ -3,11 +3,9 @@ import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { groupByKey } from '../../../src/support/collections.js';
-import { firstAbove } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { classifyReply, isException } from '../../analysis/classify-reply.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { directFaultLookupOf, faultLookupOf } from '../../analysis/fault-lookup.js';
+import { directFaultLookupOf, faultLookupOf, hasFaultOrLoss } from '../../analysis/fault-lookup.js';
 import { requestsByKindOf, requestsByNodeOf } from '../../analysis/node-answers.js';
 import { isOpenBank } from '../../analysis/open-bank/calls.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
@@ -67,11 +65,8 @@ function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
   if (traitsOf(history.header.spec).toleratesErrors) return [];
   const { invoke, end, args, isHarness } = clientOperationsOf(history);
   const isDisturbed = directFaultLookupOf(history);
-  const drops = rowsOfKind(history, 'relay', 'drop');
-  const isCalm = (from: number, to: number) =>
-    firstAbove(drops, from) === firstAbove(drops, to) && !isDisturbed(from, to);
-  const unanswered = listUnansweredRequests(history).filter(({ operation, served }) =>
-    isCalm(invoke[served], end[operation]),
+  const unanswered = listUnansweredRequests(history).filter(
+    ({ operation, served }) => !hasFaultOrLoss(history, invoke[served], end[operation]),
   );
   const skipped = unanswered.filter(({ isServedAgain }) => isServedAgain);
   const last = invoke.findLastIndex((_, i) => !isHarness(i));

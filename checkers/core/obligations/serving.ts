@@ -48,13 +48,12 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const lastAnswer = own.findLast((i) => isAnsweredByNode(history, i)) ?? -1;
   const hasAnswered = invoke[lastAnswer] > lastEnd;
   const failed = findLastingFailures(history, node, lastAnswer, (i) => isExpected(history, i));
-  const errorOf = (i: number) => quoteReply(history, i);
   if (hasAnswered && failed.length === 0) {
     const isClear = (i: number) => invoke[i] > lastEnd && interpretReply(history, i) === 'answer';
     if (custom === undefined || own.slice(-MIN_FAILURES_IN_A_ROW).findLast(isClear) !== undefined)
       return obligation.met();
     const group = `${node} kept refusing requests${when}, and is taken for a follower`;
-    return { ...obligation.met(), why: `${group}. Its last error was ${errorOf(lastAnswer)}`, group };
+    return { ...obligation.met(), why: `${group}. Its last error was ${quoteReply(history, lastAnswer)}`, group };
   }
 
   // Such a fault may wedge a node, but does not explain another one that never worked.
@@ -77,7 +76,7 @@ function requireService(facts: RunFacts, node: string): Obligation {
 
   const hasStopped = traitsOf(spec).hasAdapterErrors && lastEnd < 0 && lastAnswer >= 0 && lastAnswer < failed[0];
   const group = hasStopped ? `${node} stopped answering without any fault` : `${node} did not answer${when}`;
-  const text = `${group}: ${pluralize(failed.length, 'request')} failed, last "${args(failed.at(-1)!).do}" with ${errorOf(failed.at(-1)!)}`;
+  const text = `${group}: ${pluralize(failed.length, 'request')} failed, last "${args(failed.at(-1)!).do}" with ${quoteReply(history, failed.at(-1)!)}`;
   if (isWaived || maySilentlyFollow(facts, failed)) return obligation.note(text, { group, isQuiet: author !== 'user' });
   const { cause, reply } = operationClassesOf(history)[failed.at(-1)!];
   const row =

@@ -6,6 +6,7 @@ import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { inTempDir } from '../../campaigns/temp-dir.js';
+import { runCli } from '../../support/cli/run-cli.js';
 import { sample } from '../../support/sample.js';
 
 const STORE = join(PACKAGE_ROOT, 'test/support/verdicts/testdata/declining-store.cjs');
@@ -105,6 +106,19 @@ test.each<[Setup, string]>([
   const [, line] = /"(errors: .*?\})"/.exec((await run(setup, text)).because)!;
   expect((await run(setup, text, load(line))).verdict).toBe(verdict);
 });
+
+test('a search is undecided if requests keep ending with an exception', () =>
+  inTempDir(async (folder) => {
+    const reply = JSON.stringify({ type: 'error', code: 13, text: 'RangeError: Invalid array length' });
+    const config = JSON.stringify({ design: 'every third request', reply });
+    const system = join(folder, 'system.cjs');
+    writeFileSync(system, `module.exports = {...require(${JSON.stringify(STORE)}), config: ${config}};`);
+    const flags = '--seeds 2 --first-seed 1 --jobs 1 --json --out'.split(' ');
+    expect(await runCli(['explore', system, ...flags, folder])).toMatchObject({
+      code: 3,
+      out: expect.stringContaining('an exception that no fault explains'),
+    });
+  }));
 
 test('a text precedes a code, and "unknown" lets a request take effect', async () => {
   const errors = { 14: 'refused', 'in doubt': 'unknown' };

@@ -10,6 +10,7 @@ const DESIGNS = {
   'every tenth read': ({ isRead, reads }) => isRead && reads % 10 === 0,
   'bursts of reads': ({ isRead, reads }) => isRead && reads % 16 > 10,
   'every second request': ({ count }) => count % 2 === 0,
+  'every third request': ({ count }) => count % 3 === 0,
   'n2 sells out': ({ id, isRead, count }) => id === 'n2' && !isRead && count > 9,
   'all sell out': ({ isRead, count }) => !isRead && count > 9,
   // Faulty.
