@@ -83,6 +83,7 @@ function listTrueKeys<Key extends string>(conditions: Record<Key, boolean>): Key
 
 /** Whether a receipt is not ahead of its send, and no clock is ever seen to jump. Late sends would excuse such a plain counter. */
 function mayLackMax(lines: readonly ClockLine[], receipts: readonly ClockLine[]): boolean {
+  if (receipts.length < MIN_SAMPLE) return false;
   const ticks = lines.filter((line) => line.kind !== 'send' || line === line.broadcast[0]);
   const isCounter = (own: ClockLine[]) => !own.some(({ clock }) => clock > own.length);
   const onlyCounts = [...groupByKey(ticks, ({ owner }) => owner).values()].every(isCounter);
