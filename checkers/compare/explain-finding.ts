@@ -63,7 +63,7 @@ function describeAnomaly({ anomaly, looks: [{ requests, test }] }: TrialResult):
   const names = requests.map(({ operation }) => operation).join(' and ');
   if (anomaly === 'not-atomic')
     return isAcknowledged(requests[0])
-      ? `${names} was acknowledged despite a ${test!.name}, but did not take effect exactly once`
+      ? `${names} was acknowledged despite a ${test!.name}, but did not take effect exactly once within limits.patience`
       : `a ${test!.name} left ${names} neither done once nor undone`;
   const race = `${names} ran concurrently (${test!.name})`;
   if (anomaly === 'no-serial-order') return `${race}, and left a state that no serial order gives`;

@@ -103,6 +103,9 @@ function markInsertedSecrets(tokens: readonly SqlToken[]): void {
   }
 }
 
+/** Subqueries, and the built-in functions that only produce rows. */
+const PURE_SOURCE = /^(?:\(|LATERAL$|UNNEST$|GENERATE_S|JSONB?_|REGEXP_)/;
+
 function roleOfStatement(words: readonly string[]): TrafficExchange['role'] {
   const [first, second] = words;
   if (first === undefined) return 'housekeeping';
@@ -118,7 +121,9 @@ function roleOfStatement(words: readonly string[]): TrafficExchange['role'] {
   const isFunction = (i: number) => words[i + (words[i + 1] === '.' ? 3 : 1)] === '(';
   // A function may do anything, even one of the catalog, such as pg_try_advisory_lock.
   if (catalog >= 0) return isFunction(catalog) ? undefined : 'housekeeping';
-  if (words.some((word, i) => words[i - 1] === 'FROM' && word.startsWith('PG_') && isFunction(i))) return undefined;
+  // The FROM of `extract(epoch FROM now())` names no source of rows.
+  const isSource = (i: number) => words[i - 1] === 'FROM' && words[i - 2] !== 'DISTINCT' && words[i - 3] !== '(';
+  if (words.some((word, i) => isSource(i) && isFunction(i) && !PURE_SOURCE.test(word))) return undefined;
   if (first !== 'SELECT' || words.includes('FROM')) return 'read';
   // `SELECT 1` is a ping.
   return words.every((word, i) => words[i + 1] !== '(' || DRIVER_FUNCTIONS.has(word)) ? 'housekeeping' : undefined;

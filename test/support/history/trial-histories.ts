@@ -40,7 +40,7 @@ export function checkModelTrial(
     const requests = order.map((operation, i) => {
       events.push({ v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify({ do: operation }) });
       const end = events.push({ v: 'client', k: 'ok', node: 'c1', body: '{}' }) - 1;
-      const id = trial.order.indexOf(operation);
+      const id = trial.order.indexOf(operation) + 1;
       return { id, operation, outcome: outcomes[i] ?? 'acknowledged', reply: replies[i] ?? {}, events: [end - 1, end] };
     });
     number++;

@@ -7,6 +7,7 @@ import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { areInConflict } from '../../run/steps/conflicts.js';
+import { mayWrite } from '../../run/steps/wire-steps.js';
 import { hasSavedStore } from '../../run/trials/service-state.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -106,7 +107,10 @@ function createSharingTest(inputs: ScriptInputs, { found }: TracedSteps): (pair:
   return ([a, b]) => {
     const [first, second] = [dataOf(a), dataOf(b)];
     const isUnknown = [first, second].some((all) => all.every(({ resources }) => resources === undefined));
-    return a === b || isUnknown || first.some((one) => second.some((other) => areInConflict(one, other)));
+    const hasUnseenWrite = [a, b].some((name) => updates.includes(name) && !dataOf(name).some(mayWrite));
+    return (
+      a === b || isUnknown || hasUnseenWrite || first.some((one) => second.some((other) => areInConflict(one, other)))
+    );
   };
 }
 

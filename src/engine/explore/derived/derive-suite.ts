@@ -240,6 +240,8 @@ async function breakEveryStep(
       whyUnknown: TRACE_PROBLEMS[traced].why,
     };
   const { found, idle, incomplete, preparations } = traced;
+  // Trials see in the state itself whether an update has done anything.
+  if (chooseComparisonUse(inputs.pilot) === 'alone') preparations.ineffective.clear();
   const waitedMs = parseDuration(scriptInputs.waits.last)! / 1e6;
   const leaseWaitMs = limitLeaseWait(traced, waitedMs);
   const worker = found.find(({ isLeased }) => isLeased)?.exchange.from;

@@ -209,9 +209,7 @@ function scriptMeeting(
   const together = names.map((name, i) =>
     request(name, at[i], `c${i + 1}`, i === 1 || changed === ALL_DRAWS ? changed : undefined),
   );
-  const read = listScriptedOperations(inputs).reads.find(
-    (name) => !inputs.pilot.definition.operations[name].references,
-  );
+  const read = listAllReads(inputs).find((name) => !inputs.pilot.definition.operations[name].references);
   return { preparing, together, reads: read === undefined ? [] : [request(read, at[0])] };
 }
 

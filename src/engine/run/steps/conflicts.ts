@@ -45,8 +45,9 @@ function listConflicts(request: LoneRequest, other: LoneRequest): WireStep[] {
   return request.steps.filter(({ accesses }) => accesses.some((a) => others.some((b) => areInConflict(a, b))));
 }
 
-/** A request that names no table or key, such as the call of a procedure, may touch any. */
+/** A request that names no table or key, or that calls a function, may touch any. */
 export function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
   if (a.protocol !== b.protocol || !(mayWrite(a) || mayWrite(b))) return false;
+  if ([a, b].some(({ protocol, role }) => protocol === 'postgresql' && role === undefined)) return true;
   return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
 }

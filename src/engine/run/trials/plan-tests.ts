@@ -5,7 +5,7 @@ import type { OperationStep, Scenario } from '../../scenario/scenario.js';
 import { chooseSteps } from '../steps/choose-steps.js';
 import { type LoneRequest, planHolds } from '../steps/conflicts.js';
 import type { StepBreak } from '../steps/step-breaks.js';
-import { findWireSteps, formatStepLabel, type WireStep, type WireTrace } from '../steps/wire-steps.js';
+import { findWireSteps, formatStepLabel, mayWrite, type WireStep, type WireTrace } from '../steps/wire-steps.js';
 import { type AimContext, type AimedFault, createStepMatcher } from './aim.js';
 
 /** Derives the tests of some requests from the traffic of their serial runs, so that a scenario outlasts a change of the code. */
@@ -52,6 +52,9 @@ export function studyRequest(
   };
 }
 
+/** A longer hold would be a pause, which lets leases and locks expire, and no longer a race. */
+const MAX_BACKGROUND_HOLD_MS = 2000;
+
 const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
 
 export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenario, omit: (text: string) => void) {
@@ -71,8 +74,9 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
         ];
   const holds = orders.flatMap(([held, other]) => {
     const { steps, shared, limitMs, fault: kind } = planHolds(held, other);
+    const limit = Math.round(1e6 * Math.min(limitMs, 2 * other.latencyMs + MAX_BACKGROUND_HOLD_MS));
     return limitSteps([...shared, ...steps], scenario, omit).map((step): PlannedTest => {
-      const fault = { kind, limit: limitMs * 1e6, matches: createStepMatcher(step, false, held) };
+      const fault = { kind, limit, matches: createStepMatcher(step, false, held) };
       const name = `${step.operation} held at ${labelOf(step)}`;
       return { name, plans: [{ requests: [held.request, other.request], fault }] };
     });
@@ -84,6 +88,8 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
 export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
   const { crashes, loss } = faultModelOf(scenario);
   const steps = limitSteps(studied.steps, scenario, omit);
+  // The request has changed the state, so one of its reads must have called a function.
+  const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
   const plan = (kind: 'crash' | 'lose-reply', step: WireStep): PlannedTest[] =>
     step.breaks
       .filter((one) => one.kind === kind && !listSparedMembers(scenario.definition, kind).includes(one.member))
@@ -97,7 +103,7 @@ export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (t
         };
       });
   return [
-    ...steps.flatMap((step) => (crashes && isCrashPoint(step) ? plan('crash', step) : [])),
+    ...steps.flatMap((step) => (crashes && (hasUnseenWrite || isCrashPoint(step)) ? plan('crash', step) : [])),
     ...steps.flatMap((step) => (loss ? plan('lose-reply', step) : [])),
   ];
 }
@@ -108,10 +114,9 @@ const CRASH_NAMES: Record<StepBreak['moment'], string> = {
   reply: 'crash at the reply to',
 };
 
-/** A crash after a read or within a transaction leaves what one after the last lasting write leaves. A function may write, though. */
-function isCrashPoint({ effect, breaks, exchange: { role, resources } }: WireStep): boolean {
-  const isCall = role === 'read' && resources === undefined;
-  return effect === 'lasting' || effect === 'repeated' || isCall || breaks.some(({ moment }) => moment !== 'request');
+/** A crash after a read or within a transaction leaves what one after the last lasting write leaves. */
+function isCrashPoint({ effect, breaks }: WireStep): boolean {
+  return effect === 'lasting' || effect === 'repeated' || breaks.some(({ moment }) => moment !== 'request');
 }
 
 function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {

@@ -36,6 +36,8 @@ export interface SeriesOptions extends TrialMode {
 
 /** Long enough to see a poll a few times, in ns. */
 const MIN_IDLE_TIME = 3e9;
+/** By how many ns a race with a hold may outlast a serial run. */
+const RACE_LEAD = 3e9;
 /** A poll may get in the way of an aim. */
 const ATTEMPTS = 3;
 
@@ -49,7 +51,7 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
   const subjectOf = (steps: readonly OperationStep[]) => nameTrialSubject(steps.map(({ operation }) => operation));
   const isFailing = (looks: TrialEvent[]) => isFailingAnomaly(findAnomaly(looks, log.serial()), settings.strict);
   const isOver = (subject: string) =>
-    found.has(subject) && (first !== undefined || findWaiver(settings, subject) !== undefined);
+    found.has(subject) && (first !== undefined || options.restarts || findWaiver(settings, subject) !== undefined);
 
   function* investigate(trial: PerformedTrial, looks: TrialEvent[], steps: readonly OperationStep[]): TrialTask {
     const [{ test }] = looks;
@@ -67,9 +69,11 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
       looks.push(yield* log.look(trial, 'resent', test));
     }
     if (isFailing(looks)) yield* warmUp(steps);
+    // A restart may do at once what a timer does late. A race has no such lead, and waiting would age the tokens of `given`.
+    const leastWait = steps.length > 1 ? options.wait + RACE_LEAD : options.longWait;
     for (const order of listAllowedOrders(trial.requests)) {
       const own = order.map((request) => steps[trial.requests.indexOf(request)]);
-      if (isFailing(looks)) yield* log.runPatiently(own, Math.max(options.longWait, changedAfter));
+      if (isFailing(looks)) yield* log.runPatiently(own, Math.max(leastWait, changedAfter));
     }
   }
 

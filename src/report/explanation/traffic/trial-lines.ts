@@ -58,6 +58,7 @@ export function describeComparedRun(
     const isAmbiguous = run.requests.length > 1 && call.exchange.from !== ADAPTER_NAME;
     return {
       ...line,
+      score: score + Number(isSuspect(call) === true && call.exchange.role === 'write'),
       context: isAmbiguous ? [findOwner(call.exchange), ...context.filter((text) => text !== guessed)] : context,
       ...(isHeld(call) && {
         warnings: [`HELD since ${formatMilliseconds(call.exchange.start)}`, ...warnings],
