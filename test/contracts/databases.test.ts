@@ -74,7 +74,7 @@ const SIMULATED_CASES: Case[] = [
   ['nats', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
 ];
 
-const REAL_TIME_CASES = sample(ETCD_CASES.slice(0, 2), [...ETCD_CASES, ...SIMULATED_CASES]);
+const REAL_TIME_CASES = sample(ETCD_CASES.slice(0, 1), [...ETCD_CASES, ...SIMULATED_CASES]);
 
 for (const [database, scenario, verdict, findForbidden] of REAL_TIME_CASES)
   testWith(database, findForbidden?.({}), `${database} gets its verdict for ${scenario}`, async () => {

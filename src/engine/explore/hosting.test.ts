@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { testUnlessSampled } from '../../../test/support/sample.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import { observeActivities } from '../../support/activity.js';
@@ -195,7 +196,7 @@ async function measureEcho(onMessage: string) {
   return { observed: observe.mock.calls.length, rules: listViolations()[0]?.rules };
 }
 
-test('hosted pilot runs give the same profile and the same violation', async () => {
+testUnlessSampled('hosted pilot runs give the same profile and the same violation', async () => {
   expect(await measureEcho('if (performance.now() > 2500) echo = 0;')).toEqual({
     observed: 1,
     rules: ['echo/mismatch'],
@@ -237,7 +238,7 @@ test('a node that kills its process does not end the exploration', async () => {
   expect(tally.rules['protocol/died']!.seeds).not.toContain(1);
 });
 
-test('a hosted node that hangs is reported with its stack', async () => {
+testUnlessSampled('a hosted node that hangs is reported with its stack', async () => {
   process.env.TOUCHSTONE_STEP_LIMIT = '2';
   try {
     discardPooledProcesses();

@@ -31,7 +31,9 @@ describe.each([
     expect(await runScenarioOf(diskBug)).toMatchObject({ code: 0 });
   });
 
-  for (const [bug, rule] of Object.entries({ [readBug]: 'linearizability/no-order', [diskBug]: diskSymptom }))
+  for (const [bug, rule] of Object.entries({ [readBug]: 'linearizability/no-order', [diskBug]: diskSymptom }).slice(
+    sample(1, 0),
+  ))
     testGo(`violates ${rule} with --bug ${bug}`, async () => {
       expect(await runScenarioOf(bug, `--bug ${bug}`)).toMatchObject({ code: 1, out: expect.stringContaining(rule) });
     });
@@ -56,7 +58,7 @@ describe('the Go starter', () => {
       expect(await run(join(to, 'scenario.yaml'), `go run -C ${to} .`, '--sim')).toMatchObject({ code: 0 });
     });
 
-  testGo('passes in real time after the build step of its workflow', async () => {
+  sample(test.skip, testGo)('passes in real time after the build step of its workflow', async () => {
     const to = await createStarter('mutex-ledger');
     const [, build] = /run: (go .*)/.exec(readFileSync(join(to, '.github/workflows/touchstone.yml'), 'utf8'))!;
     execSync(build!, { cwd: to });

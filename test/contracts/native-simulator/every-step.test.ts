@@ -57,7 +57,7 @@ const CASES: [service: string, steps: number, title: string][] = [
   ['undecoded', 5, 'pay: crash of n1 after data from n1 to db1 #3 and before data from n1 to db1 #4'],
 ];
 
-for (const [service, total, title] of sample(CASES.slice(0, 5), CASES))
+for (const [service, total, title] of sample(CASES.slice(0, 3), CASES))
   testService(service)(`finds the step that breaks ${service}`, async () => {
     const { steps, byTitle } = await derive(service, '--sim');
     expect([steps.total, [...byTitle.keys()]]).toEqual([total, expect.arrayContaining([title])]);

@@ -29,7 +29,7 @@ async function search(bug: string, flags: string, console?: Partial<CliConsole>)
 /** The first seed with the incident that each bug needs. The sample begins there, to save the time of the others. */
 const INCIDENT_SEEDS = { 'gives-up': 4, 'drops-on-stop': 7, 'no-timeout': 10 };
 
-for (const [bug, seed] of Object.entries({ ...INCIDENT_SEEDS, ...sample({}, { 'acks-first': 1 }) }))
+for (const [bug, seed] of Object.entries({ ...INCIDENT_SEEDS, 'acks-first': 1 }).slice(0, sample(1, undefined)))
   for (const first of sample([seed], [1, 1001, 2001]))
     testQueue(`the worker's bug ${bug} is found within 30 seeds from ${first}, and shrunk`, async () => {
       const out = expect.stringMatching(

@@ -1,3 +1,4 @@
+import { sample } from '../../support/sample.js';
 import { testCluster } from '../../support/verdicts/expect-result.js';
 import {
   CHANGES_BESIDES_FAULTS,
@@ -21,7 +22,7 @@ for (const [label, changes] of Object.entries(GROUPS)) {
     });
 }
 
-for (const name of ['correct members', 'members that issue the same IDs'])
+for (const name of ['correct members', 'members that issue the same IDs'].slice(sample(1, 0)))
   testCluster(`after irrelevant changes, all entry points agree on ${name}`, async () => {
     expect(await findChangedVerdict(name, combineChanges('simulatedMembers'), 1)).toEqual([]);
   });

@@ -14,6 +14,7 @@ import { type CliProcess, killCliProcesses, startCliProcess } from '../../../../
 import { runCli } from '../../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { type JetStreamServers, MISSING_NATS_SERVER, startJetStream } from '../../../../test/support/nats/jetstream.js';
+import { sample } from '../../../../test/support/sample.js';
 import { discardPooledProcesses } from '../../../runtime/hosts/sim/lockstep/pool.js';
 
 const testOnServer = testUnlessMissing(MISSING_NATS_SERVER);
@@ -166,7 +167,7 @@ testOnServer('a worker that cannot reproduce the first seed leaves all seeds to 
   expect(err.replace(/\s+/g, ' ')).toMatch(/Worker nodep refuses the job: seed 1 runs differently .*no package mydep/);
 });
 
-testOnServer('explore names a file that changed on the coordinator during the job', async () => {
+sample(test.skip, testOnServer)('explore names a file that changed on the coordinator during the job', async () => {
   let err = '';
   await startCluster();
   const ended = explore('crash.mjs', (text) => {
