@@ -38,6 +38,8 @@ const CASES: Case[] = [
   ['unknown', 'return earlier.filter((LOCAL) => LOCAL.result.value >= 2)'],
   ['unknown', 'result.value < 2'],
   ['unknown', 'if (result.value >= 2) new Error(TEXT)'],
+  ['unknown', 'if (result.value >= 2) new ASSERT.AssertionError({ message: TEXT })'],
+  ['unknown', 'ASSERT(result.value); if (result.value < 2) return "ok"'],
   ['unknown', 'if (result.value >= 2) console.error(TEXT)'],
   ['unknown', 'EXPECT(result.value < 2)'],
   ['unknown', 'try { ASSERT(result.value < 2) } catch {}'],
@@ -93,11 +95,11 @@ test('no verdict depends on comments, messages or names', () => {
   const text = fc.array(word, { minLength: 1, maxLength: 4 }).map((words) => words.join(' '));
   const wording = fc.tuple(fc.shuffledSubarray(names, { minLength: 4 }), text, text);
   fc.assert(
-    fc.property(wording, ([[ASSERT, EXPECT, HELPER, LOCAL], message, NOTE]) => {
+    fc.property(fc.constantFrom(...CASES), wording, (one, [[ASSERT, EXPECT, HELPER, LOCAL], message, NOTE]) => {
       const words = { ASSERT, EXPECT, HELPER, LOCAL, NOTE, TEXT: JSON.stringify(message) };
-      expect(CASES.filter((one) => verdictOf(one, words) !== one[0])).toEqual([]);
+      expect(verdictOf(one, words)).toBe(one[0]);
     }),
-    { seed: 1, numRuns: sample(3, 30), endOnFailure: true },
+    { seed: 1, numRuns: sample(30, 80), endOnFailure: true },
   );
 });
 

@@ -93,7 +93,7 @@ function findStandIn(variable: unknown, reference: OuterReference, code: RuleCod
   const keys: string[] = [];
   let [owner, value]: unknown[] = [undefined, variable];
   for (const key of reference.path.slice(1)) {
-    if (typeof value === 'function') break;
+    if (typeof value === 'function' && !isErrorClass(Object(value)[key])) break;
     [owner, value] = [value, Object(value)[key]];
     keys.push(key);
   }
@@ -109,10 +109,12 @@ function findStandIn(variable: unknown, reference: OuterReference, code: RuleCod
   return { keys, standIn: isLibrary ? replaceLibrary(run, reference, code) : copyFunction(run, code) };
 }
 
+const isErrorClass = (value: unknown) => 'message' in Object(Object(value).prototype);
+
 /** Creating an error does not throw it. */
 function isHarmless(run: Callable): boolean {
   const isBuiltIn = run.name !== '' && String(run) === `function ${run.name}() { [native code] }`;
-  return isBuiltIn || NODE_UTILITIES.has(run) || 'message' in Object(run.prototype);
+  return isBuiltIn || NODE_UTILITIES.has(run) || isErrorClass(run);
 }
 
 function holdsFunction(value: unknown, seen = new Set<unknown>()): boolean {

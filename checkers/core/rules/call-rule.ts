@@ -67,7 +67,7 @@ function attempt(rule: UserRule, ...parameters: unknown[]): RuleFailure | undefi
  */
 function isComplaint(value: unknown, input: unknown, key = '', depth = 0): boolean {
   if (value === false) return depth === 0 || Number.isInteger(Number(key)) || !hasEntry(input, false, key);
-  if (typeof value === 'string') return value !== '' && !hasEntry(input, value);
+  if (typeof value === 'string') return value !== '' && !hasEntry(input, value, key === 'outcome' ? key : undefined);
   if (types.isNativeError(value)) return true;
   // The input is frozen, or a watched view.
   if (typeof value !== 'object' || value === null || Object.isFrozen(value) || types.isProxy(value)) return false;
@@ -82,8 +82,10 @@ const MAX_COMPLAINT_DEPTH = 3;
 /** Whether `data` has this value at any depth, under `key` if that is given. The keys of a map are values too. */
 function hasEntry(data: unknown, value: unknown, key?: string): boolean {
   if (typeof data !== 'object' || data === null) return false;
+  // Outcomes are our own words, so a returned "fail" is no part of the user's data.
+  const fits = (name: string) => (key === undefined ? name !== 'outcome' : name === key);
   return Object.entries(data).some(
-    ([name, part]) => name === value || (part === value && name === (key ?? name)) || hasEntry(part, value, key),
+    ([name, part]) => name === value || (part === value && fits(name)) || hasEntry(part, value, key),
   );
 }
 
