@@ -13,7 +13,9 @@ export type ErrorRow = (typeof DECLARED_CLASSES)[number] | Fields;
 export const EVERY_OPERATION = '*';
 
 /** The default rows. No other words of a reply can change a verdict, unless the system file lists them. */
-const DEFAULT_REDIRECTS = ['not the leader', 'not leader', 'wrong shard', 'redirect'];
+const DEFAULT_REDIRECTS = ['not the leader', 'not leader', 'wrong shard'];
+/** This row must be a word of its own, because programs also have a `redirectTable` and call `response.redirect`. */
+const REDIRECT_WORD = /(?<!\.)redirect(ed|ing|ion|error|exception)?(?![a-z])/i;
 
 export const isNumericKey = (key: string): boolean => /^\d+$/.test(key);
 
@@ -49,7 +51,10 @@ export function findErrorRow(
 }
 
 export function hasDefaultRedirect(reply: Fields): boolean {
-  return DEFAULT_REDIRECTS.some((phrase) => containsText(reply, phrase));
+  return (
+    DEFAULT_REDIRECTS.some((phrase) => containsText(reply, phrase)) ||
+    listReplyTexts(reply).some((text) => REDIRECT_WORD.test(text))
+  );
 }
 
 /** Returns the text of an error, or the strings of a result. */
@@ -60,7 +65,8 @@ export function listReplyTexts({ type, ...fields }: Fields): string[] {
 }
 
 /** Ignores case and separators, so that "sold out" also matches `SOLD_OUT` and `SoldOutError`. */
+export const normalizeErrorText = (text: string): string => text.toLowerCase().replace(/[\s_-]/g, '');
+
 function containsText(reply: Fields, phrase: string): boolean {
-  const normalize = (text: string) => text.toLowerCase().replace(/[\s_-]/g, '');
-  return listReplyTexts(reply).some((text) => normalize(text).includes(normalize(phrase)));
+  return listReplyTexts(reply).some((text) => normalizeErrorText(text).includes(normalizeErrorText(phrase)));
 }

@@ -41,7 +41,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
 
   declareReadOnly(spec, operations, definitions, checks.checks);
-  declareErrors(document, spec, operations);
+  declareErrors(source, document, spec, operations);
 
   const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
     name,

@@ -1,18 +1,28 @@
 import { isDefiniteError } from '../../../history/error-codes.js';
-import { type ErrorRow, EVERY_OPERATION, errorTableOf, findErrorRow } from '../../../history/error-table.js';
+import {
+  type ErrorRow,
+  EVERY_OPERATION,
+  errorTableOf,
+  findErrorRow,
+  normalizeErrorText,
+} from '../../../history/error-table.js';
 import type { SystemSpec } from '../../../history/header.js';
 import type { ClientOperation, OperationCoroutine } from '../../../runtime/clients/operation.js';
 import type { SystemDocument } from './definition.js';
+import type { SystemFileSource } from './source.js';
 
 type Tables = [operation: string, rows: Record<string, ErrorRow> | undefined][];
 
 /** Records the `errors` of a system file in its spec, and makes the clients follow them. */
 export function declareErrors(
+  source: SystemFileSource,
   document: SystemDocument,
   spec: SystemSpec,
   operations: Record<string, ClientOperation>,
 ): void {
   const own: Tables = Object.keys(operations).map((name) => [name, document.operations?.[name]?.errors]);
+  validateKeys(source, ['errors'], document.errors);
+  for (const [name, rows] of own) validateKeys(source, ['operations', name, 'errors'], rows);
   const classes = selectRows([[EVERY_OPERATION, document.errors], ...own], (row) => typeof row === 'string');
   const results = selectRows(
     own.map(([name, rows]) => [name, { ...document.errors, ...rows }]),
@@ -22,6 +32,20 @@ export function declareErrors(
   if (results !== undefined) spec.errorResults = results;
   for (const [name, operation] of Object.entries(operations))
     if (Object.keys(errorTableOf(spec, name)).length > 0) operations[name] = withErrorRows(spec, name, operation);
+}
+
+/** Reports the rows that would never apply. */
+function validateKeys(source: SystemFileSource, path: string[], rows: Record<string, ErrorRow> = {}): void {
+  const keys = Object.keys(rows);
+  for (const key of keys) {
+    const report = (message: string, expected: string) =>
+      source.report({ path: [...path, key], key: true, message, expected });
+    const first = keys.find((other) => normalizeErrorText(other) === normalizeErrorText(key));
+    if (first !== key)
+      report(`"${key}" repeats "${first}"`, 'one row for both, because texts ignore case, spaces, "_" and "-"');
+    if (/^(\d+x+|\d*\*+|\d{3}-\d{3})$/i.test(key))
+      report(`"${key}" is a pattern, which "errors" does not support`, 'one row for each code or status, such as 503');
+  }
 }
 
 function selectRows<Row extends ErrorRow>(tables: Tables, isSelected: (row: ErrorRow) => row is Row) {

@@ -81,6 +81,8 @@ test.each([
   [withOperation('reply: {properties: {a: {type: integr}}}'), '3:41 there is no type "integr" -> integer'],
   [withOperation('reply: {requird: [a]}'), '3:18 unknown key "requird" -> required'],
   [withOperation('request: init'), '3:3 Touchstone itself uses the message type "init"'],
+  [`${START}errors: {sold out: refused, SoldOut: unknown}`, '3:29 "SoldOut" repeats "sold out"'],
+  [withOperation('errors: {5xx: refused}'), '3:19 "5xx" is a pattern, which "errors" does not support'],
   [withOperation('weight: 0'), '2:1 every weight is 0'],
 ])('reports the position of an error (%#)', (text, expected) => expect(problemsOf(text)).toEqual([expected]));
 

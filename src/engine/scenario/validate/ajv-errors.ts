@@ -68,12 +68,13 @@ function unknownKey(key: string, schema: GrammarSchema, path: FieldPath): FieldE
   const properties = (schema.properties ?? {}) as Record<string, GrammarSchema>;
   const valid = Object.keys(properties);
   const patterns = Object.values((schema.patternProperties ?? {}) as Record<string, GrammarSchema>);
-  const expected = [describeChoices(valid, key), ...patterns.map(({ title }) => String(title))].join(', or ');
+  const choices = valid.length === 0 ? [] : [describeChoices(valid, key)];
+  const expected = [...choices, ...patterns.map(({ title }) => String(title))].join(', or ');
   return {
     path: [...path, key],
     key: true,
     message: `unknown key ${quoteYamlValue(key)}`,
-    expected: valid.length === 0 ? 'no keys here' : expected,
+    expected: expected || 'no keys here',
     ...suggestionField(key, valid),
   };
 }
