@@ -74,6 +74,8 @@ export function interpretReply(history: History, operation: number): ReplyMeanin
   if (found.class === 'acknowledged' || (ending[operation] !== ENDED_OK && repliedOperationsOf(history).has(operation)))
     return 'answer';
   if (lapsedOperationsOf(history).has(operation)) return 'failure';
+  // An exception may contain a default phrase by accident, so the other nodes must show that its node is a follower.
+  if (found.class === 'redirected' && mayShowLapse(history, operation) && !areRedirectsUsual(history)) return 'refusal';
   // No data can stand in the way of a new ID.
   if (
     args(operation).do === 'generate' &&
@@ -117,6 +119,12 @@ const isLeaderKnown = oncePerHistory((history) => {
   return (
     history.kinds.some(({ k }) => k === 'lead') || memberEventsOf(history).some(({ body }) => body?.kind === 'lead')
   );
+});
+
+const areRedirectsUsual = oncePerHistory((history) => {
+  const isRedirected = (i: number) => operationClassesOf(history)[i].class === 'redirected';
+  const redirecting = [...requestsByNodeOf(history).values()].filter((sent) => sent.some(isRedirected));
+  return redirecting.length >= MIN_SIMILAR_FOLLOWERS || isLeaderKnown(history);
 });
 
 const hasFollowers = oncePerHistory((history) => {

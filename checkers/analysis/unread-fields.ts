@@ -219,8 +219,9 @@ function meaningsAsRefusal(
 function adviseOnRefusal(call: MappedCall, field: string, json: string, isOkRead: boolean): string {
   const code = errorCodeOf(call);
   if (code !== undefined) return isOkRead ? `Write "errors: {${code}: {ok: false}}"` : `Remove ${code} from "errors"`;
-  if (isOkRead && json === 'false') return `Map it with "rename: {ok: ${field}}"`;
-  return `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}. If it means something else, leave it out of the reply`;
+  const otherwise = 'If it means something else, the violation is real: leave the field out of the reply to see it';
+  if (isOkRead && json === 'false') return `In that case, map it with "rename: {ok: ${field}}". ${otherwise}`;
+  return `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}. ${otherwise}`;
 }
 
 /** Returns the code under `errors` that gave a call its result. `rename` does not apply to such a result. */

@@ -2,7 +2,8 @@ import type { History } from '../../../src/history/history.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { clientOperationsOf, ENDED_INFO } from '../../analysis/operations.js';
+import { operationClassesOf } from '../../analysis/operation-classes.js';
+import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
 import { lastingOutagesOf } from '../../analysis/recovery.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, NOTABLE_OUTAGES } from '../../analysis/thresholds.js';
 import { formatErrorRow } from '../../diagnosis/error-rows.js';
@@ -56,7 +57,7 @@ function requireAnswerAfterFaults({ history, exercise, author, isSelection }: Ru
 /** An outage violates `progress` only if the scenario says how long a recovery may take. */
 function requireLastingService(history: History): Obligation {
   const obligation = obligate('recovery', 'operations keep succeeding', operationSourceOf(history));
-  const { invoke, ending } = clientOperationsOf(history);
+  const { invoke, ending, at } = clientOperationsOf(history);
   const open = lastingOutagesOf(history).flatMap((outage) => {
     const { name, silentNode, since, mayBeDeclined, outlastsPatience } = outage;
     const attempts = outage.attempts.filter((i) => !isExpected(history, i));
@@ -70,9 +71,11 @@ function requireLastingService(history: History): Obligation {
     const isFromFault = since === faultImpactOf(history).lastEnd && !mayBeDeclined;
     if (!isFromFault && !isUnprovoked && !outlastsPatience && attempts.length < MIN_FAILURES_IN_A_ROW) return [];
     const group = `"${name}" stopped succeeding`;
+    const last = attempts.at(-1)!;
+    const meaning = ending.some((one, i) => one === ENDED_OK && at[i] === at[last]) ? 'refused' : 'redirect';
     const advice =
-      mayBeDeclined || (isUnprovoked && !isNotable && needed === MIN_FAILURES_IN_A_ROW)
-        ? `If its error is a normal answer, add ${formatErrorRow(history, attempts.at(-1)!, 'refused')} to the system file`
+      mayBeDeclined || (isUnprovoked && !isNotable && operationClassesOf(history)[last].cause !== 'timeout')
+        ? `If its error is a normal answer, add ${formatErrorRow(history, last, meaning)} to the system file`
         : 'A workload with "calm: all" waits for a recovery';
     const why = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} ${describeCalm(history)}. ${advice}`;
     return obligation.open(why, { group, cause: outlastsPatience && mayBeDeclined ? 'defect' : 'starvation' });

@@ -36,7 +36,7 @@ export function listReplyObligations(facts: RunFacts): Obligation[] {
   return [
     ...(exercise.operations.unanswered === 0 ? [] : requireReplies(facts)),
     ...(isOwn || isOpenBank(history.header) ? requireLastingEffects(facts) : []),
-    ...(isOwn ? [...noteDecliningNodes(history), ...noteUnreadResults(history), ...noteUnusedSchemas(history)] : []),
+    ...(isOwn ? [...requireAcceptingNodes(history), ...noteUnreadResults(history), ...noteUnusedSchemas(history)] : []),
     ...requireIntactNodes(history),
   ];
 }
@@ -129,15 +129,29 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
   });
 }
 
-function noteDecliningNodes(history: History): Obligation[] {
+/** A node may be sold out, or have become a follower. Neither explains that it declines its reads while no other node serves. */
+function requireAcceptingNodes(history: History): Obligation[] {
+  const { invoke, args } = clientOperationsOf(history);
   const classes = operationClassesOf(history);
+  const isAccepted = (i: number) => classes[i].class === 'acknowledged';
   const isRefusal = (i: number) =>
     classes[i].class !== 'redirected' && (classes[i].cause === 'own' || classes[i].cause === 'denied');
   return [...requestsByNodeOf(history)].flatMap(([node, sent]) => {
-    if (sent.length < MIN_FAILURES_IN_A_ROW || !sent.slice(-MIN_FAILURES_IN_A_ROW).every(isRefusal)) return [];
+    const last = sent.slice(-MIN_FAILURES_IN_A_ROW);
+    if (last.length < MIN_FAILURES_IN_A_ROW || !last.every(isRefusal)) return [];
+    const reads = sent.filter((i) => isAccepted(i) && !isUpdateIn(history.header.spec, args(i)));
+    const served = new Set(reads.map((i) => canonicalJson(args(i))));
+    const hasStopped =
+      last.every((i) => classes[i].cause === 'own' && !classes[i].isDeclared && !isExpected(history, i)) &&
+      last.some((i) => served.has(canonicalJson(args(i)))) &&
+      classes.findLastIndex((_, i) => isAccepted(i)) < last[0] &&
+      !faultLookupOf(history)(-1, invoke[last[0]]);
     const group = `${node} kept declining every request`;
     const why = `${group}, last with ${quoteReply(history, sent.at(-1)!)}`;
-    return obligate('serving', `${node} accepts requests`, 'nodes').note(why, { group });
+    const obligation = obligate('serving', `${node} accepts requests`, 'nodes');
+    if (!hasStopped) return obligation.note(why, { group });
+    const advice = 'No fault explains that, and it had served the same reads. See its log, or lower the load';
+    return obligation.open(`${why}. ${advice}`, { group, cause: 'starvation' });
   });
 }
 

@@ -74,6 +74,7 @@ const VERDICTS: [Setup, string][] = [
   [['values vanish', 1, false], 'unknown'],
   [['values flicker', 1, 1404], 'unknown'],
   [['declined writes apply', 1, 14], 'fail'],
+  [['all stop', 1, 1500], 'unknown'],
 ];
 
 test.each(VERDICTS.map((row, seed) => [...row, seed] as const))('with any words, %j gives %s', (setup, verdict, seed) =>
@@ -86,9 +87,13 @@ test.each(VERDICTS.map((row, seed) => [...row, seed] as const))('with any words,
 test.each<[Setup, string, string]>([
   [['followers', 3, 13], 'NOT_LEADER', 'pass'],
   [['n2 stops', 2, 11], 'redirecting to n1', 'pass'],
-  [['n2 stops', 2, 13], 'Error: too many redirects', 'unknown'],
-  [['every second request', 1, 13], 'res.redirect is not a function', 'unknown'],
-  [['every second request', 2, 13], 'res.redirect is not a function', 'unknown'],
+  [['followers', 2, 13], 'redirect to n1', 'pass'],
+  [['n2 never serves', 2, 13], 'TypeError: redirectTable is undefined', 'unknown'],
+  [['n2 never serves', 3, 13], 'notLeader is not defined', 'unknown'],
+  [['n2 never serves', 3, 14], 'too many redirects', 'unknown'],
+  [['n2 stops', 2, 13], 'redirect is not defined', 'unknown'],
+  [['every second request', 1, 13], 'redirect is not a function', 'unknown'],
+  [['every second request', 2, 13], 'redirect is not a function', 'unknown'],
 ])('a default row: %j with "%s" gives %s', async (setup, text, verdict) =>
   expect((await run(setup, text)).verdict).toBe(verdict),
 );

@@ -16,6 +16,7 @@ const DESIGNS = {
   // Faulty.
   'n2 never serves': ({ id }) => id === 'n2',
   'n2 stops': ({ id, count }) => id === 'n2' && count > 4,
+  'all stop': ({ count }) => count > 30,
   'values vanish': ({ isRead, entry }) => isRead && entry !== undefined && ++entry.reads > 2,
   'values flicker': ({ isRead, entry }) => isRead && (entry === undefined || ++entry.reads === 2),
   'declined writes apply': ({ isRead, count, store }) => !isRead && count % 3 === 0 && store(),
