@@ -25,6 +25,7 @@ export function reportOnSuite(
   const { verdict, reason } = decide(obligations);
   if (reason === undefined) return undefined;
   const because = reason.why!;
+  // A report's verdict is that of its checks, and this one has none. A failed search is an unmet expectation, which exits with 1.
   return {
     ...{ scenario: `the suite of ${system}`, system: '', nodes: [], seed: 0, where: '', ...command },
     ...{ expected: 'pass', asExpected: false, verdict: 'unknown', because, obligations, checks: [], notExercised: [] },
