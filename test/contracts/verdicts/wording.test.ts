@@ -14,7 +14,7 @@ const STORE = join(PACKAGE_ROOT, 'test/support/verdicts/testdata/declining-store
 /** A design of the store, its number of nodes, and the code of its errors. With `false`, it returns `{ok: false}` instead. */
 type Setup = [design: string, nodes: number, code: number | false];
 
-function run([design, count, code]: Setup, text: string, system: unknown = {}, keys: object = {}) {
+function simulate([design, count, code]: Setup, text: string, system: unknown = {}, keys: object = {}) {
   const reply = JSON.stringify(code === false ? { ok: false, reason: text } : { type: 'error', code, text });
   const workload = { clients: 2 * count, operations: 120, think: '5ms' };
   const scenario = {
@@ -32,9 +32,11 @@ function run([design, count, code]: Setup, text: string, system: unknown = {}, k
       `module.exports = {...require(${JSON.stringify(STORE)}), ...${JSON.stringify(system)}};`,
     );
     writeFileSync(join(folder, 'scenario.yaml'), JSON.stringify(scenario));
-    return runInSimulation(openScenario(join(folder, 'scenario.yaml'))).verdict;
+    return runInSimulation(openScenario(join(folder, 'scenario.yaml')));
   });
 }
+
+const run = async (...setup: Parameters<typeof simulate>) => (await simulate(...setup)).verdict;
 
 const PHRASES = [
   ...['head', 'tail', 'backup'].map((name) => `TypeError: Cannot read properties of undefined (reading '${name}')`),
@@ -124,6 +126,13 @@ test('a search is undecided if requests keep ending with an exception', () =>
       out: expect.stringContaining('an exception that no fault explains'),
     });
   }));
+
+test('a calm phase does not wait for a follower that has always returned {ok: false}', async () => {
+  const keys = { workload: { clients: 4, operations: 40, calm: 'all' }, limits: { patience: '60s' } };
+  const { verdict, log } = await simulate(['followers', 2, false], 'ask n1', {}, keys);
+  expect(verdict.verdict).toBe('pass');
+  expect(log!.time[log!.length - 1]).toBeLessThan(30e9);
+});
 
 test('a text precedes a code, and "unknown" lets a request take effect', async () => {
   const errors = { 14: 'refused', 'in doubt': 'unknown' };

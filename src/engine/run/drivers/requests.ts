@@ -152,10 +152,8 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
         const wasUnavailable = kind === 'fail' && isUnavailableCode(errorCode);
         operation.learn?.({ arguments: args, result: kind === 'ok' ? result : undefined, wasUnavailable }, { state });
       }
-      if (kind === 'ok') {
-        servers.set(name, at);
-        served.add(`${at} ${name}`);
-      }
+      if (kind === 'ok') servers.set(name, at);
+      if (kind === 'ok' && result.ok !== false) served.add(`${at} ${name}`);
       if (kind === 'info') indefinite.set(client, (indefinite.get(client) ?? 0) + 1);
       if (route !== 'sticky') return;
       const contacted = [at, ...Object.keys(operation.contacts ?? {}).map((contact) => args[contact])];
