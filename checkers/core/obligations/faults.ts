@@ -120,15 +120,12 @@ export function findIneffectiveFaults(history: History): { never: string[]; idle
 const WAIVER = 'or add "optional: true" to it';
 
 function requireFiring(faults: readonly RequestedFault[]): Obligation[] {
-  const unfired = groupByKey(
-    faults.filter(({ hasFired }) => !hasFired),
-    ({ isRequired }) => isRequired,
-  );
   return faults.map(({ label, name, source, hasFired, isRequired }) => {
     const obligation = obligate('fault', `${label} fires`, source, isRequired);
     if (hasFired) return obligation.met();
     const advice = isRequired ? `. Give each fault a time or a trigger that the run reaches, ${WAIVER}` : '';
-    const why = `${nameFaults(unfired.get(isRequired)!)} never fired${advice}`;
+    const unfired = faults.filter((one) => !one.hasFired && one.isRequired === isRequired);
+    const why = `${nameFaults(unfired)} never fired${advice}`;
     return obligation.open(why, { group: `${name} never fired`, cause: 'chance' });
   });
 }
@@ -324,19 +321,15 @@ function warnMisspelledTriggers(history: History, faults: readonly FaultResult[]
   const ofEvents = listTriggerEvents(history).flatMap((kind) => {
     if (known.includes(kind) || history.kindOf('node', kind) >= 0) return [];
     const similar = didYouMean(kind, known);
-    return similar === undefined
-      ? []
-      : `the system has no event "${kind}", but has "${similar}". Check the fault's spelling`;
+    return similar === undefined ? [] : `the system has no event "${kind}", but has "${similar}"`;
   });
   const ofMessages = [...new Set(triggers)].flatMap((type) => {
     if (typeof type !== 'string' || history.typeOf(type) >= 0 || history.header.spec.messages?.[type] !== undefined)
       return [];
     const similar = didYouMean(type, history.types);
-    return similar === undefined
-      ? []
-      : [`no "${type}" message was sent, but "${similar}" was. Check the fault's spelling`];
+    return similar === undefined ? [] : `no "${type}" message was sent, but "${similar}" was`;
   });
-  return [...ofMessages, ...ofEvents];
+  return [...ofMessages, ...ofEvents].map((text) => `${text}. Check the fault's spelling`);
 }
 
 /** `row` is an event of the fault. One that can also act on machines has a `name` only if it acts on a proxy. */

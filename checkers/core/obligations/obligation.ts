@@ -83,14 +83,6 @@ export function isDefect(obligation: Obligation): boolean {
   return isBlocking(obligation) && obligation.cause === 'defect';
 }
 
-/** Whether a run is undecided only for what another schedule may supply, such as a fault that never fired. */
-export function isUndecidedByChance(obligations: readonly Obligation[]): boolean {
-  return (
-    decide(obligations).verdict === 'unknown' &&
-    decide(obligations.filter(({ cause }) => cause !== 'chance')).verdict === 'pass'
-  );
-}
-
 export function isNote({ state, required, why, isQuiet }: Obligation): boolean {
   return why !== undefined && !isQuiet && state !== 'violated' && !isBlocking({ state, required });
 }

@@ -4,7 +4,7 @@ import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { getOrCreate } from '../../../src/support/collections.js';
+import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { isException } from '../../analysis/classify-reply.js';
 import { faultLookupOf } from '../../analysis/fault-lookup.js';
@@ -70,15 +70,11 @@ function mostFrequentFailureReason(
   history: History,
   isCounted: (operation: number) => boolean = () => true,
 ): [reason: string, times: number, first: number] | undefined {
-  const operations = clientOperationsOf(history);
-  const reasons = new Map<string, [string, number, number]>();
-  for (let i = 0; i < operations.count; i++) {
-    if (operations.isHarness(i) || operations.ending[i] === ENDED_OK || operations.end[i] < 0) continue;
-    const reason = history.why(operations.end[i]);
-    if (reason !== '' && isCounted(i))
-      getOrCreate(reasons, reason, (): [string, number, number] => [reason, 0, i])[1]++;
-  }
-  return [...reasons.values()].sort((a, b) => b[1] - a[1])[0];
+  const { end, ending, isHarness } = clientOperationsOf(history);
+  const ended = [...end.keys()].filter((i) => !isHarness(i) && ending[i] !== ENDED_OK && end[i] >= 0 && isCounted(i));
+  const reasons = [...groupByKey(ended, (i) => history.why(end[i]))].filter(([reason]) => reason !== '');
+  const [reason, operations] = reasons.sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
+  return operations && [reason, operations.length, operations[0]];
 }
 
 /** An error is a legal outcome, so one from a node's or an adapter's exception, or in a step without `expect`, would otherwise go unnoticed. */

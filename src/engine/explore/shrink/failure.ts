@@ -1,5 +1,5 @@
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
-import { isUndecidedByChance } from '../../../../checkers/core/obligations/obligation.js';
+import { weighRun } from '../../../../checkers/core/obligations/many-runs.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { checkRun } from '../../run/check-run.js';
 import type { RunResult } from '../../run/result.js';
@@ -91,7 +91,8 @@ function observeReference(scenario: Scenario, rule: string, budget: TimeBudget |
   const { checks, verdict } = checkInSimulation(correct, Infinity, undefined, { budget });
   if (findRuleViolation(checks, rule) !== undefined) return 'any';
   // Only a user's shrunk scenario expects to pass.
-  return hasUserPrograms(scenario) && (verdict.verdict === 'pass' || isUndecidedByChance(verdict.obligations))
+  return hasUserPrograms(scenario) &&
+    (verdict.verdict === 'pass' || weighRun({ ...verdict, checks }).standing === 'partial')
     ? 'passes'
     : 'obeys-rule';
 }

@@ -1,7 +1,7 @@
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import { listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import { isUndecidedByChance } from '../../../../checkers/core/obligations/obligation.js';
+import { weighRun } from '../../../../checkers/core/obligations/many-runs.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import { checkInterruptibly, EventLimitError } from '../../run/simulate.js';
@@ -102,7 +102,7 @@ export async function runTrial(
     if (violated.length > 0) return { result: 'other-failure', because: violated.join(', ') };
     if (broken !== undefined) return { result: 'unknown', because: broken };
     // A trial removes faults on purpose.
-    return verdict.verdict === 'pass' || isUndecidedByChance(verdict.obligations)
+    return verdict.verdict === 'pass' || weighRun({ ...verdict, checks }).standing === 'partial'
       ? { result: 'pass', log: log! }
       : { result: 'unknown', because: verdict.because, log: log! };
   } catch (error) {
