@@ -49,7 +49,8 @@ export async function saveDerivedSuite(
     return recording?.stepRows?.length === scenario.steps!.length ? recording : undefined;
   };
   const { maxSteps, maxPairs } = request;
-  const suite = await deriveSuite({ pilot, setup, profile, maxSteps, maxPairs }, trace).finally(progress.clear);
+  const inputs = { pilot, setup, profile, maxSteps, maxPairs, hasAddedCheckers: request.checkers.length > 0 };
+  const suite = await deriveSuite(inputs, trace).finally(progress.clear);
 
   // Each configuration gets a folder. Its values may be secret, and a file name cannot be masked.
   const variant =

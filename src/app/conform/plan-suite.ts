@@ -66,7 +66,14 @@ export async function planSuite(
   const derivedSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
   // After an interrupt nothing runs, and the suite may lack the scenarios that the user has named.
   const choice = signal.aborted ? { ...request, only: undefined } : request;
-  const { selected, scenarios, unselected } = selectScenarios(system.name, written, choice, context.env, derived);
+  const { selected, scenarios, unselected } = selectScenarios(
+    system.name,
+    written,
+    choice,
+    context.env,
+    derived,
+    suite?.unsharedTitles,
+  );
   if (selected.length * seeds > MAX_PLANNED_RUNS)
     throw new UsageError(
       (nameOf) => `${nameOf('--seeds')} ${seeds} would start more than ${MAX_PLANNED_RUNS} runs. Use fewer seeds.`,

@@ -74,3 +74,10 @@ describe('only', () => {
     expect(() => select(['leader', text])).toThrow(`--only "${text}" ${problem}`);
   });
 });
+
+test('--only says that a pair shares no data', () => {
+  const files = [writeScenario('reference-easy.yaml', 2)];
+  expect(() => selectScenarios('shop', files, { only: ['pay + tip'] }, {}, [], ['compare pay + tip'])).toThrow(
+    /no table or key in common/,
+  );
+});

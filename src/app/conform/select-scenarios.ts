@@ -34,6 +34,7 @@ export function selectScenarios(
   options: HostFlags & Pick<RunRequest, 'first' | 'only'>,
   env: AppContext['env'],
   derived: readonly Scenario[] = [],
+  unsharedTitles: readonly string[] = [],
 ): { selected: Scenario[]; scenarios: ConformanceScenario[]; unselected: string[] } {
   const maxCount = options.first ?? Infinity;
   const references = [...candidates].sort(
@@ -41,7 +42,8 @@ export function selectScenarios(
   );
   const all = [...references, ...derived];
   const { only = [] } = options;
-  for (const text of only) ensureMatches(text, all, (scenario) => whyUnsupported(scenario, options, env));
+  for (const text of only)
+    ensureMatches(text, all, unsharedTitles, (scenario) => whyUnsupported(scenario, options, env));
   const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => hasInTitle(scenario, text));
   const selected: Scenario[] = [];
   const scenarios = all.map((reference): ConformanceScenario => {
@@ -58,7 +60,7 @@ export function selectScenarios(
   return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
 }
 
-function hasInTitle({ name }: Scenario, text: string): boolean {
+function hasInTitle({ name }: Pick<Scenario, 'name'>, text: string): boolean {
   return name.toLowerCase().includes(text.toLowerCase());
 }
 
@@ -68,12 +70,15 @@ const MAX_NEAR_TITLES = 5;
 function ensureMatches(
   text: string,
   scenarios: readonly Scenario[],
+  unsharedTitles: readonly string[],
   whySkipped: (scenario: Scenario) => SkipReason | undefined,
 ): void {
   const refuse = (problem: string) => new UsageError((nameOf) => `${nameOf('--only')} "${text}" ${problem}`);
   const reasons = scenarios.filter((scenario) => hasInTitle(scenario, text)).map(whySkipped);
   if (scenarios.length === 0 || reasons.includes(undefined)) return;
   if (reasons.length > 0) throw refuse(`matches only scenarios ${SKIP_REASONS[reasons[0]!]}.`);
+  if (unsharedTitles.some((name) => hasInTitle({ name }, text)))
+    throw refuse('matches only pairs that are not compared, because they have no table or key in common.');
   const titles = listNearTitles(text, scenarios).map((title) => `\n  ${title}`);
   throw refuse(`is in no scenario's title. The nearest titles are:${titles.join('')}`);
 }

@@ -26,9 +26,9 @@ import type { TracedSteps } from './trace-steps.js';
 /** `alone` means that the system has no other safety check, and `possible` that `compare: true` would turn it on. */
 export type ComparisonUse = 'alone' | 'added' | 'possible' | 'off';
 
-export function chooseComparisonUse(pilot: Scenario): ComparisonUse {
+export function chooseComparisonUse(pilot: Scenario, hasAddedCheckers = false): ComparisonUse {
   const { spec, finalRead } = pilot.definition;
-  const hasOwnCheck = spec.checks.some((name) => !BASIC_CHECKS.includes(name));
+  const hasOwnCheck = hasAddedCheckers || spec.checks.some((name) => !BASIC_CHECKS.includes(name));
   if (spec.compare === false) return 'off';
   if (spec.compare !== undefined) return hasOwnCheck ? 'added' : 'alone';
   if (hasOwnCheck) return hasSavedStore(pilot) ? 'possible' : 'off';
@@ -45,12 +45,14 @@ const MIN_WAIT_MS = 100;
 /** Nothing shows when a member changes its own memory or files. */
 const UNSEEN_WORK_MS = 2000;
 
+const titleOf = (subject: string) => `compare ${subject}`;
+
 export function scriptComparison(
   inputs: ScriptInputs,
   pairs: readonly PairScript[],
   traced: TracedSteps,
   maxSteps: number | undefined,
-): { scripts: ComparisonScript[]; omissions: string[] } {
+): { scripts: ComparisonScript[]; omissions: string[]; unsharedTitles: string[] } {
   const { pilot } = inputs;
   const sharesData = createSharingTest(inputs, traced);
   const { crashes, loss } = faultModelOf(pilot);
@@ -65,7 +67,7 @@ export function scriptComparison(
       const tested = subjects.length > 1 ? { races: requests } : { breaks: requests.flat() };
       const steps = [...preparing, ...reads];
       return {
-        title: `compare ${nameTrialSubject(subjects)}${i > 0 ? `, state ${i + 1}` : ''}`,
+        title: `${titleOf(nameTrialSubject(subjects))}${i > 0 ? `, state ${i + 1}` : ''}`,
         fields: {
           ...(steps.length > 0 && { steps }),
           trials: { ...tested, ...(reads.length > 0 && { reads }), wait, maxSteps },
@@ -81,6 +83,7 @@ export function scriptComparison(
       ...pairs.flatMap(({ subjects, listMeetings }) => (sharesData(subjects) ? script(subjects, listMeetings()) : [])),
       ...broken.flatMap((name) => script([name], scriptSingleRequests(inputs, name))),
     ],
+    unsharedTitles: skipped.map(titleOf),
     omissions: [
       ...(skipped.length === 0
         ? []

@@ -42,6 +42,8 @@ export interface DerivedSuite {
   /** Why they are, and the remedy. */
   whyUnknown?: string | undefined;
   comparison?: ComparisonUse;
+  /** The titles of the comparisons that are left out because their pair shares no data. */
+  unsharedTitles?: string[] | undefined;
 }
 
 export interface DerivedScenario {
@@ -58,6 +60,8 @@ export interface SuiteInputs {
   pilot: Scenario;
   setup: SearchSetup;
   profile: SystemProfile;
+  /** Whether the caller adds checkers to those of the system file. */
+  hasAddedCheckers?: boolean;
   /** The limits that the user has set. */
   maxSteps?: number | undefined;
   maxPairs?: number | undefined;
@@ -83,7 +87,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const serial = [...scriptEachAlone(prepared), ...scriptAllInTurn(scriptInputs)];
   const pairs = scriptEachPair(prepared);
   const chosenPairs = pairs.slice(0, maxPairs);
-  const comparison = chooseComparisonUse(pilot);
+  const comparison = chooseComparisonUse(pilot, inputs.hasAddedCheckers);
   const isCompared = comparison === 'alone' || comparison === 'added';
   const compared =
     isCompared && broken?.traced ? scriptComparison(prepared, chosenPairs, broken.traced, inputs.maxSteps) : undefined;
@@ -92,7 +96,12 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     mayBeNew: true,
   }));
   const whyUnknown = broken?.whyUnknown ?? (isCompared && !broken ? 'the comparison needs --sim.' : undefined);
-  const common = { comparison, whyUnknown, hasUnknownSteps: whyUnknown !== undefined };
+  const common = {
+    comparison,
+    unsharedTitles: compared?.unsharedTitles,
+    whyUnknown,
+    hasUnknownSteps: whyUnknown !== undefined,
+  };
   const omissions = [
     ...describeOmittedPairs(pairs, maxPairs),
     ...(broken?.omissions ?? ['A crash and a lost reply at each step of an operation: that needs --sim.']),
@@ -241,7 +250,7 @@ async function breakEveryStep(
     };
   const { found, idle, incomplete, preparations } = traced;
   // Trials see in the state itself whether an update has done anything.
-  if (chooseComparisonUse(inputs.pilot) === 'alone') preparations.ineffective.clear();
+  if (chooseComparisonUse(inputs.pilot, inputs.hasAddedCheckers) === 'alone') preparations.ineffective.clear();
   const waitedMs = parseDuration(scriptInputs.waits.last)! / 1e6;
   const leaseWaitMs = limitLeaseWait(traced, waitedMs);
   const worker = found.find(({ isLeased }) => isLeased)?.exchange.from;

@@ -76,7 +76,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...compileVariedSettings(source, document, { ...base, ...configuration, ...cluster }),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
-    spec: { ...spec, ...checks, ...compileCompare(source, document, operationNames) },
+    spec: { ...spec, ...checks, ...compileCompare(source, document, operationNames, checkers) },
     operations,
     defaultMix,
     checkers,
