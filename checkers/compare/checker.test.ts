@@ -1,5 +1,6 @@
 import type { StoreChange, StoredRow } from '../../src/history/store-changes.js';
-import { checkModelTrial, type ModelOutcome } from '../../test/support/history/trial-histories.js';
+import { STEP_NOT_REACHED } from '../../src/history/trials.js';
+import { checkModelTrial, type ModelOutcome, type ModelTrial } from '../../test/support/history/trial-histories.js';
 
 const insert = (name: string, ...added: StoredRow[]): StoreChange => ({ name, kind: 'table', added, removed: [] });
 const update = (name: string, before: StoredRow, after: StoredRow): StoreChange => ({
@@ -70,7 +71,13 @@ describe('findings', () => {
   });
 
   test('secrets in rows are masked', () => {
-    const rows = [insert('users', { password_hash: 'hunter2' }), insert('auth_tokens', { key: 'hunter2' })];
+    const rows = [
+      insert('users', { password_hash: 'hunter2' }),
+      insert('auth_tokens', { key: 'hunter2' }),
+      insert('buckets', { s3_api_key: 'hunter2' }),
+      insert('hooks', { url: 'https://ann:hunter2@host', link: '/reset?token=hunter2' }),
+      insert('tokens', { hunter2a1B2c3: 'ann' }),
+    ];
     const { check } = checkModelTrial(paying(), { ...PAID, changes: [credit(5), ...rows] });
     expect(JSON.stringify(check)).toContain('password_hash ***');
     expect(JSON.stringify(check)).not.toContain('hunter2');
@@ -145,4 +152,24 @@ describe('is undecided', () => {
   ])('%s', (_name, args, reason) => {
     expect(checkModelTrial(...args)).toMatchObject({ verdict: 'unknown', because: expect.stringMatching(reason) });
   });
+});
+
+test.each<[string, Partial<ModelTrial>, string]>([
+  ['missed its step', { problem: STEP_NOT_REACHED }, 'pass'],
+  ['differed and did not settle', { problem: 'a message is pending' }, 'unknown'],
+  ['differed and was not watched', {}, 'unknown'],
+  ['got no reply and changed nothing', { changes: [], outcomes: ['timeout', 'timeout'] }, 'unknown'],
+])('a good attempt after one that %s', (_name, attempt, verdict) => {
+  const [earlier, good] = [
+    { ...LOST_UPDATE, ...attempt },
+    { ...LOST_UPDATE, changes: [credit(10)] },
+  ];
+  expect(checkModelTrial(paying(), good, { earlier }).verdict).toBe(verdict);
+});
+
+test('an update whose whole effect is masked is named', () => {
+  const renew = (number: number) => [update('leases', { until: 1.7e12 }, { until: 1.8e12 + number })];
+  const serially = (order: string[], number: number) => ({ changes: order.includes('renew') ? renew(number) : [] });
+  const { check } = checkModelTrial(serially, { order: ['renew'], changes: renew(99) });
+  expect(check.coverage.comparison?.omissions).toEqual([expect.stringContaining('"renew"')]);
 });

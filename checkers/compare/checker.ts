@@ -23,12 +23,13 @@ export const compare: Checker = {
     if (!hasTrials(history))
       return uncheckedFindings(compare, 'vacuous', 'the scenario has no "trials", which "conform --sim" derives');
     const results = trialResultsOf(history);
-    const { serial, tests, omissions, problem } = results;
+    const { serial, tests, problem } = results;
     const settings = history.header.spec.compare || {};
     const findings = createFindings(history);
     const isFailing = ({ anomaly }: TrialResult) => isFailingAnomaly(anomaly, settings.strict);
     const allowed: string[] = [];
-    for (const [subject, own] of groupByKey(tests.filter(isFailing), (one) => one.subject)) {
+    const failing = groupByKey(tests.filter(isFailing), (one) => one.subject);
+    for (const [subject, own] of failing) {
       const waiver = findWaiver(settings, subject);
       if (waiver !== undefined) {
         allowed.push(waiver);
@@ -45,7 +46,7 @@ export const compare: Checker = {
       );
     }
     if (problem !== undefined) findings.unjudged(Object.keys(compare.rules), 'vacuous', problem);
-    const notes = listNotes({ ...results, tests: tests.filter((one) => !isFailing(one)) });
+    const notes = listNotes(results, [...failing.keys()]);
     for (const [kind, subjects] of Object.entries(notes))
       findings.qualify(`${COMPARISON_NOTES[kind]}: ${subjects.join(', ')}`);
     for (const key of ['ignore', 'allow'] as const)
@@ -55,6 +56,7 @@ export const compare: Checker = {
       serialRuns: [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length,
     });
     const { bookkeeping, varying } = serial;
+    const omissions = [...results.omissions, ...listHiddenUpdates(results)];
     const comparison = { usedWaivers: [...serial.listIgnored(), ...allowed], bookkeeping, varying, omissions, notes };
     return { ...done, facts: { ...done.facts, comparison } };
   },
@@ -66,13 +68,30 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
   replies: 'the state was right, but no serial order gives the replies (compare.strict fails that)',
   'needs-retry': 'a fault left a request half done, and only sending it again completed it',
   'refusal-writes': 'a refused request changed the state',
-  'refused-under-conflict': 'a request was refused because of a concurrent one',
+  'refused-under-conflict': 'a request was refused or timed out because of a concurrent one',
+  'fresh-members':
+    'restoring the stores did not suffice, so each trial got fresh members, which is slow. A member may keep data or stay broken after a trial, or a token of "given" may expire',
 };
 
-function listNotes({ tests, rows, serial }: TrialResults): ComparisonFacts['notes'] {
+/** A suite passes once it has compared any change, so it must name the updates of which it saw nothing. */
+function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
+  const runs = [...rows.keys()].filter((run) => !run.test && run.requests.length === 1 && serial.hasEffect(run));
+  return [...groupByKey(runs, ({ requests }) => requests[0].operation)]
+    .filter(([, own]) => own.every((run) => serial.stateOf(run).size === 0))
+    .map(([name]) => `the effect of "${name}", which changes only ignored or generated values`);
+}
+
+/** The lesser anomalies of a `failing` subject would seem to contradict its finding. */
+function listNotes(
+  { tests, rows, serial, neededFreshMembers }: TrialResults,
+  failing: readonly string[],
+): ComparisonFacts['notes'] {
   const notes: Record<string, string[]> = {};
   const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
-  for (const { anomaly, subject } of tests) if (anomaly !== undefined) add(anomaly, subject);
+  for (const { anomaly, subject } of tests) {
+    if (anomaly !== undefined && !failing.includes(subject)) add(anomaly, subject);
+    if (neededFreshMembers) add('fresh-members', subject);
+  }
   for (const run of rows.keys()) {
     const [request, other] = run.test ? [] : run.requests;
     if (request && !other && !isAcknowledged(request) && serial.stateOf(run).size > 0)

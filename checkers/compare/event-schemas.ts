@@ -26,6 +26,9 @@ export function trialEventSchemas(length: number) {
         closedRecord({ ...common, test, requests: listOf(request, { minItems: 1, maxItems: 2 }) }, { problem: TEXT }),
       ],
     },
-    trials: closedRecord({ omissions: listOf(TEXT) }, { problem: TEXT, lastTest: TEXT }),
+    trials: closedRecord(
+      { omissions: listOf(TEXT) },
+      { problem: TEXT, lastTest: TEXT, neededFreshMembers: { type: 'boolean' } },
+    ),
   };
 }

@@ -12,14 +12,21 @@ export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
   const finishes = obligate('effect', 'the trials run to their end', 'trials');
   if (problem !== undefined) return [finishes.open(findGivenFailure(history) ?? problem, { cause: 'defect' })];
-  const attempts = tests.map(({ subject, looks: [{ test }], problem }) => {
+  const attempts = tests.map(({ subject, looks: [{ test }], problem, isSuspect }) => {
     const trial = `the trial "${subject}: ${test!.name}"`;
     const obligation = obligate('effect', `${trial} is decided`, 'trials', !isWaived(history, subject));
-    return problem === undefined ? obligation.met() : obligation.open(`${trial} proves nothing: ${problem}`);
+    if (problem === undefined) return obligation.met();
+    return obligation.open(`${trial} proves nothing: ${problem}`, isSuspect ? { cause: 'defect' } : {});
   });
   const merged: MergedObligations = {};
   mergeObligations(merged, [finishes.met(), ...requireEffects(history), ...attempts]);
   return Object.values(merged);
+}
+
+const COMPARES_CHANGE = obligate('effect', 'a trial compares a state that has changed', 'trials');
+
+export function hasComparedChange(obligations: readonly Obligation[]): boolean {
+  return obligations.some(({ what, state }) => what === COMPARES_CHANGE.met().what && state === 'met');
 }
 
 const IF_REFUSED =
@@ -45,7 +52,6 @@ function requireEffects(history: History): Obligation[] {
     const [request] = own[0].requests;
     return obligation.open(`"${name}" ${describeTrialReply(request)}, ${ADVICE[request.outcome]}`, { cause: 'chance' });
   });
-  const compares = obligate('effect', 'a trial compares a state that has changed', 'trials');
   const why =
     'all that the requests changed is ignored or varies by itself, so nothing was compared. Remove entries from compare.ignore';
   const isCompared = tests.some(({ looks: [{ requests }] }) =>
@@ -54,7 +60,7 @@ function requireEffects(history: History): Obligation[] {
   return [
     ...ofUpdates,
     ...requireBrokenRequests(history),
-    isCompared ? compares.met() : compares.open(why, { cause: 'chance' }),
+    isCompared ? COMPARES_CHANGE.met() : COMPARES_CHANGE.open(why, { cause: 'chance' }),
   ];
 }
 

@@ -68,8 +68,12 @@ function parseEmbeddedJson(value: unknown): unknown {
   }
 }
 
+/** Such as `s3_api_key`, whose words are as short as those of a random name. */
+const SNAKE_CASE = /^[a-z]+\d{0,3}(?:_[a-z]*\d{0,3})+$/;
+
 /** A name that a person chose consists of a few words and short numbers. */
 function isRandomName(name: string): boolean {
+  if (SNAKE_CASE.test(name)) return false;
   const words = name.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];
   return /\d{8}|[\da-f]{12}/.test(name) || (name.length >= 10 && words.length >= 4 && name.length < 3.5 * words.length);
 }

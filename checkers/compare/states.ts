@@ -1,7 +1,5 @@
-import { maskFieldValue } from '../../src/history/traffic/masking.js';
+import { clipWireText, maskFieldValue } from '../../src/history/traffic/masking.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { truncateText } from '../../src/support/format-text.js';
-import { maskSecrets } from '../../src/support/redact.js';
 import type { StateDifference } from '../core/violation-details.js';
 import { type Cell, type CellValue, type ChangedRow, KEY_COLUMN, pathOfCell } from './rows.js';
 
@@ -98,9 +96,11 @@ function formatColumns(row: ChangedRow, columns: readonly string[]): string {
 
 /** In `auth_token.key`, only the table says that the value is a secret. */
 function formatColumn({ table, cells }: ChangedRow, column: string): string {
-  const tableNames = ['key', 'value', KEY_COLUMN].includes(column) ? table.split(/s?(?:[.:]|$)/) : [];
-  const names = [...column.split('.'), ...tableNames];
+  const parts = column.split('.');
+  const isGeneric = ['key', 'value', KEY_COLUMN].includes(parts.at(-1)!);
+  const singulars = table.split(/[.:]/).map((name) => name.replace(/s$/, ''));
+  const names = isGeneric ? [...parts, ...singulars] : parts;
   const values = cells.flatMap((cell) => (cell.column === column ? cell.value : []));
   const shown = values.map((value) => names.reduce((masked: unknown, name) => maskFieldValue(name, masked), value));
-  return values.length === 0 ? 'null' : truncateText(maskSecrets(shown.join(', ')), MAX_VALUE_LENGTH) || '""';
+  return values.length === 0 ? 'null' : clipWireText(shown.join(', '), MAX_VALUE_LENGTH) || '""';
 }

@@ -1,7 +1,13 @@
 import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { clipWireText } from '../../src/history/traffic/masking.js';
-import { nameTrialSubject, type TrialEvent, type TrialRequest, type TrialsEvent } from '../../src/history/trials.js';
+import {
+  nameTrialSubject,
+  STEP_NOT_REACHED,
+  type TrialEvent,
+  type TrialRequest,
+  type TrialsEvent,
+} from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { isCertainlyValid } from '../../src/support/schema-fast-path.js';
@@ -20,6 +26,8 @@ export interface TrialResult {
   anomaly?: Anomaly | undefined;
   /** Why it proves nothing. */
   problem?: string | undefined;
+  /** Set with `problem` if it looked like a failure. Another attempt at the same test then cannot make up for it. */
+  isSuspect?: boolean;
 }
 
 export interface TrialResults extends TrialsEvent {
@@ -51,18 +59,30 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
   const { strict } = history.header.spec.compare || {};
   const lastSerial = events.findLast(({ test }) => test === undefined)?.number ?? 0;
 
-  function review(looks: TrialEvent[]): Pick<TrialResult, 'anomaly' | 'problem'> {
-    const { requests, number, problem = unsteady } = looks.findLast(({ stage }) => stage !== 'resent') ?? looks[0];
-    if (problem !== undefined) return { problem };
+  function review(looks: TrialEvent[]): Omit<TrialResult, 'subject' | 'looks'> {
+    const last = looks.findLast(({ stage }) => stage !== 'resent') ?? looks[0];
+    const { requests, number, problem = unsteady } = last;
+    if (problem === STEP_NOT_REACHED) return { problem };
+    const anomaly = findAnomaly(looks, serial);
+    const isSuspect = isFailingAnomaly(anomaly, strict);
+    if (problem !== undefined) return { problem, isSuspect };
     // The requests to a dead service would match the run without requests.
     if (number > lastSerial) return { problem: 'no serial run followed it, so the service may have stopped working' };
-    const anomaly = findAnomaly(looks, serial);
+    if (
+      requests.length > 1 &&
+      requests.every(({ outcome }) => outcome === 'timeout') &&
+      serial.stateOf(last).size === 0
+    )
+      return {
+        problem: 'both requests timed out and changed nothing. Look for a deadlock, or raise limits.timeout',
+        isSuspect: true,
+      };
     const isPatient = [looks, ...listAllowedOrders(requests).map(serial.find)].every((runs) =>
       runs.some(({ stage }) => stage === 'late'),
     );
-    return isPatient || !isFailingAnomaly(anomaly, strict)
+    return isPatient || !isSuspect
       ? { anomaly }
-      : { problem: 'it differed from the serial runs, but the run did not wait for it to recover' };
+      : { problem: 'it differed from the serial runs, but the run did not wait for it to recover', isSuspect };
   }
 
   const tests = [...groupByKey(events, ({ number }) => number).values()].flatMap((looks) => {

@@ -26,6 +26,9 @@ export interface TrialEvent {
   problem?: string | undefined;
 }
 
+/** The `problem` of a trial whose fault or hold did not hit. */
+export const STEP_NOT_REACHED = 'its step was not reached';
+
 export interface TrialTest {
   /** The place of its requests in the scenario's `trials`. */
   list: 'races' | 'breaks';
@@ -51,6 +54,8 @@ export interface TrialRequest {
 export interface TrialsEvent {
   /** Noun phrases for what was not compared or not tried. */
   omissions: string[];
+  /** Set if restoring the stores did not suffice, so that the trials began again with fresh members. */
+  neededFreshMembers?: boolean;
   /** Why the trials ended early, and the name of the test that had begun last. */
   problem?: string | undefined;
   lastTest?: string | undefined;

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import type { SuiteFinding } from '../../report/conformance/comparison.js';
+import { maskSecrets } from '../../support/redact.js';
 import { slugify } from '../../support/slug.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
@@ -11,7 +12,7 @@ const MAX_NAME_LENGTH = 100;
 /** Copies the scenario of a finding into the folder of `--save-failures`. A different file of that name may guard an earlier bug, so it stays. */
 export function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding {
   const text = formatScenarioFor(openScenario(finding.file), folder, [
-    `${finding.name} (${finding.trial})`,
+    `${finding.name} (${maskSecrets(finding.trial)})`,
     '"touchstone run" fails on this file until the bug is fixed or waived. It computes the serial runs anew.',
   ]);
   const stem = join(folder, slugify(finding.name, MAX_NAME_LENGTH));

@@ -2,7 +2,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
-import { obligate } from '../../../checkers/core/obligations/obligation.js';
+import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import { withFreshTrials, withOnlyTrial } from '../../engine/scenario/overrides.js';
@@ -39,9 +39,21 @@ export async function confirmFinding(
   writeOutputFile('--out', scenario.file, formatScenarioFor(scenario, folder));
   options.onProgress?.('confirming a finding in a run of its own');
   const result = await runScenario(scenario, options);
-  if (finding === undefined || result.broken !== undefined) return result;
-  if (result.verdict.verdict === 'fail') return (await confirmFinding(result, options, out)) ?? result;
+  if (result.broken !== undefined) return result;
+  if (finding === undefined) {
+    if (result.verdict.verdict === 'fail') return result;
+    const why = `the trials failed with restored stores, but not with fresh members, so that does not count. See ${screened.history}`;
+    return withObligation(result, FINDING_REPEATS.note(why));
+  }
+  // The second run may have failed in another way, which needs its own confirmation.
+  const last = (await confirmFinding(result, options, out)) ?? result;
+  if (last.verdict.verdict === 'fail' || last.broken !== undefined) return last;
   const why = `the trial "${finding.name}: ${finding.details.test.name}" differed from the serial runs after other trials, but not in a run of its own. Try more --seeds, or see ${screened.history}`;
-  const obligations = [FINDING_REPEATS.open(why, { cause: 'defect' }), ...result.verdict.obligations];
-  return { ...result, asExpected: false, verdict: { ...result.verdict, ...concludeObligations(obligations) } };
+  return { ...withObligation(last, FINDING_REPEATS.open(why, { cause: 'defect' })), asExpected: false };
+}
+
+function withObligation(result: RunResult, added: Obligation): RunResult {
+  const { verdict, checks } = result;
+  const concluded = concludeObligations([added, ...verdict.obligations], checks, verdict.notExercised);
+  return { ...result, verdict: { ...verdict, ...concluded } };
 }

@@ -11,7 +11,7 @@ import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { HistoryError } from '../../history/io/errors.js';
-import { stringifySafely } from '../../report/escape.js';
+import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
 import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
@@ -92,6 +92,13 @@ export async function runAndReport(
       const confirm = async (result: RunResult, given: ScenarioRunOptions, policy: RepetitionPolicy) =>
         hooks.isConfirmed ? { result, isConfirmed: true } : confirmRun(result, given, policy, context);
       const alone = await confirmFinding(first.result, { ...first.options, snapshots: undefined }, request.out);
+      if (alone?.broken !== undefined && alone.verdict.verdict !== 'fail') {
+        progress.clear();
+        const { verdict, history } = first.result;
+        context.onNotice(
+          escapeTerminal(`Note: ${history} has a finding whose confirming run did not finish: ${verdict.because}`),
+        );
+      }
       let { result, isConfirmed } = alone
         ? { result: alone, isConfirmed: true }
         : await confirm(first.result, first.options, hooks);
@@ -169,9 +176,10 @@ export function reportRun(
     const names = path === undefined ? [] : findSecretsInFile(path);
     return names.length === 0 ? [] : `the ${kind} is not masked, and holds a secret from ${names.join(', ')}`;
   });
+  const skipped = scenario.trials && request.checkers.length > 0 ? ['added checkers do not run on trials'] : [];
   const fullReport = {
     ...baseReport,
-    remarks: [...(baseReport.remarks ?? []), ...secretRemarks],
+    remarks: [...(baseReport.remarks ?? []), ...skipped, ...secretRemarks],
     secretRemarks,
     file: screened ?? scenario.file,
     ...(screened !== undefined && { findingFile: scenario.file }),

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../history/traits.js';
 import type { TrialTest } from '../../history/trials.js';
 import { type Transport, usesStdio } from '../../runtime/node-api/transport.js';
-import { redactUrls } from '../../support/redact.js';
+import { maskSecrets, redactUrls } from '../../support/redact.js';
 import type { Scenario } from './scenario.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
@@ -61,10 +61,9 @@ export function withSimulator(scenario: Scenario, simulator: SimulatorChoice): S
 }
 
 /** Returns a copy of the scenario with only the requests of one trial, which runs first. */
-export function withOnlyTrial(
-  { lines: _lines, ...scenario }: Scenario,
-  { list, index, name: first }: TrialTest,
-): Scenario {
+export function withOnlyTrial({ lines: _lines, ...scenario }: Scenario, { list, index, name }: TrialTest): Scenario {
+  // The name may quote a key or a path, and the copy is written to a file that users commit.
+  const first = maskSecrets(name);
   const trials = scenario.trials!;
   const { races, breaks, ...settings } = documentOf(scenario).trials as Record<string, unknown[]>;
   return {
@@ -76,7 +75,10 @@ export function withOnlyTrial(
 
 /** Returns a copy of the scenario in which each trial gets fresh members. */
 export function withFreshTrials({ lines: _lines, ...scenario }: Scenario, first: string | undefined): Scenario {
-  const [document, settings] = [documentOf(scenario), { fresh: true, ...(first !== undefined && { first }) }];
+  const [document, settings] = [
+    documentOf(scenario),
+    { fresh: true, ...(first !== undefined && { first: maskSecrets(first) }) },
+  ];
   const source = { ...document, trials: { ...(document.trials as object), ...settings } };
   return { ...scenario, trials: { ...scenario.trials!, ...settings }, source };
 }

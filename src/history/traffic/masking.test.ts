@@ -60,5 +60,12 @@ describe('SQL', () => {
     ['SELECT pg_catalog.version()', 'housekeeping'],
     ['SELECT t.oid FROM pg_type t', 'housekeeping'],
     ['SELECT transfer(1, 2)', undefined],
+    ['select * from queue.add_job($1)', undefined],
+    ['select * from "queue"."add_job"($1)', undefined],
+    ['SELECT id FROM transfer(1, 2)', undefined],
+    ['SELECT * FROM unnest($1)', 'read'],
+    ['SELECT * FROM ((SELECT n FROM t)) a', 'read'],
+    ['SELECT extract(epoch FROM now()) FROM t', 'read'],
+    ['SELECT n FROM t WHERE a IS DISTINCT FROM lower(b)', 'read'],
   ])('%s has the role %s', (sql, role) => expect(parseSql(sql).role).toBe(role));
 });

@@ -33,7 +33,7 @@ const CASES: [system: string, setting: string, only: string, code: number, text:
   [MEMORY, 'mode=memory-race', 'pay + pay', 1, /is 5 instead of 10/],
   [WALLET, 'mode=dead', 'compare', 3, /timed out/],
   [WALLET, 'mode=wrong-password', 'compare', 3, /WRONGPASS/],
-  [WALLET, 'mode=cached', 'compare', 0, /passed/],
+  [WALLET, 'mode=cached', 'compare', 0, /each trial got fresh members/],
   [WALLET, 'mode=watchful', 'pay + pay', 0, /passed/],
   [WALLET, 'mode=exits', 'pay + fault', 1, /protocol\/died/],
   [WALLET, 'mode=timer', 'pay + pay', 0, /passed/],

@@ -24,13 +24,15 @@ interface ModelOptions {
   settings?: CompareSettings;
   /** Leaves out the serial runs that follow the trial, or its long wait. */
   omits?: 'controls' | 'patience';
+  /** An earlier attempt at the same test. */
+  earlier?: ModelTrial;
 }
 
 /** Checks one trial between the serial runs that a real run has. `serially` gets a number that is new in each call. */
 export function checkModelTrial(
   serially: (order: string[], number: number) => ModelOutcome,
   trial: ModelTrial,
-  { settings = {}, omits }: ModelOptions = {},
+  { settings = {}, omits, earlier }: ModelOptions = {},
 ) {
   const events: EventLine[] = [];
   let number = 0;
@@ -58,6 +60,7 @@ export function checkModelTrial(
   recordSerialRuns('settled');
   recordSerialRuns('settled');
   const name = pairs.length > 0 ? 'at once' : 'crash after COMMIT';
+  if (earlier) record(earlier, ['settled'], { list: 'races', index: 0, name });
   record(trial, omits === 'patience' ? ['settled'] : ['settled', 'late', 'resent'], { list: 'races', index: 0, name });
   if (omits !== 'controls') recordSerialRuns('settled', 'late');
   events.push({ v: 'run', k: 'trials', body: '{"omissions":[]}' });

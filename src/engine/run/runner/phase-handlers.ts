@@ -63,7 +63,7 @@ function startDriver(active: ActiveRun, context: DriverContext): void {
 function startTrials(active: ActiveRun, context: DriverContext): void {
   const { run, components } = active;
   const givenSession = components.clients.sessions.get(GIVEN_CLIENT);
-  runTrials({ run, context, members: components.members!, givenSession }, () => {
+  active.trialStage = runTrials({ run, context, members: components.members!, givenSession }, () => {
     recordSettled(active, true);
     run.advanceTo('stopping');
   });

@@ -172,7 +172,7 @@ export function createRunner(options: RunnerOptions): Runner {
   };
 }
 
-function progressOf({ run, components, driver }: ActiveRun): RunProgress {
+function progressOf({ run, components, driver, trialStage }: ActiveRun): RunProgress {
   const { nodes, clientProcesses, clients, relay } = components;
   const phase = run.phase();
   return {
@@ -181,7 +181,7 @@ function progressOf({ run, components, driver }: ActiveRun): RunProgress {
     completed: clients.completedCount(),
     open: clients.openCount(),
     planned: driver.plannedOperations,
-    stage: run.scenario.trials ? 'in trials and serial runs' : driver.stage?.(),
+    stage: trialStage?.() ?? driver.stage?.(),
     awaited: [...nodes, ...clientProcesses.keys()].filter((id) => PHASE_HANDLERS[phase].isWaitingFor(components, id)),
     inFlight: relay.inFlight(),
   };

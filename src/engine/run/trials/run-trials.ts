@@ -13,7 +13,8 @@ import { runSeries, UnsteadyError } from './trial-series.js';
 /** Many locks and retries last 30 s by default. In ns. */
 const LONG_WAIT = 35e9;
 
-export function runTrials(ports: TrialPorts, done: () => void): void {
+/** Returns a function that describes the current stage, for progress reports. */
+export function runTrials(ports: TrialPorts, done: () => void): () => string {
   const { run } = ports;
   const { scenario, host } = run;
   const { settle, patience = settle } = scenario.limits;
@@ -56,10 +57,15 @@ export function runTrials(ports: TrialPorts, done: () => void): void {
 
   function* runAll(): TrialTask {
     const problem = yield* tryModes();
-    const ending: TrialsEvent = { omissions: [...runner.state.omissions], ...(problem && { problem, lastTest }) };
+    const ending: TrialsEvent = {
+      omissions: [...runner.state.omissions],
+      ...(mode.restarts && !modes[0].restarts && { neededFreshMembers: true }),
+      ...(problem && { problem, lastTest }),
+    };
     run.record({ v: 'run', k: 'trials', body: JSON.stringify(ending) });
     done();
   }
 
   runTask(runAll(), (action) => host.schedule(host.now(), () => run.phase() === 'working' && action()));
+  return () => (mode.restarts ? 'in trials, each with fresh members' : 'in trials and serial runs');
 }

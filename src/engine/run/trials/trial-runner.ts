@@ -3,7 +3,7 @@ import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { PendingWorkReport } from '../../../history/pending-work.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import type { TrialEvent, TrialRequest } from '../../../history/trials.js';
+import { STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import { type AimedFault, planFaultAt } from './aim.js';
@@ -137,7 +137,7 @@ export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
     yield* awaitCallback(context.awaitFaults);
     const mayRetry = fault.kind === 'lose-reply' && (isInBackground || requests[0].outcome === 'timeout');
     const problem = yield* settle(modeOf().wait + (mayRetry ? RETRY_TIME : 0));
-    return { ...trial, requests, problem: isReached ? problem : 'its step was not reached' };
+    return { ...trial, requests, problem: isReached ? problem : STEP_NOT_REACHED };
   }
 
   return {

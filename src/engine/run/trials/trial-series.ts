@@ -8,6 +8,7 @@ import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../
 import { subtractStates } from '../../../../checkers/compare/states.js';
 import { findWaiver, nameTrialSubject, type TrialEvent, type TrialTest } from '../../../history/trials.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
+import { maskSecrets } from '../../../support/redact.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import type { RunContext } from '../runner/run-context.js';
 import { type LoneTrace, type PlannedTest, planBreaks, planRace, studyRequest, type TrialPlan } from './plan-tests.js';
@@ -100,8 +101,9 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
   }
 
   function* runTests(place: Omit<TrialTest, 'name'>, tests: readonly PlannedTest[]): TrialTask {
-    const kept = tests.flatMap((test) => (test.name === first ? Array<PlannedTest>(ATTEMPTS).fill(test) : []));
-    for (const { name, plans } of [...kept, ...tests.filter((test) => test.name !== first)])
+    const isFirst = ({ name }: PlannedTest) => name === first || maskSecrets(name) === first;
+    const kept = tests.flatMap((test) => (isFirst(test) ? Array<PlannedTest>(ATTEMPTS).fill(test) : []));
+    for (const { name, plans } of [...kept, ...tests.filter((test) => !isFirst(test))])
       for (const plan of plans)
         for (let attempt = 0; attempt < ATTEMPTS && !isOver(subjectOf(plan.requests)); attempt++) {
           if (yield* runTrial({ ...place, name }, plan)) break;
