@@ -1,4 +1,5 @@
 import { obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { checkModelTrial } from '../../../../test/support/history/trial-histories.js';
 import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
 import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
 import type { ConformanceSummary } from '../../../report/conformance/summary.js';
@@ -47,4 +48,21 @@ test('a failure of "given" is neither excused nor written', () => {
     'A request of "given" failed. A baseline never excuses that.\n',
     'Did not write the baseline known.txt: a request of "given" failed.\n',
   ]);
+});
+
+test('trials that compare nothing are neither excused nor written', () => {
+  const { verdict, obligations, check } = checkModelTrial(() => ({ changes: [] }), { order: ['pay'], changes: [] });
+  const runs = [runOf({ verdict, obligations, checks: [check] })];
+  const baseline = parseBaseline('reference-who-comes-first: unknown\n', 'shop', []);
+  expect(compareWithBaseline(baseline, runs, () => {})).toBe(3);
+  expect(createBaseline('known.txt', runs, {} as ConformanceSummary, false, () => {})).toBe(3);
+});
+
+test.each([
+  ['derived-pay-alone', 0],
+  ['derived-compare-tip-fault', 1],
+])('a known problem of %s that shows in a suite of trials gives exit code %i', (listed, code) => {
+  const name = 'derived-compare-pay-fault';
+  const baseline = parseBaseline(`# derived suite 2\n${listed}: mutual-exclusion/safety\n`, 'shop', [name]);
+  expect(compareWithBaseline(baseline, [runOf({ file: `${name}.yaml` })], () => {})).toBe(code);
 });

@@ -1,3 +1,4 @@
+import { hasComparedChange } from '../../../../checkers/compare/obligations.js';
 import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { isDeath } from '../../../engine/explore/tally.js';
 import { isFailedGiven } from '../../../engine/run/scenario-obligations.js';
@@ -34,6 +35,13 @@ function isUnprepared({ report: { verdict, obligations = [] } }: ConformanceRun)
   return verdict === 'unknown' && obligations.some(isFailedGiven);
 }
 
+/** Whether the suite consists of trials that neither failed nor compared anything, as with a dead service. */
+function comparesNothing(runs: readonly ConformanceRun[]): boolean {
+  const isEmpty = ({ report: { verdict, checks, obligations = [] } }: ConformanceRun) =>
+    verdict === 'unknown' && checks.some(({ coverage }) => coverage.comparison) && !hasComparedChange(obligations);
+  return runs.length > 0 && runs.every(isEmpty);
+}
+
 /** A crash is listed without its name, which may quote a secret, and changes when a function is renamed. */
 export function formatGap({ file }: ConformanceRun['report'], problem: string): string {
   return `${scenarioNameOf(file!)}: ${isDeath(problem) ? ruleOfFinding(problem) : problem}`;
@@ -53,7 +61,7 @@ function isCovered(gap: string, lines: ReadonlySet<string>): boolean {
   return lines.has(gap) || lines.has(ruleOfFinding(gap));
 }
 
-/** Returns an exit code that counts only new gaps, inconclusive runs and a failure of `given`. */
+/** Returns an exit code that counts only new gaps, inconclusive runs and a suite that tests nothing. */
 export function compareWithBaseline(
   baseline: Baseline,
   runs: readonly ConformanceRun[],
@@ -72,6 +80,9 @@ export function compareWithBaseline(
   if (unprepared !== undefined) {
     print('A request of "given" failed. A baseline never excuses that.\n');
     codes.push(exitCodeOf(unprepared.report));
+  } else if (comparesNothing(runs)) {
+    print('The trials compared nothing. A baseline never excuses that.\n');
+    codes.push(EXIT.undecided);
   }
   return worstExitCode([...codes, newGaps.length === 0 ? EXIT.asExpected : EXIT.notAsExpected]);
 }
@@ -97,6 +108,7 @@ export function createBaseline(
   if (codes.length > 0) return refuse(`${pluralize(codes.length, 'run')} did not complete`, worstExitCode(codes));
   const unprepared = runs.find(isUnprepared);
   if (unprepared !== undefined) return refuse('a request of "given" failed', exitCodeOf(unprepared.report));
+  if (comparesNothing(runs)) return refuse('the trials compared nothing', EXIT.undecided);
   if (countSkipped('fail-fast') > 0)
     return refuse('--fail-fast skipped some runs. Run once without it', EXIT.notAsExpected);
   if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))

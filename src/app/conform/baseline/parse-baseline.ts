@@ -19,7 +19,8 @@ export const DERIVED_FORMAT_LINE = '# derived suite 2';
  * cover the scenarios added since, because a known bug that shows in one more scenario is not a regression.
  *
  * Likewise, a baseline without DERIVED_FORMAT_LINE covers the derived scenarios that may be new, or all if it names none. A line
- * whose scenario is gone covers every step, because its own may have been renamed.
+ * whose scenario is gone covers every step, because its own may have been renamed. If the comparison has replaced the derived
+ * scenarios, their lines cover it.
  */
 export function parseBaseline(
   text: string,
@@ -34,7 +35,10 @@ export function parseBaseline(
   const lines = text.split('\n').map((one) => one.trim());
   const isDerived = (name: string) => name.startsWith(DERIVED_PREFIX);
   const [isCurrent, namesDerived] = [lines.includes(DERIVED_FORMAT_LINE), lines.some(isDerived)];
+  const isComparison = (name: string) => name.startsWith(`${DERIVED_PREFIX}compare-`);
+  const isReplacedByTrials = scenarios.filter(isDerived).every(isComparison);
   function listUnknownDerived(line: string): string[] {
+    if (isReplacedByTrials && isDerived(line) && !isComparison(line)) return scenarios.filter(isDerived);
     if (isCurrent) return [];
     if (!namesDerived) return scenarios.filter(isDerived);
     const isGone = isDerived(line) && !scenarios.includes(line.slice(0, line.indexOf(': ')));
