@@ -127,9 +127,12 @@ test('a search is undecided if requests keep ending with an exception', () =>
     });
   }));
 
-test('a calm phase does not wait for a follower that has always returned {ok: false}', async () => {
+test.each<Setup>([
+  ['followers', 2, false],
+  ['every third request', 5, 11],
+])('a calm phase does not use up its patience on %s', async (...setup) => {
   const keys = { workload: { clients: 4, operations: 40, calm: 'all' }, limits: { patience: '60s' } };
-  const { verdict, log } = await simulate(['followers', 2, false], 'ask n1', {}, keys);
+  const { verdict, log } = await simulate(setup, 'not now', {}, keys);
   expect(verdict.verdict).toBe('pass');
   expect(log!.time[log!.length - 1]).toBeLessThan(30e9);
 });

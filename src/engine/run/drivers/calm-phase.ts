@@ -59,6 +59,8 @@ function* probeInRounds(
   const [refusing, accepting] = [new Set(unproven), new Set<string>()];
   // Nor is one that has stopped serving what it once did. Of two nodes, that is all the evidence there is.
   const lapsed = new Set<string>();
+  // One answer suffices, because a system with occasional errors may never get through a whole round.
+  const recovered = new Set<string>();
   const hasRecovered = () =>
     unserved.size + unanswered.size + unproven.size + (accepting.size > 1 ? refusing.size : 0) === 0 &&
     (lapsed.size === 0 || (accepting.size <= 1 && nodes.length !== 2));
@@ -87,8 +89,9 @@ function* probeInRounds(
           mayBeLapse,
         } = (completion && interpretProbe?.(request, completion)) ?? {};
         if (isDeclaredRefusal) unserved.delete(name);
-        if (mayBeLapse && patience.needsEveryNode && requests.hasServed(at, name)) lapsed.add(`${at} ${name}`);
-        else lapsed.delete(`${at} ${name}`);
+        if (!mayBeLapse) recovered.add(`${at} ${name}`);
+        if (recovered.has(`${at} ${name}`)) lapsed.delete(`${at} ${name}`);
+        else if (patience.needsEveryNode && requests.hasServed(at, name)) lapsed.add(`${at} ${name}`);
         if (meaning !== 'failure') unanswered.delete(`${at} ${name}`);
         if (meaning !== 'unclear' && meaning !== 'failure') unproven.delete(at);
         if (meaning === 'answer' || isOwnErrorCode(completion?.errorCode)) refusing.delete(at);
