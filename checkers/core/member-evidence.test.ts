@@ -151,6 +151,7 @@ const late = ([first, send, receipt]: Report[]): Report[] => [first, receipt, [3
 const LETTERS = { members: { count: 3, others: [], ids: ['A', 'B', 'C'] } };
 
 test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
+  ['a clock with a process ID', [[0, 'n1', 'send', { clock: 7.1 }, 5]], /^unknown .*must be an integer/],
   ['a merged clock', ping(6), /^pass/],
   ['a clock that was not merged', ping(2), /^fail receive/],
   ['members by number', ping(2, [2, 1]), /^fail receive/],
@@ -166,12 +167,12 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
   [
     'a message that is printed after a delay',
     [...ping(6), [900, 'n2', 'send', { to: 'n3', type: 'ping', clock: 2 }, 5]],
-    /^pass .*is assumed to have been stamped earlier/,
+    /^pass .*was stamped earlier/,
   ],
   [
     'a printed message with a tick that was used before',
     [...ping(6), [900, 'n2', 'send', { to: 'n3', type: 'ping', clock: 1 }, 5]],
-    /^unknown n2 printed a "send" with an old clock/,
+    /^unknown .*n2 sends ping and shows clock 1. Expected at least 6/,
   ],
   [
     'a message with an old clock in the event file',

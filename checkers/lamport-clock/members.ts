@@ -29,7 +29,11 @@ export function createMemberExemptions(history: History, mayShareTick: boolean):
 /** Finds a mistake in the members' reports with which correct clocks would look wrong. */
 export function findReportingMistake(history: History): string | undefined {
   const nameOf = createMemberNamer(history.header);
-  for (const { member, row, body } of memberEvidenceOf(history)?.events.values() ?? []) {
+  const events = [...(memberEvidenceOf(history)?.events.values() ?? [])];
+  const clocked = events.filter(({ body }) => body!.clock !== undefined);
+  if (clocked.length > 0 && !clocked.some(({ body }) => Number.isSafeInteger(body!.clock)))
+    return `a "clock" must be an integer, but that of ${clocked[0].member} is not (event ${clocked[0].row}). Of a pair such as 7.2, report only the counter`;
+  for (const { member, row, body } of events) {
     const problem = describeMisspelledReceiver(body!, nameOf);
     if (problem !== undefined) return `${member} reported "send" (event ${row}), but ${problem}`;
   }

@@ -10,6 +10,7 @@ import {
   printClocksCarelessly,
   printEarlyLocalEvents,
   printLock,
+  printPings,
   printSnapshots,
   RECEIPT_STYLES,
   SEND_STYLES,
@@ -57,13 +58,18 @@ test.each(RECEIPT_STYLES)("a reply that ignores its request's clock fails, with 
   expect(runChecker(CHECKERS['lamport-clock'], printClocks(1, 'at once', receipt, 'no max')).verdict).toBe('fail'),
 );
 
+test.each(RECEIPT_STYLES)("a clock that only counts its receipts fails, with the receipt's clock %s", (receipt) => {
+  expectVerdict('pass', 'lamport-clock', (seed) => printPings(seed, receipt, false));
+  expectVerdict('fail', 'lamport-clock', (seed) => printPings(seed, receipt, true));
+});
+
 test('no mix of sleeps, shared clocks and restamped messages makes a correct clock fail', () => {
   const seeds = [43, 768, 1252, 3230, ...Array(sample(40, 1000)).keys()];
   const fails = (seed: number) => runChecker(CHECKERS['lamport-clock'], printClocksCarelessly(seed)).verdict === 'fail';
   expect(seeds.filter(fails)).toEqual([]);
 });
 
-test.each([15, 81, 181, 503])('late sends do not excuse a clock that never jumps (seed %i)', (seed) =>
+test.each([15, 27, 31, 33, 67, 81, 181, 503])('no style excuses a clock that never jumps (seed %i)', (seed) =>
   expect(runChecker(CHECKERS['lamport-clock'], printClocksCarelessly(seed, 'no max')).verdict).toBe('unknown'),
 );
 

@@ -17,10 +17,10 @@ function createProgram(seed: number, sections: Partial<SystemSpec>, kinds: strin
   return {
     draw: createDraws(seed, 'printed program'),
     after: (ms: number, action: () => void) => void queue.push({ time: now + ms, action }),
-    print: (member: string, kind: string, fields: object = {}) =>
+    print: (member: string, kind: string, fields: object = {}, notBefore = now - 5) =>
       record(
         { v: 'run', k: 'member-event' },
-        { member, life: 1, notBefore: (now - 5) * 1e6, printed: true, event: { kind, ...fields } },
+        { member, life: 1, notBefore: notBefore * 1e6, printed: true, event: { kind, ...fields } },
       ),
     request(at: string, name: string, result: object = {}) {
       record({ v: 'client', k: 'invoke', node: 'c1' }, { do: name, at });
@@ -158,6 +158,24 @@ export function printClocksCarelessly(seed: number, bug?: 'no max'): History {
       request(member, 'ask');
       clocks[member] += Number(hasSilentTicks);
       send(member, 'ask', peersOf(member));
+    });
+  return run();
+}
+
+/** Two members ping each other without replies, and n1 has unprinted ticks. The simulator takes it all for one exchange. */
+export function printPings(seed: number, receiptStyle: (typeof RECEIPT_STYLES)[number], hasBug: boolean): History {
+  const { draw, after, print, request, run } = createProgram(seed, { lamportClock: { ticks: [] } });
+  const clocks = perMember(() => 0);
+  for (let round = 1; round <= 30; round++)
+    after(round * 100, () => {
+      const [from, to] = draw.sample(['n1', 'n2'], 2);
+      request(from, 'ping');
+      clocks[from] += from === 'n1' ? 6 : 1;
+      const [stamp, before] = [clocks[from], clocks[to]];
+      print(from, 'send', { type: 'ping', to, clock: stamp }, 0);
+      clocks[to] = Math.max(before, hasBug ? 0 : stamp) + 1;
+      const clock = [clocks[to], before, clocks[to] - 1, stamp][RECEIPT_STYLES.indexOf(receiptStyle)];
+      after(3, () => print(to, 'recv', { type: 'ping', from, clock }));
     });
   return run();
 }

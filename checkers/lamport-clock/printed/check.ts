@@ -1,15 +1,15 @@
 import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { countWipes } from '../../analysis/member-events.js';
-import { describeLateSend, memberEvidenceOf } from '../../analysis/member-order.js';
+import { memberEvidenceOf } from '../../analysis/member-order.js';
 import type { Findings } from '../../core/checker.js';
 import { createFindings, type FindingsBuilder, step } from '../../core/findings.js';
 import { describeUnpaired } from '../../core/member-evidence.js';
 import { findMessageClocksInReceipts } from '../members.js';
-import { type ClockProblem, fitClockStyle, repeatsTick, type StyleFit } from './bounds.js';
+import { type ClockProblem, findClockProblems } from './bounds.js';
 import { findIgnoredClocks } from './ignored-clocks.js';
 import { type ClockLine, hasClock, MAX_STALL, readClockLines } from './lines.js';
-import { type ClockStyle, describeClockStyle, listClockStyles } from './styles.js';
+import { type ClockStyle, describeClockStyle, listClockStyles, mayLackMax } from './styles.js';
 
 const ORDER_RULES = ['program-order', 'receive'];
 
@@ -20,52 +20,32 @@ export function hasPrintedClocks(history: History): boolean {
 
 /**
  * A printed line does not say which clock it shows, nor when that was read. The clocks pass if one style of printing explains
- * all lines. They fail only on what holds in every style: an ignored clock, or the event file. Anything else is undecided.
+ * all lines, and a plain counter does not. They fail only on what holds in every style: an ignored clock, or the event file.
  */
 export function checkPrintedClocks(history: History): Findings {
   const { ticks, restart } = history.header.spec.lamportClock!;
   const findings = createFindings(history);
-  const lines = readClockLines(history, []);
-  const fits = listClockStyles(lines).map((style) => fitClockStyle(lines, style, ticks));
-  const fit = fits.find(({ problems }) => problems.length === 0) ?? fitEarlyLocalEvents(findings, ticks);
+  const lines = readClockLines(history);
+  const styles = listClockStyles(lines);
+  const style = styles.find((one) => findClockProblems(lines, one, ticks).length === 0);
   const mismatch = findUnsentReceipt(history);
   if (mismatch !== undefined) findings.unjudged('receive', 'bad-evidence', mismatch);
-  else if (fit === undefined) reportProblems(findings, lines, fits[0]);
-  else stateAssumptions(findings, fit, fit === fits[0]);
-  if (restart !== 'fresh') checkRestarts(findings, lines, (fit?.style.send ?? 'before') === 'before');
-  return findings.done(countComparisons(lines, (fit ?? fits[0]).style));
-}
-
-/** Takes local events to show the clock before their increment. With races or current clocks, that would hide a missing one. */
-function fitEarlyLocalEvents({ history, qualify }: FindingsBuilder, ticks: readonly string[]): StyleFit | undefined {
-  const kinds = ticks.filter((kind) => kind !== 'send' && kind !== 'recv');
-  const lines = readClockLines(history, kinds);
-  const styles = listClockStyles(lines).filter(({ send, hasRaces }) => send !== 'current' && !hasRaces);
-  const fit = styles.map((style) => fitClockStyle(lines, style, ticks)).find(({ problems }) => problems.length === 0);
-  for (const kind of fit ? kinds : []) qualify(`"${kind}" is assumed to show the clock before its increment`);
-  return fit;
-}
-
-function stateAssumptions({ history, qualify, unjudged }: FindingsBuilder, fit: StyleFit, isUsual: boolean): void {
-  const repeated = fit.lateSends.find(repeatsTick);
-  if (fit.style.hasRaces && history.header.host !== 'sim')
-    unjudged(ORDER_RULES, 'ambiguous', 'the clocks are right only if lines were printed late. Run with --sim');
-  else if (!isUsual) qualify(`the clocks are right, assuming that ${describeClockStyle(fit.style)}`);
-  if (repeated !== undefined) unjudged(ORDER_RULES, 'ambiguous', describeLateSend(history, repeated.row));
-  else if (fit.lateSends.length > 0)
-    qualify('a "send" was printed with an old clock, and is assumed to have been stamped earlier');
+  else if (style === undefined) reportProblems(findings, lines, findClockProblems(lines, styles[0], ticks));
+  else if (mayLackMax(lines, style)) reportProblems(findings, lines, []);
+  else if (style.hasRaces && history.header.host !== 'sim')
+    findings.unjudged(ORDER_RULES, 'ambiguous', 'the clocks are right only if lines were printed late. Run with --sim');
+  else if (style !== styles[0]) findings.qualify(`the clocks are right, assuming that ${describeClockStyle(style)}`);
+  if (restart !== 'fresh') checkRestarts(findings, lines, (style?.send ?? 'before') === 'before');
+  return findings.done(countComparisons(lines, style ?? styles[0]));
 }
 
 /** Some line is then unread or matched twice, which shifts the other pairs. */
 function findUnsentReceipt(history: History): string | undefined {
   const end = history.time[history.length - 1];
   // The run may have ended between a message and its line.
-  const { receipt } =
-    memberEvidenceOf(history)!.unpaired.find(
-      ({ receipt, send }) =>
-        send === undefined && (history.header.host !== 'sim' || end - history.time[receipt.row] > MAX_STALL),
-    ) ?? {};
-  return receipt && `${receipt.member} ${describeUnpaired(undefined)} (event ${receipt.row})`;
+  const isCutOff = (row: number) => history.header.host === 'sim' && end - history.time[row] <= MAX_STALL;
+  const unsent = memberEvidenceOf(history)!.unpaired.find(({ receipt, send }) => !send && !isCutOff(receipt.row));
+  return unsent && `${unsent.receipt.member} ${describeUnpaired(undefined)} (event ${unsent.receipt.row})`;
 }
 
 function describeLine({ member, kind, clock, body, send }: ClockLine): string {
@@ -80,7 +60,7 @@ const listCitedLines = ({ line, cause, isReceived }: ClockProblem) => [
 const describeProblem = (problem: ClockProblem) =>
   `${listCitedLines(problem).map(describeLine).join(', then ')}. Expected at least ${problem.min}.`;
 
-function reportProblems(findings: FindingsBuilder, lines: readonly ClockLine[], { problems }: StyleFit): void {
+function reportProblems(findings: FindingsBuilder, lines: readonly ClockLine[], problems: ClockProblem[]): void {
   const exact = problems.filter((problem) => listCitedLines(problem).every(({ isPrinted }) => !isPrinted));
   const doubt = findMessageClocksInReceipts(findings.history);
   const certain = exact.length > 0 && doubt === undefined ? exact : findIgnoredClocks(lines);
@@ -88,7 +68,9 @@ function reportProblems(findings: FindingsBuilder, lines: readonly ClockLine[], 
     const steps = listCitedLines(problem).map((one) => step(describeLine(one), one.row));
     findings.violation(problem.isReceived ? 'receive' : 'program-order', describeProblem(problem), ...steps);
   }
-  const why = `${describeProblem(problems[0])} Either the clock is wrong, or event ${problems[0].line.row} shows another value than the one after its tick. Print that value under the clock's lock, or write it to the event file, which is exact`;
+  const why = problems[0]
+    ? `${describeProblem(problems[0])} Either the clock is wrong, or event ${problems[0].line.row} shows another value than the one after its tick. Print that value under the clock's lock, or write it to the event file, which is exact`
+    : 'no clock is seen to jump to that of a message. Run more operations, or print each clock right after its tick';
   if (certain.length === 0) findings.unjudged(ORDER_RULES, 'ambiguous', doubt ?? why);
 }
 

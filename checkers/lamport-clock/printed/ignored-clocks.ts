@@ -2,13 +2,13 @@
  * Finds receivers that ignore the clock of a message, whichever style their lines have.
  *
  * A receipt with a low clock proves nothing, because it may show the clock before the merge. But a member that receives the
- * timestamp 9 at clock 4 jumps to at least 9, and never has 5 to 8. The evidence is a later line with such a clock, where
- * every line is allowed to be as late as the sleeps of the program could make it.
+ * timestamp 9 at clock 4 jumps to at least 9, and never has 5 to 8. The evidence is a later line with such a clock that
+ * follows the handling of the message: the clock has counted the receipt, or the line is its reply, or it follows any sleep.
  */
 
 import { groupByKey } from '../../../src/support/collections.js';
-import { type ClockLine, MAX_STALL } from './lines.js';
-import { gainOf } from './styles.js';
+import { type ClockLine, isTick, MAX_STALL } from './lines.js';
+import { gainOf, MIN_SAMPLE } from './styles.js';
 
 /** A program may print a receipt, and sleep before it merges. Assignments ask for delays of up to 5 s. */
 const MAX_UNSEEN_SLEEP = 10e9;
@@ -16,7 +16,8 @@ const MAX_UNSEEN_SLEEP = 10e9;
 /** Returns the first such line of each incarnation. */
 export function findIgnoredClocks(lines: readonly ClockLine[]) {
   const receipts = lines.filter(({ send }) => send !== undefined);
-  const stamps = new Map(receipts.map((receipt) => [receipt, leastStampOf(receipt.send!)]));
+  const isQuoted = receipts.every(({ clock, send }) => clock === send!.clock);
+  const stamps = new Map(receipts.map((one) => [one, isQuoted ? one.clock : leastStampOf(one.send!)]));
   const lateness = lines.reduce((max, line) => Math.max(max, line.lateness), 0);
   // A receipt that is below its message's timestamp cannot be quoting it.
   const showsOwnClock = (line: ClockLine) => line.kind === 'send' || line.clock < (stamps.get(line) ?? 0);
@@ -24,7 +25,8 @@ export function findIgnoredClocks(lines: readonly ClockLine[]) {
   const isOwnTick = ({ previous, sameClock }: ClockLine) => previous?.kind === 'send' && sameClock.length === 1;
   const receiptsTick = receipts.every((receipt) => gainOf(receipt) > 0) && receipts.some(isOwnTick);
 
-  return [...groupByKey(lines, ({ owner }) => owner).values()].flatMap((own) => {
+  return [...groupByKey(lines.filter(isTick), ({ owner }) => owner).values()].flatMap((own) => {
+    const isCounter = countsReceipts(own);
     /** The receipts whose timestamps the member's clock has not been seen to pass. */
     let ahead: ClockLine[] = [];
     for (const line of own) {
@@ -32,7 +34,8 @@ export function findIgnoredClocks(lines: readonly ClockLine[]) {
       const cause = ahead.find((receipt) => {
         const stamp = stamps.get(receipt)!;
         if (receiptsTick && receipt.clock < stamp && receipt.clock <= line.clock) return true;
-        return line.clock < stamp && showsOwnClock(line) && followsMerge(line, receipt, lateness);
+        const isHandled = isCounter && line.kind === 'send';
+        return line.clock < stamp && showsOwnClock(line) && (isHandled || followsMerge(line, receipt, lateness));
       });
       if (cause !== undefined) return { line, cause, min: stamps.get(cause)! + 1, isReceived: true };
       if (stamps.has(line)) ahead.push(line);
@@ -41,8 +44,16 @@ export function findIgnoredClocks(lines: readonly ClockLine[]) {
   });
 }
 
+/** Whether each send's clock has counted the receipts before it. A constant gain might come from unprinted ticks instead. */
+function countsReceipts(own: readonly ClockLine[]): boolean {
+  const sends = own.flatMap(({ kind, clock }, count) => (kind === 'send' ? { clock, count } : []));
+  const steps = sends.slice(1).map(({ clock, count }, i) => [clock - sends[i].clock, count - sends[i].count]);
+  const unprinted = new Set(steps.map(([gain, lines]) => gain - lines));
+  return steps.length >= 2 * MIN_SAMPLE && unprinted.size === 1 && steps.some(([gain]) => gain !== steps[0][0]);
+}
+
 /** Returns the least timestamp that a send's message may have. Other work may have advanced the clock before it was printed. */
-function leastStampOf(send: ClockLine): number {
+export function leastStampOf(send: ClockLine): number {
   if (!send.isPrinted) return send.clock;
   const wasUnsent = (receipt?: ClockLine) => (receipt?.send?.notBefore ?? 0) > send.time + MAX_STALL;
   const rivals = send.listNearby().filter(({ line, row }) => row < send.row || !wasUnsent(line));
@@ -69,5 +80,5 @@ function followsMerge(line: ClockLine, receipt: ClockLine, lateness: number): bo
   const [first, ...others] = line.listNearby().filter(({ row }) => row < line.row);
   const isReply = lateness === 0 && first?.line === receipt && others.every((one) => one.line?.kind === 'recv');
   const isNewWork = isMerged && (findLineBefore(line, lateness)?.time ?? 0) >= receipt.time;
-  return line === line.broadcast[0] && (isReply || isNewWork);
+  return isReply || isNewWork;
 }

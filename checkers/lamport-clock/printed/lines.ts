@@ -19,6 +19,8 @@ export interface ClockLine extends MemberEvent {
   previous?: ClockLine | undefined;
   /** The incarnation's lines with this clock, including this one. */
   sameClock: ClockLine[];
+  /** How many requests its member had received. */
+  requests: number;
   /** For a receipt: its send, if that has a clock. */
   send?: ClockLine | undefined;
   /** This and the fields below are for sends. One that is printed after its receipt may have merged the clock of the reply. */
@@ -28,26 +30,26 @@ export interface ClockLine extends MemberEvent {
   /** How long after it was stamped it may have been printed. This is 0 unless the program sleeps before such lines. */
   lateness: number;
   /** The member's other lines and requests within that time, or within a stall, on either side. */
-  listNearby(): { row: number; time: number; line?: ClockLine }[];
+  listNearby(): { row: number; time: number; line: ClockLine | undefined }[];
 }
 
 /** A shorter silence may be a stall, and a longer one is a sleep. */
 export const MAX_STALL = 50e6;
 
-/** The printed events of the `earlyKinds` are taken to show the clock before their increment. */
-export function readClockLines(history: History, earlyKinds: readonly string[]): ClockLine[] {
+export function readClockLines(history: History): ClockLine[] {
   const { events, unpaired } = memberEvidenceOf(history)!;
   const lines = new Map<number, ClockLine>();
   for (const event of events.values()) {
-    const { row, member, life, body, isPrinted } = event;
+    const { row, member, life, body } = event;
     const [kind, clock] = [String(body!.kind), Number.isSafeInteger(body!.clock) ? Number(body!.clock) : Number.NaN];
     if (Number.isNaN(clock) && kind !== 'recv') continue;
     lines.set(row, {
       ...event,
       kind,
-      clock: clock + Number(isPrinted && earlyKinds.includes(kind)),
+      clock,
       owner: `${member} ${life}`,
       time: history.time[row],
+      requests: 0,
       sameClock: [],
       broadcast: [],
       lateness: 0,
@@ -64,6 +66,7 @@ export function readClockLines(history: History, earlyKinds: readonly string[]):
   return all;
 }
 
+export const isTick = (line: ClockLine): boolean => line.kind !== 'send' || line === line.broadcast[0];
 export const hasClock = ({ clock }: ClockLine): boolean => !Number.isNaN(clock);
 
 /** Threads may print the messages of one link in any order. If any pairing of them is right, the one by clock is. */
@@ -97,10 +100,11 @@ function relateLines({ header: { spec, nodes } }: History, own: readonly ClockLi
 function measureLateness(history: History, lines: readonly ClockLine[]): void {
   const { invoke } = clientOperationsOf(history);
   const sends = [...groupByKey(lines, ({ member }) => member)].flatMap(([member, own]) => {
-    const requests = (requestsByNodeOf(history).get(member) ?? []).map((i) => ({ row: invoke[i] }));
-    const work: ReturnType<ClockLine['listNearby']> = [...requests, ...own.map((line) => ({ row: line.row, line }))]
-      .map((one) => ({ ...one, time: history.time[one.row] }))
-      .sort((a, b) => a.row - b.row);
+    const rows = (requestsByNodeOf(history).get(member) ?? []).map((i) => invoke[i]);
+    const requests = rows.map((row) => ({ row, time: history.time[row], line: undefined }));
+    const work = [...requests, ...own.map((line) => ({ row: line.row, time: line.time, line }))];
+    work.sort((a, b) => a.row - b.row);
+    for (const line of own) line.requests = firstAbove(rows, line.row);
     const times = work.map(({ time }) => time);
     return work.flatMap(({ line, time }, i) =>
       line?.kind === 'send' ? { send: line, silence: time - times[i - 1], work, times } : [],
@@ -115,6 +119,9 @@ function measureLateness(history: History, lines: readonly ClockLine[]): void {
     // A broadcast may sleep before each of its messages, and a pause lengthens any sleep.
     if (send.isPrinted && delayedTypes.has(send.body!.type))
       send.lateness = longest * history.header.nodes.length + paused;
+    // The simulator allows for a line that follows the replies to its message. One that precedes the receipt does not.
+    if (history.header.host === 'sim' && !send.followsReceipt)
+      send.notBefore = Math.max(send.notBefore, send.time - MAX_STALL - paused);
     const [from, to] = [-1, 1].map((side) => firstAbove(times, send.time + side * (send.lateness + MAX_STALL)));
     send.listNearby = () => work.slice(from, to).filter(({ line }) => line?.broadcast !== send.broadcast);
   }
