@@ -74,6 +74,7 @@ describe('findings', () => {
     const rows = [
       insert('users', { password_hash: 'hunter2' }),
       insert('auth_tokens', { key: 'hunter2' }),
+      insert('sessions', { id: 'hunter2' }),
       insert('buckets', { s3_api_key: 'hunter2' }),
       insert('hooks', { url: 'https://ann:hunter2@host', link: '/reset?token=hunter2' }),
       insert('tokens', { hunter2a1B2c3: 'ann' }),

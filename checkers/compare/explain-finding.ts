@@ -6,6 +6,7 @@ import { type Diagnosis, failingStep, step } from '../core/findings.js';
 import type { Verdict, Violation } from '../core/verdict.js';
 import type { ComparedRun, ComparisonDetails, StateDifference } from '../core/violation-details.js';
 import { listNearestRuns } from './compare-trial.js';
+import type { ChangedRow } from './rows.js';
 import { isAcknowledged, listChangedPaths } from './serial-runs.js';
 import { describeStateDifferences } from './states.js';
 import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from './trial-results.js';
@@ -39,6 +40,16 @@ export function explainFinding(
     return { title, requests: run.requests.map(describeRequest), events: [run.since, rows.get(run)!] };
   }
 
+  /** A line that ignored `job:b.attempts` would not cover the next argument. */
+  function generalizePath({ path, row }: { path: string; row: ChangedRow }): string {
+    if (row.source.kind !== 'key') return path;
+    const values = trial.requests.flatMap(({ events }) => Object.values({ ...history.body(events[0]), do: undefined }));
+    return (
+      row.table.replace(/(?<=[:.])[^:.]+/g, (part) => (values.includes(part) ? '*' : part)) +
+      path.slice(row.table.length)
+    );
+  }
+
   const details: ComparisonDetails = {
     kind: 'comparison',
     test: trial.test!,
@@ -48,7 +59,7 @@ export function explainFinding(
       const differences = all.slice(0, MAX_DIFFERENCES);
       return { ...describeRun(run), differences, omittedDifferences: all.length - differences.length };
     }),
-    paths: listChangedPaths(nearest[0].rows).map(({ path }) => path),
+    paths: [...new Set(listChangedPaths(nearest[0].rows).map(generalizePath))],
     waiver: formatWaiver('allow', [subject]),
   };
   const diagnosis: Diagnosis = [

@@ -99,7 +99,8 @@ function formatColumn({ table, cells }: ChangedRow, column: string): string {
   const parts = column.split('.');
   const isGeneric = ['key', 'value', KEY_COLUMN].includes(parts.at(-1)!);
   const singulars = table.split(/[.:]/).map((name) => name.replace(/s$/, ''));
-  const names = isGeneric ? [...parts, ...singulars] : parts;
+  const isSessionId = ['id', 'sid', KEY_COLUMN].includes(column) && /(?:^|[_:.])sess(?:ions?)?(?::|$)/i.test(table);
+  const names = [...parts, ...(isGeneric ? singulars : []), ...(isSessionId ? ['session_id'] : [])];
   const values = cells.flatMap((cell) => (cell.column === column ? cell.value : []));
   const shown = values.map((value) => names.reduce((masked: unknown, name) => maskFieldValue(name, masked), value));
   return values.length === 0 ? 'null' : clipWireText(shown.join(', '), MAX_VALUE_LENGTH) || '""';

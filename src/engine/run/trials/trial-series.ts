@@ -6,12 +6,20 @@ import {
 } from '../../../../checkers/compare/compare-trial.js';
 import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
 import { subtractStates } from '../../../../checkers/compare/states.js';
-import { findWaiver, nameTrialSubject, type TrialEvent, type TrialTest } from '../../../history/trials.js';
+import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
+import {
+  findWaiver,
+  nameTrialSubject,
+  type TrialEvent,
+  type TrialRequest,
+  type TrialTest,
+} from '../../../history/trials.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import { maskSecrets } from '../../../support/redact.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import type { RunContext } from '../runner/run-context.js';
 import { type LoneTrace, type PlannedTest, planBreaks, planRace, studyRequest, type TrialPlan } from './plan-tests.js';
+import { TrialError } from './service-state.js';
 import type { TrialTask } from './task.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from './trial-runner.js';
 
@@ -78,10 +86,22 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     }
   }
 
-  /** The first request after a fault may meet a dead connection or a cold cache, so nothing is learned from it. */
-  function* warmUp(steps: readonly OperationStep[]): TrialTask {
-    for (let attempt = 0; attempt < ATTEMPTS && steps.length === 1 && !options.restarts; attempt++)
-      if ((yield* runner.runSerially(steps)).requests.every(isAcknowledged)) return;
+  /**
+   * The first request after a fault may meet a dead connection or a cold cache, so nothing is learned from it. Returns the last
+   * request if the service still fails when the patience is over. A refusal may only mean that a session was lost.
+   */
+  function* warmUp(steps: readonly OperationStep[]): TrialTask<TrialRequest | undefined> {
+    if (steps.length > 1 || options.restarts) return undefined;
+    for (let [attempt, waited] = [1, 0]; ; attempt++) {
+      const [request] = (yield* runner.runSerially(steps)).requests;
+      if (isAcknowledged(request)) return undefined;
+      if (attempt < ATTEMPTS) continue;
+      if (request.outcome !== 'error' && request.outcome !== 'timeout') return undefined;
+      if (waited >= options.patience) return request;
+      const wait = Math.max(1e9, waited);
+      waited += wait;
+      yield* runner.settle(wait);
+    }
   }
 
   /** Returns whether the trial has reached its step. */
@@ -96,7 +116,12 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
       yield* investigate(trial, looks, plan.requests);
       if (isFailing(looks)) found.set(subject, new Set([...(found.get(subject) ?? []), ...listTables()]));
     }
-    yield* warmUp(plan.requests);
+    const failed = yield* warmUp(plan.requests);
+    // Fresh members would hide that.
+    if (failed !== undefined && findWaiver(settings, subject) === undefined)
+      throw new TrialError(
+        `the service did not recover from a ${test.name} within limits.patience: "${failed.operation}" still ${describeTrialReply(failed)}`,
+      );
     return trial.problem === undefined;
   }
 

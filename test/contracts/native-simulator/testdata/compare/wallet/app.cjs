@@ -16,6 +16,7 @@ const modes = {
   // This is correct too, and exits only if the store is restored.
   watchful: async () => (await modes.atomic()) >= (total += 5) - 5 || process.exit(1),
   exits: () => modes.atomic().catch(() => process.exit(1)),
+  'stays-broken': () => modes.atomic().catch(() => (modes[MODE] = modes.dead)()),
   timer: () => void setTimeout(modes.atomic, 4000),
   'pops-job': () => redis.lpush('jobs', 5),
   dead: () => new Promise(() => {}),
