@@ -63,6 +63,16 @@ describe('findings', () => {
     expect(checkModelTrial(serially, trial, { settings: { strict: true } }).verdict).toBe('fail');
   });
 
+  test('a back-to-back run explains two successes, but no state', () => {
+    const serially = (order: string[]): ModelOutcome => ({
+      changes: updatesIn(order).length > 0 ? [credit(5)] : [],
+      outcomes: ['acknowledged', 'refused'],
+    });
+    expect(checkModelTrial(serially, LOST_UPDATE).because).toMatch(/both-succeeded/);
+    expect(checkModelTrial(serially, LOST_UPDATE, { repeatsBackToBack: true }).verdict).toBe('pass');
+    expect(checkModelTrial(paying(), LOST_UPDATE, { repeatsBackToBack: true }).verdict).toBe('fail');
+  });
+
   test('a server error under conflict fails only with strict', () => {
     const check = (strict: boolean) =>
       checkModelTrial(paying(), { ...LOST_UPDATE, outcomes: ['acknowledged', 'error'] }, { settings: { strict } });

@@ -62,8 +62,10 @@ function reviewReplies(
   serial: SerialRuns,
 ): Anomaly | undefined {
   const refusals = matches.map(({ run }) => run.requests.find((one) => !isAcknowledged(one)));
-  if (requests.every(isAcknowledged) && refusals.every((one) => one !== undefined))
+  if (requests.every(isAcknowledged) && refusals.every((one) => one !== undefined)) {
+    if (serial.succeedBackToBack(requests)) return undefined;
     return isSurplusHarmful(requests, refusals, serial) ? 'both-succeeded' : 'replies';
+  }
 
   const isAlike = (one: TrialRequest, usual: TrialRequest) =>
     one.outcome === 'timeout' ||

@@ -14,6 +14,11 @@ import { learnVariation } from './variation.js';
 export interface SerialRuns {
   /** Returns the runs of these requests in this order. */
   find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
+  /**
+   * Returns whether both requests succeed in some order if the second does not wait for the first's background work. The state of
+   * such a run is no reference, because that work may race.
+   */
+  succeedBackToBack(pair: readonly TrialRequest[]): boolean;
   stateOf(trial: TrialEvent): NetState;
   replyOf(request: TrialRequest): NetState;
   /** Returns whether a trial was acknowledged and has changed something, even if that is ignored or masked. */
@@ -45,7 +50,8 @@ export function isUpdateRequest({ spec }: ComparedSystem, { operation }: TrialRe
 }
 
 export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedSystem): SerialRuns {
-  const serial = trials.filter(({ test }) => test === undefined);
+  const serial = trials.filter(({ test, stage }) => test === undefined && stage !== 'back-to-back');
+  const backToBack = trials.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
   const byOrder = groupByKey(serial, ({ requests }) => orderOf(requests));
   const [settled, late] = ['settled', 'late'].map((wanted) =>
     [...byOrder.values()]
@@ -80,6 +86,8 @@ export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedS
 
   return {
     find: (order) => byOrder.get(orderOf(order)) ?? [],
+    succeedBackToBack: (pair) =>
+      backToBack.some(({ requests }) => [pair, pair.toReversed()].map(orderOf).includes(orderOf(requests))),
     stateOf,
     replyOf: (request) =>
       toNetState(

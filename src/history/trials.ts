@@ -19,8 +19,8 @@ export interface TrialEvent {
   test?: TrialTest | undefined;
   /** In the order in which they were sent. */
   requests: TrialRequest[];
-  /** `late` follows a long wait, and `resent` a repetition of the request. */
-  stage: 'settled' | 'late' | 'resent';
+  /** `late` follows a long wait, and `resent` a repetition of the request. A `back-to-back` run settles only after both requests. */
+  stage: 'settled' | 'late' | 'resent' | 'back-to-back';
   changes: StoreChange[];
   /** Why the trial proves nothing. */
   problem?: string | undefined;

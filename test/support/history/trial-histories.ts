@@ -22,6 +22,8 @@ export interface ModelTrial extends ModelOutcome {
 
 interface ModelOptions {
   settings?: CompareSettings;
+  /** Adds a back-to-back run that equals the trial. */
+  repeatsBackToBack?: boolean;
   /** Leaves out the serial runs that follow the trial, or its long wait. */
   omits?: 'controls' | 'patience';
   /** An earlier attempt at the same test. */
@@ -32,7 +34,7 @@ interface ModelOptions {
 export function checkModelTrial(
   serially: (order: string[], number: number) => ModelOutcome,
   trial: ModelTrial,
-  { settings = {}, omits, earlier }: ModelOptions = {},
+  { settings = {}, omits, repeatsBackToBack, earlier }: ModelOptions = {},
 ) {
   const events: EventLine[] = [];
   let number = 0;
@@ -62,6 +64,7 @@ export function checkModelTrial(
   const name = pairs.length > 0 ? 'at once' : 'crash after COMMIT';
   if (earlier) record(earlier, ['settled'], { list: 'races', index: 0, name });
   record(trial, omits === 'patience' ? ['settled'] : ['settled', 'late', 'resent'], { list: 'races', index: 0, name });
+  if (repeatsBackToBack) record(trial, ['back-to-back']);
   if (omits !== 'controls') recordSerialRuns('settled', 'late');
   events.push({ v: 'run', k: 'trials', body: '{"omissions":[]}' });
   const history = historyFromEvents({ nodes: ['n1', 'n2'], clients: ['c1'] }, events);

@@ -100,6 +100,12 @@ export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
     return { ...trial, requests, trace };
   }
 
+  function* runBackToBack([a, b]: readonly OperationStep[]): TrialTask<PerformedTrial> {
+    const trial = { ...(yield* begin()), requests: [yield* send(a), yield* send(b)] };
+    yield* settle();
+    return trial;
+  }
+
   function* runAtOnce({ requests: [a, b], offset = 0 }: TrialPlan): TrialTask<PerformedTrial> {
     const trial = yield* begin();
     const first = send(a);
@@ -146,6 +152,7 @@ export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
     settle,
     send,
     runSerially,
+    runBackToBack,
     runPlan: (plan: TrialPlan) => (plan.fault ? runWithFault(plan, plan.fault) : runAtOnce(plan)),
   };
 }

@@ -7,6 +7,7 @@ import {
 import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
 import { subtractStates } from '../../../../checkers/compare/states.js';
 import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
+import { ADAPTER_NAME } from '../../../history/event.js';
 import {
   findWaiver,
   nameTrialSubject,
@@ -78,6 +79,12 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
       looks.push(yield* log.look(trial, 'resent', test));
     }
     if (isFailing(looks)) yield* warmUp(steps);
+    // A job can be cancelled only until a worker takes it, and a poll may come between any two requests.
+    const areDistinct = new Set(steps.map(({ operation }) => operation)).size > 1;
+    for (let attempt = 0; attempt < ATTEMPTS && areDistinct; attempt++)
+      for (const order of [steps, steps.toReversed()])
+        if (findAnomaly(looks, log.serial()) === 'both-succeeded')
+          yield* log.look(yield* runner.runBackToBack(order), 'back-to-back');
     // A restart may do at once what a timer does late. A race has no such lead, and waiting would age the tokens of `given`.
     const leastWait = steps.length > 1 ? options.wait + RACE_LEAD : options.longWait;
     for (const order of listAllowedOrders(trial.requests)) {
@@ -148,9 +155,16 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     for (const order of [pair, pair.toReversed()]) yield* log.ensure(order, 1);
     yield* runTests({ list: 'races', index }, planRace(study(pair[0]), study(pair[1]), run.scenario, omit));
   }
-  for (const [index, step] of breaks.entries())
-    if (step === breaks.find((one) => one.operation === step.operation && hasEffect(one)))
-      yield* runTests({ list: 'breaks', index }, planBreaks(study(step), run.scenario, omit));
+  for (const step of breaks.filter(hasEffect)) {
+    const studied = study(step);
+    // The first request may take the last unit of something, which would make its client's retry harmless.
+    const isFirst = step === breaks.find((one) => one.operation === step.operation && hasEffect(one));
+    const steps = studied.steps.filter(({ exchange }) => isFirst || exchange.from === ADAPTER_NAME);
+    yield* runTests(
+      { list: 'breaks', index: breaks.indexOf(step) },
+      planBreaks({ ...studied, steps }, run.scenario, omit),
+    );
+  }
   for (const [subject, pairs] of groupByKey(races, subjectOf))
     if (!pairs.flat().some(hasEffect)) omit(`${subject} in a state in which neither changes anything`);
   const byOperation = new Map(updates.filter(hasEffect).map((step) => [step.operation, step]));

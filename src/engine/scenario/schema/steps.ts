@@ -158,7 +158,7 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
       breaks: {
         ...listSchema(request),
         description:
-          'Requests that get a crash and a lost reply at each step: of each operation, the first that changes the state.',
+          'Requests that get a crash and a lost reply at each step: of each operation, the first that changes the state. The others get them only at their reply.',
       },
       reads: { ...listSchema(request), description: 'Reads. What they change is bookkeeping, and is not compared.' },
       wait: {
