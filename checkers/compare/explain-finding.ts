@@ -43,7 +43,9 @@ export function explainFinding(
   /** A line that ignored `job:b.attempts` would not cover the next argument. */
   function generalizePath({ path, row }: { path: string; row: ChangedRow }): string {
     if (row.source.kind !== 'key') return path;
-    const values = trial.requests.flatMap(({ events }) => Object.values({ ...history.body(events[0]), do: undefined }));
+    const values = trial.requests.flatMap(({ events }) =>
+      Object.values<unknown>({ ...history.body(events[0]), do: undefined }),
+    );
     return (
       row.table.replace(/(?<=[:.])[^:.]+/g, (part) => (values.includes(part) ? '*' : part)) +
       path.slice(row.table.length)
