@@ -7,7 +7,7 @@ import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
 import { VERSION } from '../../support/package-root.js';
 import type { System } from '../../systems/api/system.js';
 import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
-import type { PlannedNode, Scenario } from '../scenario/scenario.js';
+import { listTrialRequests, type PlannedNode, type Scenario } from '../scenario/scenario.js';
 import { recordedScenarioSource } from './outside.js';
 import { recordSystem } from './recorded-system.js';
 
@@ -81,8 +81,7 @@ export function scenarioClients(scenario: Scenario): string[] {
     if ('together' in step) for (const { client } of step.together) names.add(client);
     else if ('client' in step) names.add(step.client);
   }
-  const { races = [], breaks = [], reads = [] } = scenario.trials ?? {};
-  for (const { client } of [...races.flat(), ...breaks, ...reads]) names.add(client);
+  for (const { client } of listTrialRequests(scenario.trials)) names.add(client);
   return [...names];
 }
 

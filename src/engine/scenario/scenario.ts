@@ -92,6 +92,10 @@ export interface ScenarioTrials {
   maxSteps?: number;
 }
 
+export function listTrialRequests(trials: ScenarioTrials | undefined): OperationStep[] {
+  return trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads] : [];
+}
+
 export interface PlannedNode {
   id: string;
   run: NodeRun;

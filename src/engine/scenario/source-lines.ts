@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Obligation } from '../../../checkers/core/obligations/obligation.js';
 import type { ScenarioDocument } from './document.js';
 import { parseCheckEntry } from './resolve/checks.js';
-import type { Scenario } from './scenario.js';
+import { listTrialRequests, type Scenario } from './scenario.js';
 import { formatFieldPath } from './system-file/source.js';
 import type { FieldPath } from './validate/field-error.js';
 
@@ -46,6 +46,6 @@ export function locatedPartsOf({
   trials,
 }: Pick<Scenario, 'steps' | 'finally' | 'targets' | 'trials'>): { where: string }[] {
   const leaves = steps.flatMap((step): object[] => ('together' in step ? step.together : [step]));
-  const requests = trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads] : [];
+  const requests = listTrialRequests(trials);
   return [...leaves, ...requests, ...states, ...targets].filter((part): part is { where: string } => 'where' in part);
 }

@@ -7,7 +7,7 @@ import type { TrialRequest } from '../../../history/trials.js';
 import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import { listMemberGroups, memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { getOrCreate } from '../../../support/collections.js';
-import type { OperationStep, Scenario } from '../../scenario/scenario.js';
+import { listTrialRequests, type OperationStep, type Scenario } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
 import type { DriverContext } from '../drivers/driver.js';
 import { runGiven } from '../drivers/given.js';
@@ -51,8 +51,7 @@ export function createServiceState(
   settle: () => TrialTask<unknown>,
 ): ServiceState {
   const { scenario, system } = run;
-  const { races, breaks, reads } = scenario.trials!;
-  const steps = [...races.flat(), ...breaks, ...reads];
+  const steps = listTrialRequests(scenario.trials);
   const omissions = new Set<string>();
   let requests: Map<OperationStep, OperationRequest> | undefined;
   let finalReads: OperationRequest[] = [];
