@@ -22,7 +22,7 @@ export type OperationClass = 'acknowledged' | 'refused' | 'redirected' | 'unknow
  * - `unavailable`: the node does not serve it now. It may be a follower, overloaded or broken.
  * - `denied`: the client is not authenticated, or is throttled. That says nothing about the node's role.
  * - `exception`: the node or its adapter has failed.
- * - `timeout`: somebody has stopped waiting.
+ * - `timeout`: the client, the adapter or the node has timed out.
  */
 export type ReplyCause = 'data' | 'own' | 'request' | 'unavailable' | 'denied' | 'exception' | 'timeout';
 

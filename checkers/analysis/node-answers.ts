@@ -16,7 +16,7 @@ import { clientRepliesOf } from './replies.js';
 import { MIN_ATTEMPTS, MIN_PATIENCE_SHARE, MIN_RECOVERY_ATTEMPTS, MIN_SIMILAR_FOLLOWERS } from './thresholds.js';
 
 /**
- * A follower and a broken server may both turn every request away, with any words. The other nodes tell them apart: a follower
+ * A follower and a broken server may both refuse every request, with any error text. The other nodes distinguish them: a follower
  * leaves the work to one leader, and has never done the same work beside it.
  */
 

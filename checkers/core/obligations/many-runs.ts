@@ -12,7 +12,7 @@ import { decide, isBlocking, isDefect, type Obligation, obligate, sortObligation
 
 /** How a run's scenario came about. A scenario that the user wrote has none of these. */
 export interface RunOrigin {
-  /** Nobody chose its faults, so they may starve it. Other runs do not share the optional ones. */
+  /** Its faults are generated, so they may starve it. Other runs do not share the optional ones. */
   isGenerated?: boolean;
   /** It is too small to exercise every check, so it may leave that to other runs. Its members must still recover. */
   isFragment?: boolean;

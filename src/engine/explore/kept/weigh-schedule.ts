@@ -12,7 +12,7 @@ export interface WeighedSchedule extends WeighedRun {
 }
 
 /**
- * Says what one schedule of a kept failure contributes. Nobody chose its times, so it counts like a generated run. A correct fix
+ * Says what one schedule of a kept failure contributes. Its times are generated, so it counts like a generated run. A correct fix
  * may well refuse the few steps that meet a fault, so steps that failed only then may leave the checks to other schedules.
  */
 export function weighSchedule({

@@ -31,7 +31,7 @@ export interface LoneTrace extends WireTrace {
   latencyMs: number;
 }
 
-/** A step must be in each of the request's traces. Any other is a poll that fell there by chance, or fills a cache. */
+/** A step must be in each of the request's traces. Any other is an unrelated poll, or fills a cache. */
 export function studyRequest(
   request: OperationStep,
   traces: readonly LoneTrace[],

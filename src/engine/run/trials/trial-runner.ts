@@ -59,7 +59,7 @@ export function createTrialRunner(ports: TrialPorts, modeOf: () => TrialMode) {
   function send(step: OperationStep): TrialTask<TrialRequest> {
     let ended: TrialRequest | undefined;
     let onEnd: ((request: TrialRequest) => void) | undefined;
-    // A request that is sent again keeps its key. So long a number is masked like a generated ID.
+    // A request that is sent again keeps its key. The number has eight digits, so that it is masked like a generated ID.
     const tx = `${step.client}-${1e7 + trialCount}`;
     context.clients.get(step.client)!.perform({ ...state.requestOf(step), tx }, (completion) => {
       ended = toTrialRequest(idOf(step), step.operation, completion!, run.system.spec);

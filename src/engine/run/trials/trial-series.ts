@@ -48,7 +48,7 @@ export interface SeriesOptions extends TrialMode {
 const MIN_IDLE_TIME = 3e9;
 /** By how many ns a race with a hold may outlast a serial run. */
 const RACE_LEAD = 3e9;
-/** A poll may get in the way of an aim. */
+/** A background poll can make a fault miss its step, so a trial is retried. */
 const ATTEMPTS = 3;
 
 /** Returns whether any request has changed the state. Throws UnsteadyError or TrialError. */
@@ -201,7 +201,7 @@ function createSeriesLog(run: RunContext, runner: TrialRunner, { series, wait }:
     const settled = yield* look(trial, 'settled');
     if (furtherWait !== undefined) yield* runner.settle(furtherWait);
     const late = furtherWait === undefined ? settled : yield* look(trial, 'late');
-    // It takes three runs to tell a short random value from a count.
+    // It takes three runs to distinguish a short random value from a counter.
     if (serial.unsteady && count === 2) yield* runOnce(order);
     if (serial.unsteady) throw new UnsteadyError(serial.unsteady);
     return haveOtherStates(settled, late);
