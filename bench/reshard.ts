@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReshardPlan } from '../src/systems/reshard/problem.js';
+import type { ReshardPlan } from '../src/banks/reshard/problem.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { generateTransfers, TRANSFER_PATTERNS, type TransferPattern } from '../test/generators/transfer-patterns.js';
 import { measureCommand } from './measure-command.js';

@@ -5,12 +5,13 @@ export { step } from '../../checkers/core/findings.js';
 export type { RuleOperation, Rules } from '../../checkers/core/rules/types.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';
 export type { CustomModel as Model, ModelInput } from '../app/guard-model.js';
-export { bank } from '../engine/catalog/bank.js';
-export { branchBank } from '../engine/catalog/branch-bank.js';
-export { mutexLedger } from '../engine/catalog/mutex-ledger.js';
-export { paxosBank } from '../engine/catalog/paxos-bank.js';
-export { shardBank } from '../engine/catalog/shard-bank.js';
-export { snapshotBank } from '../engine/catalog/snapshot-bank.js';
+export { bank } from '../banks/bank/system.js';
+export { branchBank } from '../banks/branch-bank/system.js';
+export { mutexLedger } from '../banks/mutex-ledger/system.js';
+export { paxosBank } from '../banks/paxos-bank/system.js';
+export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../banks/reshard/problem.js';
+export { shardBank } from '../banks/shard-bank/system.js';
+export { snapshotBank } from '../banks/snapshot-bank/system.js';
 export type {
   ArgumentContext,
   OperationDefinition,
@@ -49,7 +50,6 @@ export type { Body as MessageBody, Message } from '../runtime/node-api/message.j
 export type { Handlers, NodeContext, NodeProgram } from '../runtime/node-api/program.js';
 export { defineSystem, type SystemDefinition } from '../systems/api/define-system.js';
 export { ConfigError, type Mutant, type System } from '../systems/api/system.js';
-export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../systems/reshard/problem.js';
 export { type BenchResult, bench } from './bench.js';
 export { type CheckOptions, check, type Log, type Property } from './check.js';
 export { type ConformResult, type ConformRun, conform } from './conform.js';

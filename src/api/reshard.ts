@@ -1,6 +1,6 @@
 import { UsageError } from '../app/usage-error.js';
-import { planResharding } from '../systems/reshard/plan.js';
-import type { ReshardOptions, ReshardPlan, ReshardProblem } from '../systems/reshard/problem.js';
+import { planResharding } from '../banks/reshard/plan.js';
+import type { ReshardOptions, ReshardPlan, ReshardProblem } from '../banks/reshard/problem.js';
 import { describeArgument, validateOptions } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 

@@ -1,7 +1,7 @@
 import { concludeRun } from '../../checkers/core/obligations/conclude.js';
 import { runSelectedChecks } from '../../src/app/history-report.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../src/app/live/input-scenario.js';
-import { parseSnapshotScript } from '../../src/assignments/snapshot-bank/script.js';
+import { parseSnapshotScript } from '../../src/banks/snapshot-bank/assignment/script.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 import { createSeedTally, type SeedTally } from '../../src/engine/explore/tally.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../src/engine/run/open-scenario.js';

@@ -25,7 +25,7 @@ async function bundleSystem(system: string, failures: string[]): Promise<BuiltFi
   // A context parses only the files that differ from its previous build.
   const bundler = await context({
     absWorkingDir: PACKAGE_ROOT,
-    entryPoints: [`src/systems/${system}/node.ts`],
+    entryPoints: [`src/banks/${system}/node.ts`],
     bundle: true,
     write: false,
     platform: 'node',

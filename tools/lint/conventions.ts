@@ -22,7 +22,7 @@ const ALL_CODE = { paths: ['bench', 'checkers', 'links', 'src', 'test', 'tools']
 const DETERMINISTIC = {
   paths: [
     'checkers',
-    'src/assignments',
+    'src/banks',
     'src/engine/catalog',
     'src/engine/run/drivers',
     'src/engine/run/members',
@@ -180,7 +180,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   acorn: ['src/support/function-source.ts', 'links/node/module-body.ts'],
   ajv: [
     'checkers',
-    'src/assignments',
+    'src/banks',
     'src/engine/scenario',
     'src/history/io',
     'src/support/schema-fast-path.ts',

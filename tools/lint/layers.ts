@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 const BASE = ['src/support', 'src/history'];
 const NODE_API = [...BASE, 'src/runtime/node-api', 'src/runtime/members/api'];
 const SYSTEM_API = [...NODE_API, 'src/runtime/clients', 'src/systems/api', 'checkers'];
-const SYSTEMS = [...SYSTEM_API, 'src/systems/reshard', 'src/systems'];
-const CATALOG = [...SYSTEMS, 'src/assignments', 'src/engine/catalog'];
+const SYSTEMS = [...SYSTEM_API, 'src/banks/reshard', 'src/systems'];
+const CATALOG = [...SYSTEMS, 'src/banks', 'src/engine/catalog'];
 const HOSTS = [...NODE_API, 'src/runtime/network', 'src/runtime/nats', 'src/runtime/clients', 'src/runtime/hosts'];
 const RUNS = [
   ...CATALOG,
@@ -34,12 +34,12 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   checkers: [...BASE, 'specs'],
   'src/runtime/node-api': BASE,
   'src/runtime/members/api': [...BASE, 'src/runtime/node-api'],
-  'src/systems/reshard': ['src/support', 'src/runtime/node-api'],
-  'src/systems/paxos': ['src/runtime/node-api'],
+  'src/banks/reshard': ['src/support', 'src/runtime/node-api'],
+  'src/banks/common/paxos': ['src/runtime/node-api'],
   'src/runtime/clients': NODE_API,
   'src/systems/api': SYSTEM_API,
-  'src/systems': [...SYSTEMS, 'src/systems/paxos', 'specs'],
-  'src/assignments': [...SYSTEMS, 'src/systems/paxos'],
+  'src/systems': [...SYSTEM_API, 'specs'],
+  'src/banks': [...SYSTEMS, 'src/banks/common/paxos', 'specs'],
   'src/engine/catalog': CATALOG,
   'src/runtime/faults': NODE_API,
   'src/runtime/network': [...NODE_API, 'src/runtime/faults'],

@@ -1,4 +1,8 @@
-import { type OutputPattern, OutputPatternError, parseOutputPatterns } from '../../assignments/output-patterns.js';
+import {
+  type OutputPattern,
+  OutputPatternError,
+  parseOutputPatterns,
+} from '../../banks/common/assignment/output-patterns.js';
 import { AssignmentInputError } from '../../systems/api/assignment.js';
 import { UsageError } from '../usage-error.js';
 import { readTextArgument } from './read-text.js';

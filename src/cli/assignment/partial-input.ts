@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
-import { SET_SUMMARY } from '../../assignments/cluster-bank/printer.js';
+import { SET_SUMMARY } from '../../banks/common/cluster/assignment/printer.js';
 import {
   type AssignmentCommand,
   type AssignmentInput,

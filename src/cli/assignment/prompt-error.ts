@@ -1,7 +1,7 @@
-import { UnknownCommandError } from '../../assignments/prompt-line.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import type { AssignmentInputError } from '../../systems/api/assignment.js';
 import type { Prompt } from '../../systems/api/prompt.js';
+import { UnknownCommandError } from '../../systems/api/prompt-line.js';
 
 /**
  * Returns the one-line message for an invalid typed line. `otherNames` are the caller's own commands, which may also be

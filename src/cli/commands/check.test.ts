@@ -337,7 +337,7 @@ describe('list', () => {
   requests with equal stamps are ordered by arrival instead of by node ID
   violates exactly-once/everywhere, mutual-exclusion/overlap, replica-agreement/fork
 
-  src/systems/mutex-ledger/mutex.ts
+  src/banks/mutex-ledger/mutex.ts
   - return a.stamp < b.stamp || (a.stamp === b.stamp && a.node < b.node);
   + return a.stamp < b.stamp;
 `);

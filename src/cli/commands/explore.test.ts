@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { EXIT } from '../../app/exit-code.js';
-import { mutexLedger } from '../../engine/catalog/mutex-ledger.js';
+import { mutexLedger } from '../../banks/mutex-ledger/system.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';

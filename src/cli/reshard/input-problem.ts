@@ -1,8 +1,8 @@
-import { BankLayoutError, inferBankLayouts } from '../../assignments/cluster-bank/bank-layout.js';
-import { parseTransferSets, type TransferSet } from '../../assignments/cluster-bank/input-parser.js';
+import { BankLayoutError, inferBankLayouts } from '../../banks/common/cluster/assignment/bank-layout.js';
+import { parseTransferSets, type TransferSet } from '../../banks/common/cluster/assignment/input-parser.js';
+import { configureClusterBank, createClusterLookup } from '../../banks/common/cluster/config.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
-import { configureClusterBank, createClusterLookup } from '../../systems/cluster-bank/config.js';
 import type { LayoutFlags, ProblemOfFile } from './problem-of-file.js';
 
 export const DEFAULT_INPUT_ITEMS = 9000;

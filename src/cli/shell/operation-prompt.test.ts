@@ -1,4 +1,4 @@
-import { mutexLedger } from '../../engine/catalog/mutex-ledger.js';
+import { mutexLedger } from '../../banks/mutex-ledger/system.js';
 import { noArgumentOperation } from '../../runtime/clients/operation-builders.js';
 import { defineSystem } from '../../systems/api/define-system.js';
 import { completeShellLine } from './completion.js';

@@ -1,9 +1,9 @@
-import { findPromptCommand, promptLineError, promptUsageError } from '../../assignments/prompt-line.js';
 import { traitsOf } from '../../history/traits.js';
 import type { ClientOperation } from '../../runtime/clients/operation.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import type { AssignmentOperation, AssignmentPrinter } from '../../systems/api/assignment.js';
 import type { Prompt, PromptCommand } from '../../systems/api/prompt.js';
+import { findPromptCommand, promptLineError, promptUsageError } from '../../systems/api/prompt-line.js';
 import type { System } from '../../systems/api/system.js';
 
 interface ArgumentSchema {

@@ -1,12 +1,12 @@
+import { BANK_CONFIG_SCHEMA, resolveBankConfig } from '../../banks/bank/config.js';
+import { BANK_OPERATIONS } from '../../banks/bank/operations.js';
+import { bank } from '../../banks/bank/system.js';
+import { BRANCH_CONFIG_SCHEMA } from '../../banks/branch-bank/config.js';
+import { initialBalanceSchema, resolveInitialBalances } from '../../banks/common/per-node-config.js';
 import type { Group, MessageSpec, SystemSpec } from '../../history/header.js';
 import { MEMBER_FIELDS } from '../../history/member-fields.js';
 import { listShards, type MembersSection } from '../../runtime/members/api/members.js';
 import { ConfigError, type System } from '../../systems/api/system.js';
-import { BANK_CONFIG_SCHEMA, resolveBankConfig } from '../../systems/bank/config.js';
-import { BANK_OPERATIONS } from '../../systems/bank/operations.js';
-import { BRANCH_CONFIG_SCHEMA } from '../../systems/branch-bank/config.js';
-import { initialBalanceSchema, resolveInitialBalances } from '../../systems/per-node-config.js';
-import { bank } from './bank.js';
 import {
   BEGIN_SNAPSHOT_OPERATION,
   branchOperation,

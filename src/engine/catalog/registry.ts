@@ -1,11 +1,11 @@
+import { bank } from '../../banks/bank/system.js';
+import { branchBank } from '../../banks/branch-bank/system.js';
+import { mutexLedger } from '../../banks/mutex-ledger/system.js';
+import { paxosBank } from '../../banks/paxos-bank/system.js';
+import { shardBank } from '../../banks/shard-bank/system.js';
+import { snapshotBank } from '../../banks/snapshot-bank/system.js';
 import type { System } from '../../systems/api/system.js';
 import { MAELSTROM_SYSTEMS } from '../../systems/maelstrom/workloads.js';
-import { bank } from './bank.js';
-import { branchBank } from './branch-bank.js';
-import { mutexLedger } from './mutex-ledger.js';
-import { paxosBank } from './paxos-bank.js';
-import { shardBank } from './shard-bank.js';
-import { snapshotBank } from './snapshot-bank.js';
 
 /** The built-in banks. Each has a folder in specs/ and in scenarios/, and a reference implementation. */
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { runTwice } from '../../../test/support/run-twice.js';
+import { mutexLedger } from '../../banks/mutex-ledger/system.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { mutexLedger } from '../catalog/mutex-ledger.js';
 import { openScenario } from '../run/open-scenario.js';
 import { runInSimulation } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';

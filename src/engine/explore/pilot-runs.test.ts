@@ -1,7 +1,7 @@
+import { mutexLedger } from '../../banks/mutex-ledger/system.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { observeActivities } from '../../support/activity.js';
 import type { System } from '../../systems/api/system.js';
-import { mutexLedger } from '../catalog/mutex-ledger.js';
 import { checkInSimulation } from '../run/simulate.js';
 import { createStepScenario, measureProfile } from './generate/pilot.js';
 import { createPilotScenario } from './generate/setups.js';

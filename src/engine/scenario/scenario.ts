@@ -1,3 +1,4 @@
+import type { ReshardOptions } from '../../banks/reshard/problem.js';
 import type { CheckRequest, FaultModel } from '../../history/header.js';
 import type { KeyDistribution } from '../../runtime/clients/account-sampler.js';
 import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js';
@@ -9,7 +10,6 @@ import type { Transport } from '../../runtime/node-api/transport.js';
 import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
 import type { InputSettings } from '../../systems/api/assignment.js';
 import type { SetupRequest, System } from '../../systems/api/system.js';
-import type { ReshardOptions } from '../../systems/reshard/problem.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
 /** A validated scenario. Defaults are filled in, and durations are in nanoseconds. */

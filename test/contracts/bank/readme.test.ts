@@ -1,4 +1,4 @@
-import { bank } from '../../../src/engine/catalog/bank.js';
+import { bank } from '../../../src/banks/bank/system.js';
 import { BANK_LEVEL_NAMES } from '../../../src/history/bank-consistency.js';
 import { readSystemReadme, testSystemReadme } from '../../support/systems/readme-contract.js';
 

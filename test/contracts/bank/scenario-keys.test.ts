@@ -1,4 +1,5 @@
-import { bank } from '../../../src/engine/catalog/bank.js';
+import type { BankConfig } from '../../../src/banks/bank/config.js';
+import { bank } from '../../../src/banks/bank/system.js';
 import { shrink } from '../../../src/engine/explore/shrink/shrink.js';
 import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
@@ -6,7 +7,6 @@ import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import type { Message } from '../../../src/runtime/node-api/message.js';
 import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
 import type { System } from '../../../src/systems/api/system.js';
-import type { BankConfig } from '../../../src/systems/bank/config.js';
 import { expectCheckAgrees } from '../../support/run/check-agreement.js';
 
 /** Acknowledges every transfer and moves no money. */

@@ -1,4 +1,4 @@
-import { bank } from '../../../src/engine/catalog/bank.js';
+import { bank } from '../../../src/banks/bank/system.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
 testSystem(bank, {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
+import { branchBank } from '../../../src/banks/branch-bank/system.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { checkBranchOutput, checkBranchOutputByChecker } from '../../support/systems/branch-bank-output.js';

@@ -1,4 +1,4 @@
-import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
+import { branchBank } from '../../../src/banks/branch-bank/system.js';
 import { testSystemReadme } from '../../support/systems/readme-contract.js';
 
 testSystemReadme(branchBank);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
+import { branchBank } from '../../../src/banks/branch-bank/system.js';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { mutexLedger } from '../../../src/engine/catalog/mutex-ledger.js';
+import { mutexLedger } from '../../../src/banks/mutex-ledger/system.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';

@@ -1,4 +1,4 @@
-import { mutexLedger } from '../../../src/engine/catalog/mutex-ledger.js';
+import { mutexLedger } from '../../../src/banks/mutex-ledger/system.js';
 import { blockHash, GENESIS_HASH, HASH_PROFILES } from '../../../src/history/block-hash.js';
 import { readSystemReadme, testSystemReadme } from '../../support/systems/readme-contract.js';
 

@@ -1,4 +1,4 @@
-import { mutexLedger } from '../../../src/engine/catalog/mutex-ledger.js';
+import { mutexLedger } from '../../../src/banks/mutex-ledger/system.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
 testSystem(mutexLedger, {

@@ -1,4 +1,4 @@
-import { paxosBank } from '../../../src/engine/catalog/paxos-bank.js';
+import { paxosBank } from '../../../src/banks/paxos-bank/system.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { isPossiblePaxosOutput } from '../../campaigns/outputs/paxos-bank-model.js';
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';

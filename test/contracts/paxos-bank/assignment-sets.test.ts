@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { paxosBank } from '../../../src/engine/catalog/paxos-bank.js';
+import { paxosBank } from '../../../src/banks/paxos-bank/system.js';
 import { pipedInput, runCli } from '../../support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assignment-sets-'));

@@ -1,4 +1,4 @@
-import { paxosBank } from '../../../src/engine/catalog/paxos-bank.js';
+import { paxosBank } from '../../../src/banks/paxos-bank/system.js';
 import { testSystemReadme } from '../../support/systems/readme-contract.js';
 
 testSystemReadme(paxosBank);

@@ -1,5 +1,5 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import { paxosBank } from '../../../src/engine/catalog/paxos-bank.js';
+import { paxosBank } from '../../../src/banks/paxos-bank/system.js';
 import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/engine/run/simulate.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';

@@ -1,5 +1,5 @@
 import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/app/live/input-scenario.js';
-import { shardBank } from '../../../src/engine/catalog/shard-bank.js';
+import { shardBank } from '../../../src/banks/shard-bank/system.js';
 import { RECORDED_SCENARIO_CONTEXT, SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/engine/run/simulate.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';

@@ -1,4 +1,4 @@
-import { shardBank } from '../../../src/engine/catalog/shard-bank.js';
+import { shardBank } from '../../../src/banks/shard-bank/system.js';
 import { testSystemReadme } from '../../support/systems/readme-contract.js';
 
 testSystemReadme(shardBank);

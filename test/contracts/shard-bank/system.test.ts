@@ -1,4 +1,4 @@
-import { shardBank } from '../../../src/engine/catalog/shard-bank.js';
+import { shardBank } from '../../../src/banks/shard-bank/system.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/engine/run/simulate.js';
 import { withSeed } from '../../../src/engine/scenario/overrides.js';

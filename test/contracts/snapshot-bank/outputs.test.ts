@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { snapshotBank } from '../../../src/engine/catalog/snapshot-bank.js';
+import { snapshotBank } from '../../../src/banks/snapshot-bank/system.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { outputsCampaign } from '../../campaigns/outputs.js';

@@ -1,4 +1,4 @@
-import { snapshotBank } from '../../../src/engine/catalog/snapshot-bank.js';
+import { snapshotBank } from '../../../src/banks/snapshot-bank/system.js';
 import { testSystemReadme } from '../../support/systems/readme-contract.js';
 
 testSystemReadme(snapshotBank);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isBlocking } from '../../../checkers/core/obligations/obligation.js';
+import { snapshotBank } from '../../../src/banks/snapshot-bank/system.js';
 import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
-import { snapshotBank } from '../../../src/engine/catalog/snapshot-bank.js';
 import { replayNodes } from '../../../src/engine/explore/replay/replay-nodes.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { builtInProgram } from '../../../src/engine/run/process-programs.js';

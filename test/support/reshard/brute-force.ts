@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { evaluateMoves } from '../../../src/systems/reshard/evaluate.js';
-import { maxClusterSize, type ReshardPlan } from '../../../src/systems/reshard/problem.js';
+import { evaluateMoves } from '../../../src/banks/reshard/evaluate.js';
+import { maxClusterSize, type ReshardPlan } from '../../../src/banks/reshard/problem.js';
 import type { PlannerCase } from './problems.js';
 
 /**

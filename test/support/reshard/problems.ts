@@ -1,5 +1,5 @@
+import type { ReshardOptions, ReshardProblem } from '../../../src/banks/reshard/problem.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
-import type { ReshardOptions, ReshardProblem } from '../../../src/systems/reshard/problem.js';
 
 export interface PlannerCase {
   problem: ReshardProblem & { transactions: string[][] };

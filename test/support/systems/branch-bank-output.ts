@@ -1,6 +1,6 @@
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import { branchBank } from '../../../src/engine/catalog/branch-bank.js';
+import { branchBank } from '../../../src/banks/branch-bank/system.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 
 /** Checks an output against an input. Returns the verdict and all violations. */

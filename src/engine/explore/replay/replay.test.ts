@@ -1,10 +1,10 @@
 import { join } from 'node:path';
+import { mutexLedger } from '../../../banks/mutex-ledger/system.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import type { NodeProgram } from '../../../runtime/node-api/program.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { System } from '../../../systems/api/system.js';
-import { mutexLedger } from '../../catalog/mutex-ledger.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { builtInProgram } from '../../run/process-programs.js';
 import { simulate } from '../../run/simulate.js';

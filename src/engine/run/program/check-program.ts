@@ -3,7 +3,7 @@ import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { concludeIncomplete, concludeRun, type RunVerdict } from '../../../../checkers/core/obligations/conclude.js';
 import { createCheckerRequest, runCheckers } from '../../../../checkers/core/run-checkers.js';
 import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
-import { OutputPatternError, parseOutputPatterns } from '../../../assignments/output-patterns.js';
+import { OutputPatternError, parseOutputPatterns } from '../../../banks/common/assignment/output-patterns.js';
 import type { History } from '../../../history/history.js';
 import { comparedValuesOf, setComparedValues } from '../../../history/import/warnings.js';
 import { PROGRAM_OUTPUT_FILE } from '../../../runtime/program/program-io.js';

@@ -3,7 +3,7 @@ import {
   type OutputPattern,
   OutputPatternError,
   parseOutputPatterns,
-} from '../../../assignments/output-patterns.js';
+} from '../../../banks/common/assignment/output-patterns.js';
 import type { History } from '../../../history/history.js';
 import {
   setComparedValues,

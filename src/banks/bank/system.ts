@@ -1,0 +1,41 @@
+import { BANK_LEVELS, type BankGuarantees } from '../../history/bank-consistency.js';
+import type { System } from '../../systems/api/system.js';
+import { defineMutants } from '../../systems/mutant.js';
+import { readSystemSpec } from '../../systems/spec-file.js';
+import { BANK_CONFIG_SCHEMA, type BankConfig, resolveBankConfig } from './config.js';
+import { RAFT_BANK_MUTANTS } from './mutants.js';
+import { program } from './node.js';
+import { BANK_OPERATIONS } from './operations.js';
+
+const SEARCH_LOAD = { mix: { transfer: 3, balance: 1, read: 2 }, anyNode: true };
+
+const LEVELS: Record<string, BankGuarantees> = BANK_LEVELS;
+
+/** Any bank. The specification covers only its replies to clients, so nodes may use a protocol of their own. */
+export const bank: System<BankConfig> = {
+  name: 'bank',
+  says: 'any bank that answers transfer, balance and read; the protocol between its nodes is your own',
+  spec: readSystemSpec('bank'),
+  configSchema: BANK_CONFIG_SCHEMA,
+  configure: resolveBankConfig,
+  accounts: (config) => config.balances,
+  program,
+  mutants: defineMutants('bank', RAFT_BANK_MUTANTS),
+  operations: BANK_OPERATIONS,
+  searchSetups: [
+    // A lost or repeated transfer always shows if none is refused and no two have the same amount.
+    { ...SEARCH_LOAD, nodes: 3, weight: 6, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
+    { ...SEARCH_LOAD, nodes: 5, weight: 2, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
+    { ...SEARCH_LOAD, nodes: 3, config: { initialBalance: 200 }, amount: [1, 100] },
+  ],
+  standardMix: { read: 'balance', others: { transfer: 1 } },
+  // Enough to overlap on five accounts, and few enough for the search for a linearization.
+  defaultClients: 5,
+  isDefaultCheck: (name, { consistency }) =>
+    LEVELS[consistency]!.checks.includes(name) || !Object.values(LEVELS).some(({ checks }) => checks.includes(name)),
+  finalRead: {
+    operations: ['read', 'journal'],
+    byAccount: 'balance',
+    comparable: ({ balances, balance }) => balances ?? balance,
+  },
+};

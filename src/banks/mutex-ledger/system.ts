@@ -1,0 +1,39 @@
+import type { System } from '../../systems/api/system.js';
+import { defineMutants } from '../../systems/mutant.js';
+import { readSystemSpec } from '../../systems/spec-file.js';
+import { readLedgerInput } from './assignment/input.js';
+import { readLedgerOutput } from './assignment/output.js';
+import { createLedgerPrinter } from './assignment/printer.js';
+import { LEDGER_PROMPT } from './assignment/prompt.js';
+import { LEDGER_CONFIG_SCHEMA, type LedgerConfig, resolveLedgerConfig } from './config.js';
+import { LEDGER_MUTANTS } from './mutants.js';
+import { program } from './node.js';
+import { LEDGER_OPERATIONS } from './operations.js';
+
+/** A hash-linked ledger that nodes extend one at a time, using Lamport's mutual exclusion. */
+export const mutexLedger: System<LedgerConfig> = {
+  name: 'mutex-ledger',
+  says: "nodes append transfers to a hash-linked ledger one at a time, using Lamport's mutual exclusion",
+  spec: readSystemSpec('mutex-ledger'),
+  configSchema: LEDGER_CONFIG_SCHEMA,
+  configure: resolveLedgerConfig,
+  accounts: (config) => config.balances,
+  program,
+  mutants: defineMutants('mutex-ledger', LEDGER_MUTANTS),
+  operations: LEDGER_OPERATIONS,
+  searchSetups: [{ nodes: 3 }, { nodes: 2, config: { holdMs: 5 } }, { nodes: 4, config: { holdMs: 2 } }].map(
+    (size) => ({
+      ...size,
+      mix: { transfer: 3, balance: 1 },
+      amount: [1, 6],
+      anyNode: true,
+      idempotent: ['transfer'],
+      skew: true,
+    }),
+  ),
+  standardMix: { read: 'balance', others: { transfer: 1 } },
+  readInput: (text, file, settings) => [readLedgerInput(text, file, settings)],
+  prompt: LEDGER_PROMPT,
+  createPrinter: createLedgerPrinter,
+  readOutput: readLedgerOutput,
+};

@@ -1,0 +1,26 @@
+import { CLUSTER_BANK_CONFIG_SCHEMA, type ClusterBankConfig } from '../common/cluster/config.js';
+
+/** The configuration that a node of paxos-bank receives in `init`. */
+export interface PaxosBankConfig extends ClusterBankConfig {
+  /** Maximum number of accounts in one batch of a migration. Present only if the scenario sets it. */
+  migrationBatch?: number;
+}
+
+export const DEFAULT_MIGRATION_BATCH = 100;
+/** Maximum number of accounts in one migration. One log entry names them all. */
+export const MAX_MIGRATION_ACCOUNTS = 1000;
+
+/** JSON Schema of `config` in a scenario. */
+export const PAXOS_BANK_CONFIG_SCHEMA = {
+  ...CLUSTER_BANK_CONFIG_SCHEMA,
+  properties: {
+    ...CLUSTER_BANK_CONFIG_SCHEMA.properties,
+    migrationBatch: {
+      description: 'Maximum number of accounts in one batch of a migration.',
+      type: 'integer',
+      minimum: 1,
+      maximum: MAX_MIGRATION_ACCOUNTS,
+      default: DEFAULT_MIGRATION_BATCH,
+    },
+  },
+};

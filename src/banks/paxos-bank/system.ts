@@ -1,0 +1,70 @@
+import type { System } from '../../systems/api/system.js';
+import { defineMutants } from '../../systems/mutant.js';
+import { readSystemSpec } from '../../systems/spec-file.js';
+import { type AssignmentVariant, createClusterInputReader } from '../common/cluster/assignment/input.js';
+import { createClusterOutputReader } from '../common/cluster/assignment/output.js';
+import { createClusterPrinter } from '../common/cluster/assignment/printer.js';
+import { createClusterPrompt } from '../common/cluster/assignment/prompt.js';
+import {
+  type ClusterBankConfig,
+  clusterBankBalances,
+  clusterBankMaxSilence,
+  configureClusterBank,
+  createClusterSetups,
+} from '../common/cluster/config.js';
+import { CLUSTER_BANK_BUGS } from '../common/cluster/mutants/catalog.js';
+import { PAXOS_BANK_CONFIG_SCHEMA } from './config.js';
+import { CLIENT_REPLY_BUGS } from './mutants/client-replies.js';
+import { MIGRATION_BUGS } from './mutants/migration.js';
+import { PAXOS_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
+import { program } from './node.js';
+import { PAXOS_BANK_OPERATIONS } from './operations.js';
+
+const ASSIGNMENT: AssignmentVariant = {
+  items: 9000,
+  resetsBetweenSets: true,
+  canReshard: true,
+  reads: {
+    // A plain read in an assignment input must reflect all completed transfers, including cross-cluster ones.
+    leader: 'balance-linearizable',
+    linearizable: 'balance-linearizable',
+    eventual: 'balance-eventual',
+    'own-writes': 'balance-own-writes',
+  },
+  prints: ['PrintDB', 'PrintView', 'Performance'],
+};
+
+/** Each cluster replicates a range of the accounts with Multi-Paxos. Cross-cluster transfers use two-phase commit. */
+export const paxosBank: System<ClusterBankConfig> = {
+  name: 'paxos-bank',
+  says: 'clusters replicate accounts with Multi-Paxos and run two-phase commit for transfers between them',
+  spec: readSystemSpec('paxos-bank'),
+  configSchema: PAXOS_BANK_CONFIG_SCHEMA,
+  configure: configureClusterBank,
+  accounts: clusterBankBalances,
+  groups: ({ groups }) => groups,
+  maxIdleMs: clusterBankMaxSilence,
+  program,
+  mutants: defineMutants('paxos-bank', {
+    ...CLUSTER_BANK_BUGS,
+    ...PAXOS_BANK_COMMIT_BUGS,
+    ...CLIENT_REPLY_BUGS,
+    ...MIGRATION_BUGS,
+  }),
+  operations: PAXOS_BANK_OPERATIONS,
+  searchSetups: [
+    ...createClusterSetups({ transfer: 6, balance: 1, 'balance-linearizable': 1, 'balance-own-writes': 1 }),
+    {
+      nodes: 6,
+      config: { items: 8, checkpointEvery: 5 },
+      mix: { transfer: 6, 'balance-linearizable': 2, migrate: 1 },
+      amount: [1, 4],
+      anyNode: true,
+    },
+  ],
+  standardMix: { read: 'balance', others: { transfer: 1 } },
+  readInput: createClusterInputReader(ASSIGNMENT),
+  prompt: createClusterPrompt(ASSIGNMENT),
+  readOutput: createClusterOutputReader('paxos-bank', { items: 9000, resetsBetweenSets: true, canReshard: true }),
+  createPrinter: createClusterPrinter('n'),
+};

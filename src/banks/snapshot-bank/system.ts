@@ -1,0 +1,49 @@
+import type { SearchSetup, System } from '../../systems/api/system.js';
+import { defineMutants } from '../../systems/mutant.js';
+import { readSystemSpec } from '../../systems/spec-file.js';
+import { readSnapshotInput } from './assignment/input.js';
+import { SNAPSHOT_INPUT_GENERATOR } from './assignment/input-generator.js';
+import { readSnapshotOutput } from './assignment/output.js';
+import { createSnapshotPrinter } from './assignment/printer.js';
+import { SNAPSHOT_PROMPT } from './assignment/prompt.js';
+import { resolveSnapshotConfig, SNAPSHOT_CONFIG_SCHEMA, type SnapshotBankConfig } from './config.js';
+import { SNAPSHOT_CLOCK_MUTANTS } from './mutants/clocks.js';
+import { SNAPSHOT_TRANSFER_MUTANTS } from './mutants/money.js';
+import { SNAPSHOT_RECORDING_MUTANTS } from './mutants/snapshots.js';
+import { program } from './node.js';
+import { SNAPSHOT_OPERATIONS } from './operations.js';
+
+const SETUPS: readonly SearchSetup[] = [
+  { nodes: 3, mix: { send: 8, snapshot: 1, collect: 1, balance: 1 }, amount: [1, 30], weight: 2 },
+  { nodes: 4, mix: { send: 8, snapshot: 2, collect: 1, balance: 1 }, amount: [1, 40] },
+  {
+    nodes: 3,
+    config: { manual: true },
+    mix: { send: 5, receive: 9, snapshot: 1, collect: 1, balance: 1 },
+    amount: [1, 30],
+  },
+];
+
+/** Nodes send money to each other while clients take snapshots of the whole bank. */
+export const snapshotBank: System<SnapshotBankConfig> = {
+  name: 'snapshot-bank',
+  says: 'nodes send each other money while observers take Chandy-Lamport snapshots of all accounts and channels',
+  spec: readSystemSpec('snapshot-bank'),
+  configSchema: SNAPSHOT_CONFIG_SCHEMA,
+  configure: resolveSnapshotConfig,
+  accounts: (config) => config.balances,
+  program,
+  mutants: defineMutants('snapshot-bank', {
+    ...SNAPSHOT_RECORDING_MUTANTS,
+    ...SNAPSHOT_CLOCK_MUTANTS,
+    ...SNAPSHOT_TRANSFER_MUTANTS,
+  }),
+  operations: SNAPSHOT_OPERATIONS,
+  searchSetups: SETUPS.map((setup) => ({ ...setup, idempotent: ['send'] })),
+  standardMix: { read: 'balance', others: { send: 18, snapshot: 1, collect: 1 } },
+  readInput: (text, file) => [readSnapshotInput(text, file)],
+  inputGenerator: SNAPSHOT_INPUT_GENERATOR,
+  prompt: SNAPSHOT_PROMPT,
+  createPrinter: createSnapshotPrinter,
+  readOutput: readSnapshotOutput,
+};
