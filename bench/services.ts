@@ -100,7 +100,7 @@ export async function benchServices({ only = [], beside }: { only?: readonly str
 function createProject({ template, djangoCommand }: Service, folder: string): Project {
   cpSync(join(PACKAGE_ROOT, 'examples/templates', template), folder, { recursive: true });
   symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
-  if (template === 'http-service') cpSync(join(folder, 'with-rules.yaml'), join(folder, 'system.yaml'));
+  cpSync(join(folder, 'with-rules.yaml'), join(folder, 'system.yaml'));
   if (djangoCommand === undefined) return { folder, env: process.env };
   const system = readFileSync(join(PACKAGE_ROOT, 'bench/services/django.yaml'), 'utf8');
   writeFileSync(join(folder, 'system.yaml'), system.replace('COMMAND', djangoCommand));

@@ -1,21 +1,17 @@
 # yaml-language-server: $schema=node_modules/touchstone/specs/system.schema.json
 name: ledger
-description: two instances of a NATS service keep accounts in JetStream KV
-extends: bank # Clients transfer money, and read one balance or all.
-adapter: ./test/adapter.ts
+operations:
+  transfer: {nats: ledger.transfer, args: {tx: tx, from: {oneOf: [ann, bob]}, to: {const: cy}, amount: {int: [1, 5]}}}
+limits: {patience: 10s} # how long an announcement may lag
 tolerates: {crashes: true, loss: true}
 members:
   count: 2
   inheritEnv: [] # which of your variables reach the members
-  env: {INSTANCE: "{name}", OPENING_BALANCES: "{config.balances}"}
-  # Each run then tests the current sources, and a bundle starts fastest. With cd, it is the same in every checkout.
+  env: {INSTANCE: "{name}", OPENING_BALANCES: '{"ann": 100, "bob": 100, "cy": 0}'}
   install: cd {folder}/src && esbuild service.ts --bundle --platform=node --outfile={dir}/main.cjs
   command: node main.cjs
   groups:
-    broker: {use: nats}
+    broker: {use: nats} # sets NATS_URL
   requires: {esbuild: npm install}
   path: [node_modules/.bin]
-events: [locked, unlocked, notified] # what src/trace.ts reports
-mutualExclusion: {enter: locked, leave: unlocked}
-delivery: {order: causal, subjects: [ledger.posted], deliver: notified, id: [tx]}
-checks: [default, causal-order, read-your-writes, snapshot-consistency, mutual-exclusion, serializability, money-conservation]
+events: [locked, unlocked, notified] # what src/trace.ts reports for with-rules.yaml. Your service needs none

@@ -14,7 +14,9 @@ jobs:
       - run: npm ci
       - run: npx tsc --noEmit
       - run: npx touchstone run failures --sim --junit reports/failures.xml
-      - run: npx touchstone explore system.yaml --sim --for 5m --known failures --save-failures failures --junit reports/search.xml
+      - run: npx touchstone conform system.yaml --sim --save-failures failures --junit reports/conform.xml
+        if: ${{ !cancelled() }}
+      - run: npx touchstone explore with-rules.yaml --sim --for 5m --known failures --save-failures failures --junit reports/search.xml
         if: ${{ !cancelled() }}
       - uses: actions/upload-artifact@v7
         if: always()

@@ -14,13 +14,13 @@ interface Template {
 }
 
 const SERVICE: Template = {
-  steps: ['npx touchstone explore system.yaml --sim --save-failures failures'],
+  steps: ['npx touchstone conform system.yaml --sim --save-failures failures'],
   guide: 'docs/services.md',
 };
 
 export const TEMPLATES: Readonly<Record<string, Template>> = {
   'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/tutorial.md' },
-  'http-service': { ...SERVICE, steps: ['npx touchstone conform system.yaml --sim --save-failures failures'] },
+  'http-service': SERVICE,
   'nats-service': SERVICE,
 };
 

@@ -26,13 +26,24 @@ const CASES: [bug: string, flags: string[], verdict: RegExp][] = [
 
 const testLedger = testUnlessMissing(probeNativeLink(), MISSING_NATS_SERVER);
 
+async function runLedger(bug: string, command: string, path: string, flags: string[]): Promise<string> {
+  const folder = mkdtempSync(join(parent, 'ledger-'));
+  cpSync(join(PACKAGE_ROOT, 'examples/templates/nats-service'), folder, { recursive: true });
+  symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
+  const switches = join(folder, 'src/bugs.ts');
+  writeFileSync(switches, readFileSync(switches, 'utf8').replace(`${bug} = false`, `${bug} = true`));
+  const { out, err } = await runCli([command, join(folder, path), '--out', join(folder, 'runs'), ...flags]);
+  return (out + err).replace(/\s+/g, ' ');
+}
+
 for (const [bug, flags, verdict] of sample(CASES.slice(0, 2), CASES))
   testLedger(`the ledger's example gets its verdict with ${[bug, ...flags].join(' ')}`, async () => {
-    const folder = mkdtempSync(join(parent, 'ledger-'));
-    cpSync(join(PACKAGE_ROOT, 'examples/templates/nats-service'), folder, { recursive: true });
-    symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
-    const switches = join(folder, 'src/bugs.ts');
-    writeFileSync(switches, readFileSync(switches, 'utf8').replace(`${bug} = false`, `${bug} = true`));
-    const { out, err } = await runCli(['run', join(folder, 'failures'), '--out', join(folder, 'runs'), ...flags]);
-    expect((out + err).replace(/\s+/g, ' ')).toMatch(verdict);
+    expect(await runLedger(bug, 'run', 'failures', flags)).toMatch(verdict);
+  });
+
+const COMPARISONS = { 'no bug': 'All scenarios passed', SKIP_REVISION_CHECK: 'compare/no-serial-order' };
+
+for (const [bug, report] of sample([], Object.entries(COMPARISONS)))
+  testLedger(`the comparison needs no code with ${bug}`, async () => {
+    expect(await runLedger(bug, 'conform', 'system.yaml', ['--sim'])).toContain(report);
   });

@@ -1,6 +1,6 @@
 # A regression test to start with. "explore --save-failures" adds files to this folder.
 scenario: the ledger stays consistent when one instance pauses and the other crashes
-system: ../system.yaml
+system: ../with-rules.yaml
 workload: {clients: 6, think: 30ms, duration: 2s}
 faults:
   - {at: 500ms, for: 200ms, pause: n1}

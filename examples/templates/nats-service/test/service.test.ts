@@ -15,5 +15,5 @@ for (const file of readdirSync('failures').filter((name) => name.endsWith('.yaml
 
 // Fixed seeds give the same result every time. The workflow searches new ones.
 (sim ? test : test.skip)('a short search finds no violation', async () => {
-  expect(await explore('system.yaml', { sim, seeds: 2, firstSeed: 1, saveFailures: 'failures' })).toSatisfy();
+  expect(await explore('with-rules.yaml', { sim, seeds: 2, firstSeed: 1, saveFailures: 'failures' })).toSatisfy();
 });
