@@ -130,7 +130,7 @@ export function listWaiverChoices({
   ];
 }
 
-type ComparisonFinding = Violation & { details: ComparisonDetails };
+export type ComparisonFinding = Violation & { details: ComparisonDetails };
 
 export function findComparisonFinding(checks: readonly Verdict[]): ComparisonFinding | undefined {
   const all = checks.flatMap(({ violations }) => violations);

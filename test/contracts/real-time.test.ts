@@ -51,8 +51,8 @@ testWith(WALLET)('a trigger counts from an earlier request, and a missed one lea
   expect(traffic.match(/[GS]ET total/g)).toEqual(['GET total', 'SET total', 'GET total']);
 });
 
-/** Runs a payment on a copy of the wallet whose source has `url` in place of REDIS_URL. */
-function runVariant(url: string, members: object, store: object = {}, fields: object = {}) {
+/** Returns the system file of a copy of the wallet whose source has `url` in place of REDIS_URL. */
+function writeVariant(url: string, members: object, store: object, keys: object = {}): string {
   const folder = mkdtempSync(join(out, 'variant-'));
   const source = readFileSync(join(WALLET, '../app.cjs'), 'utf8');
   writeFileSync(join(folder, 'app.cjs'), source.replace('(REDIS_URL,', `(${url},`));
@@ -64,10 +64,16 @@ function runVariant(url: string, members: object, store: object = {}, fields: ob
     config: { mode: 'atomic' },
     operations: { pay: {} },
     members: { ports: ['http'], env: { PORT: '{port.http}' }, command, groups, ...members },
+    ...keys,
   };
   writeFileSync(join(folder, 'system.yaml'), JSON.stringify(system));
+  return join(folder, 'system.yaml');
+}
+
+function runVariant(url: string, members: object, store: object = {}, fields: object = {}) {
+  const system = writeVariant(url, members, store);
   const trials = { races: [[pay('c1'), pay('c2')]], wait: '100ms' };
-  return runOnWallet('atomic', { system: join(folder, 'system.yaml'), trials, limits: { patience: '1s' }, ...fields });
+  return runOnWallet('atomic', { system, trials, limits: { patience: '1s' }, ...fields });
 }
 
 describe('beside a server that is not ours', () => {
@@ -116,14 +122,26 @@ describe('beside a server that is not ours', () => {
   }
 });
 
+const DIRECT_PORT = `Number(/port (.*)/.exec(require('fs').readFileSync('../store1/redis.conf'))[1])`;
+
 testWith(WALLET)('a bypassed proxy leaves even a faulty service undecided, also under check', async () => {
-  const port = `Number(/port (.*)/.exec(require('fs').readFileSync('../store1/redis.conf'))[1])`;
   const undecided = [3, expect.stringContaining('n1 connected to store1 without its proxy')];
-  const result = await runVariant(port, {}, {}, { config: { mode: 'lost-update' } });
+  const result = await runVariant(DIRECT_PORT, {}, {}, { config: { mode: 'lost-update' } });
   expect(result).toEqual(undecided);
   const checked = await runCli(['check', /\S+history\.jsonl/.exec(result[1])![0]]);
   expect([checked.code, checked.out.replace(/\s+/g, ' ')]).toEqual(undecided);
 });
+
+if (sample(false, true))
+  testWith(WALLET)('a bypassed proxy leaves a suite with rules undecided', async () => {
+    const rules = join(out, 'rules.mjs');
+    writeFileSync(
+      rules,
+      "export default { always: { 'is served': ({ result }) => { if (result?.status >= 500) throw new Error('not served'); } } };",
+    );
+    const system = writeVariant(DIRECT_PORT, {}, {}, { checks: [rules], limits: { patience: '1s' } });
+    expect(await touchstone('conform', system)).toEqual([3, expect.stringContaining('without its proxy')]);
+  });
 
 const CASES: [system: string, setting: string, only: string, code: number, text: RegExp][] = [
   [WALLET, 'mode=pops-job', 'pay + fault', 1, /total lacks a row/],

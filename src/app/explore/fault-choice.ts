@@ -102,7 +102,7 @@ export function listInjectableFaults(
     const why = faultHost === 'realMembers' ? whyNotInjectable(kind, scenario) : undefined;
     if (why === undefined) return true;
     refuseFaultKinds(choice, [kind], why);
-    onNotice(`Note: the search leaves out ${kind}, because ${why}.`);
+    onNotice(`Note: generated scenarios have no ${kind}, because ${why}.`);
     return false;
   });
 }

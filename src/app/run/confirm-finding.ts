@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { type ComparisonFinding, findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
@@ -7,6 +7,7 @@ import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import { EARLY_REDELIVERY } from '../../engine/run/trials/pace.js';
 import { withFirstTrial, withOnlyTrial } from '../../engine/scenario/overrides.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
 import { isHurriedRun } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { maskSecrets } from '../../support/redact.js';
@@ -24,52 +25,67 @@ import { formatScenarioFor } from '../scenario-files.js';
 
 const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
 
+type Rerun = (scenario: Scenario) => Promise<RunResult>;
+
 /** Returns undefined if there is nothing to confirm. */
 export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
   out: string,
-  followsHurry = false,
 ): Promise<RunResult | undefined> {
-  const finding = findComparisonFinding(screened.checks);
-  const { file, trials } = screened.scenario;
-  if (trials === undefined || screened.verdict.verdict !== 'fail' || options.signal?.aborted) return undefined;
-  const test = finding?.details.test;
-  const cameLater = followsHurry && test !== undefined && (test.index > 0 || maskSecrets(test.name) !== trials.first);
-  const wasHurried = isHurriedRun(screened.scenario, screened.host);
-  if (finding === undefined ? trials.fresh : trials.first !== undefined && !cameLater) return undefined;
-  const mayClear = wasHurried && test?.list === 'breaks';
-  const repeatsAll = mayClear && test.index < trials.breaks.length - 1;
-  const folder = followsHurry ? dirname(file) : join(out, basename(dirname(resolve(file))), 'findings');
-  const scenario = {
-    ...(finding === undefined
-      ? withFirstTrial(screened.scenario, screened.log && trialResultsOf(screened.log).lastTest, true)
-      : repeatsAll
-        ? withFirstTrial(screened.scenario, test.name)
-        : withOnlyTrial(screened.scenario, finding.details.test)),
-    file: join(folder, `${scenarioNameOf(file)}-seed-${screened.seed}.yaml`),
+  const rerun: Rerun = (scenario) => {
+    const folder = join(out, basename(dirname(resolve(screened.scenario.file))), 'findings');
+    const saved = { ...scenario, file: join(folder, `${scenarioNameOf(scenario.file)}-seed-${screened.seed}.yaml`) };
+    createOutputDirectory(folder);
+    writeOutputFile('--out', saved.file, formatScenarioFor(saved, folder));
+    options.onProgress?.('confirming a finding in a run of its own');
+    return runScenario(saved, options);
   };
-  createOutputDirectory(folder);
-  writeOutputFile('--out', scenario.file, formatScenarioFor(scenario, folder));
-  options.onProgress?.('confirming a finding in a run of its own');
-  const result = await runScenario(scenario, options);
-  if (result.broken !== undefined) return result;
-  if (finding === undefined) {
-    if (result.verdict.verdict === 'fail') return result;
-    const why = `the trials failed with restored stores, but not with fresh members, so that does not count. See ${screened.history}`;
-    return withObligation(result, FINDING_REPEATS.note(why));
-  }
-  // The second run may have failed in another way, which needs its own confirmation.
-  const last = (await confirmFinding(result, options, out, mayClear)) ?? result;
-  if (last.verdict.verdict === 'fail' || last.broken !== undefined) return last;
-  const trial = `the trial "${finding.name}: ${finding.details.test.name}"`;
-  if (mayClear && canHurryExplain(screened, result))
-    return withObligation(
-      last,
-      FINDING_REPEATS.note(`${trial} differed when it was hurried, but not with all of the patience`),
+
+  async function confirm(run: RunResult, followsHurry: boolean): Promise<RunResult | undefined> {
+    const { trials } = run.scenario;
+    if (trials === undefined || run.verdict.verdict !== 'fail' || options.signal?.aborted) return undefined;
+    const finding = findComparisonFinding(run.checks);
+    if (finding === undefined) return trials.fresh ? undefined : confirmWithFreshMembers(run, rerun);
+    const { test } = finding.details;
+    const cameLater = followsHurry && (test.index > 0 || maskSecrets(test.name) !== trials.first);
+    if (trials.first !== undefined && !cameLater) return undefined;
+
+    const mayClear = isHurriedRun(run.scenario, run.host) && test.list === 'breaks';
+    const hasTrialsLeft = mayClear && test.index < trials.breaks.length - 1;
+    const second = await rerun(
+      hasTrialsLeft ? withFirstTrial(run.scenario, test.name) : withOnlyTrial(run.scenario, test),
     );
-  const why = `${trial} differed from the serial runs after other trials, but not in a run of its own. Try more --seeds, or see ${screened.history}`;
-  return { ...withObligation(last, FINDING_REPEATS.open(why, { cause: 'defect' })), asExpected: false };
+    if (second.broken !== undefined) return second;
+    // The second run may have failed in another way, which needs its own confirmation.
+    const last = (await confirm(second, mayClear)) ?? second;
+    if (last.verdict.verdict === 'fail' || last.broken !== undefined) return last;
+    return mayClear && canHurryExplain(run, second)
+      ? clearFinding(last, finding)
+      : leaveFindingOpen(last, finding, run);
+  }
+
+  return confirm(screened, false);
+}
+
+/** Confirms a failure that the comparison did not find, such as an exit. */
+async function confirmWithFreshMembers({ scenario, log, history }: RunResult, rerun: Rerun): Promise<RunResult> {
+  const result = await rerun(withFirstTrial(scenario, log && trialResultsOf(log).lastTest, true));
+  if (result.broken !== undefined || result.verdict.verdict === 'fail') return result;
+  const why = `the trials failed with restored stores, but not with fresh members, so that does not count. See ${history}`;
+  return withObligation(result, FINDING_REPEATS.note(why));
+}
+
+const nameTrial = ({ name, details }: ComparisonFinding) => `the trial "${name}: ${details.test.name}"`;
+
+function clearFinding(result: RunResult, finding: ComparisonFinding): RunResult {
+  const why = `${nameTrial(finding)} differed when it was hurried, but not with all of the patience`;
+  return withObligation(result, FINDING_REPEATS.note(why));
+}
+
+function leaveFindingOpen(result: RunResult, finding: ComparisonFinding, { history }: RunResult): RunResult {
+  const why = `${nameTrial(finding)} differed from the serial runs after other trials, but not in a run of its own. Try more --seeds, or see ${history}`;
+  return { ...withObligation(result, FINDING_REPEATS.open(why, { cause: 'defect' })), asExpected: false };
 }
 
 /** If no timeout was skipped, and the patient run needed no further time, the service may have a bug that shows only sometimes. */

@@ -19,6 +19,6 @@ test.each<[Partial<RunProgress>, string]>([
     { phase: 'settling', completed: 600, open: 0, inFlight: 0 },
     '600 of 600 operations, waiting for the system to settle',
   ],
-  [{ phase: 'final reads', awaited: ['n2'] }, 'reading the final balances at n2'],
+  [{ phase: 'final reads', awaited: ['n2'] }, 'reading the final state at n2'],
   [{ phase: 'stopping', awaited: ['n1'] }, 'waiting for n1 to exit'],
 ])('formats %j', (overrides, expected) => expect(formatRunProgress({ ...progress, ...overrides })).toBe(expected));

@@ -41,7 +41,7 @@ export function formatRunProgress({ phase, completed, open, planned, stage, awai
       return `${operations}, waiting for ${reasons.join(', ') || 'the system to settle'}`;
     }
     case 'final reads':
-      return `reading the final balances${nodes === '' ? '' : ` at ${nodes}`}`;
+      return `reading the final state${nodes === '' ? '' : ` at ${nodes}`}`;
     case 'stopping':
       return `waiting for ${nodes} to exit`;
     case 'finished':
