@@ -82,7 +82,7 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
     await shell(`npx touchstone init --template nats-service ${project}`);
     expect(await shell('npm install && npx tsc --noEmit && npm test', project)).toMatchObject({ code: 0 });
     await shell("perl -pi -e 's/CHECK = false/CHECK = true/' src/bugs.ts", project);
-    writeFileSync(join(project, 'race.yaml'), '{system: ./system.yaml, workload: {clients: 8, operations: 400}}');
+    writeFileSync(join(project, 'race.yaml'), '{system: ./with-rules.yaml, workload: {clients: 8, operations: 400}}');
     const result = await shell('npx touchstone run race.yaml', project);
     expect(result).toMatchObject({ code: 1, out: expect.stringContaining('serializability/no-order') });
   },
@@ -93,12 +93,19 @@ const whyNoService =
   findMissingServer(openSystemFile(join(PACKAGE_ROOT, POSTGRESQL)).cluster!) ??
   MISSING_NATS_SERVER;
 
+const testService = whyNoService === undefined || process.env.CI ? testUnlessSampled : test.skip;
+
+testService("the README's service fails where it is installed", async () => {
+  const file = 'node_modules/touchstone/examples/bookings/system.yaml';
+  const result = await shell(`npx touchstone conform ${file} --sim --fail-fast`);
+  expect(result).toMatchObject({ code: 1, out: expect.stringContaining('bookings has an extra row') });
+});
+
 describe('the http-service template', () => {
-  const testShop = whyNoService === undefined || process.env.CI ? testUnlessSampled : test.skip;
   const project = join(top, 'shop');
   const setBug = (value: boolean) => shell(`perl -pi -e 's/LOCK = \\w+/LOCK = ${value}/' src/bugs.ts`, project);
 
-  testShop('goes from init to a found bug and a kept failure', async () => {
+  testService('goes from init to a found bug and a kept failure', async () => {
     await shell(`npx touchstone init --template http-service ${project}`);
     expect(await shell('npm install && npx tsc --noEmit', project)).toMatchObject({ code: 0 });
     await setBug(true);
@@ -107,7 +114,7 @@ describe('the http-service template', () => {
     expect(await shell('npx touchstone run failures/rules-*', project)).toMatchObject({ code: 1 });
   });
 
-  testShop('passes its test after the fix', async () => {
+  testService('passes its test after the fix', async () => {
     await setBug(false);
     expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('3 passed') });
   });

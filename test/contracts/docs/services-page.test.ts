@@ -16,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), 'services-page-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-cpSync(join(PACKAGE_ROOT, 'test/contracts/docs/testdata/bookings'), folder, { recursive: true });
+cpSync(join(PACKAGE_ROOT, 'examples/bookings'), folder, { recursive: true });
 symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
 for (const { info, text } of parseCodeBlocks(readRepositoryFile('docs/services.md'))) {
   const [, kind, file] = info.split(' ');
@@ -55,7 +55,9 @@ async function run(name: string, fields: object) {
   return { file, out: out + err, traffic: traffic.trimEnd().split('\n') };
 }
 
-test('the README shows the same file', () => expect(readRepositoryFile('README.md')).toContain(SYSTEM));
+test.each(['README.md', 'examples/bookings/system.yaml'])('%s has the same file', (file) => {
+  expect(readRepositoryFile(file)).toContain(SYSTEM);
+});
 
 testService(
   'the file sends every request, the rules show a race, and psql sees the rows before and after it',
